@@ -76,8 +76,6 @@ const preconditionReasons = [
   "StagingRefused",
   /** The process that creates thumbnails cannot be started on this machine. */
   "WorkerUnavailable",
-  /** A master refused a command for a reason that needs no special handling. See `isFailedPrecondition`. */
-  "Other",
 ] as const;
 
 /** The reasons that the web app receives, so that it never has to inspect the wording of a translated message. */
@@ -88,7 +86,13 @@ const webReasons = [
   "ObjectLock",
 ] as const;
 
-const errorReasons = [...s3Reasons, ...preconditionReasons, ...webReasons];
+/** The reasons for `unavailable` errors. */
+const unavailableReasons = [
+  /** The other process runs a version of Holdfast that uses different protocols. */
+  "VersionMismatch",
+] as const;
+
+const errorReasons = [...s3Reasons, ...preconditionReasons, ...unavailableReasons, ...webReasons];
 
 export type PreconditionReason = (typeof preconditionReasons)[number];
 /** Distinguishes between errors of the same kind. */
@@ -148,13 +152,9 @@ export function isHoldfastError(thrown: unknown, ...kinds: readonly ErrorKind[])
   return thrown instanceof HoldfastError && (kinds.length === 0 || kinds.includes(thrown.kind));
 }
 
-/**
- * Tests whether a request to the masters failed with a `precondition` error that has the given reason. An error without
- * a reason also matches, because masters of feature level 9 never send a reason. Newer masters always send one, and use
- * "Other" if no specific reason applies.
- */
+/** Tests whether a request failed with a `precondition` error that has the given reason. */
 export function isFailedPrecondition(thrown: unknown, reason: PreconditionReason): thrown is HoldfastError {
-  return isHoldfastError(thrown, "precondition") && (thrown.reason ?? reason) === reason;
+  return isHoldfastError(thrown, "precondition") && thrown.reason === reason;
 }
 
 /** The advice at the end of every error message about a full cluster. */
@@ -165,9 +165,4 @@ export const howToMakeRoom = phrase(
 /** The `tooBusy` message for a write that does not fit yet, but will fit once deleted files have been removed. */
 export const makingRoomMessage = phrase(
   "The server is still freeing up the space of deleted files. Nothing was changed. Try again in a moment.",
-);
-
-/** The `precondition` message for a request that some machines of the cluster are too old to support. */
-export const upgradePendingMessage = phrase(
-  "This feature is not available until an administrator has upgraded every machine in the cluster.",
 );

@@ -1,4 +1,4 @@
-import { Code, ConnectError } from "@connectrpc/connect";
+import { ConnectError } from "@connectrpc/connect";
 import {
   errorCodeOf,
   errorKindOfStatusCode,
@@ -55,9 +55,4 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
 function describeAddress(error: unknown): string {
   const { address, port } = error as { readonly address?: unknown; readonly port?: unknown };
   return typeof address === "string" && typeof port === "number" ? ` at ${joinAddress(address, port)}` : "";
-}
-
-/** Whether a call failed because the gateway does not implement the method, which happens with older gateways. */
-export function isUnknownRequest(error: unknown): boolean {
-  return error instanceof HoldfastError && ConnectError.from(error.cause).code === Code.Unimplemented;
 }

@@ -1,10 +1,9 @@
 /** Lets `ls` and `get` read files as they were at an earlier time, and says where the content differs from that time. */
-import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { isoTime } from "./output.ts";
 import { openSession, type Session } from "./session.ts";
 import { pastTime } from "./time-value.ts";
-import { FinalError, withRetries } from "./transfer/retry.ts";
+import { FinalError } from "./transfer/retry.ts";
 
 /** The `--at` option. */
 export const atOption = { value: pastTime, help: "use the files as they were at this time" } as const;
@@ -15,13 +14,7 @@ export const earlierVersionMessage = "The version from that time may have been d
 /** Opens a session that reads the files as they were at `atMs`, or the current files if `atMs` is undefined. */
 export async function openSessionAt(atMs: number | undefined): Promise<Session> {
   const session = await openSession();
-  if (atMs === undefined) return session;
-  // A server of an earlier release would ignore the time and answer with the current files.
-  const request = { path: "/", atMs: BigInt(atMs) };
-  const root = await withRetries(() => session.drive.getEntry(request)).catch(ignoringKinds("notFound"));
-  if (root !== undefined && root.entry?.past === undefined)
-    throw new HoldfastError("precondition", "This server does not support --at. Ask your administrator to upgrade it.");
-  return { ...session, atMs: BigInt(atMs) };
+  return atMs === undefined ? session : { ...session, atMs: BigInt(atMs) };
 }
 
 /** Returns the error for a file whose content from the requested time cannot be downloaded. */

@@ -172,7 +172,7 @@ class SendOnce {
     const { clusterId, chunkId, generation, pieces, reserveReplicaCount = 0 } = this.#chunk;
     const forward = chain.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
     const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
-    yield create(WriteChunkRequestSchema, { frame: { case: "header", value: { ...header, hasCrc32: true } } });
+    yield create(WriteChunkRequestSchema, { frame: { case: "header", value: header } });
     for (const value of dataFramesOf(pieces)) {
       this.#noteProgress();
       yield create(WriteChunkRequestSchema, { frame: { case: "data", value } });

@@ -22,7 +22,7 @@ async function isMemoryReleased(
   });
   let isReleased = false;
   const content = { ...chunkContentOf([sampleBytes(10)]), onUnused: () => void (isReleased = true) };
-  await writer.write(content, { clusterId: "c1", chunkSizeBytes: testChunkSizeBytes, writeCopiesMin: 2 }, scope);
+  await writer.write(content, { clusterId: "c1", chunkSizeBytes: testChunkSizeBytes }, scope);
   return isReleased;
 }
 

@@ -113,7 +113,7 @@ export class ChunkWriter {
     try {
       for (let tries = 0; tries < triesMax; tries++) {
         if (tries > 1) await timers.sleep(backOffMs(retryPauses, tries - 2, random.fraction()), scope.signal);
-        attempt ??= new GrantAttempt(await grants.take(scope.signal), clusterInfo.writeCopiesMin);
+        attempt ??= new GrantAttempt(await grants.take(scope.signal));
         const { clusterId } = clusterInfo;
         const chunk = { ...content, clusterId, chunkId: attempt.granted.chunkId, generation: firstGeneration };
         scope.span?.annotate({ "holdfast.chunk_id": String(chunk.chunkId) });
@@ -156,7 +156,7 @@ export class ChunkWriter {
   ): Promise<WrittenChunk> {
     const granted = await this.#options.grants.takeInPlaceOf(packId, scope.signal);
     const { chunkId, places } = granted;
-    const attempt = new GrantAttempt({ ...granted, copiesMin: places.length }, places.length);
+    const attempt = new GrantAttempt({ ...granted, copiesMin: places.length });
     const chunk = { ...content, clusterId, chunkId, generation: firstGeneration, reserveReplicaCount: places.length };
     try {
       const failed = attempt.note(
@@ -202,10 +202,10 @@ class GrantAttempt {
   #places: readonly ChunkPlace[];
   #isChunkIdUsable = true;
 
-  constructor(granted: GrantedChunk, defaultReplicasMin: number) {
+  constructor(granted: GrantedChunk) {
     this.granted = granted;
     this.#places = granted.places;
-    this.writeCopiesMin = granted.copiesMin || defaultReplicasMin;
+    this.writeCopiesMin = granted.copiesMin;
   }
 
   get places(): readonly ChunkPlace[] {

@@ -6,8 +6,6 @@ import type { MasterClient } from "./master-client.ts";
 export interface ClusterInfo {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;
-  /** How many replicas must be durable before a write succeeds, unless the grant specifies another number. */
-  readonly writeCopiesMin: number;
 }
 
 /** Fetches the `ClusterInfo` from the masters once and caches it. Failures are not cached. */
@@ -29,9 +27,9 @@ export class ClusterInfoSource {
   }
 
   async #ask(): Promise<ClusterInfo> {
-    const { clusterId, chunkSizeBytes, writeCopiesMin } = await this.#masters.queries.getClusterStatus(
+    const { clusterId, chunkSizeBytes } = await this.#masters.queries.getClusterStatus(
       create(GetClusterStatusRequestSchema),
     );
-    return { clusterId, chunkSizeBytes, writeCopiesMin };
+    return { clusterId, chunkSizeBytes };
   }
 }

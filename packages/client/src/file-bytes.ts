@@ -60,8 +60,6 @@ export interface FileBytes {
   ): Promise<WrittenBytes>;
   /** Starts a hash of file content, which runs on another thread if the content is large. */
   readonly startHash: StartHash;
-  /** Returns the cluster's feature level as of the latest grant, or 0 if it is not known. */
-  knownFeatureLevel(): number;
   /** Returns the cluster's chunk size. Errors: unavailable. */
   chunkSizeBytes(): Promise<number>;
   /** Commits small files and folders in groups. */
@@ -133,7 +131,6 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
       return writeBytes({ ...writer, buffers, ...own, hasher }, source, scope);
     },
     startHash,
-    knownFeatureLevel: () => grants.featureLevel,
     chunkSizeBytes: async () => (await clusterInfo.get()).chunkSizeBytes,
     groups: new GroupWriter({ ...writer, masters, timers, clock }),
     compact: (signal) => compactPacks(compaction, signal),

@@ -189,7 +189,6 @@ async function locateAgain(options: FileReaderOptions, file: LocatedFile, scope:
   // file yet, so keep using the known locations.
   if (layout.entry === undefined) return;
   const request = create(GetFileLayoutRequestSchema, {
-    readsExtents: true,
     entryId: layout.entry.entryId,
     versionId: layout.versionId,
     isContinuing: true,

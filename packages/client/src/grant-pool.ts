@@ -10,10 +10,7 @@ import { cancelledError } from "./request-scope.ts";
 export interface GrantedChunk {
   readonly chunkId: bigint;
   readonly places: readonly ChunkPlace[];
-  /**
-   * The number of replicas that must be durable for the write to succeed. Masters that run an earlier version of
-   * Holdfast send 0.
-   */
+  /** The number of replicas that must be durable for the write to succeed. */
   readonly copiesMin: number;
   /**
    * The latest time at which a write may start, on the monotonic clock. A later write might not be committed before the
@@ -55,8 +52,6 @@ interface Waiter {
  * unused. When a node fails, unused grants that include the node are dropped, and new grants avoid it for a while.
  */
 export class GrantPool {
-  /** The cluster's feature level as of the latest grant, or 0 if it is not known. */
-  featureLevel = 0;
   readonly #options: GrantPoolOptions;
   readonly #avoidUntilMs = new Map<number, number>();
   readonly #waiters: Waiter[] = [];
@@ -213,7 +208,6 @@ export class GrantPool {
     const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope(signal));
     const grant = must(outcome?.grant, "a grant's outcome holds the grant");
     this.#slowNodeIds = grant.slowNodeIds;
-    this.featureLevel = grant.featureLevel;
     const usableUntilMs = askedAtMs + Number(grant.lifetimeMs) * usableLifeShare;
     return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs, copiesMin: grant.copiesMin }));
   }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoreHoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
@@ -101,21 +101,21 @@ export class LocalReplicas {
     const { address, lengthBytes } = wanted;
     if (!(await this.#localityOf(address).known)) return undefined;
     const path = await this.#locate(wanted, call);
-    if (path !== undefined) onLocated();
-    const bytes = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
+    onLocated();
+    const bytes = await this.#read({ path, lengthBytes }, call.signal);
     if (call.signal.aborted) throw cancelledError();
     if (bytes === undefined) this.#remember(address, false, Promise.resolve(false));
     return bytes;
   }
 
-  /** Asks the node for the path of a replica's file. Returns undefined if the node is too old to support this call. */
+  /** Asks the node for the path of a replica's file. */
   async #locate(
     { address, clusterId, chunkId, generation, isBackground = false }: ReplicaPlace,
     call: CallOptions,
-  ): Promise<string | undefined> {
+  ): Promise<string> {
     const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation, isBackground });
     const client = this.#options.network.client(ChunkFileService, address);
-    return (await client.locateChunk(request, call).catch(ignoringKinds("precondition")))?.path;
+    return (await client.locateChunk(request, call)).path;
   }
 
   /**

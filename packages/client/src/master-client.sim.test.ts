@@ -1,14 +1,7 @@
-import { create, fromJson, type JsonObject } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { FleetQueryService, PredictRequestSchema } from "@holdfast/proto/fleet/v1/fleet";
-import {
-  CommandSchema,
-  CommandService,
-  ExecuteGroupResponseSchema,
-  ExecuteResponseSchema,
-} from "@holdfast/proto/master/v1/commands";
+import { CommandService, ExecuteGroupResponseSchema, ExecuteResponseSchema } from "@holdfast/proto/master/v1/commands";
 import { GetEntryRequestSchema, GetEntryResponseSchema } from "@holdfast/proto/master/v1/entries";
-import { Role } from "@holdfast/proto/model/v1/model";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { EndSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { GetMasterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
@@ -21,7 +14,7 @@ import type { Timers } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { createMasterClient } from "./master-client.ts";
-import type { CommandCase, MasterClient } from "./master-client.ts";
+import type { MasterClient } from "./master-client.ts";
 
 /** A watch that starts at this index receives no messages from m2, which simulates a paused master. */
 const silentIndex = 99n;
@@ -29,14 +22,14 @@ const silentIndex = 99n;
 async function withMasters(
   body: (subject: {
     client: MasterClient;
-    leader: { name: string; delayMs: number; featureLevel: number };
+    leader: { name: string; delayMs: number };
     executed: [string, ExecuteRequest][];
     timers: Timers;
   }) => Promise<void>,
 ): Promise<void> {
   const world = createSimWorld(2);
   const hub = createSimNetwork(world);
-  const leader = { name: "m2", delayMs: 0, featureLevel: 10 };
+  const leader = { name: "m2", delayMs: 0 };
   const executed: [string, ExecuteRequest][] = [];
   const assertLeader = (name: string): void => {
     if (leader.name !== name)
@@ -49,8 +42,6 @@ async function withMasters(
         executeGroup: async () => create(ExecuteGroupResponseSchema),
         execute: async (request) => {
           assertLeader(name);
-          if (leader.featureLevel === 9 && ["addComment", "fleet"].includes(request.command?.command.case ?? ""))
-            throw unknownCommand;
           executed.push([name, request]);
           await master.timers.sleep(leader.delayMs);
           return create(ExecuteResponseSchema, { index: 7n });
@@ -60,7 +51,6 @@ async function withMasters(
         getMasterStatus: async () =>
           create(GetMasterStatusResponseSchema, {
             isReadyLeader: leader.name === name,
-            master: { featureLevel: leader.featureLevel },
           }),
         getEntry: async () => {
           assertLeader(name);
@@ -80,7 +70,6 @@ async function withMasters(
         serve(CommandService, commands),
         serve(QueryService, queries),
         serve(WatchService, watch),
-        serve(FleetQueryService, { predict: () => Promise.reject(unknownCommand) } as never),
       ]);
     }
     const { clock, timers, random, ...process } = world.machine("gateway").startProcess();
@@ -92,10 +81,6 @@ async function withMasters(
   await world.settle(run(), 600_000);
 }
 
-const unknownCommand = new HoldfastError(
-  "invalidArgument",
-  "The request holds no command that this master knows. Nothing was changed.",
-);
 const scope = { requestId: "ab".repeat(16), actor: "user:1", signal: new AbortController().signal };
 const command = { case: "endSession", value: create(EndSessionSchema) } as const;
 
@@ -130,32 +115,6 @@ describe("MasterClient", () => {
       Object.assign(leader, { name: "m1", delayMs: 0 });
       expect(await Promise.race([waiting, timers.sleep(300)])).toMatchObject({ index: 7n });
       expect(executed.map(([name]) => name)).toEqual(["m2", "m1"]);
-    }));
-
-  it.each<[string, JsonObject]>([
-    ["addComment", {}],
-    ["fleet", { setStorageClass: { storageClass: "parity-1" } }],
-    ["createLink", { allowsComments: true }],
-    ["updateLink", { allowsComments: true }],
-    ["changeTeamFolder", { editorsMayLink: true }],
-    ["setShares", { role: Role.COMMENTER }],
-  ])("says that %s needs the upgrade while a master of version 0.1.0 leads", (name, fields) =>
-    withMasters(async ({ client, leader, executed }) => {
-      const newer = fromJson(CommandSchema, { [name]: fields }).command as CommandCase;
-      leader.featureLevel = 9;
-      await expect(client.execute(newer, scope)).rejects.toMatchObject({
-        kind: "precondition",
-        message: expect.stringContaining("upgraded every machine") as string,
-      });
-      expect(executed).toEqual([]);
-      leader.featureLevel = 10;
-      expect((await client.execute(newer, scope)).index).toBe(7n);
-    }),
-  );
-
-  it("says that a prediction for a new command needs the upgrade too", () =>
-    withMasters(async ({ client }) => {
-      await expect(client.fleet.predict(create(PredictRequestSchema))).rejects.toThrow("upgraded every machine");
     }));
 
   it("sends queries to the leader", () =>

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
-import { decodePhrase, errorReasonOf, featureLevels, HoldfastError, must } from "@holdfast/base";
+import { decodePhrase, errorReasonOf, HoldfastError, must } from "@holdfast/base";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
@@ -25,7 +25,6 @@ import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
 import { CommandCaller } from "./command-caller.ts";
-import { explainUnknownCommand, hasNewerSetting, upgradePending } from "./older-leader.ts";
 import { isFollowerQuery, OwnMaster } from "./own-master.ts";
 import type { RequestScope } from "./request-scope.ts";
 import { watchChanges } from "./watch-changes.ts";
@@ -125,16 +124,15 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     own.noteActivity();
     return { timeoutMs, requestId, signal, span };
   };
-  const fleet = leaderQueries(FleetQueryService, caller, timeoutMs);
   const commandCaller = new CommandCaller(caller);
   let takesStaged = false;
   return {
     async execute(command, scope) {
       const request = requestOf(command, scope);
-      if (hasNewerSetting(command)) await requireUpgradedLeader(caller, commandCall(scope));
-      const done = await commandCaller
-        .call((client, attempt, call) => client.execute({ ...request, attempt }, call), commandCall(scope))
-        .catch(explainUnknownCommand);
+      const done = await commandCaller.call(
+        (client, attempt, call) => client.execute({ ...request, attempt }, call),
+        commandCall(scope),
+      );
       takesStaged = done.takesStaged ?? takesStaged;
       return done;
     },
@@ -151,7 +149,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       return answers.map(resultOf);
     },
     queries: ownQueriesFirst(leaderQueries(QueryService, caller, timeoutMs), own, network),
-    fleet: { ...fleet, predict: (request, call) => fleet.predict(request, call).catch(explainUnknownCommand) },
+    fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
     control: leaderQueries(FleetControlService, caller, timeoutMs),
     history: leaderQueries(HistoryService, caller, timeoutMs),
     fsck: leaderQueries(FsckService, caller, timeoutMs),
@@ -170,15 +168,6 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       for await (const { data } of client.backup(create(BackupRequestSchema, { recipient }), { signal })) yield data;
     },
   };
-}
-
-async function requireUpgradedLeader(
-  caller: LeaderCaller,
-  options: Parameters<LeaderCaller["call"]>[2],
-): Promise<void> {
-  const request = create(GetMasterStatusRequestSchema);
-  const { master } = await caller.call(QueryService, (client, call) => client.getMasterStatus(request, call), options);
-  if ((master?.featureLevel ?? 0) < featureLevels.isolation) throw upgradePending();
 }
 
 async function isLeading(network: Network, address: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { asAccount, ok } from "@holdfast/base";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { DomainWorld } from "./testing/domain-world.ts";
 import { applyEventRules, decide } from "./features.ts";
 import { decideTrashEntry } from "./changes/moving/trash.ts";
@@ -43,8 +43,13 @@ it("wrong declarations do not compile", () => {
 
 it("an event waits for its feature level, whichever command leads to it", () => {
   const events = [{ kind: "versionHashed", versionId: 1, sha256: new Uint8Array(32) }] as const;
-  const refusals = [oldestFeatureLevel, featureLevels.isolation].map((level) => {
-    const result = applyEventRules(new DomainWorld(level).tables, { events, outcome: {} });
+  // Plant a next level, and let the declarations require it.
+  const nextLevel = oldestFeatureLevel + 1;
+  using _planted = vi.spyOn(featureLevels as { first: number }, "first", "get").mockReturnValue(nextLevel);
+  const refusals = [oldestFeatureLevel, nextLevel].map((level) => {
+    const world = new DomainWorld();
+    world.fold([{ kind: "featureLevelRaised", level }]);
+    const result = applyEventRules(world.tables, { events, outcome: {} });
     return result.ok ? undefined : result.error.kind;
   });
   expect(refusals).toEqual(["precondition", undefined]);

@@ -74,7 +74,7 @@ import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts
 import { evolveDedup } from "./kernel/dedup.ts";
 import type { DomainEvent, EventBatch } from "./kernel/events.ts";
 import { dateOf, type BatchTime, type EvolveContext } from "./kernel/evolve-context.ts";
-import { checkFeatureLevel, hasLevel } from "./kernel/feature-level.ts";
+import { checkFeatureLevel } from "./kernel/feature-level.ts";
 import {
   complete,
   type ControllerContext,
@@ -226,7 +226,7 @@ export function decide(
   const judged = judgeDecision(tables, decided.value, principal, context);
   const { userId = 0, deviceId = 0, actionId } = principal.kind === "account" ? principal : {};
   const isActorEnough = deviceId === 0 && actionId === undefined;
-  if (!judged.ok || isActorEnough || !hasLevel(tables, featureLevels.isolation)) return judged;
+  if (!judged.ok || isActorEnough) return judged;
   return ok({ changer: { userId, deviceId, actionId }, ...judged.value });
 }
 
@@ -292,7 +292,7 @@ export function decideStep(
 }
 
 function checkSince(tables: TableReader, since: Since): Refused | undefined {
-  return since === "first" ? undefined : checkFeatureLevel(tables, featureLevels[since]);
+  return checkFeatureLevel(tables, featureLevels[since]);
 }
 
 /** Refuses the events if one of them requires a higher feature level than the cluster has reached. */
@@ -324,9 +324,9 @@ export function changesAccess(tables: TableReader, event: DomainEvent): boolean 
   return typeof rule === "function" ? rule(event, tables) : rule === true;
 }
 
-/** Whether an accepted command needs a log entry even if it has no events. Version 0.1.0 never writes such entries. */
-export function alwaysStoresOutcome(tables: TableReader, command: DomainCommand): boolean {
-  return rulesOfCommand(command).alwaysStoresOutcome === true && hasLevel(tables, featureLevels.isolation);
+/** Whether an accepted command needs a log entry even if it has no events. */
+export function alwaysStoresOutcome(command: DomainCommand): boolean {
+  return rulesOfCommand(command).alwaysStoresOutcome === true;
 }
 
 /** Whether a command is refused while the disk of the leading master is nearly full. */

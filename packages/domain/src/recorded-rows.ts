@@ -202,7 +202,7 @@ function evolveRowsRestored(tables: Tables, { rows }: EventOf<"rowsRestored">): 
 export const recordedRowsFeature = [
   defineEvent("rowsRestored", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveRowsRestored,
     describe: () => "Access changes were restored from the recovery records",
     changesAccess: true,

@@ -158,7 +158,6 @@ class Story {
 
   layout(entryId: bigint): Promise<GetFileLayoutResponse> {
     const request = create(GetFileLayoutRequestSchema, {
-      readsExtents: true,
       entryId,
       principal: principalOfUser(this.#owner),
     });

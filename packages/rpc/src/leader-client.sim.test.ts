@@ -4,6 +4,7 @@ import { ChunkControlService, StatChunkRequestSchema, StatChunkResponseSchema } 
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { createLeaderCaller } from "./leader-client.ts";
+import { versionMismatch } from "./protocol-version.ts";
 import { serve } from "./service.ts";
 import { createSimNetwork } from "./sim/sim-network.ts";
 
@@ -133,4 +134,12 @@ test.each(addresses)("%s is not asked twice in a row when it does not answer", (
   const asked = caller.leaderAddress();
   caller.learn(undefined);
   expect(caller.leaderAddress()).not.toBe(asked);
+});
+
+test("reports a version mismatch rather than the masters that are offline", async () => {
+  const { state, startMaster, ask } = cluster("versions");
+  await startMaster("m1");
+  state.refusal = versionMismatch();
+  for (const timeoutMs of [1000, 1100, 1200, 1300])
+    await expect(ask({ timeoutMs })).rejects.toMatchObject({ kind: "unavailable", reason: "VersionMismatch" });
 });

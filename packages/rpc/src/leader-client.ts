@@ -148,7 +148,7 @@ async function callLeader<S extends DescService, T>({
       return answer;
     } catch (error) {
       if (!isRetryable(error) || limits.signal?.aborted === true) throw error;
-      if (mostInformative === undefined || error.kind !== "notLeader") mostInformative = error;
+      if (mostInformative === undefined || isMoreInformative(error, mostInformative)) mostInformative = error;
       const hint = error.leaderAddress;
       // Update the presumed leader only if it is still the master that failed, because another call may have found the
       // new leader in the meantime.
@@ -159,6 +159,11 @@ async function callLeader<S extends DescService, T>({
       if (pauseMs > 0) await timers.sleep(pauseMs, limits.signal);
     }
   }
+}
+
+/** A version mismatch explains why no leader is found, so the errors of the other masters must not replace it. */
+function isMoreInformative(error: HoldfastError, earlier: HoldfastError): boolean {
+  return error.kind !== "notLeader" && earlier.reason !== "VersionMismatch";
 }
 
 function isRetryable(error: unknown): error is HoldfastError {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { claimDataDirectory } from "./data-directory.ts";
+import { claimDataDirectory, refuseOlder } from "./data-directory.ts";
 import { refuseRunning } from "./run-lock.ts";
 
 const wanted = { masters: 3, chunkSizeBytes: 4_194_304 };
@@ -48,31 +48,36 @@ describe("the data directory", () => {
       expect(await readFile(path.join(folder, "holdfast.json"), "utf8")).toBe(text);
     }
   });
-  it("records the format of the masters' data when it is claimed and released", async () => {
+  it("records the format of the masters' data when it is released", async () => {
     const formatOf = async (): Promise<unknown> =>
       JSON.parse(await readFile(path.join(folder, "holdfast.json"), "utf8")).format;
     const claim = await claimDataDirectory(folder, wanted);
-    expect(await formatOf()).toBe(12);
-    await writeMasterFormat(13);
-    await claim.release();
     expect(await formatOf()).toBe(13);
-    await (await claimDataDirectory(folder, wanted)).release();
     await writeMasterFormat(999);
-    await (await claimDataDirectory(folder, wanted)).release();
+    await claim.release();
+    expect(await formatOf()).toBe(999);
     await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("Start the newer version instead");
   });
   it("is unlocked even if the format cannot be recorded at its release", async () => {
     const claim = await claimDataDirectory(folder, wanted);
-    await writeMasterFormat(13);
+    await writeMasterFormat(999);
     await mkdir(path.join(folder, "holdfast.json.tmp"));
     await expect(claim.release()).rejects.toThrow("EISDIR");
     await expect(refuseRunning(folder)).resolves.toBeUndefined();
   });
-  it("refuses data from before version 0.1.0 without writing to it", async () => {
-    await writeFile(path.join(folder, "holdfast.json"), "{}");
-    await writeMasterFormat(11);
-    await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("Start it with version 0.1.0 first");
+  it("refuses data at feature level 9 without writing to it", async () => {
+    await writeFile(path.join(folder, "holdfast.json"), '{"format":12}');
+    await writeMasterFormat(12);
+    await expect(refuseOlder(folder)).rejects.toThrow("with commit b56f2c7a");
     expect((await readdir(folder)).toSorted()).toEqual(["holdfast.json", "master-2"]);
+  });
+  it.each([
+    ["a founder that was killed before it recorded its format", 12, 13],
+    ["a new member whose master is still empty", 13, 12],
+  ])("accepts the data of %s", async (_name, format, masterFormat) => {
+    await writeFile(path.join(folder, "holdfast.json"), JSON.stringify({ format }));
+    await writeMasterFormat(masterFormat);
+    await expect(refuseOlder(folder)).resolves.toBeUndefined();
   });
   it("detects a crash and starts, even if another process has reused the old pid", async () => {
     const other = spawn("sh", ["-c", "read line", "packages/supervisor/src/main.ts"]);

@@ -4,6 +4,7 @@ import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promise
 import path from "node:path";
 import { crc32 } from "node:zlib";
 import {
+  describeTooOldData,
   errorCodeOf,
   errorMessageOf,
   HoldfastError,
@@ -50,7 +51,7 @@ export const restoreRecordName = "restore.json";
 /** See `dataFormat` in packages/master. */
 const formatNewest = 13;
 /** See `oldestDataFormat` in packages/master. */
-const formatOldest = 12;
+const formatOldest = 13;
 /**
  * The files and folders that a data directory may contain before it has an identity file. An interrupted start can
  * leave them behind, or an administrator can add them for a restore.
@@ -71,7 +72,6 @@ export async function claimDataDirectory(
   const runPath = path.join(dataPath, "run");
   await ensureWritable(dataPath);
   await refuseForeign(dataPath);
-  await refuseOlder(dataPath);
   await mkdir(runPath, { recursive: true, mode: 0o700 });
   const lock = await lockRunFolder(dataPath);
   const pidPath = path.join(runPath, pidName);
@@ -217,16 +217,17 @@ async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
 }
 
 /**
- * Throws if the data is in a format that is too old. The masters would also refuse the data, but by then the other
- * roles would have started and written to their folders.
+ * Throws `precondition` if the data is in a format that is too old. The masters would also refuse the data, but by then
+ * the other roles would have started and written to their folders.
  */
-async function refuseOlder(dataPath: string): Promise<void> {
-  const format = Math.min(...(await readMasterFormats(dataPath)));
-  if (format >= formatOldest) return;
-  throw new HoldfastError(
-    "precondition",
-    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version cannot read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then start this version again.`,
-  );
+export async function refuseOlder(dataPath: string): Promise<void> {
+  const identityText = await readFile(path.join(dataPath, identityName), "utf8").catch(ignoreSystemError);
+  const { format } = parseObject(identityText ?? "") ?? {};
+  if (typeof format !== "number" || format >= formatOldest) return;
+  // The identity file can lag behind the masters, and a master that is still empty can have an older format.
+  const masterFormats = await readMasterFormats(dataPath);
+  if (masterFormats.length > 0 && Math.max(...masterFormats) < formatOldest)
+    throw new HoldfastError("precondition", describeTooOldData(`The data in ${dataPath}`));
 }
 
 /**

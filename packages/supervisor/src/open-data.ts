@@ -2,7 +2,13 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
 import { findOffsiteRestore, remainingRestore, type OffsiteRestore } from "./cluster-restore/find-restore.ts";
-import { claimDataDirectory, type DataDirectory, hasIdentity, requireClaimable } from "./data-directory.ts";
+import {
+  claimDataDirectory,
+  type DataDirectory,
+  hasIdentity,
+  refuseOlder,
+  requireClaimable,
+} from "./data-directory.ts";
 import type { ManagedDiskKey } from "./encryption/managed-disk-key.ts";
 import { encryptIfRequired, openDiskKey, unlockData } from "./encryption/open-encryption.ts";
 import { makeRoomToStart } from "./full-disk.ts";
@@ -54,6 +60,7 @@ export async function openData(asked: GivenSettings, options: OpenOptions): Prom
   const usesHttps = gatewayUrls(asked.values).own.startsWith("https:");
   const unlocked = await unlockData(dataPath, { ...options, onWaiting, unlockCommand, masterAddresses, usesHttps });
   await refuseRunning(dataPath);
+  await refuseOlder(dataPath);
   if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
   // Leftover processes still use the ports and the data, so they must end before either is checked or changed.
   await killLeftovers(dataPath, report);

@@ -4,7 +4,6 @@ import path from "node:path";
 import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory } from "@holdfast/runtime/node";
-import { isOurProcess } from "./processes/process-identity.ts";
 
 /** The file in `<data>/run` that holds the process id of the supervisor. */
 export const pidName = "supervisor.pid";
@@ -29,13 +28,7 @@ export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
 
 /** Throws `precondition` if another supervisor is running on this data directory. */
 export async function refuseRunning(dataPath: string): Promise<void> {
-  if (!existsSync(path.join(dataPath, "run", "lock"))) {
-    // Check the pid file as well, because earlier versions of Holdfast wrote only that file and took no lock.
-    const owner = await readOwnerPid(dataPath);
-    if (owner !== undefined && (await isOurProcess(owner, "supervisor/src/main.ts")))
-      throw alreadyRunning(dataPath, owner);
-    return;
-  }
+  if (!existsSync(path.join(dataPath, "run", "lock"))) return;
   try {
     await (await lockRunFolder(dataPath)).release();
   } catch (error) {

@@ -13,7 +13,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-peers
-  # No pod is ready until most masters are running, so the pods must start together. Upgrades still go one at a time.
+  # No pod is ready until most masters are running, so the pods must start together. Restarts still go one at a time.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate

@@ -1,6 +1,7 @@
-import { HoldfastError } from "@holdfast/base";
+import { describeTooOldData, HoldfastError } from "@holdfast/base";
 import { clusterTable, featureLevels, hasLevel, oldestFeatureLevel } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
+import { hasUnmeasuredFolders } from "@holdfast/domain/tree";
 
 /**
  * The newest data format that this build supports. The data format is the schema version of the tables and events. Any
@@ -12,11 +13,14 @@ export const dataFormat = 13;
  * The data format of the oldest supported feature level. New tables are created in this format, so that older builds
  * refuse to open them.
  */
-export const oldestDataFormat = 12;
+export const oldestDataFormat = 13;
 
-/** The data format that each later feature level requires. */
+/** Earlier builds gave this format to tables that contained no cluster yet, so only their rows show how old they are. */
+export const formerEmptyDataFormat = 12;
+
+/** The data format that each feature level requires. */
 const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
-  isolation: 13,
+  first: oldestDataFormat,
 };
 
 /** Returns the oldest data format that supports the feature level of these tables. */
@@ -35,10 +39,13 @@ export function requireSupportedLevel(tables: TableReader, source: string): void
   if (!hasLevel(tables, oldestFeatureLevel) && tables.get(clusterTable, []) !== undefined) throw tooOldError(source);
 }
 
-/** Returns the error for data from before version 0.1.0. `source` names the data, such as "This backup". */
+/** Like `requireSupportedLevel`, but also refuses tables that an earlier build has not finished upgrading. */
+export function requireSupportedTables(tables: TableReader, source: string): void {
+  requireSupportedLevel(tables, source);
+  if (hasUnmeasuredFolders(tables)) throw tooOldError(source);
+}
+
+/** Returns the error for data that an earlier build must upgrade first. `source` names it, such as "This backup". */
 export function tooOldError(source: string): HoldfastError {
-  return new HoldfastError(
-    "invalidArgument",
-    `${source} is from a version of Holdfast before 0.1.0, which this version can't read. Nothing was changed. Start or restore it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level ${oldestFeatureLevel}, and then upgrade (see /help/administration/upgrade in the web app)`,
-  );
+  return new HoldfastError("invalidArgument", describeTooOldData(source));
 }

@@ -12,7 +12,7 @@ const sourcesMax = 16;
 
 export interface ReplicateCommand {
   readonly chunk: ChunkInfo;
-  /** The chunk's CRC-32 in the log. It is undefined if the log has none, or if the leader runs version 0.1.0. */
+  /** The chunk's CRC-32 in the log. It is undefined if the log has none. */
   readonly crc32: number | undefined;
   /** The best source comes first. */
   readonly sources: readonly ReplicaSource[];

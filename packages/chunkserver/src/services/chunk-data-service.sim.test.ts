@@ -63,23 +63,15 @@ describe("ChunkDataService", () => {
       { forward: { ...chunkserverDefaults.forward, ackDelayMs: 1000 } },
     ));
 
-  it.each([
-    { checksum: "the CRC-32", wrong: { crc32: 1 }, right: {} },
-    {
-      checksum: "the SHA-256 of a sender of version 0.1.0",
-      wrong: { crc32: "absent", sha256: sha256Of(sampleBytes(3)) },
-      right: { crc32: "absent" },
-    },
-  ] as const)("verifies $checksum on every node of the chain, also if the replica exists", ({ wrong, right }) =>
+  it("verifies the CRC-32 on every node of the chain, also if the replica exists", () =>
     inFleet(2, async ({ client }, nodes) => {
       const chunk = { chunkId: 1, bytes: sampleBytes(70_000), nodes };
       const refusals = [1, 2].map((nodeId) => `${nodeId} ${errorKindToWire("checksumMismatch")}`);
       for (let round = 0; round < 2; round++) {
-        expect((await sendChunk(client, { ...chunk, ...wrong })).sort()).toEqual(refusals);
-        expect((await sendChunk(client, { ...chunk, ...right })).sort()).toEqual(["1 durable", "2 durable"]);
+        expect((await sendChunk(client, { ...chunk, crc32: 1 })).sort()).toEqual(refusals);
+        expect((await sendChunk(client, chunk)).sort()).toEqual(["1 durable", "2 durable"]);
       }
-    }),
-  );
+    }));
 
   it("refuses a trailer without the CRC-32 that its header has announced", () =>
     inFleet(1, async ({ client }, nodes) => {

@@ -1,13 +1,18 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, stackOf, type AsyncQueue } from "@holdfast/base";
+import { HoldfastError, stackOf, type AsyncQueue } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse, WriteHeader, WriteTrailer } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, type CallContext, type Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
-import { sha256Bytes, type ChunkStore, type ChunkWrite, type NewChunk } from "../store/chunk-store.ts";
-import { HashedWrite } from "../store/hashed-write.ts";
+import {
+  sha256Bytes,
+  type ChunkChecksums,
+  type ChunkStore,
+  type ChunkWrite,
+  type NewChunk,
+} from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder, type ForwardLimits } from "./chunk-forwarder.ts";
 import { checkCluster, frameBytesMax, headerFromWire, newChunkFromWire } from "../wire/chunk-requests-from-wire.ts";
@@ -34,8 +39,6 @@ export class ChunkReceiver {
   #ackTimer: Timer | undefined;
   #forwarder: ChunkForwarder | undefined;
   #write: ChunkWrite | undefined;
-  /** Wraps `#write` if the sender runs version 0.1.0, and will therefore state only a SHA-256. */
-  #hashedWrite: HashedWrite | undefined;
   #localError: HoldfastError | undefined;
   #areAllDurable = true;
 
@@ -50,9 +53,9 @@ export class ChunkReceiver {
    */
   async receive(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<void> {
     try {
-      const trailer = await this.#receiveFrames(requests, context);
+      const checksums = await this.#receiveFrames(requests, context);
       const span = context.span?.child("sync replica");
-      await this.#commit(trailer);
+      await this.#commit(checksums);
       span?.end(this.#localError?.kind);
       await this.#forwarder?.finished();
       // After a failure, the disk or the next node's connection may still be reading the data.
@@ -66,7 +69,7 @@ export class ChunkReceiver {
     }
   }
 
-  async #receiveFrames(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<WriteTrailer> {
+  async #receiveFrames(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<ChunkChecksums> {
     let header: WriteHeader | undefined;
     let receivedBytes = 0;
     for await (const request of requests) {
@@ -76,7 +79,7 @@ export class ChunkReceiver {
         continue;
       }
       const { frame } = request;
-      if (frame.case === "trailer") return this.#takeTrailer(request, frame.value, header);
+      if (frame.case === "trailer") return this.#takeTrailer(request, frame.value);
       if (frame.case !== "data") throw invalid("only data frames and a trailer may follow the header");
       if (frame.value.length > frameBytesMax)
         throw new HoldfastError("tooLarge", `A frame can contain at most ${frameBytesMax} bytes. Nothing was stored.`);
@@ -98,34 +101,25 @@ export class ChunkReceiver {
     }
     await this.#runLocalStep(async () => {
       this.#write = await store.beginWrite(chunk);
-      if (!header.hasCrc32) this.#hashedWrite = new HashedWrite(chunk, this.#write);
     });
   }
 
   async #takeData(request: WriteChunkRequest, bytes: Uint8Array): Promise<void> {
     // Forward first, so that both nodes work at the same time.
     const room = this.#forwarder?.push(request);
-    if (this.#localError === undefined)
-      await this.#runLocalStep(async () => (this.#hashedWrite ?? this.#write)?.append(bytes));
+    if (this.#localError === undefined) await this.#runLocalStep(async () => this.#write?.append(bytes));
     if (room !== undefined) await room;
   }
 
-  #takeTrailer(request: WriteChunkRequest, trailer: WriteTrailer, { hasCrc32 }: WriteHeader): WriteTrailer {
-    if (trailer.sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
-    if (hasCrc32 && trailer.crc32 === undefined) throw invalid("the trailer lacks the announced CRC-32");
+  #takeTrailer(request: WriteChunkRequest, { sha256, crc32 }: WriteTrailer): ChunkChecksums {
+    if (sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
+    if (crc32 === undefined) throw invalid("the trailer lacks a CRC-32");
     void this.#forwarder?.push(request);
-    return trailer;
+    return { sha256, crc32 };
   }
 
-  async #commit({ sha256, crc32 }: WriteTrailer): Promise<void> {
-    let checksum: number | undefined;
-    const commit = async (): Promise<void> => {
-      if (this.#hashedWrite === undefined) {
-        await this.#write?.commit({ sha256, crc32: must(crc32, "an announced CRC-32 has arrived") });
-        checksum = crc32;
-      } else checksum = await this.#hashedWrite.commit(sha256);
-    };
-    if (this.#localError === undefined) await this.#runLocalStep(commit);
+  async #commit(checksums: ChunkChecksums): Promise<void> {
+    if (this.#localError === undefined) await this.#runLocalStep(async () => this.#write?.commit(checksums));
     const error = this.#localError;
     this.#queueAck(
       create(WriteChunkResponseSchema, {
@@ -133,7 +127,7 @@ export class ChunkReceiver {
         isDurable: error === undefined,
         errorKind: error === undefined ? 0 : errorKindToWire(error.kind),
         errorMessage: error?.message ?? "",
-        ...(checksum === undefined ? {} : { crc32: checksum }),
+        ...(error === undefined && { crc32: checksums.crc32 }),
       }),
     );
   }

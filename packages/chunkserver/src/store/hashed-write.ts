@@ -6,7 +6,7 @@ import { tooFewBytes } from "./file-chunk-write.ts";
 
 /**
  * A write whose data is verified against a SHA-256 before the store commits it. It is used for replicas from other
- * nodes, and for the writes of version 0.1.0, which state no CRC-32.
+ * nodes.
  */
 export class HashedWrite {
   readonly #chunk: HeldChunk;

@@ -13,8 +13,8 @@ export interface FramedChunk {
   readonly clusterId?: string;
   readonly lengthBytes?: number;
   readonly sha256?: Uint8Array;
-  /** The stated CRC-32. "absent" omits it like version 0.1.0, and "lost" omits it although the header announces it. */
-  readonly crc32?: number | "absent" | "lost";
+  /** The stated CRC-32. "lost" omits it. */
+  readonly crc32?: number | "lost";
   readonly frameBytes?: number;
   /** The stream ends before its trailer. */
   readonly isCut?: boolean;
@@ -28,7 +28,7 @@ export async function* chunkFrames(chunk: FramedChunk): AsyncGenerator<WriteChun
   const forward = (chunk.forward ?? []).map(({ nodeId, address }) => create(ForwardTargetSchema, { nodeId, address }));
   const header = { clusterId, chunkId: BigInt(chunk.chunkId), generation: 1, lengthBytes, forward };
   yield create(WriteChunkRequestSchema, {
-    frame: { case: "header", value: { ...header, hasCrc32: crc32 !== "absent" } },
+    frame: { case: "header", value: header },
   });
   for (let offset = 0; offset < bytes.length; offset += frameBytes) {
     await chunk.beforeFrame?.(offset);

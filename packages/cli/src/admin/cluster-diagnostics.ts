@@ -146,7 +146,7 @@ async function awaitMachines(
       signal.throwIfAborted();
       if (!isHoldfastError(error)) throw error;
       failure = error.message;
-      // Only these errors go away by waiting. A gateway or leader of release 0.1.0 does not know the request.
+      // Only these errors go away by waiting.
       if (!isHoldfastError(error, "unavailable", "deadline", "notLeader", "tooBusy")) break;
     }
     await delay(pollMs, undefined, { signal });

@@ -20,7 +20,7 @@ export function statusDocument(status: GetClusterStatusResponse): Record<string,
     clusterId: status.clusterId,
     index: Number(status.index),
     replication: status.replication,
-    storageClass: status.storageClass || `replicas-${status.replication}`,
+    storageClass: status.storageClass,
     failuresLeft: status.protection?.failuresLeft ?? null,
     chunkSizeBytes: status.chunkSizeBytes,
     masters: status.masters.map((master) => ({

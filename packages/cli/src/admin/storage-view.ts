@@ -4,7 +4,7 @@ import { formatTable } from "../output.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
-/** Requests the storage classes and the conversion. Errors: `denied`, `unavailable`, `precondition` (during an upgrade). */
+/** Requests the storage classes and the conversion. Errors: `denied`, `unavailable`. */
 export function readStorage(session: Session, { withProtection = false } = {}): Promise<GetStorageResponse> {
   return withRetries(() => session.fleet.getStorage({ withProtection }));
 }

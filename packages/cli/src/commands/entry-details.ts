@@ -128,8 +128,6 @@ function replicasOf(replicas: FileReplicas | undefined): Details {
 }
 
 function protectionOf({ storageClass, failuresLeft, failuresWanted, stripedChunkCount }: FileReplicas): Details {
-  // A server of an earlier version does not report the protection.
-  if (storageClass === "") return { document: {}, lines: [] };
   const text = failuresLeft < 0 ? "cannot be read" : describeFailuresLeft(failuresLeft);
   return {
     document: { storageClass, failuresLeft, failuresWanted, stripedChunkCount },

@@ -28,7 +28,7 @@ interface Batch {
 /**
  * Collects the small files and folders that are found within `gatherMs`, and sends them in one request. This class does
  * not report errors. If an item fails, the caller sends it again in a separate request with the same request id. That
- * separate request is retried, works with strict proxies and older gateways, and reports its error.
+ * separate request is retried, works with strict proxies, and reports its error.
  */
 export class SmallFiles {
   readonly #session: Session;

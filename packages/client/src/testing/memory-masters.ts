@@ -40,6 +40,7 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
   grantError: HoldfastError | undefined;
   readonly #nodes: MemoryNodes;
   readonly #replicaCount: number;
+  readonly #writeCopiesMin: number;
   #nextChunkId = 1n;
 
   constructor(
@@ -48,6 +49,7 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
   ) {
     this.#nodes = nodes;
     this.#replicaCount = info.replicaCount;
+    this.#writeCopiesMin = info.writeCopiesMin;
     this.queries = {
       getClusterStatus: async () => create(GetClusterStatusResponseSchema, { ...info, clusterId: "c1" }),
       listSparsePacks: async () => create(ListSparsePacksResponseSchema),
@@ -140,7 +142,9 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
       return { chunkId, places: places.map((node) => ({ nodeId: node?.nodeId ?? 0, address: node?.address ?? "" })) };
     });
     return create(ExecuteResponseSchema, {
-      outcome: { grant: { grantId: 1n, chunks, lifetimeMs: BigInt(this.lifetimeMs) } },
+      outcome: {
+        grant: { grantId: 1n, chunks, copiesMin: this.#writeCopiesMin, lifetimeMs: BigInt(this.lifetimeMs) },
+      },
     });
   }
 }

@@ -1,12 +1,8 @@
-/**
- * The activity and notifications for delete markers and Object Lock. Object Lock changes are reported from feature
- * level 10 onwards.
- */
+/** The activity and notifications for delete markers and Object Lock. */
 import { dayMs, phrase, roles, type Phrase } from "@holdfast/base";
 import { ChangeKind } from "@holdfast/proto/rewind/v1/model";
 import type { ActivityKind, ActivityRule } from "../kernel/activity.ts";
 import type { EventOf } from "../kernel/events.ts";
-import { featureLevels, hasLevel } from "../kernel/feature-level.ts";
 import type { NotificationRule } from "../kernel/notifications.ts";
 import type { TableReader } from "../store/tables.ts";
 import { actionOn, actionOnLocated, restored } from "./log/actions.ts";
@@ -86,7 +82,7 @@ function whenSettingChanges(
   return {
     kind: { ...kind, grouping: "summary" },
     action: (event, tables) =>
-      reportsSettings(tables, event) && isChanged(tables.get(versioningTable, [event.entryId]) ?? {}, event)
+      event.hasObjectLock === true && isChanged(tables.get(versioningTable, [event.entryId]) ?? {}, event)
         ? actionOn(tables, event.entryId)
         : undefined,
   };
@@ -102,7 +98,7 @@ export const lockActivity: ActivityRule<LockEvent> = {
         ? phrase("locked {items} with Object Lock", { items })
         : phrase("locked {items} in {folder} with Object Lock", { items, folder }),
   },
-  action: (event, tables) => (reportsLock(tables, event) ? actionOn(tables, event.entryId) : undefined),
+  action: (event, tables) => (isLocking(tables, event) ? actionOn(tables, event.entryId) : undefined),
 };
 
 /** Owners are notified even if the change came from their own account, because somebody else may have their S3 key. */
@@ -116,7 +112,7 @@ export const lockSettingsNotification: NotificationRule<EventOf<"versioningSet">
     sentence: ({ item, entryId }, tables) => lockSettingsSentence(item, versioningIn(tables, entryId) ?? {}),
   },
   notice: (event, tables) =>
-    reportsSettings(tables, event)
+    event.hasObjectLock === true
       ? { recipientIds: ownersOfEntry(tables, event.entryId), entryId: event.entryId }
       : undefined,
 };
@@ -133,19 +129,11 @@ export const lockNotification: NotificationRule<LockEvent> = {
     sentence: ({ item }) => phrase("locked files in {item} with Object Lock", { item }),
   },
   notice(event, tables) {
-    if (!reportsLock(tables, event)) return undefined;
+    if (!isLocking(tables, event)) return undefined;
     const { entryId } = versioningIn(tables, event.entryId) ?? event;
     return { recipientIds: ownersOfEntry(tables, entryId), entryId };
   },
 };
-
-function reportsSettings(tables: TableReader, event: EventOf<"versioningSet">): boolean {
-  return event.hasObjectLock === true && hasLevel(tables, featureLevels.isolation);
-}
-
-function reportsLock(tables: TableReader, event: LockEvent): boolean {
-  return isLocking(tables, event) && hasLevel(tables, featureLevels.isolation);
-}
 
 function lockSettingsSentence(item: Phrase | string, settings: Versioning): Phrase {
   const mode = settings.defaultMode;

@@ -4,7 +4,7 @@ import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { toHex } from "@holdfast/base";
 import { EventSchema } from "@holdfast/proto/events/v1/events";
 import { describe, expect, it } from "vitest";
-import { evolve } from "../features.ts";
+import { evolveBatch } from "../features.ts";
 import type { DomainEvent } from "../kernel/events.ts";
 import { isDerivedKey, tablesOf } from "../store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
@@ -20,8 +20,11 @@ function readEvent(name: string): DomainEvent {
 
 function fold(events: readonly DomainEvent[]): MemoryView {
   const view = new MemoryView();
-  for (const [position, event] of events.entries())
-    evolve(tablesOf(view), event, { index: position + 1, atMs: 1_700_000_000_000 + position, actor: "test" });
+  for (const [position, event] of events.entries()) {
+    const context = { index: position + 1, atMs: 1_700_000_000_000 + position, actor: "test" };
+    const batch = { ...context, requestId: "", events: [event], outcome: new Uint8Array(), sequence: 1 };
+    evolveBatch(tablesOf(view), batch, context);
+  }
   return view;
 }
 
@@ -61,16 +64,16 @@ describe("stored events of all versions", () => {
     expect(() => fold(names.map(readEvent))).not.toThrow();
   });
 
-  // Masters of two releases compare these rows during an upgrade. The hash was computed with commit 121fa5ba.
-  it("of version 0.1.0 fold to the rows that they always did", () => {
+  // A log that an earlier build wrote must give the same rows. The hash was computed with commit b56f2c7a.
+  it("of commit b56f2c7a fold to the rows that they always did", () => {
     const events = names
-      .slice(0, 201)
+      .slice(0, 310)
       .map(readEvent)
       .filter(({ kind }) => kind !== "featureLevelRaised");
-    const compared = fold([{ kind: "featureLevelRaised", level: 9 }, ...events])
+    const compared = fold([{ kind: "featureLevelRaised", level: 10 }, ...events])
       .all()
       .filter(([key]) => !isDerivedKey(key));
     const lines = compared.map((row) => row.map((bytes) => toHex(bytes)).join("=")).sort();
-    expect(hash("sha256", lines.join("\n"))).toBe("7977b41272af094f21659a2943bb179573a845dbf7972591ec442824d29a4919");
+    expect(hash("sha256", lines.join("\n"))).toBe("b5672cfd5c3a8813b765a8a359f615ee558af99ba4025e548273d47755707ba7");
   });
 });

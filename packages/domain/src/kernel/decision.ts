@@ -25,7 +25,7 @@ export interface Decision {
   readonly outcome: CommandOutcome;
   /**
    * Who makes the changes, if the actor alone does not say so. `decide` sets it for app passwords, and a controller
-   * sets it when it continues a user's work. It must not be set below feature level 10.
+   * sets it when it continues a user's work.
    */
   readonly changer?: BatchChanger | undefined;
 }

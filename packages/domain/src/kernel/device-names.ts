@@ -10,7 +10,6 @@ import { restOfTimeKey } from "../store/time-key.ts";
 import { listOf, nested, record, text, uint } from "../store/value-codec.ts";
 import { appPasswordsSet, appPasswordTable, s3KeyTable } from "./app-passwords.ts";
 import type { Changer } from "./changer.ts";
-import { featureLevels, hasLevel } from "./feature-level.ts";
 
 /** The names of a device. `accessKeyId` is empty unless the device is an S3 key. */
 export interface DeviceNames {
@@ -42,7 +41,7 @@ const rememberedForMs = 30 * dayMs;
 /** Remembers the name of an app password that is about to be deleted, unless it could not change any files. */
 export function rememberDevice(tables: Tables, tokenSha256: Uint8Array, atMs: number): void {
   const password = tables.get(appPasswordTable, [tokenSha256]);
-  if (password === undefined || password.isReadOnly || !hasLevel(tables, featureLevels.isolation)) return;
+  if (password === undefined || password.isReadOnly) return;
   const { userId } = password;
   const earlier = revokedDevicesOf(tables, userId).filter(({ revokedAtMs }) => atMs - revokedAtMs < rememberedForMs);
   const devices = [

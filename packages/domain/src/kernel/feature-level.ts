@@ -1,4 +1,4 @@
-import { featureLevels, upgradePendingMessage } from "@holdfast/base";
+import { oldestFeatureLevel, phrase } from "@holdfast/base";
 import type { EventOf } from "./events.ts";
 import { refuse, type Refused } from "./refusals.ts";
 import { readCounter, setCounter } from "./state.ts";
@@ -7,7 +7,7 @@ import type { TableReader, Tables } from "../store/tables.ts";
 export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "@holdfast/base";
 
 const counter = "featureLevel";
-const isolationCounter = "featureLevel:10:lastEntryId";
+const lastOldEntryCounter = "featureLevel:10:lastEntryId";
 
 /** Returns the feature level that the cluster has reached. */
 export function readLevel(tables: TableReader): number {
@@ -22,6 +22,11 @@ export function eventsToReach(tables: TableReader, level: number): readonly Even
   return hasLevel(tables, level) ? [] : [{ kind: "featureLevelRaised", level }];
 }
 
+/** Whether the log entry that creates the cluster has been applied completely. Its last event sets the first level. */
+export function isInitialised(tables: TableReader): boolean {
+  return readLevel(tables) > 0;
+}
+
 /** Whether the events of a level may be written. */
 export function hasLevel(tables: TableReader, level: number): boolean {
   return readLevel(tables) >= level;
@@ -29,21 +34,21 @@ export function hasLevel(tables: TableReader, level: number): boolean {
 
 /** Refuses a command that requires a feature level that the cluster has not reached. Returns undefined otherwise. */
 export function checkFeatureLevel(tables: TableReader, level: number): Refused | undefined {
-  if (hasLevel(tables, level)) return undefined;
-  return refuse("precondition", upgradePendingMessage);
+  if (level <= oldestFeatureLevel || hasLevel(tables, level)) return undefined;
+  return refuse(
+    "precondition",
+    phrase("This feature is not available until an administrator has upgraded every machine in the cluster."),
+  );
 }
 
-/**
- * Returns the last entry id that was issued before feature level 10, or 0 if the cluster has not reached that level.
- * Entries up to this id are initially missing from the indexes that level 10 introduced.
- */
-export function lastEntryIdBeforeIsolation(tables: TableReader): number {
-  return readCounter(tables, isolationCounter);
+/** Returns the last entry id that was issued below feature level 10. It is 0 if the cluster was created at that level. */
+export function lastEntryIdBeforeLevel10(tables: TableReader): number {
+  return readCounter(tables, lastOldEntryCounter);
 }
 
 /** Stores the new feature level. */
 export function evolveFeatureLevelRaised(tables: Tables, { level }: EventOf<"featureLevelRaised">): void {
-  if (level >= featureLevels.isolation && !hasLevel(tables, featureLevels.isolation))
-    setCounter(tables, isolationCounter, readCounter(tables, "id:entry"));
+  // The counter is 0 in a new cluster, but the state hashes of existing logs include this write.
+  if (!isInitialised(tables)) setCounter(tables, lastOldEntryCounter, readCounter(tables, "id:entry"));
   setCounter(tables, counter, level);
 }

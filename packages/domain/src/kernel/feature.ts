@@ -18,7 +18,7 @@ import type { NotificationRule } from "./notifications.ts";
  * The first feature level that supports a command or event (ADR 26). The value "first" means that it is available in
  * every supported release.
  */
-export type Since = "first" | keyof typeof featureLevels;
+export type Since = keyof typeof featureLevels;
 
 /**
  * A function that looks up an object named in a request, and checks that the principal has the required access. If the

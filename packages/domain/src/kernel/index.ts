@@ -17,6 +17,7 @@ export {
   eventsToReach,
   featureLevels,
   hasLevel,
+  isInitialised,
   newestFeatureLevel,
   oldestFeatureLevel,
   readLevel,

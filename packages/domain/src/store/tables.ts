@@ -9,7 +9,7 @@ import type { ValueCodec } from "./value-codec.ts";
  * - 0x01-0x1f: files, accounts, uploads and the cluster
  * - 0x20-0x2f: chunks
  * - 0x30-0x3f: nodes
- * - 0x40-0x43: derived rows
+ * - 0x40-0x43: derived rows (0x42 is retired, but existing tables may still have its row)
  * - 0x44-0x5f: sign-in and devices
  * - 0x60-0x7f: projections, which `evolve` does not use
  * - 0x80-0xfd: all other tables

@@ -8,7 +8,7 @@ import { childSortKey } from "../tree/entries/collation.ts";
 import { propertiesTable } from "../tree/entries/dead-properties.ts";
 import { childrenSet, childTable, entryKind, entryTable, trashSet, versionTable } from "../tree/entries/entries.ts";
 import type { EntryRecord } from "../tree/entries/entry-record.ts";
-import { decideIndexVersions, evictableSet, olderVersionsOf } from "../tree/versions/eviction-index.ts";
+import { evictableSet, indexKeysOf, olderVersionsOf } from "../tree/versions/eviction-index.ts";
 import { heightOf, heightTable } from "../tree/entries/heights.ts";
 import { hiddenSet } from "../tree/entries/hidden-set.ts";
 import { isGone } from "../tree/places/lookup.ts";
@@ -112,9 +112,7 @@ function checkHeights(world: DomainWorld, entries: ReadonlyMap<number, EntryReco
       heights.set(id, Math.max(heights.get(id) ?? 0, height));
       id = entries.get(id)?.parentId ?? 0;
     }
-  const differing = [...heights].filter(
-    ([folderId, height]) => (heightOf(world.tables, folderId) ?? height) !== height,
-  );
+  const differing = [...heights].filter(([folderId, height]) => heightOf(world.tables, folderId) !== height);
   expect(differing).toEqual([]);
   expect(rows(world, heightTable.tag).filter((key) => !heights.has(parseTableKey(heightTable, key)[0]))).toEqual([]);
 }
@@ -136,8 +134,8 @@ function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
 
 /** Checks that the index has every older version that is not pinned, and no other. */
 function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
-  for (const entryId of entries.keys()) expect(decideIndexVersions(tables, entryId).events).toEqual([]);
   const older = [...entries.values()].flatMap((entry) => olderVersionsOf(tables, entry));
+  expect(older.flatMap(indexKeysOf).filter(({ set, key }) => !orderedHas(tables, set, key))).toEqual([]);
   for (const owner of ownerIds) {
     const evictable = older.filter(({ ownerId, version }) => ownerId === owner && isDispensable(version));
     expect(orderedCount(tables, evictableSet(owner))).toBe(evictable.length);

@@ -39,10 +39,10 @@ export class DomainWorld {
   private tokens = 0;
 
   /** A cluster with three nodes and no account. */
-  constructor(level = newestFeatureLevel) {
+  constructor() {
     this.fold([
       { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: testChunkSizeBytes, replication: 3 },
-      { kind: "featureLevelRaised", level },
+      { kind: "featureLevelRaised", level: newestFeatureLevel },
     ]);
     for (const nodeId of [1, 2, 3]) this.fold([joined(nodeId)]);
   }

@@ -21,7 +21,6 @@ import { indexVersion, olderVersionsOf, unindexVersion } from "./versions/evicti
 import { forgetFolderClass } from "./storage-classes/folder-classes.ts";
 import { forgetHeight } from "./entries/heights.ts";
 import { writeLifecycle } from "./buckets/lifecycles.ts";
-import { isRecordingPast } from "./places/moments.ts";
 import { isPending, markPending, ownerOf, resolveOwnerId } from "./entries/new-owners.ts";
 import { forgetPlaces, recordPlace } from "./places/places.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "./access/share-indexes.ts";
@@ -109,7 +108,7 @@ function create(tables: Tables, created: Created, context: EvolveContext): void 
     isFromS3: created.isFromS3,
     isImplied: created.isImplied,
     hasKeyIndex: created.isFromS3,
-    ...(created.entryKind === entryKind.folder && isRecordingPast(tables) ? creatorFields(context) : undefined),
+    ...(created.entryKind === entryKind.folder ? creatorFields(context) : undefined),
   };
   tables.set(entryTable, [entryId], entry);
   attach(tables, entryId, entry, { isCountedLater: created.countedFolders === 0 });
@@ -139,7 +138,7 @@ export function evolveEntryMoved(
     parentId: event.targetParentId,
     ...naming(entry, event),
     isTransient,
-    ...(writerKindOf(context.changer?.deviceId) === "rewind" ? returning(tables, entry, context) : undefined),
+    ...(writerKindOf(context.changer?.deviceId) === "rewind" ? returning(entry, context) : undefined),
     placeId: recordPlace(tables, event.entryId, entry, context),
     ...stamp(context),
   };
@@ -153,8 +152,8 @@ export function evolveEntryMoved(
 }
 
 /** Returns the field that tells S3 clients that a file has come back to its key. */
-function returning(tables: Tables, { kind }: EntryRecord, context: EvolveContext): Pick<EntryRecord, "returnedAtMs"> {
-  return kind === entryKind.file && isRecordingPast(tables) ? { returnedAtMs: dateOf(context) } : {};
+function returning({ kind }: EntryRecord, context: EvolveContext): Pick<EntryRecord, "returnedAtMs"> {
+  return kind === entryKind.file ? { returnedAtMs: dateOf(context) } : {};
 }
 
 /** Returns the name fields after a move. A rename discards the S3 spelling of the old name. */
@@ -212,7 +211,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
     revision: context.index,
     guestId: undefined,
     restoreMark: restoreMarkFor(tables, entry, event.targetParentId),
-    ...returning(tables, entry, context),
+    ...returning(entry, context),
     placeId: recordPlace(tables, event.entryId, entry, context),
   };
   tables.set(entryTable, [event.entryId], restored);

@@ -28,7 +28,7 @@ export {
   type VersionRecord,
 } from "./entries/entry-record.ts";
 export { etagOf, versionEtag } from "./entries/etags.ts";
-export { heightOf, unmeasuredIds } from "./entries/heights.ts";
+export { hasUnmeasuredFolders, heightOf } from "./entries/heights.ts";
 export { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden, type HiddenFile } from "./entries/hidden-set.ts";
 export { memoised } from "./entries/ids.ts";
 export { keepBothName } from "./entries/keep-both.ts";
@@ -41,7 +41,6 @@ export { inboxTable } from "./notifications.ts";
 export { childNamed } from "./places/children.ts";
 export { locate, locateFolder } from "./places/locate.ts";
 export { isGone, lineageOf, type NumberedEntry } from "./places/lookup.ts";
-export { isRecordingPast } from "./places/moments.ts";
 export { pathOf, placeOfVersion, type VersionPlace } from "./places/version-place.ts";
 export {
   classedFolderIds,
@@ -53,17 +52,10 @@ export {
 } from "./storage-classes/folder-classes.ts";
 export { metadataBytesOf } from "./usage/account-limits.ts";
 export { folderMetadataBytes, rowBytes } from "./usage/metadata-bytes.ts";
-export { addSums, noSums, noteFileSize, setSums, sumsOf } from "./usage/sums.ts";
+export { addAboveFile, addSums, noSums, noteFileSize, setSums, sumsOf } from "./usage/sums.ts";
 export { isCancelled, unfinishedTable, uploadMetadataTable, uploadTable } from "./usage/upload-tables.ts";
-export {
-  folderSumsTable,
-  largeFileBytesMin,
-  largeFilesSet,
-  sumsFilledTable,
-  trashSumsTable,
-  type SumsRecord,
-} from "./usage/usage.ts";
-export { decideIndexVersions, evictableSet } from "./versions/eviction-index.ts";
+export { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage/usage.ts";
+export { evictableSet } from "./versions/eviction-index.ts";
 export { protectedMs, recentVersionsMax } from "./versions/version-retention.ts";
 export {
   modificationTime,

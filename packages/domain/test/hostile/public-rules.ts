@@ -71,7 +71,7 @@ function readVersionIds(
     }
   };
   return [...new Set([file.versions[0]?.versionId ?? 0, currentIdOf(file)])].filter((versionId) => {
-    const byId = { entryId: BigInt(file.entryId), versionId: BigInt(versionId), readsExtents: true };
+    const byId = { entryId: BigInt(file.entryId), versionId: BigInt(versionId) };
     const byKey = { bucket: link.bucket.name, key, versionId: String(versionId), isContinuing: true };
     return (
       succeeds(() => world.ask(visitor, "getFileLayout", byId)) ||

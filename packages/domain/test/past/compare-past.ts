@@ -68,7 +68,7 @@ class Present {
         const entry =
           orUndefined(() => world.ask(principal, "getEntry", { entryId: judgedId }).entry) ??
           // A file behind a delete marker can be read only by its version.
-          orUndefined(() => world.ask(principal, "getFileLayout", { entryId, versionId, readsExtents: true }).entry);
+          orUndefined(() => world.ask(principal, "getFileLayout", { entryId, versionId }).entry);
         const role = entry === undefined ? 0 : (entry.role ?? roles.owner);
         return isInTrashedBucket && !includesRole(role, roles.editor) ? 0 : role;
       });
@@ -221,7 +221,7 @@ class Comparison {
     const newestId = Math.max(0, ...keptIds.filter((one) => one <= truth.versionId));
     const expectedId = mayReadOlder || newestId === presentId ? newestId : 0;
     this.#same(`version of ${id}`, [Number(versionId), past?.isContentMissing], [expectedId, expectedId === 0]);
-    const layout = orUndefined(() => world.ask(this.#principal, "getFileLayout", { entryId, readsExtents: true }));
+    const layout = orUndefined(() => world.ask(this.#principal, "getFileLayout", { entryId }));
     this.#same(`layout of ${id}`, layout?.versionId ?? 0n, versionId);
     if (expectedId === 0) return this.#count(newestId === 0 ? "missing" : "restricted");
     if (expectedId !== truth.versionId) {

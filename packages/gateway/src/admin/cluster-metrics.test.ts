@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { GetStorageResponseSchema } from "@holdfast/proto/fleet/v1/fleet";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it } from "vitest";
 import type { Encryptor } from "../auth/secrets/encryptor.ts";
@@ -12,10 +12,9 @@ it("calls a machine neither up nor down before it has reported to a new leader",
     getOverview: async () => create(GetOverviewResponseSchema, { status: {}, machines }),
   };
   const mac: Encryptor["mac"] = async () => Uint8Array.of(1);
-  // Masters of version 0.1.0 refuse to list off-site targets, storage classes and webhook destinations.
-  const refuse = () => Promise.reject(new HoldfastError("precondition", "Unknown method."));
-  const [offsite, fleet] = [{ getOffsiteState: refuse }, { getStorage: refuse }];
-  const queries = { listWebhookDestinations: refuse };
+  const offsite = { getOffsiteState: async () => ({}) };
+  const fleet = { getStorage: async () => create(GetStorageResponseSchema) };
+  const queries = { listWebhookDestinations: async () => ({ destinations: [] }) };
   const metrics = createClusterMetrics(
     { overview, offsite, fleet, queries } as unknown as Masters,
     { mac } as Encryptor,

@@ -1,6 +1,6 @@
 import { timingSafeEqual } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, ignoringKinds, must, toHex } from "@holdfast/base";
+import { HoldfastError, must, toHex } from "@holdfast/base";
 import { createMetrics, type Metrics } from "@holdfast/observability";
 import { GetStorageRequestSchema, type GetStorageResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
@@ -45,21 +45,17 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
       const request = create(GetOverviewRequestSchema, { withStatus: true });
       const overview = await masters.overview.getOverview(request, scope);
       const status = must(overview.status, "the status was requested");
-      // Masters of version 0.1.0 refuse this call, and have no targets.
-      const offsite = await masters.offsite
-        .getOffsiteState(create(GetOffsiteStateRequestSchema), scope)
-        .catch(ignoringKinds("precondition"));
-      const storage = await masters.fleet
-        .getStorage(create(GetStorageRequestSchema), scope)
-        .catch(ignoringKinds("precondition"));
-      const webhooks = await masters.queries
-        .listWebhookDestinations(create(ListWebhookDestinationsRequestSchema), scope)
-        .catch(ignoringKinds("precondition"));
+      const offsite = await masters.offsite.getOffsiteState(create(GetOffsiteStateRequestSchema), scope);
+      const storage = await masters.fleet.getStorage(create(GetStorageRequestSchema), scope);
+      const webhooks = await masters.queries.listWebhookDestinations(
+        create(ListWebhookDestinationsRequestSchema),
+        scope,
+      );
       const metrics = createMetrics();
       addCluster(gaugeIn(metrics), status, overview);
-      if (storage !== undefined) addStorage(gaugeIn(metrics), storage, status);
-      if (offsite?.listing !== undefined) addOffsite(gaugeIn(metrics), offsite.listing);
-      for (const destination of webhooks?.destinations ?? []) addWebhook(gaugeIn(metrics), destination);
+      addStorage(gaugeIn(metrics), storage, status);
+      if (offsite.listing !== undefined) addOffsite(gaugeIn(metrics), offsite.listing);
+      for (const destination of webhooks.destinations) addWebhook(gaugeIn(metrics), destination);
       return metrics.render();
     },
   };

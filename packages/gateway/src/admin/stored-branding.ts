@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { brandingLimits, HoldfastError, ignoringKinds, logoTooLargeMessage, systemClient, toHex } from "@holdfast/base";
+import { brandingLimits, HoldfastError, logoTooLargeMessage, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { ByteRange, Thumbnails } from "@holdfast/previews";
 import { GetBrandingRequestSchema } from "@holdfast/proto/master/v1/branding";
@@ -67,8 +67,7 @@ export class StoredBranding {
   /** Reads the branding from the masters. Errors: unavailable. */
   async read(signal: AbortSignal): Promise<ShownBranding> {
     const query = this.#deps.masters.queries.getBranding(create(GetBrandingRequestSchema), { signal });
-    // Masters of version 0.1.0 do not know this query, and store no branding.
-    const { name, logoPng } = (await query.catch(ignoringKinds("precondition"))) ?? noBranding;
+    const { name, logoPng } = await query;
     if (logoPng.length === 0) return { ...noBranding, name };
     const logoVersion = hashOf(logoPng).slice(0, 16);
     return { name, logoPng, logoVersion, logoPath: `api/v1/logo?v=${logoVersion}` };

@@ -1,13 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  decodeUtf8,
-  encodeUtf8,
-  HoldfastError,
-  ignoringKinds,
-  ignoringPrecondition,
-  taskActors,
-  toHex,
-} from "@holdfast/base";
+import { decodeUtf8, encodeUtf8, HoldfastError, ignoringPrecondition, taskActors, toHex } from "@holdfast/base";
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
 import {
   GetMailServerRequestSchema,
@@ -49,8 +41,7 @@ export class StoredMailServer {
   /** Returns the stored server, or undefined if there is none or a restore has suspended it. */
   async read(signal: AbortSignal): Promise<MailServer | undefined> {
     const query = this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema), { signal });
-    // Masters of version 0.1.0 do not know this query, and store no mail server.
-    return (await query.catch(ignoringKinds("precondition")))?.server;
+    return (await query).server;
   }
 
   /**

@@ -137,17 +137,6 @@ test("a caller in the past can neither change nor search files, nor choose anoth
   expect(() => callerAt(caller, atMs + 1)).toThrow("pinned");
 });
 
-test("masters that do not report a recorded past are never asked about it", async () => {
-  const { queries } = edge.masters;
-  const getMasterStatus: typeof queries.getMasterStatus = async (request, call) => ({
-    ...(await queries.getMasterStatus(request, call)),
-    recordsPast: false,
-  });
-  const older = { ...edge.masters, queries: { ...queries, getMasterStatus } };
-  const { query } = new Requester(older, callerAt(edge.caller, atMs), edge.scope());
-  await expect(query("resolvePath", { path: "/" })).rejects.toMatchObject({ kind: "precondition" });
-});
-
 test("a link visitor never sees the past", async () => {
   const { link } = await clientOf(edge, LinkService, token()).createLink({ entryId: BigInt(ids.folder) });
   const visitor = visitorOf(must(link, "a link was made"));

@@ -61,10 +61,9 @@ export interface AppPasswords {
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
   /**
    * Returns the date to which a newly created app password or S3 key is pinned, or undefined if the request asked for
-   * none. A leader of an earlier release ignores that wish, in which case this revokes the credential and throws
-   * `precondition`.
+   * none.
    */
-  confirmPinned(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<bigint | undefined>;
+  readPinnedAtMs(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<bigint | undefined>;
   /** Revokes an app password or S3 key at all gateways. Errors: notFound. */
   end(caller: Caller, appPasswordId: string, scope: RequestScope): Promise<void>;
   /** Revokes the app password that the caller signed in with, even if it is restricted. Errors: notFound. */
@@ -111,16 +110,10 @@ export function createAppPasswords(deps: {
       return name;
     },
 
-    async confirmPinned(caller, { name, pinnedAtMs }, scope) {
+    async readPinnedAtMs(caller, { name, pinnedAtMs }, scope) {
       if (pinnedAtMs === undefined) return undefined;
       const created = (await list(caller, scope)).find(({ appPassword }) => appPassword.name === name)?.appPassword;
-      if (created === undefined || created.pinnedAtMs !== undefined) return created?.pinnedAtMs;
-      const requester = new Requester(masters, caller, scope).withNewId(random);
-      await requester.execute("endAppPassword", { tokenSha256: created.tokenSha256 });
-      throw new HoldfastError(
-        "precondition",
-        phrase("History is not available until all machines have been upgraded."),
-      );
+      return created?.pinnedAtMs;
     },
 
     async endOwn(caller, scope) {

@@ -4,7 +4,6 @@ import {
   ByteReader,
   dayMs,
   HoldfastError,
-  ignoringKinds,
   linkClient,
   linkGoneMessage,
   minuteMs,
@@ -14,10 +13,7 @@ import {
   toHex,
 } from "@holdfast/base";
 import { ResolveLinkRequestSchema, type ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
-import {
-  ResolvePublicBucketRequestSchema,
-  ResolvePublicBucketResponseSchema,
-} from "@holdfast/proto/master/v1/public_buckets";
+import { ResolvePublicBucketRequestSchema } from "@holdfast/proto/master/v1/public_buckets";
 import { ForgetAttemptsSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { CorsRule } from "@holdfast/proto/model/v1/objects";
 import { createCache, type Cache } from "@holdfast/runtime";
@@ -157,9 +153,7 @@ export class LinkVisits {
     const { masters, random } = this.#deps;
     const visitorId = idOf(tokenSha256(`${ip} ${client}`));
     const request = create(ResolvePublicBucketRequestSchema, { ...wanted, visitorId: BigInt(visitorId) });
-    // A master of an earlier release does not know the query, and has no public buckets either.
-    const found = await masters.queries.resolvePublicBucket(request, scope).catch(ignoringKinds("precondition"));
-    const link = found ?? create(ResolvePublicBucketResponseSchema);
+    const link = await masters.queries.resolvePublicBucket(request, scope);
     const pass = { visitorId, senderName: "", passwordRevision: 0, unlockedUntilMs: 0 };
     const caller = link.linkId === 0n ? undefined : callerOf({ ...link, isAnonymous: true }, pass, ip);
     return {

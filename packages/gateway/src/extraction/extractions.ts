@@ -64,11 +64,8 @@ export class Extractions {
   /** Starts the next extraction, unless another gateway is faster. Returns whether one was waiting. */
   async #claimNext(): Promise<boolean> {
     const { masters, random, timers, config, signal } = this.#deps;
-    // Masters of version 0.1.0 do not know the query.
-    const next = await masters.queries
-      .getNextExtraction(create(GetNextExtractionRequestSchema), { signal })
-      .catch(ignoringKinds("precondition"));
-    if (next?.order === undefined) return false;
+    const next = await masters.queries.getNextExtraction(create(GetNextExtractionRequestSchema), { signal });
+    if (next.order === undefined) return false;
     const { LeasedExtraction } = await import("./leased-extraction.ts");
     if (masters.isBesideLeader()) await timers.sleep(leaderDelayMs, signal);
     const leaseId = newRequestId(random);

@@ -205,11 +205,7 @@ export class FileSystem {
    * read. Errors: invalidArgument (a folder), dataLoss.
    */
   async open(file: Ref, versionId = currentVersionId): Promise<OpenFile> {
-    const opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
-    // Leaders before feature level 10 do not stop link visitors from reading old versions, so the gateway checks too.
-    if (this.#requester.caller.visitor !== undefined && opened.versionId !== opened.entry.versionId)
-      throw new HoldfastError("notFound", phrase("This version no longer exists."));
-    return opened;
+    return openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
   }
 
   /**

@@ -1,9 +1,8 @@
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
-import { deviceIdOf, HoldfastError, linkActor, must, phrase, userActor } from "@holdfast/base";
+import { deviceIdOf, linkActor, must, userActor } from "@holdfast/base";
 import { CommandSchema, type ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
-import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Random } from "@holdfast/runtime";
 import type { Caller } from "./caller.ts";
@@ -75,20 +74,8 @@ export class Requester {
     const schema: DescMessage = QueryService.method[name as FileQuery].input;
     const request = messageOf(schema, { ...fields, principal: principalOf(this.caller, this.scope) });
     const ask = this.#masters.queries[name] as unknown as (request: Message, scope: RequestScope) => unknown;
-    if (this.caller.access.atMs === undefined) return ask(request, this.scope) as ReturnType<Queries[N]>;
-    return requirePast(this.#masters, this.scope).then(() => ask(request, this.scope)) as ReturnType<Queries[N]>;
+    return ask(request, this.scope) as ReturnType<Queries[N]>;
   };
-}
-
-const knownToRecordPast = new WeakSet<Masters>();
-
-/** A master of an earlier release would ignore the date and answer with the present, so it must never be asked. */
-async function requirePast(masters: Masters, scope: RequestScope): Promise<void> {
-  if (knownToRecordPast.has(masters)) return;
-  const { recordsPast } = await masters.queries.getMasterStatus(create(GetMasterStatusRequestSchema), scope);
-  if (!recordsPast)
-    throw new HoldfastError("precondition", phrase("History is not available until all machines have been upgraded."));
-  knownToRecordPast.add(masters);
 }
 
 /** Returns the options for a command that is sent on behalf of a caller. */

@@ -31,9 +31,8 @@ export async function* searchNewest(
   });
   let newest = create(NewestPageSchema, { limit: Math.min(pageEntries, pageEntriesMax), belowFolderId });
   for (;;) {
-    const { entries, isIncomplete, knowsNewest } = await requester.query("search", { text, filter, newest });
-    // A master from an earlier release ignores `newest`, so its response is treated as incomplete.
-    if (isIncomplete || !knowsNewest)
+    const { entries, isIncomplete } = await requester.query("search", { text, filter, newest });
+    if (isIncomplete)
       throw new HoldfastError("unavailable", phrase("The server is still starting. Search again in a moment."));
     yield* entries.map(listedEntryOf);
     // A page can be short because entries were deleted in the meantime, so only an empty page marks the end.

@@ -6,7 +6,7 @@ type Sentence = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "textPhras
 
 /**
  * Translates the sentence of an activity line or a notification into the given language, and removes the phrases, which
- * clients do not need. Masters running version 0.1.0 send no phrases, so their sentences stay in English.
+ * clients do not need.
  */
 export function translateSentence<T extends Sentence>(line: T, language: Language): T {
   const translate = (phraseJson: string, english: string) =>

@@ -49,10 +49,8 @@ export class Offsite {
   async reencrypt(signal: AbortSignal): Promise<void> {
     const { masters, offsiteWorker } = this.#deps;
     if (offsiteWorker === undefined) return;
-    const state = await masters.offsite
-      .getOffsiteState(create(GetOffsiteStateRequestSchema), { signal })
-      .catch(ignoreOldMasters);
-    for (const target of state?.storedTargets ?? [])
+    const state = await masters.offsite.getOffsiteState(create(GetOffsiteStateRequestSchema), { signal });
+    for (const target of state.storedTargets)
       await (await import("./secrets.ts")).reencrypt(this.#deps, target, signal);
   }
 
@@ -93,8 +91,8 @@ export class Offsite {
   async #claim(worker: OffsiteWorker, leaseId: string): Promise<boolean> {
     const { masters, signal } = this.#deps;
     const request = create(ClaimJobRequestSchema, { machine: worker.machineName(), leaseId });
-    const claim = await masters.offsite.claimJob(request, { signal }).catch(ignoreOldMasters);
-    if (claim?.job === undefined) return false;
+    const claim = await masters.offsite.claimJob(request, { signal });
+    if (claim.job === undefined) return false;
     const isForAnyGateway = claim.job.kind === JobKind.BACKUP && claim.target?.settings?.machine === "";
     const { runLeasedJob } = await import("./leased-job.ts");
     const running: Promise<void> = runLeasedJob(this.#deps, worker, claim).then((hasSucceeded) => {
@@ -105,9 +103,6 @@ export class Offsite {
     return true;
   }
 }
-
-/** Masters of version 0.1.0 do not know the service, and have no targets. */
-const ignoreOldMasters = ignoringKinds("precondition");
 
 function mayHaveJob({ isReset, changes }: WatchResponse): boolean {
   return isReset || changes.some(({ change }) => change.case === "offsiteJobs");

@@ -49,7 +49,6 @@ export async function serveAnonymously(exchange: S3Exchange, operation: Operatio
     caller,
     files: gateway.files(caller, scope),
     payload: { contentSha256: unsignedPayload },
-    mayBeRetried: false,
     // A visitor has no key to check again. The masters recheck the link during a download.
     checkCallerAgain: async () => {},
     recordDownload: () => visit.recordDownload(),

@@ -75,7 +75,7 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
   const requestId = isWrite ? repeatableIdOf(exchange, accessKeyId, payload) : undefined;
   const files = gateway.files(caller, requestId === undefined ? scope : { ...scope, requestId });
   const checkCallerAgain = () => findKey(exchange, accessKeyId);
-  return { ...exchange, caller, files, payload, mayBeRetried: requestId !== undefined, checkCallerAgain };
+  return { ...exchange, caller, files, payload, checkCallerAgain };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { handledElsewhere, ignoringKinds, secondMs } from "@holdfast/base";
+import { handledElsewhere, secondMs } from "@holdfast/base";
 import { GetEncryptionStatusRequestSchema } from "@holdfast/proto/encryption/v1/encryption";
 import type { Clock } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
@@ -45,8 +45,7 @@ export class EncryptionStatus {
 
   async #ask(options: Parameters<Masters["queries"]["getEncryptionStatus"]>[1]): Promise<boolean> {
     const query = this.#masters.queries.getEncryptionStatus(create(GetEncryptionStatusRequestSchema), options);
-    // Masters of version 0.1.0 do not know this query, and their machines do not report their encryption.
-    return (await query.catch(ignoringKinds("precondition")))?.areAllEncrypted === true;
+    return (await query).areAllEncrypted;
   }
 
   #remember(isEncrypted: boolean): void {

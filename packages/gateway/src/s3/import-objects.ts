@@ -1,14 +1,6 @@
 /** Stores the versions and delete markers of an import. See `holdfast.imports.v1.ObjectImportService`. */
 import { create } from "@bufbuild/protobuf";
-import {
-  HoldfastError,
-  ignoringKinds,
-  keptModifiedAtMs,
-  pageKeysMax,
-  tagsCrc32Of,
-  toHex,
-  upgradePendingMessage,
-} from "@holdfast/base";
+import { HoldfastError, ignoringKinds, keptModifiedAtMs, pageKeysMax, tagsCrc32Of, toHex } from "@holdfast/base";
 import type {
   CompleteObjectUploadRequest,
   ImportedItem,
@@ -37,11 +29,10 @@ const examinedUploadsMax = 10;
 /** Matches ETags and checksums, which are later sent in headers and XML without being escaped. */
 const digestPattern = /^[\w+/=.:-]{1,128}$/;
 
-/** Lists versions with their origins. Errors: notFound, precondition (the masters do not support imports yet). */
+/** Lists versions with their origins. Errors: notFound. */
 export async function listOrigins(bucket: Bucket, { prefix, after, afterVersionId, limit }: ListOriginsRequest) {
   const options = { prefix, after, afterVersionId, limit: limit || pageKeysMax, withOrigins: true };
-  const { versions, nextAfter, nextAfterVersionId, hasOrigins } = await bucket.listVersions(options);
-  if (hasOrigins !== true) throw new HoldfastError("precondition", upgradePendingMessage);
+  const { versions, nextAfter, nextAfterVersionId } = await bucket.listVersions(options);
   return { versions, nextAfter, nextAfterVersionId };
 }
 

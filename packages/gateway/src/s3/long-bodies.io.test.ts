@@ -66,14 +66,12 @@ test.each<{ where: string; refusal: string; call: (stated: Buffer) => S3Call }>(
   expect(toHex((await entryOf(where)).sha256)).toBe(hash("sha256", body));
 });
 
-test("a retry is recognised with and without a SHA-256, and other content with the same id is refused", async () => {
+test("a retry is recognised without a SHA-256, and other content with the same id is refused", async () => {
   const headers = { "if-none-match": "*", "amz-sdk-invocation-id": "one" };
   const put = async (client: S3Client, sent: Buffer) =>
     (await client.send("PUT", "/bucket/retried", { body: sent, chunks, headers })).status;
-  await s3.send("PUT", "/bucket/earlier", { body });
   expect(await put(s3, body)).toBe(200);
   expect((await entryOf("retried")).sha256).toHaveLength(0);
-  // A new gateway does not know the cluster's feature level yet, so it computes the SHA-256.
   const second = new S3Client(await http.serveS3({ isSecond: true }), s3.key);
   expect([await put(second, body), await put(s3, body), await put(s3, other)]).toEqual([200, 200, 400]);
 });

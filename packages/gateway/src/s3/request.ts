@@ -28,8 +28,6 @@ export interface S3Request extends S3Exchange {
   /** The caller's files. A `FileSystem` makes only one change, so call `FileSystem.next` for each additional change. */
   readonly files: FileSystem;
   readonly payload: Payload;
-  /** Whether the request id comes from the client, which uses it again if it retries the request. */
-  readonly mayBeRetried: boolean;
   /** Checks that the key is still valid during a long request. Errors: InvalidAccessKeyId, unavailable. */
   readonly checkCallerAgain: () => Promise<unknown>;
   /** Records an anonymous caller's download, once the object has been found. */

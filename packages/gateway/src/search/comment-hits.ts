@@ -1,5 +1,4 @@
 /** Adds the files with a matching comment to the hits of a search. The masters search the comments (ADR 102). */
-import { ignoringKinds } from "@holdfast/base";
 import type { CommentHit } from "@holdfast/proto/master/v1/comments";
 import type { LooseSearch } from "@holdfast/proto/master/v1/search";
 import type { Requester } from "../fs/requester.ts";
@@ -14,9 +13,8 @@ export type CommentHits = ReadonlyMap<bigint, CommentHit>;
 
 /** Asks the masters for the matching comments that the caller may see. Errors: unavailable, cancelled. */
 export async function findComments({ query }: Requester, text: string, loose: LooseSearch): Promise<CommentHits> {
-  // The masters of an earlier release refuse this query, and have no comments.
-  const found = await query("searchComments", { text, loose }).catch(ignoringKinds("precondition"));
-  return new Map(found?.hits.map((hit) => [hit.entryId, hit]));
+  const found = await query("searchComments", { text, loose });
+  return new Map(found.hits.map((hit) => [hit.entryId, hit]));
 }
 
 /**

@@ -67,7 +67,7 @@ test("a paused app password is refused for desktop clients only, with the reason
   expect(await account.status("PROPFIND", account.root)).toBe(207);
 });
 
-test("a report that the masters refuse during an upgrade is not repeated for every request", async () => {
+test("a report that the masters refuse is not repeated for every request", async () => {
   const account = await SyncAccount.create(edge);
   const { masters } = edge.gateway;
   const execute = masters.execute.bind(masters);
@@ -75,7 +75,7 @@ test("a report that the masters refuse during an upgrade is not repeated for eve
   using _refusing = vi.spyOn(masters, "execute").mockImplementation(async (command, options) => {
     if (command.case !== "recordFirstSync") return execute(command, options);
     reportCount++;
-    throw new HoldfastError("precondition", "Not every machine has been upgraded.");
+    throw new HoldfastError("tooBusy", "The leader is busy.");
   });
   for (const name of ["a", "b", "c"]) await account.status("MKCOL", `${account.root}/${name}`, { headers: desktop });
   await expect.poll(() => edge.requests.size).toBe(0);

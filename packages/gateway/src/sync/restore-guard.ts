@@ -6,7 +6,7 @@
  * client until it has been reconnected (ADR 81).
  */
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError, minuteMs, toHex } from "@holdfast/base";
+import { HoldfastError, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
@@ -136,9 +136,7 @@ export class RestoreGuard {
     } catch (thrown) {
       observation.reportedState = FirstSyncState.UNSPECIFIED;
       observation.retryAtMs = clock.monotonicMs() + minuteMs;
-      // The masters refuse the command until the whole cluster has been upgraded.
-      if (!isHoldfastError(thrown, "precondition"))
-        logger.warn("gateway.first_sync_not_recorded", { reason: String(thrown) });
+      logger.warn("gateway.first_sync_not_recorded", { reason: String(thrown) });
     }
   }
 }

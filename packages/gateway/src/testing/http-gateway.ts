@@ -126,7 +126,6 @@ async function damageChunk(
   position: number,
 ): Promise<void> {
   const request = create(GetFileLayoutRequestSchema, {
-    readsExtents: true,
     principal: { kind: { case: "account", value: { userId } } },
     entryId: BigInt(entryId),
   });

@@ -51,8 +51,7 @@ export class Webhooks {
   async #list(): Promise<readonly ListedDestination[]> {
     const { masters, signal } = this.#deps;
     const listing = masters.queries.listWebhookDestinations(create(ListWebhookDestinationsRequestSchema), { signal });
-    // Masters of version 0.1.0 do not know the query, and have no destinations.
-    return (await listing.catch(ignoringKinds("precondition")))?.destinations ?? [];
+    return (await listing).destinations;
   }
 
   #wake(): void {

@@ -1,4 +1,4 @@
-import { eventsToReach, newestFeatureLevel, refuse } from "@holdfast/domain/kernel";
+import { eventsToReach, newestFeatureLevel } from "@holdfast/domain/kernel";
 import { childNamed } from "@holdfast/domain/tree";
 import { beforeEach, describe, expect, it } from "vitest";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
@@ -64,11 +64,6 @@ describe("command handler", () => {
       "varint",
     );
     await expect(master.execute(createFolder(userId, 99, "b"))).rejects.toMatchObject({ kind: "notFound" });
-  });
-
-  it("gives every failed precondition a reason, so that callers can tell it from an older master's", async () => {
-    const decide = () => refuse("precondition", "This is not possible.");
-    await expect(master.handler.submit({ actor: "test", decide })).rejects.toMatchObject({ reason: "Other" });
   });
 
   it("confirms leadership before it refuses", async () => {

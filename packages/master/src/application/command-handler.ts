@@ -245,9 +245,7 @@ export class CommandHandler implements Submitter {
     const index = Math.max((await this.tail?.done) ?? 0, await confirmed);
     if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
     this.counts.refused.add();
-    // Every `precondition` error gets a reason, because callers assume that an error without a reason comes from an
-    // older master. See `isFailedPrecondition`.
-    const { kind, message, phrase, reason = kind === "precondition" ? "Other" : undefined } = decided.error;
+    const { kind, message, phrase, reason } = decided.error;
     throw new HoldfastError(kind, phrase ?? message, { reason });
   }
 

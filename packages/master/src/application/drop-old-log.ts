@@ -1,25 +1,26 @@
 import { isHoldfastError } from "@holdfast/base";
-import { oldestFeatureLevel, readLevel } from "@holdfast/domain/kernel";
+import { clusterTable } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
 import type { StoredTables } from "./stored-tables.ts";
 
 /**
- * Writes a new snapshot file and drops the log entries that it covers, if the tables are at the oldest supported
- * feature level. Call this function before Raft starts.
+ * Writes a new snapshot file and drops the log entries that it covers, if the cluster was created below feature level
+ * 10. Call this function before Raft starts.
  *
- * A cluster that was upgraded to version 0.1.0 can have log entries and a snapshot file from lower feature levels,
- * which this build can't apply. Without this step, a master that joins the cluster or rebuilds its tables would have to
- * apply them. The tables don't show whether a cluster was upgraded to 0.1.0 or created with it, so the log is dropped
- * in both cases.
+ * Such a cluster can still have log entries and a snapshot file from level 9, which this build can't apply. Without
+ * this step, a master that joins the cluster or rebuilds its tables would have to apply them. The tables don't show at
+ * which index the level rose, so the log is dropped at every start.
  */
 export async function dropOldLog(
   { projections, snapshotFile }: StoredTables,
   stateMachine: ProjectionsStateMachine,
   logger: Logger,
 ): Promise<void> {
-  if (readLevel(readerOf(projections)) !== oldestFeatureLevel) return;
+  const cluster = readerOf(projections).get(clusterTable, []);
+  // Only clusters that were created at level 10 or later have an ETag suffix.
+  if (cluster === undefined || (cluster.etagSuffix ?? "") !== "") return;
   const snapshot = await stateMachine.openDurableSnapshot();
   try {
     await snapshotFile.write(snapshot, async () => undefined);

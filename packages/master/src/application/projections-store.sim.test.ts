@@ -48,21 +48,21 @@ describe("the projections' store", () => {
     expect(await all(world, second.store)).toEqual([[4, 4]]);
   });
 
-  it("refuses a folder with a data format from before version 0.1.0", async () => {
+  it("refuses a folder with a data format that is too old", async () => {
     const world = createSimWorld(5);
     const { store, process } = await open(world);
     await world.settle(store.close(), 1000);
     const pointer = new TextEncoder().encode("projections format 11 4e62e638\n");
     await world.settle(replaceFile(process.disk, "/data/projections.current", pointer), 1000);
     process.crash();
-    await expect(open(world)).rejects.toThrow("with version 0.1.0 first");
+    await expect(open(world)).rejects.toThrow("with commit b56f2c7a");
   });
 
-  it("starts with data format 12, and refuses a newer one than it knows", async () => {
+  it("starts with data format 13, and refuses a newer one than it knows", async () => {
     const world = createSimWorld(5);
     const first = await open(world);
     const pointer = await world.settle(first.process.disk.readFile("/data/projections.current"), 1000);
-    expect(new TextDecoder().decode(pointer)).toMatch(/^projections format 12 [0-9a-f]{8}\n$/);
+    expect(new TextDecoder().decode(pointer)).toMatch(/^projections format 13 [0-9a-f]{8}\n$/);
     await world.settle(first.store.raiseFormat(dataFormat + 1), 1000);
     await world.settle(first.store.close(), 1000);
     first.process.crash();

@@ -2,9 +2,10 @@ import { crc32 } from "node:zlib";
 import { HoldfastError, ignoreHoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import {
   dataFormat,
+  formerEmptyDataFormat,
   digestKey,
   oldestDataFormat,
-  requireSupportedLevel,
+  requireSupportedTables,
   rowsIn,
   tooOldError,
 } from "@holdfast/catalogue/format";
@@ -65,7 +66,7 @@ export interface Replacement {
   /**
    * Makes the added rows the active state, durably and atomically. `onSwap` is called at the moment the rows become
    * visible to readers. Throws `precondition` if the replacement was cancelled, `dataLoss` if the rows do not match
-   * their digest, and `invalidArgument` if the rows were written before version 0.1.0.
+   * their digest, and `invalidArgument` if the rows are too old.
    */
   activate(onSwap: () => void): Promise<void>;
   /** Deletes the added rows. Does nothing if the replacement has already been cancelled or activated. */
@@ -108,7 +109,7 @@ export class ProjectionsStore implements KeyValueStore {
     const slot = written?.slot ?? (await findActiveSlot(place));
     const store = await openChecked(place, slot, { mayLackDigest: written === undefined, onDamage });
     try {
-      requireSupportedLevel(readerOf(store), place.data);
+      requireSupportedTables(readerOf(store), place.data);
       const pointer = { slot, format: Math.max(written?.format ?? oldestDataFormat, formatOf(store) ?? 0) };
       requireKnownFormat(place, pointer.format);
       if (pointer.format !== written?.format) await writePointer(place, pointer);
@@ -258,7 +259,7 @@ const pathOf = ({ data }: ProjectionsPlace, slot: Slot): string => `${data}/${sl
 
 /**
  * Opens a folder's store and checks its rows. Set `mayLackDigest` if no pointer file names the folder, because such a
- * folder is either new or was written before version 0.1.0.
+ * folder is either new or too old.
  */
 async function openChecked(
   place: ProjectionsPlace,
@@ -269,7 +270,7 @@ async function openChecked(
   try {
     const isDigestRequired = !mayLackDigest || store.get(digestKey) !== undefined;
     // Check the level first, because opening the store would add a digest, and tables that are too old must not change.
-    if (!isDigestRequired) requireSupportedLevel(readerOf(store), place.data);
+    if (!isDigestRequired) requireSupportedTables(readerOf(store), place.data);
     return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
   } catch (error) {
     // The first error decides whether the tables are rebuilt, so a failure to close must not replace it.
@@ -289,7 +290,7 @@ async function activate(
   { slot, store }: { readonly slot: Slot; readonly store: KeyValueStore },
   onDamage: OnDamage,
 ): Promise<{ readonly checked: CheckedStore; readonly format: number }> {
-  requireSupportedLevel(readerOf(store), `The snapshot or backup for ${place.data}`);
+  requireSupportedTables(readerOf(store), `The snapshot or backup for ${place.data}`);
   await store.write([], { isDurable: true });
   const storedFormat = formatOf(store);
   // Only the empty state has neither a format nor a digest.
@@ -366,7 +367,7 @@ async function readPointer(place: ProjectionsPlace): Promise<Pointer | undefined
 }
 
 function requireKnownFormat({ data }: ProjectionsPlace, format: number): void {
-  if (format < oldestDataFormat) throw tooOldError(data);
+  if (format < formerEmptyDataFormat) throw tooOldError(data);
   if (format <= dataFormat) return;
   throw new HoldfastError(
     "invalidArgument",

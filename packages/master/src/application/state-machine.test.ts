@@ -1,7 +1,7 @@
 import { encodeBatch } from "@holdfast/domain";
-import { featureLevels, oldestFeatureLevel, type DomainEvent } from "@holdfast/domain/kernel";
-import { readerOf, tableKey } from "@holdfast/domain/store";
-import { entryTable, folderSumsTable } from "@holdfast/domain/tree";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
+import { entryTable } from "@holdfast/domain/tree";
 import { createRecordingLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex } from "@holdfast/raft";
 import { createMemoryStore } from "@holdfast/runtime/sim";
@@ -68,23 +68,12 @@ describe("state machine", () => {
   it("refuses a log that begins below the oldest supported feature level", async () => {
     const machine = open();
     const founded = { kind: "clusterInitialised", clusterId: "c", chunkSizeBytes: 1024, replication: 1 } as const;
-    const applying = machine.apply([entry(1, [founded, { kind: "featureLevelRaised", level: 8 }])], at(1));
-    await expect(applying).rejects.toThrow("with version 0.1.0 first");
+    const applying = machine.apply([entry(1, [founded, { kind: "featureLevelRaised", level: 9 }])], at(1));
+    await expect(applying).rejects.toThrow("with commit b56f2c7a");
     expect(machine.appliedIndex()).toBe(0);
   });
 
-  it.each([
-    [oldestFeatureLevel, 1],
-    [featureLevels.isolation, undefined],
-  ])("recounts at a restart only while an earlier release may have written (level %i)", async (level, folderCount) => {
-    const store = createMemoryStore();
-    await open(store).apply([entry(1, [account, folder(2), { kind: "featureLevelRaised", level }])], at(1));
-    await store.write([{ key: tableKey(folderSumsTable, [1]), value: undefined }]);
-    await open(store).apply([], at(2));
-    expect(readerOf(store).get(folderSumsTable, [1])?.folderCount).toBe(folderCount);
-  });
-
-  it("keeps the data readable by the previous version until the feature level is raised", async () => {
+  it("raises the data format to that of the feature level", async () => {
     const formats = { format: 12, raiseFormat: async (format: number) => void (formats.format = format) };
     const machine = new ProjectionsStateMachine({
       store: createMemoryStore(),
@@ -92,9 +81,7 @@ describe("state machine", () => {
       pause: async () => undefined,
       formats,
     });
-    await machine.apply([entry(1, [account])], at(1));
-    expect(formats.format).toBe(12);
-    await machine.apply([entry(2, [{ kind: "featureLevelRaised", level: 10 }])], at(2));
+    await machine.apply([entry(1, [{ kind: "featureLevelRaised", level: 10 }])], at(1));
     expect(formats.format).toBe(13);
   });
 

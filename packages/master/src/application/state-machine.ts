@@ -1,13 +1,12 @@
 import { assert, isHoldfastError, must } from "@holdfast/base";
 import { formatOfLevel, requireSupportedLevel } from "@holdfast/catalogue/format";
-import { featureLevels, hasLevel, progressTable } from "@holdfast/domain/kernel";
+import { progressTable } from "@holdfast/domain/kernel";
 import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { ApplyError } from "./apply-error.ts";
 import type { StateHashes } from "./state-hashes.ts";
-import { areSumsFilled, fillSums } from "./fill-sums.ts";
 import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
@@ -68,7 +67,6 @@ export class ProjectionsStateMachine implements StateMachine {
   private readonly options: ProjectionsOptions;
   private readonly listeners = new Set<AppliedListener>();
   private readonly replacedListeners = new Set<ReplacedListener>();
-  private hasFilledSums = false;
   private readonly writtenListeners: (() => void)[] = [];
   private readonly voidIndexes = new Set<number>();
   readonly snapshots?: SnapshotSupport;
@@ -90,7 +88,6 @@ export class ProjectionsStateMachine implements StateMachine {
         replacing.forget();
         this.applied = index;
         this.voidIndexes.clear();
-        this.hasFilledSums = false;
         for (const listener of this.replacedListeners) listener(index);
         for (const listener of this.writtenListeners) listener();
       },
@@ -138,7 +135,6 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   async apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void> {
-    if (!this.areSumsCurrent()) await this.fillSums();
     let start = 0;
     while (start < entries.length) {
       const { buffer, end } = this.foldStep(entries, start);
@@ -188,20 +184,6 @@ export class ProjectionsStateMachine implements StateMachine {
 
   obsoleteThroughIndex(): LogIndex | undefined {
     return this.logObsoleteThrough;
-  }
-
-  private async fillSums(): Promise<void> {
-    await fillSums(this.options.store);
-    this.hasFilledSums = true;
-  }
-
-  /**
-   * Returns true if the stored usage sums are up to date. Below feature level 10, the sums may be stale, because a
-   * release that does not count metadata may have written to the tables since the sums were computed.
-   */
-  private areSumsCurrent(): boolean {
-    const tables = readerOf(this.options.store);
-    return areSumsFilled(tables) && (this.hasFilledSums || hasLevel(tables, featureLevels.isolation));
   }
 
   /** Applies the next few entries to a buffer. This is synchronous, so readers never see an entry half applied. */

@@ -107,7 +107,7 @@ export class StateAuditor {
       const client = this.#options.network.client(QueryService, address);
       return await client.getStateHashes(create(GetStateHashesRequestSchema), { timeoutMs: answerTimeoutMs });
     } catch (error) {
-      // The other master is down, or runs a version that does not support this request. The request is repeated later.
+      // The other master is down. The request is repeated later.
       return ignoreHoldfastError(error);
     }
   }

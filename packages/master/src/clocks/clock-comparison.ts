@@ -32,11 +32,10 @@ interface Answer {
   readonly id: number;
   readonly master: Master | undefined;
   /**
-   * How far the other master's clock is ahead of this machine's monotonic clock, or undefined if that master's version
-   * does not report its time. The wall clock is not a suitable reference, because it may be adjusted while answers are
-   * outstanding.
+   * How far the other master's clock is ahead of this machine's monotonic clock. The wall clock is not a suitable
+   * reference, because it may be adjusted while answers are outstanding.
    */
-  readonly baseMs: number | undefined;
+  readonly baseMs: number;
 }
 
 /**
@@ -127,7 +126,7 @@ export class ClockComparison {
     const ownBaseMs = machine.wallMs() - machine.monotonicMs();
     const known = answers
       .filter(({ id }) => peers.some((peer) => peer.id === id))
-      .map(({ id, baseMs = ownBaseMs }) => ({ id, offsetMs: baseMs - ownBaseMs }));
+      .map(({ id, baseMs }) => ({ id, offsetMs: baseMs - ownBaseMs }));
     const correctionMs = agreedOffsetMs(
       known.map(({ offsetMs }) => offsetMs),
       peers.length + 1,
@@ -158,7 +157,7 @@ export class ClockComparison {
       const { master, clockMs } = await client.getMasterStatus(create(GetMasterStatusRequestSchema), { timeoutMs });
       // The other clock was read about halfway through the call.
       const baseMs = Number(clockMs) - (askedMs + machine.monotonicMs()) / 2;
-      return { id, master, baseMs: clockMs === 0n ? undefined : baseMs };
+      return { id, master, baseMs };
     } catch (error) {
       return ignoreHoldfastError(error);
     }

@@ -14,7 +14,6 @@ import { createReplicationController, type ReplicationControllerOptions } from "
 import { createDamagedController } from "./damaged/controller.ts";
 import { createFeatureLevelController } from "./feature-level/controller.ts";
 import type { FleetProgress } from "./fleet-progress.ts";
-import { createFolderHeightsController } from "./folder-heights-controller.ts";
 import { createFullDiskController, type FullDiskControllerOptions } from "./full-disk-controller.ts";
 import { createGarbageController, type GarbageControllerOptions } from "./garbage/controller.ts";
 import { createGauges } from "./gauges.ts";
@@ -74,7 +73,6 @@ export function createControllers(options: ControllersOptions): readonly Control
     createDamagedController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createRemovedController({ ...steps, intervalMs: preset.garbageIntervalMs }),
     createThinningController({ ...steps, intervalMs: preset.purgeIntervalMs }),
-    createFolderHeightsController({ ...steps, intervalMs: preset.purgeIntervalMs }),
     createTrashExpiryController({ ...steps, timers }),
     new LifecycleController({ ...steps, timers }),
     ...[...controllerRules].map(([name, rules]) =>

@@ -1,8 +1,6 @@
 import { assert, dayMs } from "@holdfast/base";
-import { orderedCount } from "@holdfast/domain/store";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
-import { unindexVersions } from "@holdfast/domain/testing/unindex-versions";
-import { evictableSet, versionTable } from "@holdfast/domain/tree";
+import { versionTable } from "@holdfast/domain/tree";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
@@ -23,10 +21,7 @@ async function startThinning() {
         inlineContent: Uint8Array.of(number),
       }),
     );
-  for (let entryId = parentId + 1; entryId <= parentId + 300; entryId++) unindexVersions(world.tables, entryId);
   const store = createMemoryStore();
-  for (let tag = 1; tag <= versionTable.tag; tag++)
-    await store.write(world.view.rowsOf(tag).map(([key, value]) => ({ key, value })));
   const submitter: Submitter = {
     submit: async ({ decide }) => {
       const decided = decide(world.tables, world.context);
@@ -38,6 +33,7 @@ async function startThinning() {
   const clock = { wallMs: () => world.atMs, monotonicMs: () => world.atMs };
   const controller = createThinningController({ intervalMs: 1000, store, submitter, clock });
   const leftAfterStep = async () => {
+    await store.write(world.view.all().map(([key, value]) => ({ key, value })));
     await controller.step(() => true);
     return world.view.rowsOf(versionTable.tag).length;
   };
@@ -52,9 +48,8 @@ async function startThinning() {
 }
 
 test("reaches every file in limited steps, and again after its pause", async () => {
-  const { world, userId, pass, scan } = await startThinning();
+  const { pass, scan } = await startThinning();
   expect(await scan()).toEqual([600, 600]);
-  expect(orderedCount(world.tables, evictableSet(userId))).toBe(300);
   pass(31);
   expect(await scan()).toEqual([350, 300]);
 });
@@ -89,5 +84,5 @@ test("versions that were saved while the clock was years behind are not deleted 
   }
   world.fold([{ kind: "lifecycleTimeNoted" }]);
   world.behindMs = 0;
-  expect(await scan()).toEqual([353, 303]);
+  expect(await scan()).toEqual([355, 303]);
 });

@@ -3,7 +3,7 @@ import { decideThinVersions } from "@holdfast/domain/files";
 import { confirmedDateMs } from "@holdfast/domain/history";
 import { dateOf, type BatchTime, type Decision } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
-import { decideIndexVersions, entryTable, protectedMs, recentPeriod } from "@holdfast/domain/tree";
+import { entryTable, protectedMs, recentPeriod } from "@holdfast/domain/tree";
 import { tableRange } from "../indexes/table-range.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
@@ -15,8 +15,7 @@ const restMs = hourMs;
 
 /**
  * Deletes old file versions according to their age. The controller slowly scans all entries, so it needs no index of
- * its own. If it finds versions that an earlier Holdfast release stored, it also adds them to the eviction index, which
- * is used when a quota is full. Ages are measured at the last confirmed date, so a clock that jumps ahead deletes nothing.
+ * its own. Ages are measured at the last confirmed date, so a clock that jumps ahead deletes nothing.
  */
 export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,
@@ -44,8 +43,6 @@ export function createThinningController(
       }
       for (const entryId of entryIds) {
         const decide = (tables: TableReader, time: BatchTime): Decision => {
-          const indexed = decideIndexVersions(tables, entryId);
-          if (indexed.events.length > 0) return indexed;
           // Versions that were saved while the clock was behind look too old, but its correction is a recent gap.
           const dateMs = recentPeriod(tables, dateOf(time), protectedMs).startMs + protectedMs;
           return decideThinVersions(tables, entryId, confirmedDateMs(tables, dateMs));

@@ -201,9 +201,8 @@ export class FleetObserver {
     observed.lastHeartbeatMs = nowMs;
     observed.load = report.load;
     observed.details = report.details;
-    // A node that runs an older Holdfast version does not report its clock, in which case the value is 0.
-    const clockMs = report.details?.clockMs ?? 0;
-    observed.clockAheadMs = clockMs === 0 ? 0 : Math.round(clockMs - this.#dateMs());
+    const clockMs = report.details?.clockMs;
+    observed.clockAheadMs = clockMs === undefined ? 0 : Math.round(clockMs - this.#dateMs());
     return "accepted";
   }
 

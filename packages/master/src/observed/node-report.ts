@@ -49,7 +49,7 @@ export interface NodeDetails {
   readonly activeFetchCount: number;
   /** The progress of each chunk that the node is fetching. */
   readonly fetches: readonly { readonly chunkId: number; readonly fetchedBytes: number }[];
-  /** The time on the node's clock. Nodes that run an older version send 0. */
+  /** The time on the node's clock. */
   readonly clockMs: number;
   /** The scrub status, which the leader only passes on to the cluster status. */
   readonly scrub?: ScrubStatus | undefined;
@@ -105,9 +105,9 @@ export interface NodeLatency {
   readonly readP95TenthMs: number;
   readonly writeBytesPerSecond: number;
   readonly readBytesPerSecond: number;
-  /** Undefined if the node's version does not report it. */
+  /** Undefined if the heartbeat does not include it. */
   readonly busyPermille?: number;
-  /** The 99th percentile of reads and writes together. Undefined if the node's version does not report it. */
+  /** The 99th percentile of reads and writes together. Undefined if the heartbeat does not include it. */
   readonly p99TenthMs?: number | undefined;
 }
 

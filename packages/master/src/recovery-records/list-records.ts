@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { toHex } from "@holdfast/base";
 import { recordedPrefixes, watchedPrefixes } from "@holdfast/domain";
 import { compactedTable, holdersOf } from "@holdfast/domain/changes";
-import { featureLevels, hasLevel, idFloorCounter, readCounter, readLevel } from "@holdfast/domain/kernel";
+import { isInitialised, idFloorCounter, readCounter, readLevel } from "@holdfast/domain/kernel";
 import { parseTableKey, readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   changeJournalTable,
@@ -101,7 +101,7 @@ async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncG
   if (!isFull && !hasChanges && from.versionId >= to.versionId) return;
   const builder = new RecoveryRecordBuilder(tables);
   const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
-  const hasRows = to.changeNumber !== undefined && hasLevel(tables, featureLevels.isolation);
+  const hasRows = to.changeNumber !== undefined && isInitialised(tables);
   if (isFull && hasRows)
     for (const prefix of [...recordedPrefixes, ...watchedPrefixes])
       for await (const [key, value] of rowsWithPrefix(snapshot, prefix)) yield [builder.row(key, value)];
@@ -126,10 +126,8 @@ async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncG
 }
 
 async function* allEntries(snapshot: Snapshot, builder: RecoveryRecordBuilder): AsyncGenerator<RecordsOfRow> {
-  // Earlier releases would mistake an older version's record for a file's record.
-  const withListedVersions = hasLevel(readerOf(snapshot), featureLevels.isolation);
   for await (const [[entryId], entry] of tableRange(snapshot, entryTable))
-    yield builder.record(entryId, entry, { withListedVersions });
+    yield builder.record(entryId, entry, { withListedVersions: true });
 }
 
 /**

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { concatBytes, must } from "@holdfast/base";
-import { newestFeatureLevel, readLevel, type DomainCommand, type DomainEvent } from "@holdfast/domain/kernel";
+import type { DomainCommand, DomainEvent } from "@holdfast/domain/kernel";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { commitPacked, compactInto, packedFileBytes } from "@holdfast/domain/testing/pack-commands";
 import { entryTable, etagOf } from "@holdfast/domain/tree";
@@ -130,15 +130,6 @@ it.each([
     ["6", 2n, 0],
     ["7", 2n, packedFileBytes],
   ]);
-});
-
-it("keeps the feature level of a backup, unless newer recovery records are used", async () => {
-  const { store, tables, stateMachine: machine } = new TestMaster();
-  await applyWithoutLog({ store, machine }, new DomainWorld(9).history.slice(0, 2), 1);
-  await recoverFiles({ store, machine }, () => each([]), Date.UTC(2027, 0));
-  expect(readLevel(tables)).toBe(9);
-  await recoverFiles({ store, machine }, () => each([record(10n, 5n, "x")]), Date.UTC(2027, 0));
-  expect(readLevel(tables)).toBe(newestFeatureLevel);
 });
 
 it("hides names without the secret; a damaged or torn record costs only itself", async () => {

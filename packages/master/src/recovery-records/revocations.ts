@@ -5,7 +5,7 @@
 import { minuteMs } from "@holdfast/base";
 import { changesAccess } from "@holdfast/domain";
 import { listMachines } from "@holdfast/domain/cluster";
-import { featureLevels, hasLevel, type DomainCommand, type DomainEvent } from "@holdfast/domain/kernel";
+import type { DomainCommand, DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { bucketLinksOf, lastChangeNumber } from "@holdfast/domain/tree";
 import type { Logger } from "@holdfast/observability";
@@ -113,7 +113,7 @@ export class RevocationTracker {
     const { clock, logger } = this.#options;
     const changeNumber = lastChangeNumber(this.#tables);
     const isRecorded = (): boolean => this.#recordedByMajority() >= changeNumber;
-    if (!hasLevel(this.#tables, featureLevels.isolation) || isRecorded()) return;
+    if (isRecorded()) return;
     this.#lastRevocation = changeNumber;
     this.#notify();
     this.#stalledSinceMs ??= clock.monotonicMs();

@@ -5,7 +5,7 @@
 import type { SuspensionReason } from "@holdfast/base";
 import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "@holdfast/domain/accounts";
 import { isCertain, listMachines } from "@holdfast/domain/cluster";
-import { featureLevels, hasLevel, type DomainEvent } from "@holdfast/domain/kernel";
+import type { DomainEvent } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import { positionOf } from "../recovery-records/recorded-state.ts";
@@ -25,8 +25,6 @@ export interface AccessVerdict {
 export function judgeRestored(tables: TableReader, { position, flaw, machines }: RecoveredAccess): AccessVerdict {
   const suspension = flaw ?? (machines.length > 1 ? "unverified" : undefined);
   const revocations = suspension === undefined ? revokeJoinTokens(tables) : suspendAccess(tables, suspension);
-  if (suspension === undefined && !hasLevel(tables, featureLevels.isolation))
-    return { suspension, events: revocations };
   const witnesses = flaw === undefined ? witnessesAmong(machines) : [];
   const { idFloor, changeNumber } = position;
   // Even intact records can lack the last second of changes to files.
@@ -47,7 +45,7 @@ export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undef
 /** Returns the verdict for a cluster's only master when no data has been lost. */
 export function judgeLossless(tables: TableReader): AccessVerdict {
   const noted = { kind: "recoveryNoted", ...positionOf(tables), witnesses: [] } as const;
-  return { suspension: undefined, events: hasLevel(tables, featureLevels.isolation) ? [noted] : [] };
+  return { suspension: undefined, events: [noted] };
 }
 
 /**

@@ -1,14 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { dayMs, HoldfastError, isHoldfastError, ok, taskActors } from "@holdfast/base";
 import { describeRollback, isCertain, nextIdFloor, rollbackTable } from "@holdfast/domain/cluster";
-import {
-  clusterTable,
-  featureLevels,
-  hasLevel,
-  idFloorCounter,
-  readCounter,
-  type DomainEvent,
-} from "@holdfast/domain/kernel";
+import { clusterTable, idFloorCounter, readCounter, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
@@ -167,11 +160,9 @@ export class RollbackGuard {
   }
 
   async #checkOwnFolder({ evidence, clear }: FolderRollback): Promise<void> {
-    const isComplete = this.#options.raft.status().isReadyLeader
-      ? await this.#handle(evidence, this.#startIndex)
-      : await this.#reportToLeader(evidence);
+    if (this.#options.raft.status().isReadyLeader) await this.#handle(evidence, this.#startIndex);
+    else await this.#reportToLeader(evidence);
     this.#isUnchecked = false;
-    if (!isComplete) return;
     await clear();
     this.#own = undefined;
   }
@@ -188,11 +179,8 @@ export class RollbackGuard {
     raft.skipToTerm((observed.nodeTerm + termMargin) as Term);
   }
 
-  /**
-   * Sends the evidence to the leader, and returns whether the leader has handled it completely. Throws `notLeader` or
-   * `unavailable`.
-   */
-  async #reportToLeader(evidence: RollbackEvidence): Promise<boolean> {
+  /** Sends the evidence to the leader, and waits until it has been handled. Throws `notLeader` or `unavailable`. */
+  async #reportToLeader(evidence: RollbackEvidence): Promise<void> {
     const { raft, network } = this.#options;
     const { leader, id } = raft.status();
     const address = leader === undefined || leader === id ? undefined : raft.addressOf(leader);
@@ -206,7 +194,6 @@ export class RollbackGuard {
     const isAhead =
       raft.status().appliedIndex >= answer.index && readCounter(this.#tables, idFloorCounter) < answer.idFloor;
     if (isAhead) await raft.setAside("the other masters were rolled back to an earlier state");
-    return answer.isComplete;
   }
 
   /** Answers a follower whose folder may have been rolled back. Throws `notLeader` or `unavailable`. */
@@ -216,43 +203,36 @@ export class RollbackGuard {
     await raft.readIndex();
     // A follower's report begins a new epoch only if an administrator has declared the rollback. In all other cases,
     // only the follower is affected, and it catches up from the leader.
-    const isComplete = evidence !== RollbackEvidence.FLAG || (await this.#handle(evidence, lastIndex));
+    if (evidence === RollbackEvidence.FLAG) await this.#handle(evidence, lastIndex);
     const index = BigInt(raft.status().appliedIndex);
     const idFloor = BigInt(readCounter(this.#tables, idFloorCounter));
-    return create(ReportRollbackResponseSchema, { isComplete, index, idFloor });
+    return create(ReportRollbackResponseSchema, { index, idFloor });
   }
 
   /**
-   * Begins a new epoch and records the rollback, unless this has already happened since log index `sinceIndex`. Returns
-   * false if the cluster's feature level is still too low to record the rollback. Throws `unavailable` if the current
-   * term is no longer `term`. Errors from `Submitter.submit` are passed on.
+   * Begins a new epoch and records the rollback, unless this has already happened since log index `sinceIndex`. Throws
+   * `unavailable` if the current term is no longer `term`. Errors from `Submitter.submit` are passed on.
    */
-  #handle(evidence: RollbackEvidence, sinceIndex: number, term?: number): Promise<boolean> {
+  #handle(evidence: RollbackEvidence, sinceIndex: number, term?: number): Promise<void> {
     const { store, clock, logger } = this.#options;
     const commit = (eventsFor: (tables: TableReader) => readonly DomainEvent[]) => this.#commit(eventsFor, term);
     return this.#lock.run(async () => {
-      if (this.#tables.get(clusterTable, []) === undefined) return true;
+      if (this.#tables.get(clusterTable, []) === undefined) return;
       const last = this.#tables.get(rollbackTable, []);
       const noted = last !== undefined && last.index > sinceIndex ? last : undefined;
-      if (noted !== undefined && (isCertain(noted.evidence) || !isCertain(evidence))) return true;
-      const canNote = hasLevel(this.#tables, featureLevels.isolation);
+      if (noted !== undefined && (isCertain(noted.evidence) || !isCertain(evidence))) return;
       const hasEpoch = noted !== undefined || this.#epochIndex > sinceIndex;
-      if (hasEpoch && !canNote) return false;
       this.#isBeginningEpoch = true;
       try {
         // Committing an empty batch waits for all changes in flight, so that the tables no longer change afterwards.
         await commit(() => []);
         const epoch = hasEpoch ? [] : await recoveryEvents(store, nextIdFloor(this.#tables, clock.wallMs()));
-        await commit((tables) => [
-          ...epoch,
-          ...(canNote ? judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch }) : []),
-        ]);
+        await commit((tables) => [...epoch, ...judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch })]);
       } finally {
         this.#isBeginningEpoch = false;
       }
       const { title, cause } = describeRollback(evidence);
       logger.warn("master.rolled_back", { message: `${title}. ${cause}. Sync clients may have to be reconnected.` });
-      return canNote;
     });
   }
 

@@ -25,7 +25,7 @@ export class AttemptFence {
    * that is still waiting can send the command again.
    */
   check(requestId: string, attempt: CallAttempt | undefined): bigint | undefined {
-    // Nodes and the gateways of version 0.1.0 do not describe their attempts.
+    // Nodes do not describe their attempts.
     if (attempt === undefined) return undefined;
     const term = this.#leaderTerm();
     // The command handler redirects the caller to the leader.

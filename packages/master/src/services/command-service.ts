@@ -147,7 +147,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const result = await submit(options, command, {
       requestId,
       fingerprint: fingerprintOf(command),
-      alwaysStoresOutcome: alwaysStoresOutcome(readerOf(store), command),
+      alwaysStoresOutcome: alwaysStoresOutcome(command),
       actor,
       decide(tables, context) {
         const decided = decide(tables, command, principal, { ...context, comparison, mayStage });
@@ -161,8 +161,6 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const hasEntry = principal.kind !== "cluster" && command.kind !== "commitFile" && entryId !== 0;
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, entryId) : undefined,
-      // Gateways running version 0.1.0 send command groups only after seeing this flag, so the master still sets it.
-      takesGroups: true,
       takesStaged: mayStage,
       tag: storedEtag(readerOf(store), result.outcome),
       index: BigInt(result.index),

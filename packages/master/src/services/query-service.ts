@@ -17,7 +17,6 @@ import {
   type Slices,
 } from "@holdfast/domain/kernel";
 import { readerOf, type ByteView, type TableReader } from "@holdfast/domain/store";
-import { isRecordingPast } from "@holdfast/domain/tree";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -301,7 +300,6 @@ function masterStatus(options: QueryServiceOptions, tables: TableReader): GetMas
     isCurrent: options.raft.isCurrent() && (status.isReadyLeader || options.mayReadAsFollower()),
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     stateHash: progress.stateHash,
-    recordsPast: isRecordingPast(tables),
     clockMs: BigInt(Math.floor(options.machine.wallMs())),
   });
 }

@@ -14,10 +14,7 @@ import { plainOf } from "@holdfast/proto/plain";
 export function principalFromWire(wire: WirePrincipal | undefined, fields: object, access: () => Resources): Principal {
   if (wire === undefined) {
     if ("userId" in fields && !isPermittedByGateway(access()))
-      throw new HoldfastError(
-        "denied",
-        "The request does not identify its sender. Nothing was changed. Upgrade gateways that are older than version 0.1.0.",
-      );
+      throw new HoldfastError("denied", "The request does not identify its sender. Nothing was changed.");
     return { kind: "cluster" };
   }
   const { kind } = plainOf(PrincipalSchema, wire);
@@ -29,9 +26,6 @@ export function principalFromWire(wire: WirePrincipal | undefined, fields: objec
   }
   // A kind of principal that was added in a later version must not be mistaken for the cluster.
   if (wire.$unknown !== undefined && wire.$unknown.length > 0)
-    throw new HoldfastError(
-      "denied",
-      "This master does not support this kind of sender. Nothing was changed. Upgrade the master.",
-    );
+    throw new HoldfastError("denied", "This master does not support this kind of sender. Nothing was changed.");
   return { kind: "cluster" };
 }

@@ -4,7 +4,7 @@ import { endSpanAfter, failureOf, type Span, type Tracer } from "@holdfast/obser
 import type { CallContext } from "../service.ts";
 import type { IncomingCall } from "./call.ts";
 
-/** The name of the header that identifies the client's span. Servers of version 0.1.0 ignore it. */
+/** The name of the header that identifies the client's span. */
 export const traceparentHeader = "traceparent";
 
 /** Starts the client's span for a call to the server at host:port. */

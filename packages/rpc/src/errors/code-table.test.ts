@@ -32,16 +32,6 @@ test.each([
   expect(fromWireError(status, "x", undefined).kind).toBe(kind);
 });
 
-test("an unknown method gives the same explanation, even if version 0.1.0 words the error", () => {
-  const sent = new HoldfastError(
-    "precondition",
-    "the other side does not know this request; is it of another version?",
-  );
-  const { status, message, detail } = toWireError(sent, "r1");
-  for (const error of [fromWireError(status, message, detail), fromWireError(grpcStatus.unimplemented, "", undefined)])
-    expect([error.kind, error.message]).toEqual(["precondition", expect.stringContaining("upgraded every machine")]);
-});
-
 test("the cause is never sent, and a very long message is truncated", () => {
   const error = new HoldfastError("diskFailed", "x".repeat(100_000), { cause: new Error("/secret/path") });
   const { detail, message } = toWireError(error, "r1");

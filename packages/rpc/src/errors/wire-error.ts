@@ -1,20 +1,12 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import {
-  decodePhrase,
-  encodePhrase,
-  errorReasonOf,
-  HoldfastError,
-  phrase,
-  stackOf,
-  toHex,
-  upgradePendingMessage,
-} from "@holdfast/base";
+import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, phrase, stackOf, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
+import { versionMismatch } from "../protocol-version.ts";
 import { codeByKind, errorKindFromWire, errorKindToWire, grpcStatus } from "./code-table.ts";
 
-/** Name of the header with the request id. */
+/** Name of the header with the request id. Every build of Holdfast sends it with every call. */
 export const requestIdHeader = "holdfast-request-id";
 /** Name of the trailer with the `ErrorDetail`. */
 export const errorTrailer = "holdfast-error-bin";
@@ -25,8 +17,6 @@ const messageLengthMax = 2048;
  * trailers, and the error is then shown in English.
  */
 const phraseLengthMax = 2048;
-/** The message with which version 0.1.0 refuses a method that it lacks. Users would not understand it. */
-const formerUnknownMethodMessage = "the other side does not know this request; is it of another version?";
 
 export interface WireError {
   readonly status: number;
@@ -72,7 +62,6 @@ export function fromWireError(status: number, message: string, detail: Uint8Arra
   if (detail !== undefined) {
     try {
       const sent = fromBinary(ErrorDetailSchema, detail);
-      if (sent.message === formerUnknownMethodMessage) return unknownMethod();
       const { kind, phraseJson, requestId, leaderAddress, reason } = sent;
       return new HoldfastError(errorKindFromWire(kind), decodePhrase(phraseJson) ?? sent.message, {
         requestId,
@@ -91,7 +80,8 @@ export function fromWireError(status: number, message: string, detail: Uint8Arra
     case grpcStatus.resourceExhausted:
       return new HoldfastError("tooLarge", `A message exceeds the size limit: ${message}`);
     case grpcStatus.unimplemented:
-      return unknownMethod();
+      // Only the builds from before protocol versions refuse a path without a message.
+      return message === "" ? versionMismatch() : unknownMethod();
     default:
       return new HoldfastError(
         "unavailable",
@@ -105,9 +95,9 @@ export function noAnswerInTime(): HoldfastError {
   return new HoldfastError("deadline", "The request timed out. It may or may not have been carried out.");
 }
 
-/** The error of a call to a method that the server does not implement, because it runs an older version. */
+/** The error of a call to a method that the server does not implement. */
 export function unknownMethod(): HoldfastError {
-  return new HoldfastError("precondition", upgradePendingMessage);
+  return new HoldfastError("precondition", "The server at this address does not handle this kind of request.");
 }
 
 export interface IncidentPorts {

@@ -25,7 +25,7 @@ export async function unlockData(dataPath: string, options: UnlockOptions): Prom
 export async function encryptIfRequired(
   dataPath: string,
   options: Omit<NewFolderOptions, "cluster">,
-  askCluster: (() => Promise<PrepareJoinResponse | undefined>) | undefined,
+  askCluster: (() => Promise<PrepareJoinResponse>) | undefined,
 ): Promise<void> {
   const { encrypt, noEncrypt, restore } = options.settings;
   refuseConverting(dataPath);
@@ -40,11 +40,6 @@ export async function encryptIfRequired(
     return (await import("./new-folder.ts")).acceptRestoreKey(dataPath, { ...options, cluster: undefined });
   }
   const cluster = await askCluster?.();
-  if (encrypt && askCluster !== undefined && cluster === undefined)
-    throw new HoldfastError(
-      "invalidArgument",
-      "This cluster's version of Holdfast does not support encryption. Nothing was changed. Upgrade its machines first.",
-    );
   if (encrypt || cluster?.isEncryptionInUse === true)
     await (await import("./new-folder.ts")).encryptNewFolder(dataPath, { ...options, cluster });
 }

@@ -63,7 +63,7 @@ export class MachineHealth {
     return explainUnready({
       exitedNames: processes().flatMap(({ plan, state }) => (state === "running" ? [] : [plan.name])),
       haveNodesJoined: reporter.readiness?.haveNodesJoined === true,
-      leader: await leaderAnswerOf(machine),
+      leader: leaderAnswerOf(machine),
       gateway,
     });
   }
@@ -83,10 +83,8 @@ export class MachineHealth {
   }
 }
 
-async function leaderAnswerOf(machine: RunningMachine): Promise<LeaderAnswer> {
-  const { readiness } = machine.reporter;
+function leaderAnswerOf({ reporter: { readiness } }: RunningMachine): LeaderAnswer {
   if (readiness === undefined) return { kind: "none" };
-  if (readiness.verdict === undefined) return { kind: "olderVersion", roles: await askAll(machine, "/readyz") };
   return { kind: "verdict", notReadyReason: readiness.verdict.notReadyReason };
 }
 

@@ -12,7 +12,6 @@ const ready: RunningFacts = {
 test.each<[string, Partial<RunningFacts>]>([
   ["with a gateway", {}],
   ["without a gateway", { gateway: undefined }],
-  ["under a leader of version 0.1.0", { leader: { kind: "olderVersion", roles: [{ name: "node-1", answer: ok }] } }],
 ])("a machine %s can be ready", (_name, facts) => expect(explainUnready({ ...ready, ...facts })).toBeUndefined());
 
 test.each<[string, Partial<RunningFacts>]>([
@@ -20,7 +19,6 @@ test.each<[string, Partial<RunningFacts>]>([
   ["No leader has answered", { leader: { kind: "none" } }],
   ["has not joined the cluster", { haveNodesJoined: false }],
   ["Still copying.", { leader: { kind: "verdict", notReadyReason: "Still copying." } }],
-  ["node-1 is not responding", { leader: { kind: "olderVersion", roles: [{ name: "node-1", answer: undefined }] } }],
   ["The gateway is not responding", { gateway: { answer: undefined } }],
   ["The gateway is not ready: No nodes.", { gateway: { answer: { isOk: false, text: "No nodes.\n" } } }],
 ])('a machine is not ready with the reason "%s"', (reason, facts) =>

@@ -5,12 +5,7 @@ export type RoleAnswer = { readonly isOk: boolean; readonly text: string } | und
 export type LeaderAnswer =
   | { readonly kind: "none" }
   /** `notReadyReason` is empty if the leader has no objection. */
-  | { readonly kind: "verdict"; readonly notReadyReason: string }
-  /** The leader runs version 0.1.0, which does not judge readiness. The roles' own answers are used instead. */
-  | {
-      readonly kind: "olderVersion";
-      readonly roles: readonly { readonly name: string; readonly answer: RoleAnswer }[];
-    };
+  | { readonly kind: "verdict"; readonly notReadyReason: string };
 
 /** The facts about a machine whose roles have been started. */
 export interface RunningFacts {
@@ -33,13 +28,9 @@ export function explainUnready({ exitedNames, haveNodesJoined, leader, gateway }
   if (leader.kind === "none")
     return "No leader has answered this machine yet. A majority of the masters must be online.";
   if (!haveNodesJoined) return "A node on this machine has not joined the cluster yet.";
-  if (leader.kind === "verdict" && leader.notReadyReason !== "") return leader.notReadyReason;
-  const roles = [
-    ...(leader.kind === "olderVersion" ? leader.roles : []),
-    ...(gateway === undefined ? [] : [{ name: "The gateway", answer: gateway.answer }]),
-  ];
-  const unready = roles.find(({ answer }) => answer?.isOk !== true);
-  if (unready === undefined) return undefined;
-  const { name, answer } = unready;
-  return answer === undefined ? `${name} is not responding yet.` : `${name} is not ready: ${answer.text.trim()}`;
+  if (leader.notReadyReason !== "") return leader.notReadyReason;
+  if (gateway === undefined) return undefined;
+  const { answer } = gateway;
+  if (answer === undefined) return "The gateway is not responding yet.";
+  return answer.isOk ? undefined : `The gateway is not ready: ${answer.text.trim()}`;
 }

@@ -1,13 +1,6 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import {
-  decodeJoinToken,
-  HoldfastError,
-  ignoringKinds,
-  isOnLoopback,
-  presetNames,
-  type JoinToken,
-} from "@holdfast/base";
+import { decodeJoinToken, HoldfastError, isOnLoopback, presetNames, type JoinToken } from "@holdfast/base";
 import type { PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import { spareCopies } from "@holdfast/runtime/node";
 import { clusterOfAuthority } from "@holdfast/trust";
@@ -100,17 +93,13 @@ export async function joinCluster(
 }
 
 /**
- * Asks the token's cluster whether a new machine must encrypt its data folder. Returns undefined if the cluster's version
- * does not support encryption. Nothing is written. Errors: `denied`, `unavailable`, `precondition`.
+ * Asks the token's cluster whether a new machine must encrypt its data folder. Nothing is written.
+ * Errors: `denied`, `unavailable`, `precondition`.
  */
-export async function askAboutEncryption(
-  token: JoinToken,
-  signal: AbortSignal,
-): Promise<PrepareJoinResponse | undefined> {
+export async function askAboutEncryption(token: JoinToken, signal: AbortSignal): Promise<PrepareJoinResponse> {
   const link = openLeaderLink(await authorityOf(token), "", () => token.masterAddresses);
   try {
-    // A master of version 0.1.0 does not know this method.
-    return await link.prepareJoin(token.secret, signal).catch(ignoringKinds("precondition"));
+    return await link.prepareJoin(token.secret, signal);
   } finally {
     await link.close();
   }

@@ -48,8 +48,7 @@ export interface ReporterOptions {
 
 /** The leader's answer to the question whether this machine is ready. */
 interface ReportedReadiness {
-  /** Undefined if the leader runs version 0.1.0. */
-  readonly verdict: ReadinessVerdict | undefined;
+  readonly verdict: ReadinessVerdict;
   /** Whether the question named all running nodes. */
   readonly haveNodesJoined: boolean;
 }
@@ -148,7 +147,8 @@ export class Reporter {
     // The copy of the backup key is stored before the machine reports ready, because the next machine may then be lost.
     if (answer.backupKey !== undefined) await backups.keepKeys(backupKeys, answer.backupKey, answer.backupRecipient);
     await diskKey?.obey(answer.diskKey, answer.backupRecipient);
-    this.readiness = runningNodes && { verdict: answer.readiness, haveNodesJoined: !runningNodes.includes(undefined) };
+    this.readiness = runningNodes &&
+      answer.readiness && { verdict: answer.readiness, haveNodesJoined: !runningNodes.includes(undefined) };
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
     this.#options.records.onAnswer(
       { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },
@@ -193,7 +193,8 @@ export class Reporter {
   }
 
   #explain(error: unknown): string {
-    if (!isHoldfastError(error, "unavailable", "notLeader", "deadline")) return errorMessageOf(error);
+    if (!isHoldfastError(error, "unavailable", "notLeader", "deadline") || error.reason === "VersionMismatch")
+      return errorMessageOf(error);
     const addresses = this.#options.roles.masterAddresses.join(", ");
     return `No leader was found at ${addresses}. Waiting for a majority of the masters to come online. If they are lost or their addresses have changed, see ${helpPages.recovery}.`;
   }

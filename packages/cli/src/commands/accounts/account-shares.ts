@@ -55,7 +55,7 @@ export async function askAboutShares(
   given: { readonly shares: "keep" | "revoke" | undefined; readonly yes?: boolean },
   { output, terminal }: CommandContext,
 ): Promise<boolean> {
-  // Disabling an account must work even when this request fails, for example during an upgrade.
+  // Disabling an account must work even when this request fails.
   const shares = await accountSharesOf(session, user).catch((error: unknown) => {
     output.note(`The shares of ${user.email} could not be loaded. ${toHoldfastError(error).message}`);
     return undefined;

@@ -51,7 +51,6 @@ export const appPasswordCreate = defineCommand({
       ...request,
       bypassesTrash: given.bypassTrash,
     });
-    await confirmPinned(session, request, pinnedAtMs);
     output.document({ name: given.name, password, pinnedAtMs });
     output.line(password);
     if (!output.isJson)
@@ -116,7 +115,6 @@ export const s3KeyCreate = defineCommand({
       ...request,
       mayLockObjects: given.allowObjectLock,
     });
-    await confirmPinned(session, request, pinnedAtMs);
     output.document({
       name,
       accessKeyId,
@@ -196,19 +194,6 @@ async function prepareCreation(given: {
   const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
   const times = { lifetimeMs: BigInt(expires), ...(at !== undefined && { pinnedAtMs: BigInt(at) }) };
   return { session, request: { name, isReadOnly, mayDeletePermanently, folderId, ...times } };
-}
-
-/** A server of an earlier release ignores `--at`. Its credential would show the current files, so it is revoked. */
-async function confirmPinned(
-  session: Session,
-  request: { readonly name: string; readonly pinnedAtMs?: bigint },
-  pinnedAtMs: bigint | undefined,
-): Promise<void> {
-  if (request.pinnedAtMs === undefined || pinnedAtMs !== undefined) return;
-  const { appPasswords } = await session.security.listAppPasswords({});
-  for (const { name, appPasswordId } of appPasswords)
-    if (name === request.name) await session.security.endAppPassword({ appPasswordId });
-  throw new HoldfastError("precondition", "This server does not support --at. Ask an administrator to upgrade it.");
 }
 
 function notePinned(output: Output, pinnedAtMs: bigint | undefined): void {

@@ -1,6 +1,5 @@
 import { counted, isHoldfastError, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
-import { isUnknownRequest } from "../../call-errors.ts";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { formatTable, formatTime, withOwnCommands } from "../../output.ts";
@@ -34,9 +33,8 @@ export async function readSuspendedIds(session: Session): Promise<ReadonlySet<st
     const { credentials } = await withRetries(() => session.security.listSuspended({}));
     return new Set(credentials.map(({ credentialId }) => credentialId));
   } catch (error) {
-    // Two failures are expected. An older master or gateway does not support this request, but it never suspends
-    // anything either. An app password is denied this request, but must still be able to list shares.
-    if (isHoldfastError(error, "precondition", "denied") || isUnknownRequest(error)) return new Set();
+    // An app password is denied this request, but must still be able to list shares.
+    if (isHoldfastError(error, "denied")) return new Set();
     throw error;
   }
 }

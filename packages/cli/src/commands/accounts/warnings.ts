@@ -1,6 +1,5 @@
 import { isHoldfastError, must } from "@holdfast/base";
 import { WarningService, type Warning } from "@holdfast/proto/rewind/v1/warnings";
-import { isUnknownRequest } from "../../call-errors.ts";
 import { defineCommand } from "../../command.ts";
 import { formatTime, isoTime, printable, withOwnCommands, type Output } from "../../output.ts";
 import type { Profile } from "../../profile.ts";
@@ -21,9 +20,9 @@ export async function noteWarnings(profile: Profile, output: Output): Promise<vo
     const [newest] = (await edgeClient(WarningService, profile).listWarnings({})).warnings;
     if (newest !== undefined) output.note(`Warning: ${sentenceOf(newest)} Run "holdfast warnings ls" to respond.`);
   } catch (error) {
-    // Guests, app passwords for one folder and older servers have no warnings. The notice must also not fail a command
+    // Guests and app passwords for one folder have no warnings. The notice must also not fail a command
     // that has done its work, and the next command shows it again.
-    if (!isHoldfastError(error) && !isUnknownRequest(error)) throw error;
+    if (!isHoldfastError(error)) throw error;
   }
 }
 

@@ -36,13 +36,12 @@ export const adminStatus = defineCommand({
     const session = await openSession();
     const { status, overview } = await readSnapshot(session);
     const fleet = await readFleet(session);
-    // A cluster of an earlier version reports no class, and does not know the query.
-    const storage = status.storageClass === "" ? undefined : await readStorage(session);
+    const storage = await readStorage(session);
     output.document({
       ...statusDocument(status),
       ...overviewDocument(overview),
       ...fleetDocument(fleet, status),
-      storage: storage && storageDocument(storage),
+      storage: storageDocument(storage),
     });
     const sentences = [
       offlineSentence(overview) + healthSentence(status),
@@ -50,8 +49,8 @@ export const adminStatus = defineCommand({
       toleranceText(overview),
       ...status.cautions,
       repairSentence(status),
-      storage === undefined ? "" : storageSentence(storage),
-      conversionSentence(storage?.conversion),
+      storageSentence(storage),
+      conversionSentence(storage.conversion),
       diskSpaceSentence(status),
       freeSpaceSentence(overview),
       ...fleetSentences(fleet, status),

@@ -1,6 +1,5 @@
 import { counted, findByEmail, HoldfastError, listWords } from "@holdfast/base";
 import type { Guest } from "@holdfast/proto/master/v1/guests";
-import { isUnknownRequest } from "../../call-errors.ts";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { formatTable, formatTime, isoTimeIfSet } from "../../output.ts";
@@ -24,12 +23,7 @@ export async function confirmGuests(
 ): Promise<string[]> {
   const { entryId, path, who, isConfirmed } = request;
   const ask = () => session.guests.previewInvitation({ entryId, granteeNames: [...who] });
-  const preview = await withRetries(ask).catch((error: unknown) => {
-    // An older gateway does not support this request, and has no guests.
-    if (!isUnknownRequest(error)) throw error;
-  });
-  if (preview === undefined) return [];
-  const { outsideEmails, newEmails, isOff, canSendEmails } = preview;
+  const { outsideEmails, newEmails, isOff, canSendEmails } = await withRetries(ask);
   if (newEmails.length === 0 || (isConfirmed && !isOff)) return outsideEmails;
   const unknown = `There is no account for ${listWords(newEmails)}.`;
   const linkAdvice = `To send a public link instead, run: holdfast share link "${path}"`;

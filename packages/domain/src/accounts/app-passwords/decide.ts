@@ -2,7 +2,6 @@ import { dayMs, equalBytes, ok, phrase, utf8Length, type Phrase, type Result } f
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { accountDisabled, decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
@@ -38,7 +37,7 @@ export function decideCreateAppPassword(
   if (!bypassesTrash) return decided(event);
   if (!mayDeletePermanently)
     return invalid(phrase("An app password can only bypass the trash if it is allowed to delete files permanently."));
-  return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, bypassesTrash });
+  return decided({ ...event, bypassesTrash });
 }
 
 /**
@@ -58,7 +57,7 @@ export function decideCreateS3Key(
   const event = { kind: "s3KeyCreated", ...fields.value, mayDeletePermanently, accessKeyId, sealedSecret } as const;
   if (command.mayLockObjects !== true) return decided(event);
   if (command.isReadOnly) return invalid(phrase("A read-only S3 key can't have the Object Lock permission."));
-  return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, mayLockObjects: true });
+  return decided({ ...event, mayLockObjects: true });
 }
 
 /** Stores the secret of an S3 key after it has been re-encrypted. Does nothing if the S3 key has been revoked. */

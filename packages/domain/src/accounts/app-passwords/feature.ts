@@ -40,7 +40,7 @@ export const appPasswordsFeature = [
   }),
   defineCommand("resealS3Key", { ...accountCommand, since: "first", decide: decideResealS3Key }),
   defineCommand("endAppPassword", { ...accountCommand, since: "first", decide: decideEndAppPassword }),
-  defineCommand("recordFirstSync", { ...accountCommand, since: "isolation", decide: decideRecordFirstSync }),
+  defineCommand("recordFirstSync", { ...accountCommand, since: "first", decide: decideRecordFirstSync }),
 
   defineEvent("appPasswordCreated", {
     ...unannounced,
@@ -70,7 +70,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("firstSyncRecorded", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveFirstSyncRecorded,
     describe: () => "The progress of a desktop client's first sync was recorded",
   }),

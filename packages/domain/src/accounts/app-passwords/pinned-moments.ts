@@ -1,6 +1,6 @@
 /** The rules for app passwords and S3 keys that read the files as they were at one moment (ADR 108). */
 import { asAccount, HoldfastError, isoSecondText, ok, phrase, type Result } from "@holdfast/base";
-import { isRecordingPast, momentAt, recordedPastTable, type Moment } from "../../tree/places/moments.ts";
+import { momentAt, recordedPastTable, type Moment } from "../../tree/places/moments.ts";
 import { rootIdOf } from "../../tree/past/past-paths.ts";
 import { openPast } from "../../tree/past/past-view.ts";
 import { findMoment } from "../../tree/past/past.ts";
@@ -44,8 +44,7 @@ export function pinMoment(
   if (event.pinnedAtMs === undefined) return {};
   const pinnedAtMs = Math.min(event.pinnedAtMs, dateOf(context));
   orderedInsert(tables, pinnedMomentsSet, oldestFirstKey(pinnedAtMs, event.tokenSha256));
-  const moment = isRecordingPast(tables) ? momentAt(tables, pinnedAtMs) : undefined;
-  return { pinnedAtMs, momentFingerprint: moment && fingerprintOf(moment) };
+  return { pinnedAtMs, momentFingerprint: fingerprintOf(momentAt(tables, pinnedAtMs)) };
 }
 
 /** Stops protecting the versions that a revoked credential showed. */

@@ -64,7 +64,7 @@ function describeBrandingSet({ name, logoPng }: EventOf<"brandingSet">): string 
 /** The organisation's name and logo, which gateways show in the web app, on public links and in e-mails (ADR 105). */
 export const brandingFeature = [
   defineCommand("setBranding", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ name, logoPng }) => [name, logoPng?.length],
     access: permittedByGateway,
@@ -73,7 +73,7 @@ export const brandingFeature = [
 
   defineEvent("brandingSet", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveBrandingSet,
     describe: describeBrandingSet,
     changes: () => [{ kind: "branding" }],

@@ -38,7 +38,7 @@ const sliceRows = 500;
 /** Guests (ADR 103). They sign in and are removed with the commands of other accounts. */
 export const guestsFeature = [
   defineCommand("inviteGuests", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, granteeIds, granteeNames, role, guestEmails }) => [
       entryId,
@@ -51,7 +51,7 @@ export const guestsFeature = [
     decide: decideInviteGuests,
   }),
   defineCommand("setGuestPolicy", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     alwaysStoresOutcome: true,
     identify: ({ isOff }) => [isOff],
@@ -62,7 +62,7 @@ export const guestsFeature = [
 
   defineEvent("guestConverted", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveGuestConverted,
     describe: ({ userId }, tables) => `Guest ${userName(tables, userId)} converted into a full account`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -71,7 +71,7 @@ export const guestsFeature = [
   }),
   defineEvent("guestPolicySet", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: (tables, { isOff }) => tables.set(guestPolicyTable, [], { isOff }),
     describe: ({ isOff }) => `Guest access turned ${isOff ? "off" : "on"}`,
     changes: () => [{ kind: "account", userId: 0 }],

@@ -1,4 +1,4 @@
-import { asAccount, dayMs, featureLevels, must, roles } from "@holdfast/base";
+import { asAccount, dayMs, must, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { createUser, DomainWorld, startUpload } from "../../testing/domain-world.ts";
@@ -10,8 +10,8 @@ import { dailyInvitationsMax } from "../users/attempts.ts";
 const kim = "kim@client.example";
 const passwordHash = "$argon2id$v=19$hash";
 
-function setUp(level?: number) {
-  const world = new DomainWorld(level);
+function setUp() {
+  const world = new DomainWorld();
   const [ann, bob] = [world.user("ann@example.org"), world.user("bob@example.org")];
   const folderId = world.folder(ann.userId, ann.rootId, "Drafts");
   const invitation = (guestEmails: readonly string[], role: Role = roles.editor): CommandOf<"inviteGuests"> => ({
@@ -48,11 +48,6 @@ test("an invitation creates one guest for each new address, and a refusal create
   const emails = [" Kim@Client.example", kim, "bob@example.org", "jo@müller.example", "jo@xn--mller-kva.example"];
   expect(world.must(invitation(emails)).invitedEmails).toEqual([kim, "jo@müller.example"]);
   expect(world.ask({ kind: "cluster" }, "listGuests", {}).guests).toHaveLength(2);
-});
-
-test("guests cannot be invited until every machine is upgraded", () => {
-  const { world, invitation } = setUp(featureLevels.isolation - 1);
-  expect(world.run(invitation([kim]))).toBe("precondition");
 });
 
 test("an account can send only a limited number of invitations in a day", () => {

@@ -13,13 +13,13 @@ import { confirmation, evolveCredentialsConfirmed } from "./confirm.ts";
 import { listSuspended } from "./list-suspended.ts";
 import { evolveAccessResumed, evolveAccessSuspended, evolveRecordsCompared, evolveRecoveryNoted } from "./suspend.ts";
 
-const suspensionEvent = { ...unannounced, since: "isolation" } as const;
+const suspensionEvent = { ...unannounced, since: "first" } as const;
 const changesAllShares = () => [{ kind: "access", granteeId: 0 } as const];
 
 /** Suspension of credentials after a restore that may have lost revocations, and their confirmation (ADR 80). */
 export const suspensionFeature = [
   defineCommand("confirmSuspended", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ credentialIds }) => [credentialIds],
     access: ({ credentialIds }) => ({ confirmed: confirmation(credentialIds) }),

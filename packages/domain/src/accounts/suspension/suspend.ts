@@ -6,7 +6,6 @@ import { beginLostSharesPeriod, endLostSharesPeriod } from "../../tree/access/lo
 import { notificationCounter } from "../../tree/notifications.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { eventsToReach, featureLevels } from "../../kernel/feature-level.ts";
 import { addToCounter, idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
 import { isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
@@ -39,7 +38,7 @@ interface Ancestry {
 /** How many positions are kept. `evolve` depends on this value, so it must never change. */
 const positionsMax = 100;
 
-/** The history of recoveries. The table's only row is created by the first recovery at feature level 10. */
+/** The history of recoveries. The table's only row is created by the first recovery. */
 export const ancestryTable = defineTable({
   name: "ancestry",
   tag: 0x95,
@@ -52,14 +51,14 @@ export const ancestryTable = defineTable({
   }),
 });
 
-/** Returns the id floor of the current epoch, or undefined if there has been no recovery at feature level 10. */
+/** Returns the id floor of the current epoch, or undefined if there has been no recovery. */
 export function lastRecoveryIdFloor(tables: TableReader): number | undefined {
   return tables.get(ancestryTable, []) === undefined ? undefined : readCounter(tables, idFloorCounter);
 }
 
 /**
  * Returns the id floor of the last epoch that began with a restore, a recovery from a surviving master or a confirmed
- * rollback. Returns undefined if there has been none at feature level 10.
+ * rollback. Returns undefined if there has been none.
  */
 export function lastLossyIdFloor(tables: TableReader): number | undefined {
   return tables.get(ancestryTable, [])?.lossyIdFloor;
@@ -84,7 +83,6 @@ export function isLater(one: LogPosition, other: LogPosition): boolean {
  */
 export function suspendAccess(tables: TableReader, reason: SuspensionReason): readonly DomainEvent[] {
   return [
-    ...eventsToReach(tables, featureLevels.isolation),
     { kind: "accessSuspended", reason, exemptUserId: oldestAdminId(tables) },
     ...revokeJoinTokens(tables),
     ...endAllOffers(tables),

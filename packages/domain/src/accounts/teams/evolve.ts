@@ -8,7 +8,6 @@ import { reindexName } from "../../tree/access/share-indexes.ts";
 import { deletedTeamFolderTable } from "../../tree/places/team-folders.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { noteId } from "../../kernel/state.ts";
 import { currentEpoch } from "../../kernel/suspension.ts";
 import { teamOf, teamsSet, usersTable, type UserRecord } from "../../kernel/users.ts";
@@ -76,8 +75,7 @@ export function evolveTeamFolderRemoved(
   tables.delete(usersTable, [teamId]);
   forgetCommentUsage(tables, teamId);
   orderedRemove(tables, teamsSet, idKey(teamId));
-  if (hasLevel(tables, featureLevels.isolation))
-    tables.set(deletedTeamFolderTable, [event.rootEntryId], { atMs: context.atMs });
+  tables.set(deletedTeamFolderTable, [event.rootEntryId], { atMs: context.atMs });
   passFilesToHeir(tables, { ...event, userId: teamId }, context);
 }
 

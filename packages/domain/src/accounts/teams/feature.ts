@@ -66,7 +66,7 @@ export const teamsFeature = [
     decide: decideChangeTeamFolder,
   }),
   defineCommand("setEditorLinks", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     alwaysStoresOutcome: true,
     identify: ({ entryId, editorsMayLink }) => [entryId, editorsMayLink],
@@ -103,7 +103,7 @@ export const teamsFeature = [
   }),
   defineEvent("editorLinksSet", {
     ...teamEvent,
-    since: "isolation",
+    since: "first",
     passesLocks: true,
     evolve: evolveEditorLinksSet,
     describe: ({ teamId, editorsMayLink }, tables) =>

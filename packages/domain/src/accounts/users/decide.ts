@@ -2,7 +2,6 @@ import { dayMs, equalBytes, normaliseEmail, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, notFound, notInitialised, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import { accountsByEmail, personOf, type Account } from "../../kernel/users.ts";
@@ -122,6 +121,10 @@ export function decideIssueSetupToken(
       "AlreadySetUp",
     );
   }
-  const issuer = hasLevel(tables, featureLevels.isolation) ? context.actor : undefined;
-  return decided({ kind: "setupTokenIssued", tokenSha256, expiresAtMs: context.atMs + lifetimeMs, issuer });
+  return decided({
+    kind: "setupTokenIssued",
+    tokenSha256,
+    expiresAtMs: context.atMs + lifetimeMs,
+    issuer: context.actor,
+  });
 }

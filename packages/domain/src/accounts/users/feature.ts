@@ -84,7 +84,7 @@ export const usersFeature = [
   }),
   defineCommand("inviteUser", { ...accountCommand, since: "first", decide: decideInviteUser }),
   defineCommand("changeUser", { ...accountCommand, since: "first", decide: decideChangeUser }),
-  defineCommand("setLanguage", { ...accountCommand, since: "isolation", decide: decideSetLanguage }),
+  defineCommand("setLanguage", { ...accountCommand, since: "first", decide: decideSetLanguage }),
   defineCommand("disableUser", { ...accountCommand, since: "first", decide: decideDisableUser }),
   defineCommand("removeUser", { ...accountCommand, since: "first", decide: decideRemoveUser }),
   defineCommand("endAccountShares", {
@@ -131,7 +131,7 @@ export const usersFeature = [
   }),
   defineEvent("userEmailChanged", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveUserEmailChanged,
     describe: ({ email }) => `${email} took over the account of the first S3 key`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -158,7 +158,7 @@ export const usersFeature = [
   }),
   defineEvent("languageSet", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveLanguageSet,
     describe: (event, tables) => `Language of ${userName(tables, event.userId)} changed`,
   }),

@@ -3,7 +3,6 @@ import { compareBytes, dayMs, hourMs, userIdOfActor } from "@holdfast/base";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { locate } from "../../tree/places/locate.ts";
-import { isRecordingPast } from "../../tree/places/moments.ts";
 import { changerOf } from "../../kernel/changer.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -31,7 +30,7 @@ export function countChange(tables: Tables, event: CountedEvent, context: Evolve
   // Drafts, restores and background work have no user as their actor.
   if (userIdOfActor(context.actor) === undefined) return;
   const entry = tables.get(entryTable, [event.entryId]);
-  if (entry === undefined || !isHarmful(event, entry) || !isRecordingPast(tables)) return;
+  if (entry === undefined || !isHarmful(event, entry)) return;
   const changer = changerOf(context);
   const { userId, deviceId } = changer;
   if (writerKindOf(deviceId) === "rewind") return;

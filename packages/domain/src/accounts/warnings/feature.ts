@@ -33,14 +33,14 @@ import { audienceOf, writeWarning } from "./state.ts";
 /** The warning about mass changes (ADR 108). */
 export const warningsFeature = [
   defineCommand("disconnectDevice", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ warningId }) => [warningId],
     access: ({ warningId }) => ({ session: ownSession, addressed: ownWarning(warningId) }),
     decide: (tables, _command, { addressed }) => decideDisconnectDevice(tables, addressed),
   }),
   defineCommand("dismissWarning", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ warningId, mutes }) => [warningId, mutes],
     access: ({ warningId }) => ({ session: ownSession, addressed: ownWarning(warningId) }),
@@ -49,7 +49,7 @@ export const warningsFeature = [
 
   defineEvent("warningRaised", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveWarningRaised,
     describe: ({ userId, ownerId }, tables) =>
       `Warning sent because ${userName(tables, userId)} changed many files of ${userName(tables, ownerId)}`,
@@ -68,20 +68,20 @@ export const warningsFeature = [
   }),
   defineEvent("warningClosed", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveWarningClosed,
     describe: ({ warningId }) => `Warning ${warningId} about mass changes closed`,
     changes: ({ audienceIds }, tables) => reloads(tables, audienceIds),
   }),
   defineEvent("warningExpired", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: (tables, { warningId }) => writeWarning(tables, warningId, undefined),
     describe: ({ warningId }) => `Warning ${warningId} about mass changes expired`,
   }),
   defineEvent("tallyReviewed", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveTallyReviewed,
     describe: ({ userId }, tables) => `The count of the files that ${userName(tables, userId)} changed was reviewed`,
   }),

@@ -9,7 +9,6 @@ import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
-import { isRecordingPast } from "../../tree/places/moments.ts";
 import { clusterActorId, lifecycleActorId, visitorActorId } from "./actors.ts";
 import { withItem } from "./merge-items.ts";
 import { noteAction } from "./recent-actions.ts";
@@ -47,12 +46,11 @@ export function recordActivity(tables: Tables, event: DomainEvent, context: Evol
     if (action === undefined) continue;
     const actorId = action.actorId ?? actorIdOf(tables, { actor: context.actor, event, action }, declared);
     if (actorId === undefined) continue;
-    const isUndoable = isRecordingPast(tables);
-    const { userId = 0, deviceId = 0 } = isUndoable ? changerOf(context) : {};
+    const { userId, deviceId } = changerOf(context);
     const changer = { changerId: userId || undefined, deviceId: deviceId || undefined };
     const attributed = { ...action, kind: rule.kind, actorId, ...changer };
     store(tables, attributed, context, declared.activityKinds);
-    if (isUndoable) noteAction(tables, attributed, context);
+    noteAction(tables, attributed, context);
   }
 }
 

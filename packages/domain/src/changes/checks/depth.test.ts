@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, oldestFeatureLevel, must } from "@holdfast/base";
+import { asAccount, must } from "@holdfast/base";
 import { beforeEach, describe, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
@@ -16,8 +16,8 @@ const userId = 1;
 let world: DomainWorld;
 let rootId: number;
 
-function start(level?: number): void {
-  world = new DomainWorld(level);
+function start(): void {
+  world = new DomainWorld();
   ({ rootId } = world.user());
 }
 beforeEach(() => start());
@@ -117,25 +117,7 @@ test("a listing can omit the ancestors, so that listing a whole tree does not re
 });
 
 describe("folders of an earlier release", () => {
-  beforeEach(() => start(oldestFeatureLevel));
-  const upgrade = () => world.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);
   const idsThrough = (lastId: number) => Array.from({ length: lastId }, (_, position) => position + 1);
-
-  test("are measured while they are in use, and large ones cannot be moved deeper until then", () => {
-    const [a, b, c] = [chain("a", 40), chain("b", 30), chain("c", 5)];
-    for (let number = 0; number < 220; number++) world.folder(userId, b.topId, `wide ${number}`);
-    const [nextId = 0] = nextIds(world.tables, "entry");
-    upgrade();
-    expect(world.run(move(b.topId, a.bottomId))).toBe("precondition");
-    world.fold([{ kind: "foldersMeasured", folderIds: idsThrough(50), throughId: 50 }]);
-    world.must(move(c.topId, b.bottomId));
-    world.folder(userId, b.bottomId - 3, "new");
-    trash(a.bottomId);
-    world.fold([{ kind: "foldersMeasured", folderIds: idsThrough(nextId - 1).slice(50), throughId: nextId - 1 }]);
-    expect(heightOf(world.tables, b.topId)).toBe(35);
-    world.must(move(b.topId, a.bottomId - 1));
-    expect(heightOf(world.tables, rootId)).toBe(1 + 39 + 35);
-  });
 
   test("can be protected, listed, moved out and deleted at any depth", () => {
     const depth = 6000;
@@ -159,7 +141,6 @@ describe("folders of an earlier release", () => {
       world.fold([{ kind: "versionLockSet", entryId: fileId, versionId: fileId, hasLegalHold, isBypassed: false }]);
     hold(true);
     hold(false);
-    upgrade();
 
     const account = asAccount(userId);
     expect(world.ask(account, "getTree", { entryIds: [BigInt(topId)] }).entries).toHaveLength(depth + 1);

@@ -8,7 +8,6 @@ import type { TableReader } from "../../store/tables.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { heightOf } from "../../tree/entries/heights.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { folderSumsTable } from "../../tree/usage/usage.ts";
 
 /** The greatest depth at which a folder can be created or placed. A folder at this depth can hold files. */
 export const folderDepthMax = 255;
@@ -45,8 +44,7 @@ export function checkDepth(target: Target, levelCount: number): Refused | undefi
 export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: Target): Refused | undefined {
   // A trashed entry has no ancestors, but may always be restored into a root folder.
   if (target.ancestorIds.length < Math.max(1, subtree.ancestorIds.length)) return undefined;
-  const levelCount = levelsOf(tables, subtree, folderDepthMax - target.ancestorIds.length);
-  return levelCount === undefined ? notMeasuredYet : checkDepth(target, levelCount);
+  return checkDepth(target, levelsOf(tables, subtree));
 }
 
 /**
@@ -55,9 +53,7 @@ export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: 
  * allowed it, does not prevent the removal.
  */
 export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused | undefined {
-  const levelCount = levelsOf(tables, root, inheritedDepthMax);
-  if (levelCount === undefined) return notMeasuredYet;
-  if (levelCount !== inheritedDepthMax + 1) return undefined;
+  if (levelsOf(tables, root) !== inheritedDepthMax + 1) return undefined;
   return refuse(
     "precondition",
     phrase(
@@ -67,20 +63,7 @@ export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused
   );
 }
 
-/**
- * Returns the number of folder levels in a subtree, or undefined if the subtree has not been measured yet. If the
- * subtree contains at most `enough` folders, the folder count is returned instead, as an upper bound on the number of
- * levels.
- */
-function levelsOf(tables: TableReader, { entryId, entry }: Subtree, enough: number): number | undefined {
-  if (entry.kind !== entryKind.folder) return 0;
-  const folderCount = 1 + (tables.get(folderSumsTable, [entryId])?.folderCount ?? 0);
-  return folderCount <= Math.max(1, enough) ? folderCount : heightOf(tables, entryId);
+/** Returns the number of folder levels in a subtree, which is 0 for a file. */
+function levelsOf(tables: TableReader, { entryId, entry }: Subtree): number {
+  return entry.kind === entryKind.folder ? heightOf(tables, entryId) : 0;
 }
-
-const notMeasuredYet = refuse(
-  "precondition",
-  phrase(
-    "A folder with this many subfolders can't be moved deeper until every machine has been upgraded and the cluster has measured its folders. Try again later.",
-  ),
-);

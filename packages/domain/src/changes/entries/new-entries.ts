@@ -1,6 +1,5 @@
 import {
   checkModifiedAt,
-  featureLevels,
   must,
   ok,
   sharedWithMeId,
@@ -14,7 +13,6 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
@@ -92,7 +90,7 @@ export function createNestedFolders(
   if (problem !== undefined) return problem;
   const firstId = must(first.value.outcome.entryId, "a folder has an id");
   const lastId = firstId + folders.length - 1;
-  const isCountedOnce = folders.length > singleFoldersMax && hasLevel(tables, featureLevels.isolation);
+  const isCountedOnce = folders.length > singleFoldersMax;
   draft.add(
     folders.map((folder, position) => {
       const entryId = firstId + position;
@@ -146,8 +144,7 @@ export function chooseName(
 
 /** Returns whether a name is reserved for a virtual folder, which is the case in every person's root folder. */
 export function isReserved(tables: TableReader, parentId: number, name: string): boolean {
-  if (name !== sharedWithMeName && (name !== teamFoldersName || !hasLevel(tables, featureLevels.isolation)))
-    return false;
+  if (name !== sharedWithMeName && name !== teamFoldersName) return false;
   const owner = tables.get(usersTable, [tables.get(entryTable, [parentId])?.ownerId ?? 0]);
   return owner?.rootEntryId === parentId && owner.isTeam !== true;
 }

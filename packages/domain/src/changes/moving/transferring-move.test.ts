@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, must, roles } from "@holdfast/base";
+import { asAccount, must, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import type { Role } from "@holdfast/proto/model/v1/model";
@@ -26,8 +26,8 @@ const { viewer, editor, manager } = roles;
 let world: DomainWorld;
 
 // Ann manages the team folder Design, and Bob is an editor there. Bob has /Offer/Inner/a.txt with two versions.
-function begin(level?: number): void {
-  world = new DomainWorld(level);
+function begin(): void {
+  world = new DomainWorld();
   for (const name of ["ann", "bob", "cy"]) world.user(`${name}@example.org`);
   world.must({ kind: "createTeamFolder", userId: ann, name: "Design", managerName: "ann@example.org", quotaBytes: 0 });
   share(ann, teamRootId, bob, editor);
@@ -282,10 +282,4 @@ test("the preview says who gains access, and that the shares stay", () => {
     isTransfer: true,
     carriesAccess: true,
   });
-});
-
-test("until every machine is upgraded, the move is still a copy", () => {
-  begin(featureLevels.isolation - 1);
-  move(bob, offerId, teamRootId);
-  expect([ownerOfFile(), isFileInTrash()]).toEqual([bob, true]);
 });

@@ -2,19 +2,9 @@
  * Decides moves into another owner's folder. Such a move transfers ownership if the mover may give the entry away (ADR
  * 82).
  */
-import {
-  asAccount,
-  featureLevels,
-  judgeAccess,
-  ok,
-  phrase,
-  roles,
-  type AccountPrincipal,
-  type Result,
-} from "@holdfast/base";
+import { asAccount, judgeAccess, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { teamOf } from "../../kernel/users.ts";
@@ -49,7 +39,7 @@ export interface Move {
  */
 export function isTransfer(tables: TableReader, { source, parent }: Move, mover: AccountPrincipal): boolean {
   const mayGiveAway = judgeAccess(asAccount(mover.userId, mover.folderId), "purge", source) === "allowed";
-  if (!mayGiveAway || !hasLevel(tables, featureLevels.isolation)) return false;
+  if (!mayGiveAway) return false;
   const isToOtherPerson = parent.ownerId !== mover.userId && teamOf(tables, parent.ownerId) === undefined;
   return mover.appPasswordId === undefined || !isToOtherPerson;
 }

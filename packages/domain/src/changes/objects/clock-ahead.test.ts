@@ -3,10 +3,8 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { annId as userId, bucket, LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
 import { controllerRules, decideStep } from "../../features.ts";
-import { featureLevels } from "../../kernel/feature-level.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { decideIndexVersions } from "../../tree/versions/eviction-index.ts";
 import { noteDueAtMs } from "../../tree/buckets/lifecycle-clock.ts";
 
 const yearMs = 365 * dayMs;
@@ -187,16 +185,13 @@ describe("a full quota while the clocks are ahead", () => {
     expect(world.decide(upload).ok).toBe(true);
   });
 
-  test("the date is recorded for the daily versions from before feature level 10, and only then", () => {
-    const old = new DomainWorld(featureLevels.isolation - 1);
-    const { rootId } = old.user();
-    const { entryId } = old.must(saving(rootId, "a", 1));
-    old.atMs += dayMs;
-    old.must(saving(rootId, "a", 2));
-    old.must({ kind: "createBucket", userId, bucket });
-    expect([old.apply(decideIndexVersions(old.tables, entryId)), noteDueAtMs(old.tables)]).toEqual([0, Infinity]);
-    old.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);
-    expect([1, 2].map(() => old.apply(decideIndexVersions(old.tables, entryId)))).toEqual([1, 0]);
-    expect([noteDueAtMs(old.tables), noteDueAtMs(world.tables)]).toEqual([0, Infinity]);
+  test("the date is recorded only once there is a daily version", () => {
+    const fresh = new DomainWorld();
+    const { rootId } = fresh.user();
+    fresh.must(saving(rootId, "a", 1));
+    expect(noteDueAtMs(fresh.tables)).toBe(Infinity);
+    fresh.atMs += dayMs;
+    fresh.must(saving(rootId, "a", 2));
+    expect(noteDueAtMs(fresh.tables)).toBe(0);
   });
 });

@@ -2,7 +2,6 @@
 import { isRetentionMode, tagsCrc32Of, type AccountPrincipal } from "@holdfast/base";
 import type { ImportTerms, ListedVersion, ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
-import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Versioning } from "../../tree/buckets/bucket-versioning.ts";
@@ -64,8 +63,6 @@ function checkTerms(
   { originalAtMs, ifNewestId }: Terms,
   atMs: number,
 ): Refused | undefined {
-  const tooEarly = checkFeatureLevel(tables, featureLevels.isolation);
-  if (tooEarly !== undefined) return tooEarly;
   // Later versions of a key are dated after the earlier ones, so a time in the future would affect them too.
   if (originalAtMs > atMs + clockSkewMs)
     return invalid("The object's time is in the future. Check the clocks of the source and of Holdfast");

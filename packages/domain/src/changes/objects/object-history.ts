@@ -4,7 +4,6 @@
  */
 import { checkKey, compareBytes, encodeUtf8, must, ok, type Action } from "@holdfast/base";
 import type { ListedObject } from "@holdfast/proto/packed-objects";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { findFirst, takeFirst } from "../../kernel/sequences.ts";
 import { refuse } from "../../kernel/refusals.ts";
@@ -218,7 +217,7 @@ export function summaryOfItem(tables: TableReader, item: Item): Omit<ListedObjec
  * times, and skip a version that has the same time as another.
  */
 export function distinctTimeAfter(tables: TableReader, place: KeyInBucket, atMs: number): number | undefined {
-  const newest = hasLevel(tables, featureLevels.isolation) ? findItem(tables, place, undefined) : undefined;
+  const newest = findItem(tables, place, undefined);
   const newestMs = newest === undefined ? 0 : summaryOfItem(tables, newest).storedAtMs;
   return newestMs < atMs ? undefined : newestMs + 1;
 }

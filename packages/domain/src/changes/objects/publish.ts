@@ -1,12 +1,11 @@
 /** The decisions that make buckets and objects public. They create links, so the rules of links apply (ADR 113). */
-import { deviceIdOf, featureLevels, ok, type AccountPrincipal, type Result } from "@holdfast/base";
+import { deviceIdOf, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import { LinkState, PublicSource } from "@holdfast/proto/model/v1/link";
 import type { BucketSettings } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { appPasswordsSet } from "../../kernel/app-passwords.ts";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -171,7 +170,7 @@ function checkSettings(tables: TableReader, bucket: LocatedEntry, source: Public
       "ACLs are turned off for this bucket, because its object ownership is BucketOwnerEnforced. Use a bucket policy, or delete the bucket's ownership controls.",
       "AccessControlListNotSupported",
     );
-  return checkFeatureLevel(tables, featureLevels.isolation);
+  return undefined;
 }
 
 /** Returns a refusal unless the writer could also create an ordinary link to the bucket. */

@@ -4,7 +4,6 @@
  */
 import type { AccountPrincipal } from "@holdfast/base";
 import { hasPinnedMoment } from "../../kernel/app-passwords.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
@@ -60,8 +59,7 @@ export function replacedObjects(
     return !hasPinnedMoment(tables, version.createdAtMs, next.createdAtMs);
   });
   const entryId = replaced[0]?.entryId;
-  // Before this level, nobody could choose to keep the versions.
-  if (entryId === undefined || !hasLevel(tables, featureLevels.isolation)) return [];
+  if (entryId === undefined) return [];
   const isUnversioned = versioningIn(tables, entryId) === undefined;
   return isUnversioned && mayDiscardObjects(tables, writer, entryId) ? replaced.reverse() : [];
 }

@@ -13,7 +13,6 @@ import { touchFolders } from "../../tree/entries/etags.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../../tree/versions/eviction-index.ts";
 import { entryOf, stamp } from "../../tree/evolve-entries.ts";
 import { hiddenFileBytes, olderVersionSurcharge, versionMetadataBytes } from "../../tree/usage/metadata-bytes.ts";
-import { isRecordingPast } from "../../tree/places/moments.ts";
 import { addAboveFile, addMetadata, noteFileSize } from "../../tree/usage/sums.ts";
 import { defaultRetention, noteProtection, protectionEndOf } from "../../tree/buckets/version-protection.ts";
 import {
@@ -253,7 +252,7 @@ export function evolveVersionPurged(
   if (next?.olderVersionId !== undefined)
     tables.set(versionTable, [next.versionId], { ...next, olderVersionId: previous?.versionId });
   if (previous !== undefined) {
-    const gapFromId = previous.gapFromId ?? (isRecordingPast(tables) ? versionId : undefined);
+    const gapFromId = previous.gapFromId ?? versionId;
     tables.set(versionTable, [previous.versionId], { ...previous, newerVersionId: version.newerVersionId, gapFromId });
     unindexVersion(tables, { ownerId, version: previous, next: version });
     if (next !== undefined) indexVersion(tables, { ownerId, version: previous, next });

@@ -14,7 +14,6 @@ import { ProfileKind, Role } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { groupIdsByName } from "../../kernel/groups.ts";
 import { isLockedOutGuest } from "../../kernel/guests.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
@@ -136,7 +135,7 @@ function checkShareRequest(
   if (granteeCount === 0 || granteeCount > granteesAtOnceMax)
     return invalid(phrase("Choose between 1 and {limit} people or groups.", { limit: granteesAtOnceMax }));
   if (!isGrantableRole(role)) return invalid("The role must be viewer, commenter, editor or manager");
-  const unshareable = checkRoleSupported(tables, role) ?? checkShareable(tables, found);
+  const unshareable = checkShareable(tables, found);
   if (unshareable !== undefined) return unshareable;
   // A restricted app password may not appoint a manager for a team folder, because managers can empty the folder's
   // trash, which would get around the ban on deleting permanently.
@@ -146,11 +145,6 @@ function checkShareRequest(
       "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
     );
   return checkSharedEntryLimit(tables, found);
-}
-
-/** Refuses the commenter role while the cluster may still have masters that do not know it. */
-export function checkRoleSupported(tables: TableReader, role: number): Refused | undefined {
-  return role === roles.commenter ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
 }
 
 /** Refuses the first share or link of an entry if its owner already has `sharedEntriesMax` shared entries. */
@@ -170,7 +164,6 @@ export function checkSharedEntryLimit(tables: TableReader, { entry, ownerId }: S
  * Granting the same share again confirms it.
  */
 function needsConfirmation(tables: TableReader, found: LocatedEntry, share: ShareRecord): boolean {
-  if (!hasLevel(tables, featureLevels.isolation)) return false;
   return !mayShare(tables, share.grantedById, found) || isShareSuspended(tables, found.entryId, share);
 }
 

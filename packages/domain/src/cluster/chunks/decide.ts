@@ -2,7 +2,6 @@ import { minuteMs, must, ok, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { readLevel } from "../../kernel/feature-level.ts";
 import { decided, notInitialised, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextId, nextIds, type ClusterRecord } from "../../kernel/state.ts";
 import { isSha256 } from "../../store/key-codec.ts";
@@ -96,7 +95,7 @@ export function decideGrantChunks(
   const terms = { expiresAtMs, lifetimeMs: grantLifetimeMs, copiesMin: replicasMin, slowNodeIds };
   return ok({
     events: [{ kind: "chunksGranted", grantId, gateway: command.gateway, chunks, expiresAtMs }],
-    outcome: { grant: { grantId, chunks: places, ...terms, featureLevel: readLevel(tables) } },
+    outcome: { grant: { grantId, chunks: places, ...terms } },
   });
 }
 

@@ -3,7 +3,6 @@ import { UnattendedUnlock_Mode as Mode, UnlockOutcome } from "@holdfast/proto/en
 import type { ReportRequest } from "@holdfast/proto/machines/v1/machines";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable, findAnyMachine, findMachine } from "../machines/state.ts";
@@ -40,7 +39,7 @@ export function eventsOfEncryptionReport(
   { condition, diskKey }: ReportRequest,
   context: EncryptionReportContext,
 ): readonly DomainEvent[] {
-  if (condition?.encryption === undefined || !hasLevel(tables, featureLevels.isolation)) return [];
+  if (condition?.encryption === undefined) return [];
   const before = encryptionOf(tables, machineId);
   const { protection } = condition.encryption;
   const [hasDiskKey, backupKeyIds] = [diskKey !== undefined, diskKey?.backupKeyIds ?? []];
@@ -77,12 +76,10 @@ function eventsOfDiskKey(
 /** An unlock or a refusal for the timeline. */
 export type UnlockNote = Omit<EventOf<"unlockNoted">, "kind">;
 
-/** Records an unlock or a refusal, unless it is already in the timeline. Errors: `precondition`. */
+/** Records an unlock or a refusal, unless it is already in the timeline. */
 export function decideUnlockNote(tables: TableReader, note: UnlockNote, atMs: number): DecideResult {
   if (findAnyMachine(tables, note.machineId) === undefined) return unchanged;
-  return (
-    checkFeatureLevel(tables, featureLevels.isolation) ?? ok({ events: eventsOfNote(tables, note, atMs), outcome: {} })
-  );
+  return ok({ events: eventsOfNote(tables, note, atMs), outcome: {} });
 }
 
 function eventsOfNote(tables: TableReader, note: UnlockNote, atMs: number): readonly DomainEvent[] {
@@ -111,5 +108,5 @@ export function decideUnattended(tables: TableReader, { mode, limitMs }: Unatten
   const wanted = { mode, limitMs: isLimited ? limitMs : 0 };
   const current = readEncryptionSettings(tables);
   if (current.mode === wanted.mode && current.limitMs === wanted.limitMs) return unchanged;
-  return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ kind: "unattendedUnlockChanged", ...wanted });
+  return decided({ kind: "unattendedUnlockChanged", ...wanted });
 }

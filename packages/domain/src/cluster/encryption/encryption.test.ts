@@ -10,7 +10,6 @@ import {
 import { ReportRequestSchema } from "@holdfast/proto/machines/v1/machines";
 import { describe, expect, it } from "vitest";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { featureLevels, oldestFeatureLevel } from "../../kernel/feature-level.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import { decideReport } from "../machines/decide-report.ts";
 import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
@@ -30,9 +29,8 @@ interface Reported {
 }
 
 /** A cluster whose five nodes belong to one machine. */
-function cluster(level: number = featureLevels.isolation) {
+function cluster() {
   const world = new ChunkWorld();
-  world.fold({ kind: "featureLevelRaised", level });
   const apply = (decided: DecideResult): readonly string[] | string => {
     if (decided.ok) world.fold(...decided.value.events);
     return decided.ok ? decided.value.events.map(({ kind }) => kind) : decided.error.kind;
@@ -109,9 +107,8 @@ describe("a locked machine", () => {
   });
 });
 
-it("records nothing for a machine without encryption, or below feature level 10", () => {
+it("records nothing for a machine without encryption", () => {
   expect(cluster().report({ protection: Protection.NOT_ENCRYPTED })).toEqual(["machineChanged"]);
-  expect(cluster(oldestFeatureLevel).report({ diskKey: { newTokenSha256: tokenSha256 } })).toEqual(["machineChanged"]);
 });
 
 it("says that all machines are encrypted only while that is known of every machine and node", () => {

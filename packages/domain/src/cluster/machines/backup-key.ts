@@ -5,7 +5,6 @@
  */
 import { BackupKeyOrder_Duty, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable, listAllMachines, type MachineRow } from "./state.ts";
 
@@ -17,9 +16,7 @@ export function decideBackupKey(
 ): readonly DomainEvent[] {
   const { recipient = "", holderId = 0 } = tables.get(backupKeyTable, []) ?? {};
   const moveTo = (id: number): readonly DomainEvent[] =>
-    backupKey !== undefined && hasLevel(tables, featureLevels.isolation)
-      ? [{ kind: "backupKeyMoved", machineId: id }]
-      : [];
+    backupKey !== undefined ? [{ kind: "backupKeyMoved", machineId: id }] : [];
   // The administrator of an encrypted machine already has this key, so no machine needs to hold it.
   if (recipient === "" && diskKey !== undefined && diskKey.confirmedRecipient !== "")
     return [{ kind: "backupKeyChanged", recipient: diskKey.confirmedRecipient }];

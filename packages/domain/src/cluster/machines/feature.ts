@@ -33,7 +33,7 @@ export const machinesFeature = [
   }),
   defineEvent("backupKeyMoved", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: (tables, { machineId }) => {
       const key = tables.get(backupKeyTable, []);
       if (key !== undefined) tables.set(backupKeyTable, [], { ...key, holderId: machineId });

@@ -10,7 +10,6 @@ import { describe, expect, it } from "vitest";
 import { chunkTable } from "../chunks/tables.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { featureLevels } from "../../kernel/feature-level.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { decideRetire } from "../nodes/decide-replacement.ts";
 import { decideIntroduction } from "../nodes/decide.ts";
@@ -288,9 +287,8 @@ describe("the backup key", () => {
   });
 
   /** Machine 1 has created the key. Machines 2 and 3 have a master, and machine 4 only stores files. */
-  function withKey(level: number = featureLevels.isolation) {
+  function withKey() {
     const { world, report, awayIds } = founded();
-    world.fold({ kind: "featureLevelRaised", level });
     for (const number of [2, 3, 5]) report(number);
     report(1, { backupRecipient: recipient, ...stored({}) });
     const replaceHolder = (): void => {
@@ -330,15 +328,5 @@ describe("the backup key", () => {
     replaceHolder();
     report(2, { backupRecipient: `age1${"p".repeat(58)}`, ...stored({}) }, 1);
     expect([holderId(), findLostHolder(world.tables)]).toEqual([2, undefined]);
-  });
-
-  it("gets its holder only after an upgrade has finished", () => {
-    const { world, report, holderId } = withKey(featureLevels.isolation - 1);
-    const condition = create(MachineConditionSchema, { backupKeyFile: "/data/backup.key" });
-    report(1, { condition, ...stored({ recipient }) });
-    expect(holderId()).toBe(0);
-    world.fold({ kind: "featureLevelRaised", level: featureLevels.isolation });
-    report(1, { condition, ...stored({ recipient }) });
-    expect(holderId()).toBe(1);
   });
 });

@@ -1,7 +1,6 @@
 import { ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, notInitialised, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -79,9 +78,7 @@ export function decideNodesStopped(tables: TableReader, nodeIds: readonly number
   const stopped = listNodes(tables)
     .filter(({ nodeId }) => nodeIds.includes(nodeId))
     .map(({ nodeId }) => ({ nodeId, reason: "its machine was stopped" }));
-  const events = decideNodesDown(tables, stopped, atMs);
-  // Older masters would count the stop as flapping, and their tables would then differ.
-  return hasLevel(tables, featureLevels.isolation) ? events.map((event) => ({ ...event, isStopped: true })) : events;
+  return decideNodesDown(tables, stopped, atMs).map((event) => ({ ...event, isStopped: true }));
 }
 
 /** Returns `nodeUp` events for nodes that are down. */

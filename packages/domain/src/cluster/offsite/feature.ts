@@ -18,8 +18,8 @@ import { findJob, rulesOfJob } from "./jobs.ts";
 import { controllerName, nextStep } from "./schedule.ts";
 import type { Settings } from "./targets.ts";
 
-const command = { since: "isolation", onFullDisk: "allow", access: permittedByGateway } as const;
-const event = { ...unannounced, since: "isolation" } as const;
+const command = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
+const event = { ...unannounced, since: "first" } as const;
 const wakesGateways = { ...event, changes: () => [{ kind: "offsiteJobs" } as const] };
 
 /** Off-site targets and their jobs (ADR 98). `services/offsite` decides the events that come from a running job. */

@@ -14,7 +14,7 @@ import { clusterRestoreTable } from "./state.ts";
 export const clusterRestoreFeature = [
   defineEvent("replicasForgotten", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: (tables, { chunkIds }, { atMs }) => {
       for (const chunkId of chunkIds) forgetReplicas(tables, chunkId, atMs);
     },
@@ -22,7 +22,7 @@ export const clusterRestoreFeature = [
   }),
   defineEvent("clusterRestoreStarted", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: (tables, { snapshotId, snapshotAtMs, replicationGoal, hasParityGoal }, context) =>
       tables.set(clusterRestoreTable, [], {
         snapshotId,
@@ -42,7 +42,7 @@ export const clusterRestoreFeature = [
   }),
   defineEvent("clusterRestoreEnded", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: (tables) => {
       const restore = must(tables.get(clusterRestoreTable, []), "a restore starts before it ends");
       tables.set(clusterRestoreTable, [], { ...restore, isEnded: true });

@@ -34,7 +34,7 @@ export const setupFeature = [
   }),
   defineEvent("rollbackNoted", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveRollbackNoted,
     describe: ({ evidence }) => describeRollback(evidence).title,
     timeline: ({ evidence }) => ({ kind: "failure", severity: "warning", detail: describeRollback(evidence).cause }),
@@ -54,7 +54,7 @@ export const setupFeature = [
   }),
   defineEvent("retentionLimitChanged", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveRetentionLimitChanged,
     describe: ({ days }) => `The maximum retention of Object Lock is now ${days === 1 ? "1 day" : `${days} days`}`,
     timeline: clusterChange,
@@ -64,9 +64,6 @@ export const setupFeature = [
     since: "first",
     evolve: evolveFeatureLevelRaised,
     describe: () => "New features were enabled (feature level raised)",
-    // The upgrade triggers a review of all links, because earlier releases did not stop a link when its creator lost
-    // access.
-    changesAccess: true,
   }),
 ];
 

@@ -1,14 +1,13 @@
 import { dayMs } from "@holdfast/base";
 import { endGrant } from "../chunks/evolve.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { idFloorCounter, nextId, noteId, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 
 const timeOriginMs = Date.UTC(2026, 0, 1);
 const entriesPerMs = 100;
 const returnWindowMs = 7 * dayMs;
-const skippedIdKinds = ["entry", "version", "user", "chunk"] as const;
+const skippedIdKinds = ["entry", "version", "user", "chunk", "comment", "rewind"] as const;
 
 /** The counter that stores the most recent value of `ClusterRecovered.knownVersionId`. */
 export const knownVersionCounter = "recovery:knownVersionId";
@@ -57,8 +56,6 @@ export function evolveClusterRecovered(
   { idFloor, grantedChunkIds, knownVersionId }: EventOf<"clusterRecovered">,
 ): void {
   for (const kind of skippedIdKinds) noteId(tables, kind, idFloor);
-  if (hasLevel(tables, featureLevels.isolation))
-    for (const kind of ["comment", "rewind"] as const) noteId(tables, kind, idFloor);
   setCounter(tables, idFloorCounter, idFloor);
   if (knownVersionId !== undefined) setCounter(tables, knownVersionCounter, knownVersionId);
   for (const chunkId of grantedChunkIds) endGrant(tables, chunkId);

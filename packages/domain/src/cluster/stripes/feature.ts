@@ -10,8 +10,8 @@ import { onStorageClassChanged } from "./storage-class.ts";
 import { stripeMessageOf } from "./stripe-message.ts";
 import { conversionTable } from "./tables.ts";
 
-const aboutStripes = { ...unannounced, since: "isolation" } as const;
-const aboutSettings = { ...aboutCluster, since: "isolation", timeline: clusterChange } as const;
+const aboutStripes = { ...unannounced, since: "first" } as const;
+const aboutSettings = { ...aboutCluster, since: "first", timeline: clusterChange } as const;
 
 /** Storage classes, and the stripes that protect chunks with parity instead of replicas (ADR 110). */
 export const stripesFeature = [

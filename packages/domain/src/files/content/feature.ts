@@ -18,7 +18,7 @@ export const contentFeature = [
     decide: decideCompactPacks,
   }),
   defineCommand("saveVersionHash", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: () => [],
     access: permittedByGateway,
@@ -27,7 +27,7 @@ export const contentFeature = [
 
   defineEvent("versionHashed", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveVersionHashed,
     describe: () => "The checksum of a file was computed",
   }),

@@ -64,7 +64,7 @@ export function* requireReadable(
 /** Returns the chunks of a version and the nodes that store them. */
 export function getFileLayout(
   tables: TableReader,
-  request: Pick<GetFileLayoutRequest, "versionId" | "readsExtents">,
+  request: Pick<GetFileLayoutRequest, "versionId">,
   options: QueryContext & SeenEntry,
 ): GetFileLayoutResponse {
   const { entryId, entry } = options.found;
@@ -74,22 +74,15 @@ export function getFileLayout(
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("version");
   const shown = shownEntry(tables, options.view, options.found);
-  return layoutOf(tables, request, { shown, versionId, version }, options);
+  return layoutOf(tables, { shown, versionId, version }, options);
 }
 
 /** Returns the layout of a version that the principal may read. `shown` is the message of its file. */
 export function layoutOf(
   tables: TableReader,
-  request: Pick<GetFileLayoutRequest, "readsExtents">,
   { shown, versionId, version }: { readonly shown: Entry; readonly versionId: number; readonly version: VersionRecord },
   options: QueryContext,
 ): GetFileLayoutResponse {
-  // A gateway that does not know about packs would send the wrong bytes without noticing.
-  if (version.offsetBytes !== undefined && !request.readsExtents)
-    throw new HoldfastError(
-      "unavailable",
-      "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
-    );
   // This code runs for every download, so it builds the message as an object literal, which is several times faster
   // than calling `create`.
   return {

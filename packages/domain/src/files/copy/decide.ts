@@ -1,7 +1,6 @@
 import { asAccount, must, ok, phrase, refused, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
@@ -59,7 +58,7 @@ export function decideCopyEntry(
     decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, storeFile);
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid(phrase("A file can't be copied onto itself."));
-  if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(tables, top.value, entry)) : top;
+  if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(top.value, entry)) : top;
   if (isShallow) return top;
   const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
   return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource }, top.value, context);
@@ -109,7 +108,7 @@ function checkFolder(tables: TableReader, { source, parent }: Copy, userId: numb
     );
   const { bytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
   // If the folder's height is not known yet, the copy starts and then stops at the first folder that would be too deep.
-  const height = heightOf(tables, entryId) ?? 1;
+  const height = heightOf(tables, entryId);
   return (
     checkQuota(tables, ownerId, bytes) ??
     checkEntryLimit(tables, ownerId, fileCount + folderCount) ??
@@ -129,7 +128,7 @@ function decideFirstStep(
   const refusal = copyStep(draft, {
     entryId,
     userId: context.writer.userId,
-    deviceId: hasLevel(tables, featureLevels.isolation) ? context.writer.deviceId : undefined,
+    deviceId: context.writer.deviceId,
     cursors: [firstCursor(sourceId, entryId)],
     trashesSource,
   });
@@ -154,8 +153,7 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
   if (judgeMetadata(tables, draft.events, context) !== undefined) return stopped("metadataLimit");
   if (refusal !== undefined) draft.add([copyEnded(copy, failureOf(refusal))]);
   const { userId, deviceId = 0, actionId } = copy;
-  const changer = hasLevel(tables, featureLevels.isolation) ? { userId, deviceId, actionId } : undefined;
-  return { events: draft.events, outcome: {}, changer };
+  return { events: draft.events, outcome: {}, changer: { userId, deviceId, actionId } };
 }
 
 /**

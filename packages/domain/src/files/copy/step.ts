@@ -1,9 +1,8 @@
-import { asAccount, featureLevels, must } from "@holdfast/base";
+import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { hasLevel } from "../../kernel/feature-level.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -54,8 +53,8 @@ export function decideCopyOne(
  * ETag. If the ETag changed, they would download the file again and turn any local changes that they had not yet
  * uploaded into a conflicted copy.
  */
-export function keepingEtag(tables: TableReader, copied: Decision, original: EntryRecord): Decision {
-  if (copied.outcome.isReplaced === true || !hasLevel(tables, featureLevels.isolation)) return copied;
+export function keepingEtag(copied: Decision, original: EntryRecord): Decision {
+  if (copied.outcome.isReplaced === true) return copied;
   const etagVersionId = etagVersionOf(original);
   const events = copied.events.map((event) =>
     event.kind === "versionCommitted" ? { ...event, etagVersionId } : event,
@@ -107,7 +106,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     };
     const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, storeFile);
     if (!copied.ok) return copied.error;
-    const { events } = trashesSource === true ? keepingEtag(tables, copied.value, child) : copied.value;
+    const { events } = trashesSource === true ? keepingEtag(copied.value, child) : copied.value;
     draft.add(skippingRecent(events));
     if (child.childCount > 0)
       cursors.push(firstCursor(childId, must(copied.value.outcome.entryId, "a copy has an id")));

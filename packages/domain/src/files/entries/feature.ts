@@ -232,7 +232,7 @@ export const entriesFeature = [
 
   defineEvent("foldersMeasured", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveFoldersMeasured,
     describe: ({ folderIds }) => `The heights of ${folderIds.length} folders were measured`,
   }),

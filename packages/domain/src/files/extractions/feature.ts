@@ -16,7 +16,7 @@ import {
   forgetExtraction,
 } from "./state.ts";
 
-const extractionEvent = { ...unannounced, since: "isolation" } as const;
+const extractionEvent = { ...unannounced, since: "first" } as const;
 /** The defaults for an event after which an extraction may be waiting for a gateway. */
 const wakesGateways = { ...extractionEvent, changes: () => [{ kind: "extractions" } as const] };
 
@@ -26,7 +26,7 @@ const wakesGateways = { ...extractionEvent, changes: () => [{ kind: "extractions
  */
 export const extractionsFeature = [
   defineCommand("startExtraction", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryIds, folderId, subfolderPath }) => [entryIds.join(), folderId, subfolderPath],
     access: ({ entryIds, folderId }) => ({
@@ -37,21 +37,21 @@ export const extractionsFeature = [
     decide: decideStart,
   }),
   defineCommand("cancelExtraction", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ extractionId }) => [extractionId],
     access: () => ({ account: ownAccount }),
     decide: (tables, { extractionId }, { account }) => decideCancel(tables, extractionId, account),
   }),
   defineCommand("claimExtraction", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ extractionId, leaseId }) => [extractionId, leaseId],
     access: permittedByGateway,
     decide: decideClaim,
   }),
   defineCommand("reportExtraction", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ extractionId, leaseId }) => [extractionId, leaseId],
     access: permittedByGateway,

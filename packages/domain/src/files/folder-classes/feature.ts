@@ -9,7 +9,7 @@ import { classPassDueAtMs, decideClassPass, evolveClassPassAdvanced } from "./pa
 export const folderClassesFeature = [
   defineEvent("folderClassSet", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveFolderClassSet,
     describe: ({ entryId, storageClass, isImmediate }, tables) => {
       const folder = `${entryName(tables, entryId)} of ${userName(tables, locate(tables, entryId)?.ownerId ?? 0)}`;
@@ -20,7 +20,7 @@ export const folderClassesFeature = [
   }),
   defineEvent("classPassAdvanced", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveClassPassAdvanced,
     describe: () => "The storage classes of folders were applied to more files",
   }),

@@ -1,12 +1,11 @@
 import { dayMs, must } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import { ClassWorld, fleetCommand, folderClassRequest } from "../../testing/class-world.ts";
-import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
+import { commitFile } from "../../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../../testing/pack-commands.ts";
 import { decideTrimExtra } from "../../cluster/chunks/decide-replicas.ts";
 import { readConversion } from "../../cluster/stripes/tables.ts";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
-import { featureLevels } from "../../kernel/feature-level.ts";
 import { needsOwnNodes, planCompaction } from "../content/compaction.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { classedFolderIds, ownClassOf } from "../../tree/storage-classes/folder-classes.ts";
@@ -56,11 +55,6 @@ describe("the command", () => {
       { entryId, storageClass: "parity-2" },
     ].map((change) => world.run(request(change)));
     expect(refusals).toEqual([...Array(4).fill("notFound"), ...Array(5).fill("invalidArgument")]);
-  });
-
-  it("is refused below its feature level", () => {
-    const world = new DomainWorld(featureLevels.isolation - 1);
-    expect(world.run(request({ entryId: world.user().rootId }))).toBeTypeOf("string");
   });
 
   it("predicts the bytes of a change, without the subfolders that have their own class", () => {

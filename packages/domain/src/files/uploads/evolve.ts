@@ -1,7 +1,6 @@
 import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -64,8 +63,7 @@ export function evolveUploadPartStored(
   addToPiece(tables, event);
   changeUpload(tables, uploadId, upload, {
     ...upload,
-    ...(upload.receiverId !== undefined && { receiverId: locate(tables, upload.parentId)?.ownerId }),
-    ...(upload.receiverId !== undefined && hasLevel(tables, featureLevels.isolation) && { activeAtMs: atMs }),
+    ...(upload.receiverId !== undefined && { receiverId: locate(tables, upload.parentId)?.ownerId, activeAtMs: atMs }),
     partCount: upload.partCount + (former === undefined ? 1 : 0),
     partLimit: Math.max(upload.partLimit, part + 1),
     storedBytes: upload.storedBytes + lengthBytes - (former?.lengthBytes ?? 0),

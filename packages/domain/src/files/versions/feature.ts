@@ -37,7 +37,6 @@ import { noteSave } from "../recent/list.ts";
 import { lockActivity, lockNotification } from "../../activity/object-activity.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../../tree/access/access.ts";
-import { journalObject } from "../../tree/entries/change-journal.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { entryKind, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { evolveVersionsIndexed } from "../../tree/versions/eviction-index.ts";
@@ -231,7 +230,7 @@ export const versionsFeature = [
     since: "first",
     evolve: evolveVersionResaved,
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
-    journal: journalObject,
+    journal: ({ entryId }) => ({ entryId }),
     activity: [],
     addsMetadata: true,
   }),

@@ -1,5 +1,4 @@
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { linkTable } from "../../tree/access/links.ts";
@@ -9,7 +8,7 @@ import { allArchivesSet, archiveKey, archivesSet, archiveTable, linkArchiveKey, 
 /** Stores the manifest of a zip download. */
 export function evolveArchiveSaved(tables: Tables, event: EventOf<"archiveKept">): void {
   const { archiveId, ownerId, manifest, expiresAtMs } = event;
-  const linkOwnerId = hasLevel(tables, featureLevels.isolation) ? linkOwnerOf(tables, ownerId) : undefined;
+  const linkOwnerId = linkOwnerOf(tables, ownerId);
   tables.set(archiveTable, [archiveId], { ownerId, manifest, expiresAtMs, linkOwnerId });
   if (linkOwnerId !== undefined) orderedInsert(tables, linkArchivesSet(linkOwnerId), linkArchiveKey(archiveId, event));
   for (const set of [archivesSet(ownerId), allArchivesSet])

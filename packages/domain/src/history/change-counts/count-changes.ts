@@ -39,7 +39,7 @@ export interface Counting {
   readonly stepsMax: number;
 }
 
-/** Counts the changes that the caller may see. Errors: `invalidArgument`, `precondition` (feature level). */
+/** Counts the changes that the caller may see. Errors: `invalidArgument`, `precondition` (no history yet). */
 export function* countChanges(
   tables: TableReader,
   request: PlainOf<CountChangesRequest>,

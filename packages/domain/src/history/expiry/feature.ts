@@ -12,19 +12,19 @@ import {
 export const historyFeature = [
   defineEvent("pastTimeNoted", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolvePastTimeNoted,
     describe: () => "The time was recorded, so that old history can expire",
   }),
   defineEvent("pastExpired", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolvePastExpired,
     describe: () => "Expired history was deleted",
   }),
   defineEvent("orphanedPlacesDeleted", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveOrphanedPlacesDeleted,
     describe: () => "The history of a permanently deleted item was deleted",
   }),

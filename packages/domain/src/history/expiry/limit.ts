@@ -6,7 +6,6 @@ import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { checkPlaceLimit } from "../../tree/usage/account-limits.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { isRecordingPast } from "../../tree/places/moments.ts";
 import { ownerOf } from "../../tree/entries/new-owners.ts";
 
 const moveKinds = ["entryMoved", "entryRestored", "entryTransferred", "fileRevealed"] as const;
@@ -21,7 +20,7 @@ export function checkMoves(
   principal: Principal,
 ): Refused | undefined {
   const move = events.find(isMove);
-  if (move === undefined || principal.kind !== "account" || !isRecordingPast(tables)) return undefined;
+  if (move === undefined || principal.kind !== "account") return undefined;
   const entry = tables.get(entryTable, [move.entryId]);
   if (entry === undefined) return undefined;
   const ownerId = ownerOf(tables, entry);

@@ -47,7 +47,7 @@ export function getPastLayout(
         );
   const { versionId } = version;
   if (request.versionId !== 0n && request.versionId !== BigInt(versionId)) throw absent("version");
-  return layoutOf(view.tables, request, { shown: pastPlace(view, found).entry, versionId, version }, context);
+  return layoutOf(view.tables, { shown: pastPlace(view, found).entry, versionId, version }, context);
 }
 
 /** Returns the requested files and folders as they were, with everything that was below them. */

@@ -127,7 +127,7 @@ function layoutOfItem({ view, bucket }: Granted, item: StoredItem, context: Quer
   const message = pastMessage(view, { entryId, entry, place: presentPlace(entry), role: bucket.role });
   const { versionId, sizeBytes, sha256 } = version;
   const shown = { ...message, versionId: BigInt(versionId), sizeBytes: BigInt(sizeBytes), sha256 };
-  return layoutOf(view.tables, { readsExtents: true }, { shown, versionId, version }, context);
+  return layoutOf(view.tables, { shown, versionId, version }, context);
 }
 
 function accessToBucket({ bucket }: { readonly bucket: string }, nowMs: number) {

@@ -64,12 +64,12 @@ const rewindActivity: readonly ActivityRule<EventOf<"rewindStarted">>[] = [
   },
 ];
 
-const rewindEvent = { ...unannounced, since: "isolation" } as const;
+const rewindEvent = { ...unannounced, since: "first" } as const;
 
 /** Puts folders back to the way they were, either completely or for one person or device (ADR 109). */
 export const rewindFeature = [
   defineCommand("startRewind", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ terms }) => [
       terms?.entryId,
@@ -84,14 +84,14 @@ export const rewindFeature = [
     decide: (tables, { terms }, context) => decideStartRewind(tables, terms, context),
   }),
   defineCommand("undoRewind", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ rewindId }) => [rewindId],
     access: () => ({ account: rewinder }),
     decide: (tables, { rewindId }, context) => decideUndoRewind(tables, rewindId, context),
   }),
   defineCommand("cancelRewind", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ rewindId }) => [rewindId],
     access: () => ({ account: rewinder }),

@@ -14,7 +14,7 @@ import { describeLifecycles, reportedConfiguration } from "./queries.ts";
 /** Lifecycle rules (ADR 112). `controllers/lifecycle-controller.ts` applies them. */
 export const lifecycleFeature = [
   defineCommand("setLifecycle", {
-    since: "isolation",
+    since: "first",
     // Rules free up space, and a harmful rule must always be removable.
     onFullDisk: "allow",
     alwaysStoresOutcome: true,
@@ -28,7 +28,7 @@ export const lifecycleFeature = [
 
   defineEvent("lifecycleSet", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveLifecycleSet,
     describe: ({ entryId, configuration }, tables) =>
       `Lifecycle rules of ${entryName(tables, entryId)} ${configuration.length > 0 ? "set" : "removed"}`,
@@ -39,7 +39,7 @@ export const lifecycleFeature = [
   }),
   defineEvent("lifecycleTimeNoted", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve(tables, _event, context) {
       if (noteDueAtMs(tables) < Infinity) noteDate(tables, context);
     },
@@ -47,7 +47,7 @@ export const lifecycleFeature = [
   }),
   defineEvent("oldVersionsExpired", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: () => undefined,
     describe: ({ entryId }, tables) => `A lifecycle rule deleted old versions in ${entryName(tables, entryId)}`,
     activity: [oldVersionsActivity],

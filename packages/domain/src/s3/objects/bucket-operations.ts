@@ -6,7 +6,6 @@ import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
-import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { decided, queryError, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { teamOf, teamsSet } from "../../kernel/users.ts";
 import { idsIn, orderedRank } from "../../store/ordered-index.ts";
@@ -55,7 +54,7 @@ export function decideCreateBucket(
     );
   if (present !== undefined) return refuse("nameTaken", "A file with this name already exists.", "BucketAlreadyExists");
   const folder = checkNoTeamBucket(tables, writer, bucket) ?? decideNewFolder(tables, target.folder, bucket, {});
-  const created = withFirstSettings(tables, folder, settings);
+  const created = withFirstSettings(folder, settings);
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
   const refusal = checkConsent({ folder: target.folder, writer }, "create a bucket with Object Lock", {
@@ -68,17 +67,11 @@ export function decideCreateBucket(
 }
 
 /** Adds the tags and the object ownership to a decision that creates a bucket. */
-function withFirstSettings(
-  tables: TableReader,
-  created: DecideResult,
-  settings: PlainOf<BucketSettings> | undefined,
-): DecideResult {
+function withFirstSettings(created: DecideResult, settings: PlainOf<BucketSettings> | undefined): DecideResult {
   if (!created.ok || settings === undefined) return created;
   const { events, outcome } = created.value;
   const { tags, objectOwnership } = settings;
-  const configured =
-    checkFeatureLevel(tables, featureLevels.isolation) ??
-    decideSettings(must(outcome.entryId, "a folder has an id"), { tags, objectOwnership });
+  const configured = decideSettings(must(outcome.entryId, "a folder has an id"), { tags, objectOwnership });
   return configured.ok ? ok({ events: [...events, ...configured.value.events], outcome }) : configured;
 }
 
@@ -103,18 +96,15 @@ export function decideSetBucketSettings(
 ): DecideResult {
   const { bucket } = context;
   const stated: Partial<PlainOf<BucketSettings>> = command.settings ?? {};
-  const original = {
+  const wanted = {
+    ...settingsOf(tables, bucket),
     ...(command.replacesTags && { tags: stated.tags ?? [] }),
     ...(command.replacesCorsRules && { corsRules: stated.corsRules ?? [] }),
-  };
-  const sinceLevel10 = {
     ...(command.replacesPublicAccessBlock === true && { publicAccessBlock: stated.publicAccessBlock }),
     ...(command.replacesObjectOwnership === true && { objectOwnership: stated.objectOwnership }),
     ...(command.replacesAcceleration === true && { isAccelerationSuspended: stated.isAccelerationSuspended }),
   };
-  const tooNew = Object.keys(sinceLevel10).length > 0 ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
-  const wanted = { ...settingsOf(tables, bucket), ...original, ...sinceLevel10 };
-  return tooNew ?? checkUnblocking(tables, wanted, context) ?? decideSettings(bucket.entryId, wanted);
+  return checkUnblocking(tables, wanted, context) ?? decideSettings(bucket.entryId, wanted);
 }
 
 /** Replaces all settings of a folder. Errors: `tooLarge`. */

@@ -6,7 +6,6 @@ import {
 } from "@holdfast/proto/master/v1/s3";
 import { Unreadable } from "@holdfast/proto/model/v1/model";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { FileMessage, Slices } from "../../kernel/feature.ts";
 import { takeFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -78,7 +77,6 @@ export function* listObjectVersions(
     if (line === undefined || lines.length % sliceItems === 0) yield;
   }
   const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
-  const hasOrigins = (request.withOrigins === true && hasLevel(tables, featureLevels.isolation)) || undefined;
   const page: PlainOf<ListObjectVersionsResponse> = {
     versions: lines.flatMap(({ key, item, isLatest = false }) =>
       item === undefined
@@ -90,7 +88,7 @@ export function* listObjectVersions(
             unreadable: Unreadable.UNSPECIFIED,
             isDeleteMarker: item.entry === undefined,
             ...summaryOfItem(tables, item),
-            ...(hasOrigins && { itemId: item.id, ...originOf(item) }),
+            ...(request.withOrigins === true && { itemId: item.id, ...originOf(item) }),
           },
     ),
     commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
@@ -100,7 +98,6 @@ export function* listObjectVersions(
     nextAfterVersionId: last?.item && String(last.item.id),
     ownerId: source.bucket.ownerId,
     unindexedFolderId: walk.unindexedFolderId,
-    hasOrigins,
   };
   return messageOf(ListObjectVersionsResponseSchema, page);
 }

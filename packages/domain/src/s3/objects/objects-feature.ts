@@ -26,7 +26,6 @@ import { getFileLayout } from "../../files/content/layout.ts";
 import { aliveEntry, destination, mayReadHistory, ownView, type View } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { bucketSettingsTable, settingsOf } from "../../tree/buckets/buckets.ts";
-import { journalObject } from "../../tree/entries/change-journal.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
@@ -48,7 +47,7 @@ function getObject(
 ): GetObjectResponse {
   const { bucket, item, found } = context.named;
   const isRead = withLayout && found !== undefined && item.version !== undefined;
-  const request = { versionId: 0n, readsExtents: true };
+  const request = { versionId: 0n };
   const layout = isRead ? getFileLayout(tables, request, { ...context, found }) : undefined;
   const response = objectResponse(tables, bucket.entryId, item, layout);
   const lifecycle = lifecycleOf(tables, bucket);
@@ -157,7 +156,7 @@ export const objectsFeature = [
     decide: decideSetVersioning,
   }),
   defineCommand("enableObjectLock", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, defaultMode, defaultDays }) => [entryId, defaultMode, defaultDays],
     access: ({ entryId }) => ({ writer: wholeAccount, bucket: aliveEntry("read", entryId) }),
@@ -189,7 +188,7 @@ export const objectsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveFolderMarked,
-    journal: journalObject,
+    journal: ({ entryId }) => ({ entryId }),
     describe: ({ entryId, isImplied }, tables) =>
       `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "an ordinary"} folder`,
     addsMetadata: true,
@@ -198,7 +197,7 @@ export const objectsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveObjectMetadataSet,
-    journal: journalObject,
+    journal: ({ entryId }) => ({ entryId }),
     describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
     addsMetadata: true,
   }),

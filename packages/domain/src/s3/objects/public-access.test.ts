@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount, deviceIdOf, featureLevels, roles, type AccountPrincipal, type Principal } from "@holdfast/base";
+import { asAccount, deviceIdOf, roles, type AccountPrincipal, type Principal } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { BucketSettingsSchema } from "@holdfast/proto/model/v1/objects";
 import { plainOf } from "@holdfast/proto/plain";
@@ -25,8 +25,8 @@ let bucketId: number;
 let key: AccountPrincipal & { readonly tokenSha256: Uint8Array };
 
 /** Ann has the bucket "site" and an S3 key. */
-function start(level: number = featureLevels.isolation): void {
-  world = new DomainWorld(level);
+function start(): void {
+  world = new DomainWorld();
   ({ rootId } = world.user());
   world.user("bob@example.org");
   bucketId = world.folder(ann, rootId, "site");
@@ -263,11 +263,9 @@ test("an owner has a limited number of names, and gives up the oldest unused one
   expect(send({ kind: "createBucket", userId: bob, bucket: "name-7", isPublic: true }, asAccount(bob))).toBe("ok");
 });
 
-test("a folder with an invalid bucket name cannot be public, and nothing can be before feature level 10", () => {
+test("a folder with an invalid bucket name cannot be public", () => {
   world.folder(ann, rootId, "My Site");
   expect(setPolicy("My Site")).toBe("invalidArgument");
-  start(featureLevels.isolation - 1);
-  expect([setPolicy(), put("a", { isPublic: true }), put("a")]).toEqual(["precondition", "precondition", "ok"]);
 });
 
 /** Makes the folder "site/a/pub" public, and returns the ids of "a", "pub" and a private sibling. */

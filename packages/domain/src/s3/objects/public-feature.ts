@@ -22,7 +22,6 @@ import { evolvePublicNameClaimed, evolvePublicNameReleased } from "../../changes
 import { noPolicy, publishObject, replaceBucketLink, type Publishing } from "../../changes/objects/publish.ts";
 import { linkActivity } from "../../sharing/links/activity.ts";
 import { aliveEntry } from "../../tree/access/access.ts";
-import { journalObject } from "../../tree/entries/change-journal.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { touchFolders } from "../../tree/entries/etags.ts";
@@ -110,21 +109,21 @@ function aclActivity(isPublic: boolean, rule: ReturnType<typeof linkActivity>) {
 /** Public buckets, prefixes and objects, which anyone can read through S3 without a key (ADR 113). */
 export const publicBucketsFeature = [
   defineCommand("setBucketPolicy", {
-    since: "isolation",
+    since: "first",
     onFullDisk: ({ policy }) => (policy === "" ? "allow" : "refuse"),
     identify: ({ bucket, policy }) => [bucket, policy],
     access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("link", bucket) }),
     decide: decideSetBucketPolicy,
   }),
   defineCommand("setBucketAcl", {
-    since: "isolation",
+    since: "first",
     onFullDisk: ({ isPublic }) => (isPublic ? "refuse" : "allow"),
     identify: ({ bucket, isPublic }) => [bucket, isPublic],
     access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("link", bucket) }),
     decide: decideSetBucketAcl,
   }),
   defineCommand("setObjectAcl", {
-    since: "isolation",
+    since: "first",
     onFullDisk: ({ isPublic }) => (isPublic ? "refuse" : "allow"),
     identify: ({ bucket, key, versionId, isPublic }) => [bucket, key, versionId, isPublic],
     access: (object) => ({ writer: ownAccount, found: objectNamed("edit", object) }),
@@ -132,7 +131,7 @@ export const publicBucketsFeature = [
   }),
   // Editors may do this, because they could also make the file private by replacing it.
   defineCommand("makeFilePrivate", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ writer: ownAccount, found: aliveEntry("edit", entryId) }),
@@ -141,10 +140,10 @@ export const publicBucketsFeature = [
 
   defineEvent("objectAclSet", {
     ...aboutEntry,
-    since: "isolation",
+    since: "first",
     passesLocks: true,
     evolve: evolveObjectAclSet,
-    journal: journalObject,
+    journal: ({ entryId }) => ({ entryId }),
     describe: ({ entryId, publicLinkId }, tables) =>
       `${entryName(tables, entryId)} made ${publicLinkId === undefined ? "private" : "public"}`,
     activity: [
@@ -160,13 +159,13 @@ export const publicBucketsFeature = [
   }),
   defineEvent("publicNameClaimed", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolvePublicNameClaimed,
     describe: ({ name }) => `Public bucket name "${name}" claimed`,
   }),
   defineEvent("publicNameReleased", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolvePublicNameReleased,
     describe: ({ name }) => `Public bucket name "${name}" released`,
   }),

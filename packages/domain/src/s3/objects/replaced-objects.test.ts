@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, must, roles } from "@holdfast/base";
+import { asAccount, must, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
@@ -17,8 +17,8 @@ const [userId, bucket] = [1, "data"];
 let world: DomainWorld;
 let bucketId: number;
 
-function start(level?: number): void {
-  world = new DomainWorld(level);
+function start(): void {
+  world = new DomainWorld();
   // S3 keys are not allowed to delete permanently by default.
   world.writer = { folderId: 0, appPasswordId: 5 };
   world.user();
@@ -146,13 +146,6 @@ test("a rewind reports a replaced object and leaves it in place, unless the fold
     expect(rewinding.rewind({ entryId: bucketId }).counts.skipped).toBe(isKept ? 0 : 1);
     expect(world.tables.get(entryTable, [entryId])).toMatchObject({ sizeBytes: isKept ? 1 : 2, trashedAtMs: 0 });
   }
-});
-
-test("nothing is freed before the cluster supports the setting", () => {
-  start(featureLevels.isolation - 1);
-  put(1);
-  expect(sizesOf(put(2).entryId)).toEqual([1, 2]);
-  expect(keep(true)).toBe("precondition");
 });
 
 test("versions and delete markers that are committed in one millisecond get distinct times", () => {

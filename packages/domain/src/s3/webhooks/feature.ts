@@ -34,10 +34,10 @@ import { listWebhookEvents } from "./list-events.ts";
 import { changeQueue, findDestination, listDestinations, queueOf, withoutLease } from "./state.ts";
 import { activeSubscriptions, decideSetSubscriptions } from "./subscriptions.ts";
 
-const command = { since: "isolation", onFullDisk: "allow", access: permittedByGateway } as const;
+const command = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
 const onDestination = { ...command, identify: ({ name }: { readonly name: string }) => [name] };
 const onLease = { ...command, identify: ({ leaseId }: { readonly leaseId: string }) => [leaseId] };
-const event = { ...unannounced, since: "isolation" } as const;
+const event = { ...unannounced, since: "first" } as const;
 
 /** The longest time that a new event waits before the leader offers it to the gateways. */
 const controllerIntervalMs = 100;
@@ -51,7 +51,7 @@ export const webhooksFeature = [
   defineCommand("claimWebhookQueue", { ...onLease, decide: decideClaim }),
   defineCommand("reportWebhookDelivery", { ...onLease, decide: decideReport }),
   defineCommand("setSubscriptions", {
-    since: "isolation",
+    since: "first",
     onFullDisk: ({ subscriptions }) => (subscriptions.length === 0 ? "allow" : "refuse"),
     identify: ({ bucket, subscriptions }) => [bucket, ...subscriptions.map(({ arn }) => arn)],
     access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("share", bucket) }),

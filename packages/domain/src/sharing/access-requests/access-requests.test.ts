@@ -3,7 +3,6 @@ import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { checkDeadline } from "../../testing/check-deadline.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
-import { featureLevels } from "../../kernel/feature-level.ts";
 import { accountByEmail } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { decideExpireRequests } from "./decide.ts";
@@ -11,8 +10,8 @@ import { allRequestsSet, pendingRequestsSet, requestsBy } from "./state.ts";
 
 const { perAccountMax, lifetimeMs } = accessRequestLimits;
 
-function setUp(level?: number) {
-  const world = new DomainWorld(level);
+function setUp() {
+  const world = new DomainWorld();
   const [ann, bob, cy] = [world.user(), world.user("bob@example.org").userId, world.user("cy@example.org").userId];
   const folderId = world.folder(ann.userId, ann.rootId, "Plans");
   const fileId = world.file(ann.userId, folderId, "a.txt");
@@ -110,13 +109,12 @@ it("a request ends when it expires, when the role is given in another way, and w
   expect([requestsBy(world.tables, bob), storedCounts()]).toEqual([[], [0, 0]]);
 });
 
-it("refuses the owner role, a long message, and a cluster below feature level 10", () => {
+it("refuses the owner role and a long message", () => {
   const { fileId, request } = setUp();
   expect([request(fileId, roles.owner), request(fileId, roles.viewer, "x".repeat(501))]).toEqual([
     "invalidArgument",
     "invalidArgument",
   ]);
-  expect(setUp(featureLevels.isolation - 1).request(fileId)).toBe("precondition");
 });
 
 it("guests cannot request access", () => {

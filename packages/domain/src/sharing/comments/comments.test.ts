@@ -1,4 +1,4 @@
-import { asAccount, commentLimits, featureLevels, must, roles, type LinkPrincipal } from "@holdfast/base";
+import { asAccount, commentLimits, must, roles, type LinkPrincipal } from "@holdfast/base";
 import type { Principal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { CommentAuthorKind } from "@holdfast/proto/model/v1/comment";
@@ -168,14 +168,6 @@ describe("threads", () => {
     expect([flags(), studio.tryAdd(cy, "a", { versionId: versionId - 1 })]).toEqual([[true, false], "notFound"]);
     studio.run(ann, { kind: "purgeVersion", userId: 1, entryId: studio.entryId, versionId });
     expect([flags(), studio.threads()[0]]).toMatchObject([[false, false], { versionAtMs, isOnCurrentVersion: false }]);
-  });
-
-  test("comments and the commenter role wait for feature level 10", () => {
-    const studio = new Studio(new DomainWorld(featureLevels.isolation - 1));
-    const offer = { entryId: studio.entryId, receiverName: "bob@example.org", keptRole: roles.commenter };
-    const outcomes = [studio.tryAdd(ann, "a"), studio.share(3, roles.commenter), studio.tryLink()];
-    outcomes.push(studio.run(ann, { kind: "offerTransfer", userId: 1, ...offer }));
-    expect(new Set(outcomes)).toEqual(new Set(["precondition"]));
   });
 });
 

@@ -37,7 +37,7 @@ import { searchComments } from "./search.ts";
 const deletedAtOnceMax = 50;
 
 /** Locks protect a file's name and content, and comments change neither. */
-const aboutComments = { ...aboutFiles, since: "isolation", journal: "none", passesLocks: true } as const;
+const aboutComments = { ...aboutFiles, since: "first", journal: "none", passesLocks: true } as const;
 
 function accessToFile({ entryId }: { readonly entryId: number | bigint }) {
   return { commenter: commentedFile(idOrPath(entryId)) };
@@ -53,7 +53,7 @@ function changesOf(
 /** Comments on files (ADR 102). Administrators can read the descriptions of events, so these never quote a comment. */
 export const commentsFeature = [
   defineCommand("addComment", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, threadId, text, mentionedUserIds, pin, versionId }) => [
       entryId,
@@ -67,7 +67,7 @@ export const commentsFeature = [
     decide: decideAddComment,
   }),
   defineCommand("editComment", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     alwaysStoresOutcome: true,
     identify: ({ entryId, commentId, text, mentionedUserIds }) => [entryId, commentId, text, mentionedUserIds],
@@ -75,21 +75,21 @@ export const commentsFeature = [
     decide: decideEditComment,
   }),
   defineCommand("deleteComment", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, commentId }) => [entryId, commentId],
     access: accessToFile,
     decide: decideDeleteComment,
   }),
   defineCommand("resolveThread", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, threadId, isResolved }) => [entryId, threadId, isResolved],
     access: accessToFile,
     decide: decideResolveThread,
   }),
   defineCommand("restoreThread", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, thread }) => [entryId, thread?.comments[0]?.createdAtMs, thread?.comments[0]?.text],
     access: accessToFile,

@@ -5,7 +5,6 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { hasExpired } from "../../kernel/expiry.ts";
-import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
@@ -60,7 +59,6 @@ export function decideCreateLink(
   if (tooMany !== undefined) return tooMany;
   const linkId = nextId(tables, "user");
   const uploadBytesMax = isUploadOnly ? command.uploadBytesMax || defaultUploadBytesMax : 0;
-  const appPasswordSha256 = hasLevel(tables, featureLevels.isolation) ? command.appPasswordSha256 : undefined;
   const allowsComments = command.allowsComments || undefined;
   const created = {
     ...command,
@@ -68,7 +66,6 @@ export function decideCreateLink(
     linkId,
     userId,
     uploadBytesMax,
-    appPasswordSha256,
     allowsComments,
     ...byEditor(tables, userId, found.entryId),
   } as const;
@@ -117,8 +114,7 @@ export function decideUpdateLink(
   if (problem !== undefined) return problem;
   const isDefault = isUploadOnly && command.uploadBytesMax === 0;
   const size = isDefault ? { uploadBytesMax: defaultUploadBytesMax } : {};
-  const allowsComments = hasLevel(tables, featureLevels.isolation) ? command.allowsComments : undefined;
-  return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size, allowsComments });
+  return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size });
 }
 
 /**
@@ -169,8 +165,6 @@ function checkSettings(
     return invalid(phrase("The visitor limit can be at most {limit}.", { limit: highestVisitorLimit }));
   if (uploadBytesMax !== 0 && !isUploadOnly) return invalid("Only an upload-only link can have a size limit");
   if (allowsComments === true && isUploadOnly) return invalid(phrase("An upload-only link cannot allow comments."));
-  const tooEarly = allowsComments === true ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
-  if (tooEarly !== undefined) return tooEarly;
   if (passwordHash === "" && policy.requiresPassword)
     return invalid(phrase("Your administrator requires a password for public links."));
   if (expiresAtMs === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, roles } from "@holdfast/base";
+import { asAccount, roles } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, expect, test } from "vitest";
@@ -16,8 +16,8 @@ let world: DomainWorld;
 let folderId: number;
 
 /** Ann manages the team folder Studio. Bob and Cy are its editors. */
-function start(level: number = featureLevels.isolation): void {
-  world = new DomainWorld(level);
+function start(): void {
+  world = new DomainWorld();
   for (const name of ["ann", "bob", "cy"]) world.user(`${name}@example.org`);
   world.must({ kind: "createTeamFolder", userId: ann, name: "Studio", quotaBytes: 0, managerName: "ann@example.org" });
   for (const userId of [bob, cy]) setRole(userId, roles.editor);
@@ -51,7 +51,7 @@ function state(linkId: number): LinkState | undefined {
   return found && stateOf(world.tables, found, world.atMs);
 }
 
-test("only managers and administrators change the setting, and only for a team folder at feature level 10", () => {
+test("only managers and administrators change the setting, and only for a team folder", () => {
   start();
   expect([allow(true, bob), allow(true, ann, folderId), allow(true, ann, ann), world.run(creation(bob))]).toEqual([
     "denied",
@@ -59,9 +59,6 @@ test("only managers and administrators change the setting, and only for a team f
     "invalidArgument",
     "denied",
   ]);
-  start(featureLevels.isolation - 1);
-  const byAdministrator = world.run({ kind: "changeTeamFolder", teamId, editorsMayLink: true });
-  expect([allow(true), byAdministrator]).toEqual(["precondition", "precondition"]);
 });
 
 test("an editor manages their own links, but neither members nor other people's links", () => {

@@ -99,7 +99,7 @@ export const linksFeature = [
     decide: (tables, _command, { account, link }) => decideRemoveLink(tables, link, account.userId),
   }),
   defineCommand("takeOverLink", {
-    since: "isolation",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ linkId }) => [linkId],
     access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
@@ -164,7 +164,7 @@ export const linksFeature = [
   }),
   defineEvent("linkStopped", {
     ...aboutLink,
-    since: "isolation",
+    since: "first",
     evolve: evolveLinkStopped,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} stopped`,
     changes: ({ entryId }, tables) => [{ kind: "entry", entryId }, ...ownersOfEntry(tables, entryId).map(inboxChanged)],
@@ -173,14 +173,14 @@ export const linksFeature = [
   }),
   defineEvent("linkTakenOver", {
     ...aboutLink,
-    since: "isolation",
+    since: "first",
     evolve: evolveLinkTakenOver,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} taken over`,
     activity: [linkActivity("linkTakenOver", ({ items }) => phrase("took over a link to {items}", { items }))],
   }),
   defineEvent("linkReviewAdvanced", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveLinkReviewAdvanced,
     describe: ({ nextLinkId }) => `Links ${nextLinkId === 0 ? "were" : "are being"} checked after a change of access`,
   }),

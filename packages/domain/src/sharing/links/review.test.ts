@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, roles, type LinkPrincipal } from "@holdfast/base";
+import { asAccount, roles, type LinkPrincipal } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
@@ -12,8 +12,8 @@ import { uploadsOfUserSet } from "../../tree/usage/upload-tables.ts";
 import { decideReviewLinks } from "./review.ts";
 
 /** Ann owns Clients/Cafe. Bob manages Clients through the group Staff, and has created a link to Cafe. */
-function managed({ level = featureLevels.isolation as number, isUploadOnly = false } = {}) {
-  const world = new DomainWorld(level);
+function managed({ isUploadOnly = false } = {}) {
+  const world = new DomainWorld();
   const [ann, bob] = [world.user(), world.user("bob@example.org")];
   const clientsId = world.folder(ann.userId, ann.rootId, "Clients");
   const entryId = world.folder(ann.userId, clientsId, "Cafe");
@@ -182,13 +182,11 @@ test("stopping a link cancels its visitors' uploads", () => {
   expect(orderedCount(world.tables, uploadsOfUserSet(linkId))).toBe(0);
 });
 
-test("the upgrade stops links that had lost access earlier, in several steps, while access keeps changing", () => {
-  const { world, run, ann, bob, clientsId, share, unshare, link } = managed({ level: featureLevels.isolation - 1 });
+test("a review stops many links in several steps, while access keeps changing", () => {
+  const { world, run, ann, bob, clientsId, share, unshare, link } = managed();
   for (let count = 0; count < 60; count++)
     link(bob.userId, { entryId: world.folder(ann.userId, clientsId, `${count}`) });
   run(unshare);
-  expect(decideReviewLinks(world.tables, world.atMs).events).toEqual([]);
-  world.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);
   const other = world.user("cy@example.org");
   for (const role of [roles.manager, roles.editor, roles.manager]) {
     world.apply(decideReviewLinks(world.tables, world.atMs));

@@ -5,7 +5,6 @@
  */
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { readCounter, setCounter } from "../../kernel/state.ts";
 import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
@@ -30,10 +29,8 @@ const stepLinksMax = 200;
 const stepEventsMax = batchCostMax / 8;
 
 /** Starts a review because of an event that changes access. Call it before the event is applied. */
-export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {
+export function scheduleLinkReview(tables: Tables): void {
   if (orderedCount(tables, allLinksSet) === 0) return;
-  const isUpgrade = event.kind === "featureLevelRaised" && event.level >= featureLevels.isolation;
-  if (!isUpgrade && !hasLevel(tables, featureLevels.isolation)) return;
   // A running review is never restarted, so frequent changes cannot keep it from reaching the last link.
   const isUnderWay = readCounter(tables, nextLinkCounter) > firstLinkId;
   if (isUnderWay) setCounter(tables, repeatCounter, 1);

@@ -2,7 +2,6 @@
 import { includesRole } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { addToCounter } from "../../kernel/state.ts";
 import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
@@ -28,7 +27,7 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   const present = tables.get(shareTable, [entryId, granteeId]);
   const aliasedName = alias === "" ? "" : entryOf(tables, entryId).name;
   // A user who confirms or raises the role becomes the grantor of the share. Lowering the role keeps the grantor.
-  const isGranted = includesRole(role, present?.role ?? 0) && hasLevel(tables, featureLevels.isolation);
+  const isGranted = includesRole(role, present?.role ?? 0);
   const share = { grantedById: userId, atMs: context.atMs, alias, aliasedName, ...present, role };
   tables.set(
     shareTable,

@@ -119,13 +119,13 @@ export const sharesFeature = [
   }),
   defineEvent("shareHistoryExpired", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveShareHistoryExpired,
     describe: ({ entryId }) => `The former names of item ${entryId} in "Shared with me" are no longer reserved`,
   }),
   defineEvent("carriedAccessSet", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveCarriedAccessSet,
     describe: ({ entryId, sponsorId }, tables) =>
       sponsorId === 0
@@ -134,7 +134,7 @@ export const sharesFeature = [
   }),
   defineEvent("carriedReviewAdvanced", {
     ...unannounced,
-    since: "isolation",
+    since: "first",
     evolve: evolveCarriedReviewAdvanced,
     describe: () => "Shares that editors brought along were checked",
   }),

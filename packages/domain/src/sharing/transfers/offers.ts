@@ -34,7 +34,7 @@ import {
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { earliestTimeMs, oldestFirstKey } from "../../store/time-key.ts";
 import { enumeration, record, uint } from "../../store/value-codec.ts";
-import { checkRoleSupported, findGrantee, granteeNameLengthMax } from "../../changes/sharing/sharing.ts";
+import { findGrantee, granteeNameLengthMax } from "../../changes/sharing/sharing.ts";
 import { aliveEntry, findFor } from "../../tree/access/access.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
@@ -137,8 +137,6 @@ export function decideOfferTransfer(
   if (entry.parentId === 0) return invalid(phrase("You can't transfer all of “My files”. Choose a folder instead."));
   if (keptRole !== 0 && !isGrantableRole(keptRole))
     return invalid("The role that you keep must be viewer, commenter, editor or manager");
-  const unsupported = checkRoleSupported(tables, keptRole);
-  if (unsupported !== undefined) return unsupported;
   const receiver = findReceiver(tables, userId, receiverName);
   if (!receiver.ok) return receiver;
   const receiverId = receiver.value;

@@ -6,12 +6,11 @@
  * When an owner or an entry exceeds a limit, only the history of that owner or entry is dropped. Nobody can therefore
  * release the names that are reserved for another owner's entries.
  */
-import { crc32OfSmall, dayMs, encodeUtf8, featureLevels, nameCollisionKey, utf8Length } from "@holdfast/base";
+import { crc32OfSmall, dayMs, encodeUtf8, nameCollisionKey, utf8Length } from "@holdfast/base";
 import type { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import type { Membership } from "../../kernel/groups.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -156,7 +155,6 @@ export function rememberName(
   { entryId, entry, sinceMs }: { readonly entryId: number; readonly entry: EntryRecord; readonly sinceMs: number },
   { atMs }: EvolveContext,
 ): void {
-  if (!hasLevel(tables, featureLevels.isolation)) return;
   const history = tables.get(shareHistoryTable, [entryId]) ?? newHistory(tables, entry);
   const names = [...withRoom(history.names, formerNamesMax), { name: entry.name, sinceMs, untilMs: atMs }];
   for (const { name } of history.names) orderedRemove(tables, formerlyNamedSet(name), idKey(entryId));
@@ -171,7 +169,6 @@ export function rememberShare(
   { alias, aliasedName, atMs: sinceMs }: ShareRecord,
   { atMs }: EvolveContext,
 ): void {
-  if (!hasLevel(tables, featureLevels.isolation)) return;
   const entry = tables.get(entryTable, [entryId]);
   // A permanently deleted entry already has a history, unless it was deleted before the upgrade to feature level 10.
   const history = tables.get(shareHistoryTable, [entryId]) ?? (entry && newHistory(tables, entry));
@@ -194,7 +191,6 @@ export function rememberMembership(
   membership: Membership,
   { atMs }: EvolveContext,
 ): void {
-  if (!hasLevel(tables, featureLevels.isolation)) return;
   const kept = withRoom(formerMembershipsOf(tables, userId), formerMembershipsMax);
   tables.set(formerMembershipsTable, [userId], { memberships: [...kept, { ...membership, untilMs: atMs }] });
 }

@@ -1,6 +1,5 @@
 import { must, retentionModes } from "@holdfast/base";
 import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -58,7 +57,7 @@ export function versioningIn(tables: TableReader, folderId: number): PlacedVersi
     id = folder?.parentId ?? 0;
   }
   const locked = all.find(({ hasObjectLock }) => hasObjectLock === true);
-  if (locked === undefined || !hasLevel(tables, featureLevels.isolation)) return locked ?? all.at(-1);
+  if (locked === undefined) return all.at(-1);
   return { entryId: locked.entryId, hasObjectLock: true, ...strictestDefault(tables, all) };
 }
 
@@ -102,7 +101,7 @@ export function haveSameDefault(one: Versioning, other: Versioning): boolean {
  * retention.
  */
 export function forgetDefaultRetention(tables: Tables, entryId: number): void {
-  if (tables.get(versioningTable, [entryId])?.defaultMode !== undefined && hasLevel(tables, featureLevels.isolation))
+  if (tables.get(versioningTable, [entryId])?.defaultMode !== undefined)
     tables.set(versioningTable, [entryId], { hasObjectLock: true });
 }
 

@@ -5,7 +5,6 @@
  */
 import { hourMs, sumOf, taskActors } from "@holdfast/base";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, nested, record, remembered, uint } from "../../store/value-codec.ts";
@@ -62,7 +61,7 @@ export function readLifecycleClock(tables: TableReader): LifecycleClock | undefi
 
 /** Returns whether the clock must run even without lifecycle rules, because there may be locked or daily versions. */
 export function guardsVersions(tables: TableReader): boolean {
-  return (isVersioningUsed(tables) || hasDailyVersions(tables)) && hasLevel(tables, featureLevels.isolation);
+  return isVersioningUsed(tables) || hasDailyVersions(tables);
 }
 
 /** Returns the leader time at which the date must be recorded next, or Infinity if the clock is not needed. */

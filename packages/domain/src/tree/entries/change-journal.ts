@@ -1,5 +1,5 @@
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { isInitialised } from "../../kernel/feature-level.ts";
 import type { JournalChange } from "../../kernel/feature.ts";
 import { readCounter, setCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
@@ -14,7 +14,7 @@ export interface JournalRow {
   readonly emptiedOwnerId: number;
   /** Log index of the change. */
   readonly index: number;
-  /** The key of a row that was written or deleted in another table (feature level 10). See `recorded-rows.ts`. */
+  /** The key of a row that was written or deleted in another table. See `recorded-rows.ts`. */
   readonly rowKey?: Uint8Array | undefined;
 }
 
@@ -50,15 +50,7 @@ export function journalChange(tables: Tables, change: JournalChange, { index }: 
 
 /** Records that a row of another table was just written or deleted. */
 export function journalRow(tables: Tables, rowKey: Uint8Array, { index }: EvolveContext): void {
-  if (hasLevel(tables, featureLevels.isolation)) append(tables, { entryId: 0, emptiedOwnerId: 0, index, rowKey });
-}
-
-/**
- * The `journal` declaration for events that change an entry's S3 attributes. The journal records such changes only at
- * feature level 10 or higher.
- */
-export function journalObject({ entryId }: { readonly entryId: number }, tables: TableReader): JournalChange {
-  return { entryId: hasLevel(tables, featureLevels.isolation) ? entryId : 0 };
+  if (isInitialised(tables)) append(tables, { entryId: 0, emptiedOwnerId: 0, index, rowKey });
 }
 
 function append(tables: Tables, row: JournalRow): void {

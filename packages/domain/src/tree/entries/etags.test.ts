@@ -1,11 +1,10 @@
 import { asAccount } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
-import { featureLevels, newestFeatureLevel } from "../../kernel/feature-level.ts";
 
 /** An account with /A/sub/file. */
-function start(level = newestFeatureLevel) {
-  const world = new DomainWorld(level);
+function start() {
+  const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const topId = world.folder(userId, rootId, "A");
   const subId = world.folder(userId, topId, "sub");
@@ -44,9 +43,8 @@ test("every recovery gives each folder an ETag that it never had, and files keep
   expect(tagOf(fileId)).toBe(fileTag);
 });
 
-test("a cluster from before feature level 10 keeps the ETags of its files after the upgrade", () => {
-  const { world, fileId, tagOf } = start(featureLevels.isolation - 1);
-  world.fold([{ kind: "featureLevelRaised", level: newestFeatureLevel }]);
+test("a cluster that was created without an ETag suffix keeps the ETags of its files", () => {
+  const { fileId, tagOf } = start();
   expect(tagOf(fileId)).toBe(`v${fileId}`);
 });
 

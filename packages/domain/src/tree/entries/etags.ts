@@ -1,5 +1,4 @@
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { clusterTable, idFloorCounter, nextId, noteId, readCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryKind, entryTable } from "./entries.ts";
@@ -70,7 +69,6 @@ export function isEtagOf(tables: TableReader, entryId: number, entry: EntryRecor
  * deletes it on the server.
  */
 export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: number): number | undefined {
-  if (!hasLevel(tables, featureLevels.isolation)) return entry.restoreMark;
   if (!mayHaveBeenReplaced(tables, entry, folderId) && !hasMoved(tables, folderId)) return entry.restoreMark;
   const mark = nextId(tables, "version");
   noteId(tables, "version", mark);

@@ -4,7 +4,7 @@
  * height can be lowered when the tallest subfolder is removed (ADR 75).
  */
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel, lastEntryIdBeforeIsolation } from "../../kernel/feature-level.ts";
+import { lastEntryIdBeforeLevel10 } from "../../kernel/feature-level.ts";
 import { readCounter, setCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -28,7 +28,7 @@ interface HeightRecord {
 
 const emptyRecord: HeightRecord = { isCounted: false, subfolders: [] };
 
-/** The subfolders of each folder by height, from feature level 10; key: folder id. */
+/** The subfolders of each folder by height; key: folder id. */
 export const heightTable = defineTable({
   name: "folderHeight",
   tag: 0x80,
@@ -41,26 +41,20 @@ export const heightTable = defineTable({
 
 const measuredCounter = "heights:measuredThroughId";
 
-/** Returns the height of a folder, or undefined until all folders from earlier releases have been measured. */
-export function heightOf(tables: TableReader, folderId: number): number | undefined {
-  if (!hasLevel(tables, featureLevels.isolation) || unmeasuredIds(tables) !== undefined) return undefined;
+/** Returns the height of a folder, which is 1 if it has no subfolders. */
+export function heightOf(tables: TableReader, folderId: number): number {
   return heightIn(readRecord(tables, folderId));
 }
 
-/**
- * Returns the range of entry ids that may contain unmeasured folders from earlier releases, or undefined if none
- * remain.
- */
-export function unmeasuredIds(tables: TableReader): { readonly firstId: number; readonly lastId: number } | undefined {
-  const firstId = readCounter(tables, measuredCounter) + 1;
-  const lastId = lastEntryIdBeforeIsolation(tables);
-  return firstId <= lastId ? { firstId, lastId } : undefined;
+/** Whether an earlier build was stopped before it had measured all folders from before feature level 10. */
+export function hasUnmeasuredFolders(tables: TableReader): boolean {
+  return readCounter(tables, measuredCounter) < lastEntryIdBeforeLevel10(tables);
 }
 
 /** Counts a stored folder towards the heights of its ancestors, unless the folder has already been counted. */
 export function countFolder(tables: Tables, folderId: number): void {
   const { kind, parentId = 0 } = tables.get(entryTable, [folderId]) ?? {};
-  if (kind !== entryKind.folder || parentId === 0 || !hasLevel(tables, featureLevels.isolation)) return;
+  if (kind !== entryKind.folder || parentId === 0) return;
   const row = readRecord(tables, folderId);
   if (row.isCounted) return;
   tables.set(heightTable, [folderId], { ...row, isCounted: true });
@@ -82,7 +76,7 @@ export function forgetHeight(tables: Tables, folderId: number): void {
 
 /**
  * Records the heights of folders that earlier releases created. Folders that have been counted or deleted since the
- * leader listed them are skipped.
+ * leader listed them are skipped. Only earlier builds wrote this event.
  */
 export function evolveFoldersMeasured(tables: Tables, { folderIds, throughId }: EventOf<"foldersMeasured">): void {
   // Subfolders are usually newer than their parents, so this order visits each parent only once.

@@ -59,7 +59,7 @@ export function accessStartMs(tables: TableReader, userId: number, { shares }: L
   return Math.min(...shares.map(startOf));
 }
 
-/** Opens an account's view of a date. Errors: `invalidArgument` (outside the window), `precondition` (feature level). */
+/** Opens an account's view of a date. Errors: `invalidArgument` (outside the window), `precondition` (no history yet). */
 export function openPast(
   tables: TableReader,
   account: AccountPrincipal,

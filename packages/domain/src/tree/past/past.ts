@@ -45,11 +45,10 @@ export function pastStartMs(tables: TableReader, nowMs: number): number | undefi
 /** A caller's clock may be this far ahead of the leader's. Such a date means the present. */
 const clockSkewMsMax = 5000;
 
-/** Returns the moment of a date. Errors: `invalidArgument` (outside the window), `precondition` (feature level). */
+/** Returns the moment of a date. Errors: `invalidArgument` (outside the window), `precondition` (no history yet). */
 export function findMoment(tables: TableReader, dateMs: number, nowMs: number): Result<Moment, Refusal> {
   const startMs = pastStartMs(tables, nowMs);
-  if (startMs === undefined)
-    return refuse("precondition", phrase("History is not available until all machines have been upgraded."));
+  if (startMs === undefined) return refuse("precondition", phrase("No history has been recorded yet."));
   if (dateMs > nowMs + clockSkewMsMax)
     return refuse("invalidArgument", phrase("That time is in the future. Choose an earlier time."));
   if (dateMs >= startMs) return ok(momentAt(tables, dateMs));

@@ -1,17 +1,9 @@
 import { must, type AccessTarget } from "@holdfast/base";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../entries/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../entries/entry-record.ts";
 import { isGone } from "./lookup.ts";
 import { ownerOf } from "../entries/new-owners.ts";
-
-/**
- * Earlier Holdfast releases could not locate an entry with more than this many ancestors. Those releases let moves
- * create deeper trees, but recorded no activity for entries beyond this depth. The limit still applies until all
- * masters have been upgraded, so that `evolve` gives the same result on every master.
- */
-const formerAncestorsMax = 4096;
 
 /** An entry together with the facts about its ancestors that access checks need. */
 export interface LocatedEntry extends AccessTarget {
@@ -40,7 +32,6 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     ancestorIds.push(top.parentId);
     const parent = tables.get(entryTable, [top.parentId]);
     if (parent === undefined) return undefined;
-    if (ancestorIds.length === formerAncestorsMax + 1 && !hasLevel(tables, featureLevels.isolation)) return undefined;
     if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
     if (parent.restoreMark !== undefined) restoreMark = Math.max(restoreMark ?? 0, parent.restoreMark);
     hasLinks ||= parent.linkCount !== undefined;

@@ -1,4 +1,3 @@
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { emptiedTable, entryTable } from "../entries/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../entries/entry-record.ts";
@@ -92,10 +91,7 @@ export function originalLocation(
       return { folderId: 0, trashed: trashed.reverse() };
     if (!isTrashedItself(top)) return { folderId, trashed: trashed.reverse() };
     for (const folder of lineage) trashed.push(folder);
-    // The stored activity depends on this result and must be identical on all masters, so the limit applies only after
-    // every master has been upgraded.
-    if (trashed.length > trashedAncestorsMax && hasLevel(tables, featureLevels.isolation))
-      return { folderId: 0, trashed: [] };
+    if (trashed.length > trashedAncestorsMax) return { folderId: 0, trashed: [] };
     folderId = top.originParentId;
   }
 }

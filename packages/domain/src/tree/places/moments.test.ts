@@ -1,4 +1,4 @@
-import { dayMs, hourMs, oldestFeatureLevel } from "@holdfast/base";
+import { dayMs, hourMs } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { clockPatienceMs, momentAt } from "./moments.ts";
@@ -63,10 +63,4 @@ test("a date is refused if it is in the future, older than 30 days, or before a 
   world.atMs = firstMs + hourMs;
   world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
   expect(refusalOf(firstMs, firstMs + dayMs)).toMatch(/^History goes back only to /);
-});
-
-test("nothing is recorded below feature level 10", () => {
-  const world = new DomainWorld(oldestFeatureLevel);
-  world.user();
-  expect(findMoment(world.tables, world.atMs, world.atMs)).toMatchObject({ error: { kind: "precondition" } });
 });

@@ -7,7 +7,7 @@
  */
 import { minuteMs, must } from "@holdfast/base";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { isInitialised } from "../../kernel/feature-level.ts";
 import { progressTable, readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -54,7 +54,7 @@ export interface RecordedPast {
   readonly expiredPlaceId: number;
 }
 
-/** The table's only row is written by the first batch at feature level 10. */
+/** The table's only row is written by the first batch after the cluster was created. */
 export const recordedPastTable = defineTable({
   name: "recordedPast",
   tag: 0xe9,
@@ -92,11 +92,6 @@ const checkpointsPerRow = 60;
  */
 export const clockPatienceMs = 10 * minuteMs;
 
-/** Returns whether the cluster records the past, which it does from feature level 10. */
-export function isRecordingPast(tables: TableReader): boolean {
-  return tables.get(recordedPastTable, []) !== undefined;
-}
-
 /** Returns whether an item with this id and date existed at a moment. */
 export function existedAt(moment: Moment, kind: "entry" | "version" | "place", id: number, dateMs: number): boolean {
   return id <= moment.start[kind] || (id <= moment.end[kind] && dateMs < moment.dateMs);
@@ -126,7 +121,7 @@ export function noteCheckpoint(tables: Tables, context: EvolveContext): void {
   const dateMs = dateOf(context);
   const second = secondOf(dateMs);
   if (past === undefined) {
-    if (!hasLevel(tables, featureLevels.isolation)) return;
+    if (!isInitialised(tables)) return;
     const rows = { firstRow: 1, lastRow: 1, firstStoredRow: 1, lastStoredRow: 1 };
     const first = { startMs: dateMs, lastSecond: second, behindSinceMs: undefined, aheadMs: 0, expiredPlaceId: 0 };
     return append(tables, { ...first, ...rows }, [], context);

@@ -16,7 +16,6 @@ import { childKey } from "../buckets/buckets.ts";
 import { childSortKey } from "../entries/collation.ts";
 import { entryTable } from "../entries/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../entries/entry-record.ts";
-import { isRecordingPast } from "./moments.ts";
 import { ownerOf } from "../entries/new-owners.ts";
 
 /** The ways in which an entry can be placed. The numbers are stored, so they must not change. */
@@ -104,13 +103,7 @@ export function presentPlace(entry: EntryRecord): Place {
 }
 
 /** Records that an entry leaves its present place. The caller must store the result as the entry's `placeId`. */
-export function recordPlace(
-  tables: Tables,
-  entryId: number,
-  entry: EntryRecord,
-  context: EvolveContext,
-): number | undefined {
-  if (!isRecordingPast(tables)) return undefined;
+export function recordPlace(tables: Tables, entryId: number, entry: EntryRecord, context: EvolveContext): number {
   const placeId = nextId(tables, "place");
   noteId(tables, "place", placeId);
   const { kind, placeId: previousId = 0 } = entry;

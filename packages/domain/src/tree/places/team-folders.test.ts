@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, roles, teamFoldersId, type AccountPrincipal } from "@holdfast/base";
+import { asAccount, roles, teamFoldersId, type AccountPrincipal } from "@holdfast/base";
 import { unpackEntries } from "@holdfast/proto/packed-entries";
 import { afterEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
@@ -11,13 +11,12 @@ const current = { ...asAccount(bob), seesTeamFolders: true };
 const older = asAccount(bob);
 let world: DomainWorld;
 
-function start(level: number = featureLevels.isolation): void {
-  world = new DomainWorld(level);
+function start(): void {
+  world = new DomainWorld();
   for (const name of ["ann", "bob"]) world.user(`${name}@example.org`);
 }
 afterEach(() => checkAgreement(world));
 
-const upgrade = () => world.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);
 const share = (entryId: number) =>
   world.must({ kind: "setShares", userId: ann, entryId, granteeIds: [bob], granteeNames: [], role: roles.editor });
 const unshare = (entryId: number) =>
@@ -88,14 +87,10 @@ test("the ETags of the root and of Team folders follow changes in a team folder,
   }
 });
 
-test("an upgrade changes nothing for a client with an older app password", () => {
-  start(featureLevels.isolation - 1);
+test("a client with an older app password keeps its paths", () => {
+  start();
   const { entryId } = joinNewTeam("Studio");
-  const view = (principal: AccountPrincipal) => [tree(principal), stat(principal, "/")?.tag, buckets(principal)];
-  const before = view(older);
-  expect([view(current), newPasswordSeesTeamFolders()]).toEqual([before, false]);
-  upgrade();
-  expect([view(older), newPasswordSeesTeamFolders()]).toEqual([before, true]);
+  expect([tree(older), newPasswordSeesTeamFolders()]).toEqual([["/Shared with me", "/Shared with me/Studio"], true]);
   expect(() => stat(older, "/Team folders/Studio")).toThrow(/not exist/);
   // A client that is given a new app password keeps its unsent files at the old path.
   expect(absent("/Shared with me")).toEqual(["Studio"]);
@@ -103,10 +98,21 @@ test("an upgrade changes nothing for a client with an older app password", () =>
 });
 
 test("an account's own folder named Team folders keeps its path, and the name is reserved for everybody else", () => {
-  start(featureLevels.isolation - 1);
-  world.folder(bob, world.folder(bob, bob, "Team folders"), "Mine");
+  start();
+  // Only earlier builds accepted this name.
+  const entryId = world.folder(bob, bob, "Old");
+  world.fold([
+    {
+      kind: "entryMoved",
+      entryId,
+      sourceParentId: bob,
+      sourceName: "Old",
+      targetParentId: bob,
+      targetName: "Team folders",
+    },
+  ]);
+  world.folder(bob, entryId, "Mine");
   joinNewTeam("Studio");
-  upgrade();
   expect(tree(current)).toEqual([
     "/Team folders (2)",
     "/Team folders (2)/Studio",

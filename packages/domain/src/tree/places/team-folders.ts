@@ -1,6 +1,5 @@
 /** Decides who is shown the virtual folder "Team folders", which entries belong in it, and who may link them (ADR 104). */
 import { asAccount, teamFoldersName, type AccessTarget, type AccountPrincipal } from "@holdfast/base";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -27,7 +26,7 @@ export const deletedTeamFolderTable = defineTable({
 export function hasTeamFolders(tables: TableReader, { userId, seesTeamFolders, folderId }: AccountPrincipal): boolean {
   // Guests find everything in "Shared with me", including team folders.
   if (isGuestId(tables, userId)) return false;
-  return seesTeamFolders === true && folderId === 0 && hasLevel(tables, featureLevels.isolation);
+  return seesTeamFolders === true && folderId === 0;
 }
 
 /** Returns the principal that sees the same paths as an account's sessions, for paths that the web app will show. */
@@ -82,5 +81,5 @@ export function teamFoldersNameOf(tables: TableReader, userId: number): string {
 
 /** Whether "Team folders" has its usual name in an account's root folder. If so, it keeps that name permanently. */
 export function isTeamFoldersNameFree(tables: TableReader, userId: number): boolean {
-  return hasLevel(tables, featureLevels.isolation) && teamFoldersNameOf(tables, userId) === teamFoldersName;
+  return teamFoldersNameOf(tables, userId) === teamFoldersName;
 }

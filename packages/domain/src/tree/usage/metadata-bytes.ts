@@ -1,7 +1,7 @@
 /**
  * Estimates the size of an account's metadata. Metadata is everything that the masters store for a file or folder,
  * except the entry's own row and its current version. Those two are already covered by the limit on files and folders.
- * Stored totals depend on these estimates, so changing an estimate requires a recount (`application/fill-sums.ts`).
+ * Stored totals depend on these estimates, so changing an estimate requires a recount of all totals.
  */
 import { inlineContentBytesMax, utf8Length } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";

@@ -15,8 +15,7 @@ export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0, folderC
 /** Adds one total to another, or subtracts it. */
 export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -1 = 1): SumsRecord {
   const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0, metadataBytes = 0 } = other;
-  // The totals are never allowed to fall below 0. Until the first recount has finished, an event may subtract something
-  // that was never added.
+  // The totals are stored as unsigned numbers, so they must never fall below 0.
   return {
     fileCount: Math.max(0, one.fileCount + sign * fileCount),
     bytes: Math.max(0, one.bytes + sign * bytes),

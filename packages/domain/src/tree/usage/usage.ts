@@ -1,12 +1,11 @@
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, firstDerivedTag } from "../../store/tables.ts";
-import { flag, later, record, uint } from "../../store/value-codec.ts";
+import { later, record, uint } from "../../store/value-codec.ts";
 
 /**
  * The totals for a set of files. The totals are derived from other tables, so they are left out when masters compare
- * their state. After an upgrade from a release that did not store totals, `application/fill-sums.ts` computes them
- * once.
+ * their state.
  */
 export interface SumsRecord {
   readonly fileCount: number;
@@ -41,20 +40,6 @@ export const trashSumsTable = defineTable({
   tag: firstDerivedTag + 1,
   keyParts: [idPart],
   value: sums,
-});
-
-/**
- * Records that all totals have been computed. The table is empty until then, and has a single row afterwards. There are
- * two flags because Holdfast 0.1.0 did not count metadata, and reads only `hasCounts`.
- */
-export const sumsFilledTable = defineTable({
-  name: "sumsFilled",
-  tag: firstDerivedTag + 2,
-  keyParts: [],
-  value: record<{ readonly hasCounts: boolean; readonly hasMetadata: boolean }>({
-    hasCounts: later(flag),
-    hasMetadata: later(flag),
-  }),
 });
 
 /** Only files of at least this size are indexed by size. Indexing smaller files would cost more than it is worth. */

@@ -1,11 +1,8 @@
 import { ByteWriter } from "@holdfast/base";
-import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { readCounter, setCounter } from "../../kernel/state.ts";
 import {
   orderedFamily,
-  orderedHas,
   orderedInsert,
   orderedPageAfter,
   orderedRemove,
@@ -48,18 +45,18 @@ export function evictableByAppSet(appPasswordId: number): OrderedSet {
 
 /** Adds a version to the index, unless it is pinned or listed in a versioned bucket. */
 export function indexVersion(tables: Tables, older: OlderVersion): void {
-  for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
+  for (const { set, key } of indexKeysOf(older)) orderedInsert(tables, set, key);
   if (isFirstDaily(tables, older)) setCounter(tables, dailyCounter, 1);
 }
 
-/** Returns whether the last version of a day has been indexed since the cluster reached feature level 10. */
+/** Returns whether the last version of a day has been indexed. */
 export function hasDailyVersions(tables: TableReader): boolean {
   return readCounter(tables, dailyCounter) > 0;
 }
 
 function isFirstDaily(tables: TableReader, { version, next }: OlderVersion): boolean {
   const isDaily = isDispensable(version) && rankOf(version, next) === versionRank.lastOfDay;
-  return isDaily && !hasDailyVersions(tables) && hasLevel(tables, featureLevels.isolation);
+  return isDaily && !hasDailyVersions(tables);
 }
 
 /**
@@ -67,7 +64,7 @@ function isFirstDaily(tables: TableReader, { version, next }: OlderVersion): boo
  * values as when the version was indexed.
  */
 export function unindexVersion(tables: Tables, older: OlderVersion): void {
-  for (const { set, key } of placesOf(older)) orderedRemove(tables, set, key);
+  for (const { set, key } of indexKeysOf(older)) orderedRemove(tables, set, key);
 }
 
 /** Returns all versions of a file except the current one, oldest first. */
@@ -99,25 +96,14 @@ export function* indexedVersionIds(
   }
 }
 
-/**
- * Indexes the versions of a file that was stored before version 0.1.0, and notes daily versions from before feature
- * level 10. The decision has no events if the index is complete.
- */
-export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
-  const entry = tables.get(entryTable, [entryId]);
-  const isComplete = (entry === undefined ? [] : olderVersionsOf(tables, entry)).every(
-    (older) => !isFirstDaily(tables, older) && placesOf(older).every(({ set, key }) => orderedHas(tables, set, key)),
-  );
-  return { events: isComplete ? [] : [{ kind: "versionsIndexed", entryId }], outcome: {} };
-}
-
-/** Adds all older versions of a file to the index. */
+/** Adds all older versions of a file to the index. Only earlier builds wrote this event. */
 export function evolveVersionsIndexed(tables: Tables, { entryId }: EventOf<"versionsIndexed">): void {
   const entry = tables.get(entryTable, [entryId]);
   if (entry !== undefined) for (const older of olderVersionsOf(tables, entry)) indexVersion(tables, older);
 }
 
-function placesOf({
+/** Returns the sets and keys under which a version is indexed. There are none if it must not be evicted. */
+export function indexKeysOf({
   ownerId,
   version,
   next,

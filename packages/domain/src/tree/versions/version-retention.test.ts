@@ -2,12 +2,10 @@ import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../testing/domain-world.ts";
-import { unindexVersions } from "../../testing/unindex-versions.ts";
 import { decideContinueEviction } from "../../changes/deletion/eviction.ts";
 import { usedBytes } from "../../changes/checks/quota.ts";
 import { decideThinVersions } from "../../files/versions/thinning.ts";
 import { childNamed } from "../places/children.ts";
-import { decideIndexVersions } from "./eviction-index.ts";
 import { pushedOut, recentVersionsMax, type DatedVersion, type Writer } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 import fc from "fast-check";
@@ -189,14 +187,10 @@ describe("a full quota", () => {
     expect(usedBytes(account.tables, userId)).toBe(1200);
   });
 
-  test("finds versions from before the upgrade, in the trash, and of a removed account", () => {
+  test("finds versions in the trash and of a removed account", () => {
     const account = new Account();
     for (const name of ["a", "b"]) account.save(name, [400, 100]);
-    const entryIds = ["a", "b"].map((name) => account.which(name, 0).entryId);
     account.must({ kind: "trashEntry", ...account.which("b", 0), onlyIfEmpty: false });
-    for (const entryId of entryIds) unindexVersions(account.tables, entryId);
-    const index = () => entryIds.map((entryId) => account.apply(decideIndexVersions(account.tables, entryId)));
-    expect([index(), index()].flat()).toEqual([1, 1, 0, 0]);
     account.must({ kind: "changeUser", userId, quotaBytes: 1000 });
     expect([account.save("c", [400]), account.save("d", [400])]).toEqual([undefined, undefined]);
     expect(usedBytes(account.tables, userId)).toBe(1000);

@@ -30,7 +30,7 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
     ) {
       const name = mayNumberName ? await gateway.appPasswords.freeName(caller, request.name, scope) : request.name;
       const key = await gateway.s3Keys.create(caller, { ...request, name }, scope);
-      const pinnedAtMs = await gateway.appPasswords.confirmPinned(caller, { ...request, name }, scope);
+      const pinnedAtMs = await gateway.appPasswords.readPinnedAtMs(caller, { ...request, name }, scope);
       return { ...key, name, pinnedAtMs, s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.webAppUrl) };
     },
   },

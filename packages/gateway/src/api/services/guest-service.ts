@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, dayMs, ignoringKinds } from "@holdfast/base";
+import { accountClient, dayMs } from "@holdfast/base";
 import { ListGuestsRequestSchema } from "@holdfast/proto/master/v1/guests";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
@@ -31,9 +31,7 @@ export const guestHandlers: Handlers<typeof GuestService> = {
   previewInvitation: {
     requires: "writeAll",
     async handle(request, { query, gateway }) {
-      // Masters of version 0.1.0 do not know this query. They have no guests, but sharing with users must keep working.
-      const preview = await query("previewInvitation", request).catch(ignoringKinds("precondition"));
-      const { outsideEmails = [], newEmails = [], isOff = true } = preview ?? {};
+      const { outsideEmails, newEmails, isOff } = await query("previewInvitation", request);
       return { outsideEmails, newEmails, isOff, canSendEmails: await gateway.messages.isSet("email") };
     },
   },

@@ -30,7 +30,7 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     requires: "confirmedPerson",
     handle: async ({ $typeName: _type, $unknown: _unknown, ...request }, { gateway, caller, scope }) => ({
       password: await gateway.appPasswords.create(caller, request, scope),
-      pinnedAtMs: await gateway.appPasswords.confirmPinned(caller, request, scope),
+      pinnedAtMs: await gateway.appPasswords.readPinnedAtMs(caller, request, scope),
     }),
   },
   listAppPasswords: {

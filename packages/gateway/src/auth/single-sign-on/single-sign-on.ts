@@ -262,8 +262,8 @@ async function connect(
 }
 
 /**
- * Updates the person's memberships in the provider's groups. If the masters refuse, for example during an upgrade, the
- * sign-in still succeeds with the old memberships, and the refusal is logged for administrators.
+ * Updates the person's memberships in the provider's groups. If the masters refuse, the sign-in still succeeds with
+ * the old memberships, and the refusal is logged for administrators.
  */
 async function setGroups(
   deps: SessionsDeps & { readonly logger: Logger },

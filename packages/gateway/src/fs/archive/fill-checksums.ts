@@ -27,7 +27,7 @@ export async function fillChecksums(
     const work = async (): Promise<void> => {
       for (let entry = batch.pop(); entry !== undefined; entry = batch.pop()) {
         const { entryId, versionId } = entry;
-        const layout = await query("getFileLayout", { readsExtents: true, entryId, versionId, isContinuing: true });
+        const layout = await query("getFileLayout", { entryId, versionId, isContinuing: true });
         const crc32 = await bytes.checksum(requester.located(layout), scope);
         computed.set(entryId, crc32);
         versions.push({ $typeName: "holdfast.master.v1.VersionChecksum", versionId, crc32 });

@@ -159,7 +159,7 @@ export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigi
     kind: EntryKind.FILE,
     sizeBytes,
     versionId,
-    tag: done.tag || `v${versionId}`,
+    tag: done.tag,
     revision: done.index,
   });
 }

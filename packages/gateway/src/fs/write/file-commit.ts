@@ -66,7 +66,7 @@ export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredF
     entryId: outcome.entryId,
     parentId: commit.parentId,
     versionId: outcome.versionId,
-    tag: done.tag || `v${outcome.versionId}`,
+    tag: done.tag,
     name: outcome.name === "" ? commit.name : outcome.name,
     sizeBytes: Number(commit.sizeBytes),
     sha256: commit.sha256,

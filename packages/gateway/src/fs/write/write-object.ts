@@ -1,5 +1,4 @@
 import { create, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
-import { featureLevels } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import {
   ObjectMetadataSchema,
@@ -31,8 +30,6 @@ export interface ObjectBody extends StreamedBody, Pick<FileBody, "modifiedAtMs">
    */
   readonly describe: (sha256: Uint8Array) => { readonly etag: string; readonly metadata: StatedMetadata };
   readonly imported?: ImportTerms | undefined;
-  /** Whether the client may send this request again with the same request id. */
-  readonly mayBeRetried?: boolean;
 }
 
 /** Implements `Bucket.put`. It sets the ETag and the metadata of `object` before the commit. */
@@ -48,10 +45,7 @@ export function writeObject(
     object.etag = etag;
     object.metadata = encodeMetadata(metadata);
   };
-  // Masters of version 0.1.0 need the SHA-256 to tell a retry from other content with the same request id. Later
-  // versions also compare the ETag.
-  const isNeededByMasters = body.mayBeRetried === true && deps.bytes.knownFeatureLevel() < featureLevels.isolation;
-  const skipsSha256 = body.needsSha256 !== true && !isNeededByMasters;
+  const skipsSha256 = body.needsSha256 !== true;
   return writeFile(deps, requester, { object, conflict: ConflictPolicy.REPLACE }, { ...body, skipsSha256, complete });
 }
 

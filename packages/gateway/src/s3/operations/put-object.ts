@@ -30,7 +30,7 @@ export async function putObject(request: S3Request): Promise<void> {
 
 /** Stores a body under the request's key, and sets the response headers. Returns the ETag in quotes. */
 export async function storeObject(request: S3Request, body: VerifiedBody, tags: NamedText[]): Promise<string> {
-  const { address, headers, files, response, mayBeRetried } = request;
+  const { address, headers, files, response } = request;
   const kept = keptHeadersOf(headers);
   const describe = (sha256: Uint8Array) => {
     const { md5, checksum } = body.digests(sha256);
@@ -42,7 +42,7 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
     lock: lockOfHeaders(headers),
     isPublic: asksForPublicRead(request),
   };
-  const described = { ...body, ...attributes, describe, mayBeRetried };
+  const described = { ...body, ...attributes, describe };
   const stored = await files.bucket(address.bucket).put(address.key, described, writeConditionsOf(headers));
   const { etag: md5, metadata } = describe(stored.sha256);
   const etag = `"${md5}"`;

@@ -1,6 +1,7 @@
 import { ok } from "@holdfast/base";
 import { machineChanged } from "@holdfast/domain/cluster";
-import { checkFeatureLevel, newestFeatureLevel } from "@holdfast/domain/kernel";
+import { counterTable, newestFeatureLevel } from "@holdfast/domain/kernel";
+import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import { expect, test } from "vitest";
 import { describeFeatureLevel } from "../../services/overview/feature-level.ts";
 import { TestMaster } from "../../testing/test-master.ts";
@@ -22,7 +23,7 @@ const attic = {
 };
 const earlierLog = [
   { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: 1024, replication: 3 } as const,
-  { kind: "featureLevelRaised", level: 9 } as const,
+  { kind: "featureLevelRaised", level: newestFeatureLevel } as const,
   machineChanged(attic, "joined"),
   machineChanged({ ...attic, machineId: 2, name: "only-nodes", hasGateway: false }, "joined"),
   machineChanged({ ...attic, machineId: 3, name: "removed", isRemoved: true }, "joined"),
@@ -38,6 +39,10 @@ test.each([
 ])("the level waits while %s is %s, and rises after its upgrade", async (name, state) => {
   const { store, tables, handler: submitter, stateMachine } = new TestMaster();
   await submitter.submit({ actor: "setup", decide: () => ok({ events: earlierLog, outcome: {} }) });
+  // The state machine refuses a log at a lower level, so the level is lowered in the tables.
+  const lowered = new WriteBuffer(store);
+  tablesOf(lowered).set(counterTable, ["featureLevel"], { value: 9 });
+  await store.write(lowered.changes());
   const said = new Map(names.map((each) => [each, { featureLevel: newestFeatureLevel }]));
   const members = { voters: [1, 2], learners: [3] };
   const machines = { conditionOf: (id: number) => (id === 1 ? said.get("the gateway of attic") : undefined) };
@@ -63,7 +68,6 @@ test.each([
   const index = stateMachine.appliedIndex();
   expect(await afterStep()).toMatchObject({ level: 9, waitingFor: [name], sentence: expect.stringContaining(name) });
   expect(stateMachine.appliedIndex()).toBe(index);
-  expect(checkFeatureLevel(tables, newestFeatureLevel)?.error.kind).toBe("precondition");
 
   said.set(name, { featureLevel: newestFeatureLevel });
   expect(await afterStep()).toMatchObject({ level: newestFeatureLevel, waitingFor: [] });

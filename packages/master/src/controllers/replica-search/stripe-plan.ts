@@ -8,7 +8,7 @@ import {
   parityWantedFor,
   type ChunkRow,
 } from "@holdfast/domain/cluster";
-import { featureLevels, hasLevel, type DomainEvent } from "@holdfast/domain/kernel";
+import type { DomainEvent } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 
 /** A replica as its node has described it. */
@@ -51,7 +51,7 @@ export function mayAdopt(tables: TableReader, index: StripeIndex): boolean {
     const row = tables.get(chunkTable, [chunkId]);
     return row !== undefined && isFileData(row) && row.stripeId === undefined && row.packedBytes === undefined;
   };
-  return hasLevel(tables, featureLevels.isolation) && agreesWithLog(tables, index) && index.dataChunks.every(isFree);
+  return agreesWithLog(tables, index) && index.dataChunks.every(isFree);
 }
 
 /**

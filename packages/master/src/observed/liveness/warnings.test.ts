@@ -1,5 +1,4 @@
 import { ChunkWorld, decideNodesStopped, listNodes } from "@holdfast/domain/cluster";
-import { featureLevels } from "@holdfast/domain/kernel";
 import { describe, expect, test } from "vitest";
 import { presets } from "../../controllers/presets.ts";
 import { planWarnings, type StreamBreaks } from "./warnings.ts";
@@ -49,15 +48,13 @@ describe("planWarnings", () => {
     expect([world.warning(1), world.warning(2)]).toEqual(["", ""]);
   });
 
-  test("orderly restarts cause no warning, once all masters can tell them from failures", () => {
+  test("orderly restarts cause no warning", () => {
     const world = new World();
     const restartThreeTimes = (nodeId: number): string => {
       for (let time = 0; time < 3; time++)
         world.fold(...decideNodesStopped(world.tables, [nodeId], world.atMs), { kind: "nodeUp", nodeId });
       return world.warning(nodeId);
     };
-    expect(restartThreeTimes(1)).toContain("went offline 3 times");
-    world.fold({ kind: "featureLevelRaised", level: featureLevels.isolation });
     expect(restartThreeTimes(2)).toBe("");
   });
 

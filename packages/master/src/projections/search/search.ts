@@ -41,11 +41,11 @@ export function* search(
       phrase("A search can have at most {count} characters.", { count: textLengthMax }),
     );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
-  const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete, knowsFilters: true });
+  const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete });
   const describe = entryDescriber(tables, asker.view);
   if (request.newest !== undefined) {
     const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
-    return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []), knowsNewest: true };
+    return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []) };
   }
   const scope = yield* searchScope(tables, names, asker);
   const loose = new LooseNames(scope, looseTerms(request.text, request.loose));

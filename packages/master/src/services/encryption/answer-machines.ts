@@ -11,7 +11,6 @@ import {
   isEncryptionInUse,
   type JoinProof,
 } from "@holdfast/domain/cluster";
-import { featureLevels, hasLevel } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { DiskKeyAnswerSchema, type DiskKeyAnswer, type DiskKeyReport } from "@holdfast/proto/encryption/v1/encryption";
 import { PrepareJoinResponseSchema, type PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
@@ -37,12 +36,7 @@ export function sealNewSecret(
  * Tells a machine which of its secrets the masters have. A secret that was encrypted with an older key counts as
  * missing, so that the machine replaces it.
  */
-export function answerDiskKey(
-  tables: TableReader,
-  secrets: UnlockSecrets,
-  machineId: number,
-): DiskKeyAnswer | undefined {
-  if (!hasLevel(tables, featureLevels.isolation)) return undefined;
+export function answerDiskKey(tables: TableReader, secrets: UnlockSecrets, machineId: number): DiskKeyAnswer {
   const row = encryptionOf(tables, machineId);
   const isUsable = hasUnlockSecret(tables, machineId) && secrets.isCurrent(row);
   return create(DiskKeyAnswerSchema, {

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { featureLevels, hasLevel, requestInteger } from "@holdfast/domain/kernel";
+import { isInitialised, requestInteger } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import {
   FetchLabelsResponseSchema,
@@ -48,7 +48,7 @@ export async function* streamRecoveryRecords(
   // Wait until staged files have been moved to the nodes. This keeps the recovery records small, because the record of
   // a staged file contains the file's content.
   await staging.untilMoved();
-  const hasRows = hasLevel(readerOf(store), featureLevels.isolation);
+  const hasRows = isInitialised(readerOf(store));
   await using cleanup = new AsyncDisposableStack();
   const { to, records } = await listings.after(from, async (position) => {
     const snapshot = cleanup.adopt(await store.snapshot(), (taken) => taken.close());

@@ -1,6 +1,5 @@
 import { counted, spanText } from "@holdfast/base";
 import { backupKeyTable, listOpenJobs } from "@holdfast/domain/cluster";
-import { featureLevels, hasLevel } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import { describeTargets, type DescribedTarget } from "../offsite/describe-targets.ts";
@@ -19,9 +18,8 @@ export interface OffsiteView {
 
 const helpPage = "administration/back-up-and-restore";
 
-/** Reads the state of off-site backups. Returns undefined while the cluster's feature level is too low for them. */
-export function viewOffsite(tables: TableReader, nowMs: number): OffsiteView | undefined {
-  if (!hasLevel(tables, featureLevels.isolation)) return undefined;
+/** Reads the state of off-site backups. */
+export function viewOffsite(tables: TableReader, nowMs: number): OffsiteView {
   const running = listOpenJobs(tables).filter(
     ({ kind, state }) => kind === JobKind.BACKUP && state === JobState.RUNNING,
   );

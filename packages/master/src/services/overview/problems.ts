@@ -174,7 +174,7 @@ function* checkMachinesAgree({ machines }: OverviewInput): Generator<Finding> {
       cause: [...byVersion]
         .map(([version, members]) => `Version ${version} runs on ${listFewWords(members.map(({ name }) => name))}.`)
         .join(" "),
-      action: "Upgrade the remaining machines, one at a time.",
+      action: "Upgrade the remaining machines.",
       helpPage: "administration/upgrade",
     };
   const features = [...new Set(online.flatMap(({ condition }) => condition.gatewayFeatures))];

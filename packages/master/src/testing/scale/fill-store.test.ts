@@ -4,7 +4,6 @@ import type { DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
 import { chunkIdsOf, entryIdOf, folderIdOf, nameOf } from "./fill-files.ts";
 import { fillStore } from "./fill-store.ts";
@@ -88,8 +87,6 @@ test("fillStore writes the same rows as the events would", async () => {
   const { setCount } = await fillStore(filled, size);
   const folded = createMemoryStore();
   await fold(folded, [...joins(), ...life()]);
-  // The events kept the sums up to date, so this only marks them as complete.
-  await fillSums(folded);
   const rows = await dump(filled);
   expect(rows).toEqual(await dump(folded));
   expect(rows.filter((row) => row.startsWith(copySetTable.tag.toString(16)))).toHaveLength(setCount);

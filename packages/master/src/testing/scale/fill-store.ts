@@ -2,9 +2,8 @@ import { must } from "@holdfast/base";
 import { evolve } from "@holdfast/domain";
 import { addToUsage, nextIds, noteId, type EvolveContext } from "@holdfast/domain/kernel";
 import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
-import { entryTable } from "@holdfast/domain/tree";
+import { addAboveFile, entryTable, sumsOf } from "@holdfast/domain/tree";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
-import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
 import { chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";
 import {
@@ -70,8 +69,12 @@ export async function fillStore(store: KeyValueStore, size: ScaleSize): Promise<
   noteId(tables, "version", files.count);
   noteId(tables, "entry", entryIdOf(files, files.count));
   addToUsage(tables, files.ownerId, { files: files.count, bytes: size.chunkCount * scaleChunkBytes });
+  for (let number = 1; number <= files.count; number++) {
+    const entryId = entryIdOf(files, number);
+    const entry = must(reader.get(entryTable, [entryId]), "the file was written");
+    addAboveFile(tables, entry, sumsOf(reader, entryId, entry));
+  }
   await store.write(buffer.changes());
-  await fillSums(store);
   await store.write([], { isDurable: true });
   return { inventories, setCount: sets.keys.length, rowCount: rowCount + buffer.changes().length };
 }

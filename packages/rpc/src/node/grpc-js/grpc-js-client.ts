@@ -8,6 +8,7 @@ import { watchCaller } from "../../binding/watch-caller.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
+import { versionedPath } from "../../protocol-version.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { channelOptions, grpcJsServerName } from "./grpc-js-options.ts";
 import { loadGrpc } from "./load-grpc.ts";
@@ -58,7 +59,9 @@ export class GrpcJsConnection implements WireTransport {
       metadata.set(requestIdHeader, open.requestId);
       if (open.traceparent !== undefined) metadata.set(traceparentHeader, open.traceparent);
       const leftMs = (open.timeoutMs ?? Infinity) - (clock.monotonicMs() - startMs);
-      return client.makeBidiStreamRequest(open.path, asIs, asIs, metadata, { deadline: clock.wallMs() + leftMs });
+      return client.makeBidiStreamRequest(versionedPath(open.path), asIs, asIs, metadata, {
+        deadline: clock.wallMs() + leftMs,
+      });
     };
     this.#client ??= this.#connect();
     this.#client

@@ -1,12 +1,13 @@
 import type { ChannelOptions, Server } from "@grpc/grpc-js";
 import type { Logger } from "@holdfast/observability";
 import { wireMessageBytesMax } from "../../binding/call.ts";
+import { protocolVersion } from "../../protocol-version.ts";
 
 /**
  * A client sends this server name (SNI) in the TLS handshake to ask for the grpc-js server. The name is not a real host
- * name.
+ * name. A client with another protocol version reaches the HTTP/2 server instead, which explains why it is refused.
  */
-export const grpcJsServerName = "grpc-js.holdfast.invalid";
+export const grpcJsServerName = `grpc-js.v${protocolVersion}.holdfast.invalid`;
 
 const windowBytes = 4 * 1024 * 1024;
 

@@ -6,6 +6,7 @@ import type { ServerPorts } from "../../binding/server-binding.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
+import { versionedPath } from "../../protocol-version.ts";
 import type { Dispatcher } from "../dispatcher.ts";
 import { identityOf, peerOfCertificate } from "../tls-peer.ts";
 import { raiseServerWindows, serverOptions } from "./grpc-js-options.ts";
@@ -30,7 +31,7 @@ export class GrpcJsServer {
         const requestId = typeof given === "string" && given !== "" ? given : toHex(random.bytes(8));
         dispatcher.accept(path, new GrpcJsServerCall(stream, requestId, identityOf(peer)), peer);
       };
-      this.#server.register(path, accept, asIs, asIs, "bidi");
+      this.#server.register(versionedPath(path), accept, asIs, asIs, "bidi");
     }
     // The connection is already encrypted. "Insecure" only means that grpc-js does not add a second layer of TLS.
     this.#injector = this.#server.createConnectionInjector(grpc.ServerCredentials.createInsecure());

@@ -16,6 +16,7 @@ import { watchCaller } from "../../binding/watch-caller.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
+import { versionedPath } from "../../protocol-version.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { describeChainError } from "../tls-peer.ts";
 import { limitHandshake } from "./limit-handshake.ts";
@@ -128,7 +129,7 @@ export class Http2ClientCall implements ClientCall, BorrowingSender {
   constructor(session: ClientHttp2Session, open: OpenCall, timers: Timers) {
     const stream = session.request({
       ":method": "POST",
-      ":path": open.path,
+      ":path": versionedPath(open.path),
       "content-type": "application/grpc+proto",
       te: "trailers",
       [requestIdHeader]: open.requestId,

@@ -7,7 +7,9 @@ import { ChunkControlService, StatChunkRequestSchema, StatChunkResponseSchema } 
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { codeByKind, grpcStatus } from "../../errors/code-table.ts";
+import { requestIdHeader } from "../../errors/wire-error.ts";
 import type { Listener, Network } from "../../network.ts";
+import { protocolVersion } from "../../protocol-version.ts";
 import { serve, type CallOptions } from "../../service.ts";
 import { createGrpcNetwork } from "../grpc-network.ts";
 import { frameMessage } from "./message-frames.ts";
@@ -18,17 +20,18 @@ const answer = frameMessage([toBinary(StatChunkResponseSchema, create(StatChunkR
 
 let network: Network;
 const logger = createRecordingLogger();
-beforeEach(() => {
+function createNetwork(connection: "http2" | "grpcJs"): Network {
   const ports = { clock: createNodeClock(), timers: createNodeTimers(), random: createNodeRandom() };
-  network = createGrpcNetwork({
+  return createGrpcNetwork({
     ...ports,
     logger,
     metrics: createMetrics(),
     isTrustedNetwork: true,
     hasDirectCalls: false,
-    route: { connection: "http2", isMultiplexed: false },
+    route: { connection, isMultiplexed: false },
   });
-});
+}
+beforeEach(() => void (network = createNetwork("http2")));
 afterEach(() => network.close());
 
 describe("an HTTP/2 server", () => {
@@ -55,9 +58,18 @@ describe("an HTTP/2 server", () => {
   });
 
   /** Sends raw bytes as one call. Returns the status and the number of bytes received. */
-  const call = (pieces: readonly Uint8Array[], callPath = path): Promise<{ status: string; bytes: number }> =>
+  const call = (
+    pieces: readonly Uint8Array[],
+    callPath = path,
+    more = {},
+  ): Promise<{ status: string; bytes: number }> =>
     new Promise((resolve) => {
-      const stream = session.request({ ":method": "POST", ":path": callPath, "content-type": "application/grpc" });
+      const stream = session.request({
+        ":method": "POST",
+        ":path": callPath,
+        "content-type": "application/grpc",
+        ...more,
+      });
       let status = "none";
       let bytes = 0;
       stream.on("response", (headers) => (status = String(headers["grpc-status"] ?? status)));
@@ -70,6 +82,19 @@ describe("an HTTP/2 server", () => {
 
   test("answers a plain call from any gRPC client", async () => {
     expect(await call(request)).toEqual({ status: "0", bytes: 5 });
+  });
+
+  test.each([
+    ["no protocol version", path, grpcStatus.unavailable],
+    ["the next protocol version", `/v${protocolVersion + 1}${path}`, grpcStatus.unavailable],
+    [
+      "no protocol version, from a supervisor",
+      "/holdfast.machines.v1.MachineService/Report",
+      grpcStatus.failedPrecondition,
+    ],
+  ])("refuses a call of Holdfast with %s", async (_name, callPath, status) => {
+    expect((await call(request, callPath, { [requestIdHeader]: "r" })).status).toBe(String(status));
+    expect(answered).toBe(0);
   });
 
   const invalid = String(codeByKind.invalidArgument.status);
@@ -208,3 +233,19 @@ describe("an HTTP/2 client", () => {
     await new Promise<void>((resolve) => void server.close(() => resolve()));
   });
 });
+
+test.each(["http2", "grpcJs"] as const)(
+  "a server without protocol versions never runs a call over %s",
+  async (connection) => {
+    await using server = createServer().on("stream", (stream: ServerHttp2Stream, headers) => {
+      const status = headers[":path"] === path ? grpcStatus.ok : grpcStatus.unimplemented;
+      stream.respond({ "content-type": "application/grpc+proto", "grpc-status": String(status) }, { endStream: true });
+      stream.resume();
+    });
+    await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
+    const caller = createNetwork(connection);
+    const client = caller.client(ChunkControlService, `127.0.0.1:${(server.address() as AddressInfo).port}`);
+    const asking = client.statChunk(create(StatChunkRequestSchema)).finally(() => caller.close());
+    await expect(asking).rejects.toMatchObject({ kind: "unavailable", reason: "VersionMismatch" });
+  },
+);

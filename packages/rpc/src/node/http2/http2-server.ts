@@ -13,6 +13,7 @@ import { grpcStatus } from "../../errors/code-table.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
+import { methodPathOf, refusalOfVersion } from "../../protocol-version.ts";
 import { identityOf, readPeer, type TlsPeer } from "../tls-peer.ts";
 import { MessageChannel, type BorrowingSender } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
@@ -48,10 +49,12 @@ export class Http2Server {
       session.on("close", () => this.#sessions.delete(session));
       session.on("error", (error) => onFailed(error.message));
       session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-        const path = headers[":path"] ?? "";
-        if (!dispatcher.paths.has(path)) return refuseUnknown(stream);
         const given = headers[requestIdHeader];
         const requestId = typeof given === "string" && given !== "" ? given : toHex(random.bytes(8));
+        const receivedPath = headers[":path"] ?? "";
+        const path = methodPathOf(receivedPath, given !== undefined);
+        if (path === undefined) return refuse(stream, trailersOf(refusalOfVersion(receivedPath), requestId));
+        if (!dispatcher.paths.has(path)) return refuse(stream, unknownMethodTrailers);
         dispatcher.accept(path, new Http2ServerCall(stream, headers, { ...client, requestId, timers }), peer);
       });
       configureSession(session, timers);
@@ -69,10 +72,11 @@ export class Http2Server {
 }
 
 const responseHeaders = { ":status": 200, "content-type": "application/grpc+proto" };
+const unknownMethodTrailers = { "grpc-status": String(grpcStatus.unimplemented), "grpc-message": "unknown method" };
 
-function refuseUnknown(stream: ServerHttp2Stream): void {
+function refuse(stream: ServerHttp2Stream, trailers: Record<string, string>): void {
   stream.on("error", () => undefined);
-  stream.respond({ ...responseHeaders, "grpc-status": String(grpcStatus.unimplemented) }, { endStream: true });
+  stream.respond({ ...responseHeaders, ...trailers }, { endStream: true });
   stream.resume();
 }
 

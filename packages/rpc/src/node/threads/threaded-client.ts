@@ -111,13 +111,8 @@ export class ThreadedClient implements WireTransport {
   async #announce(sourcePort: number): Promise<void> {
     const chooseMain = () => () => this.#mainConnection;
     const client = bindClient(BulkConnectionService, this.#target.address, chooseMain, this.#options.random);
-    try {
-      const request = create(AnnounceConnectionRequestSchema, { sourcePort });
-      await client.announceConnection(request, { timeoutMs: connectMsMax });
-    } catch (error) {
-      // Version 0.1.0 lacks the method. It serves the connection on its main thread, and this side still benefits.
-      if (!(error instanceof HoldfastError && error.kind === "precondition")) throw error;
-    }
+    const request = create(AnnounceConnectionRequestSchema, { sourcePort });
+    await client.announceConnection(request, { timeoutMs: connectMsMax });
   }
 
   #startLink(socket: BoundSocket, address: string): void {

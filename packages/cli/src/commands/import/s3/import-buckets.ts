@@ -1,8 +1,6 @@
 /** Runs `holdfast import s3`. */
 import { text } from "node:stream/consumers";
-import { HoldfastError } from "@holdfast/base";
 import { resolveS3Access, type S3Access } from "@holdfast/offsite/node";
-import { isUnknownRequest } from "../../../call-errors.ts";
 import type { CommandContext } from "../../../command.ts";
 import { UsageError } from "../../../exit-code.ts";
 import { openSession } from "../../../session.ts";
@@ -51,8 +49,6 @@ export async function importBuckets(given: ImportRequest, context: CommandContex
       try {
         await importBucket({ session, access, choices, requestsMax: given.concurrency, report, signal }, selection);
       } catch (error) {
-        if (isUnknownRequest(error))
-          throw new HoldfastError("precondition", "This server is too old to import buckets. Upgrade it first.");
         // With a single bucket, the exit code can say why it has failed.
         if (selections.length === 1) throw error;
         report.failed(selection.bucket, error);

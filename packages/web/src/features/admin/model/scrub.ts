@@ -14,7 +14,7 @@ export interface Scrub {
   readonly requestedShare: number | undefined;
   /** When the least recently verified replica was checked. It is 0 until every node has finished its first pass. */
   readonly oldestVerifiedAtMs: number;
-  /** The number of nodes that are silent, or whose version does not report scrubs. The other fields exclude them. */
+  /** The number of nodes that are silent, or have not reported their scrubs yet. The other fields exclude them. */
   readonly unknownCount: number;
 }
 

@@ -95,15 +95,14 @@ export type WriteHeader = Message<"holdfast.chunk.v1.WriteHeader"> & {
   reserveReplicaCount: number;
 
   /**
-   * Ignored. Senders of version 0.1.0 set it to let a node in their own process skip the SHA-256.
+   * No longer used.
    *
    * @generated from field: bool is_hashed_by_sender = 261;
    */
   isHashedBySender: boolean;
 
   /**
-   * Whether the trailer will have a CRC-32. Only senders of version 0.1.0 do not set it, and the node then verifies the
-   * SHA-256 instead.
+   * No longer used.
    *
    * @generated from field: bool has_crc32 = 262;
    */
@@ -310,7 +309,7 @@ export type LocateChunkRequest = Message<"holdfast.chunk.v1.LocateChunkRequest">
   generation: number;
 
   /**
-   * Ignored. Gateways of version 0.1.0 set it when they kept a pack open.
+   * No longer used.
    *
    * @generated from field: bool is_for_extents = 4;
    */
@@ -384,7 +383,7 @@ export type ReadExtentRequest = Message<"holdfast.chunk.v1.ReadExtentRequest"> &
   lengthBytes: number;
 
   /**
-   * Ignored. Gateways of version 0.1.0 used it to report how many bytes they had read directly from open packs.
+   * No longer used.
    *
    * @generated from field: uint32 local_read_bytes = 6;
    */

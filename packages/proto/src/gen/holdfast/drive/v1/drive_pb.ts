@@ -6263,8 +6263,7 @@ export const AdminService: GenService<{
     output: typeof GetBrandingResponseSchema;
   },
   /**
-   * Changes the organisation's name, its logo or both. Errors: invalidArgument, precondition (the feature level is below
-   * 10, or this gateway cannot process images).
+   * Changes the organisation's name, its logo or both. Errors: invalidArgument.
    *
    * @generated from rpc holdfast.drive.v1.AdminService.SetBranding
    */

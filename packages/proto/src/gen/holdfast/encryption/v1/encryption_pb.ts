@@ -753,7 +753,7 @@ export const RecordUnlockResponseSchema: GenMessage<RecordUnlockResponse> = /*@_
  */
 export const Protection = {
   /**
-   * Holdfast cannot tell, for example on ZFS, Btrfs or macOS, or because the machine runs version 0.1.0.
+   * Holdfast cannot tell, for example on ZFS, Btrfs or macOS.
    *
    * @generated from enum value: PROTECTION_UNSPECIFIED = 0;
    */
@@ -863,7 +863,7 @@ export const UnlockOutcomeSchema: GenEnum<UnlockOutcome> = /*@__PURE__*/
 
 /**
  * Lets administrators decide which locked machines are unlocked. `GetOverview` returns the current state. Repeating a
- * call has no effect. All methods fail with precondition until the cluster has reached feature level 10.
+ * call has no effect.
  *
  * @generated from service holdfast.encryption.v1.EncryptionService
  */

@@ -10609,8 +10609,7 @@ export const ConflictPolicy = {
   KEEP_BOTH: 3,
 
   /**
-   * Accept the file if the existing file has the same content, and otherwise refuse with nameTaken. Masters of release
-   * 0.1.0 always refuse.
+   * Accept the file if the existing file has the same content, and otherwise refuse with nameTaken.
    *
    * @generated from enum value: CONFLICT_POLICY_FAIL_IF_DIFFERENT = 4;
    */

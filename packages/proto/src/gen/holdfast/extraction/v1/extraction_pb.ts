@@ -185,9 +185,8 @@ export const CancelExtractionResponseSchema: GenMessage<CancelExtractionResponse
   messageDesc(file_holdfast_extraction_v1_extraction, 7);
 
 /**
- * Extracts archives that are stored in Holdfast. It requires feature level 10. An extraction runs in the background
- * with the rights of the credential that started it. It reads every archive completely before it writes anything, and
- * it never replaces an existing file.
+ * Extracts archives that are stored in Holdfast. An extraction runs in the background with the rights of the credential
+ * that started it. It reads every archive completely before it writes anything, and it never replaces an existing file.
  *
  * @generated from service holdfast.extraction.v1.ExtractionService
  */

@@ -2129,7 +2129,7 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
 
   /**
    * The number of gateway responses with an HTTP status of 500 or above. Each is counted in the period in which it was
-   * reported to the leader. Absent below feature level 6.
+   * reported to the leader.
    *
    * @generated from field: optional uint64 failed_requests = 26;
    */

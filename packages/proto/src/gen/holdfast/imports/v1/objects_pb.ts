@@ -610,8 +610,8 @@ export const SettingResultSchema: GenMessage<SettingResult> = /*@__PURE__*/
   messageDesc(file_holdfast_imports_v1_objects, 17);
 
 /**
- * Stores versions and delete markers with the times and attributes that they have on another server. Bucket names, keys,
- * permissions and limits are the same as in the S3 API. The service requires feature level 10.
+ * Stores versions and delete markers with the times and attributes that they have on another server. Bucket names,
+ * keys, permissions and limits are the same as in the S3 API.
  *
  * An importer can state any time and ETag, and can replace objects permanently. It must therefore own the bucket or manage
  * its team folder, and an app password must be allowed to delete permanently.

@@ -137,7 +137,7 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   mayReplace: boolean;
 
   /**
-   * Version 0.1.0 never sets this field. It is ignored without the join secret.
+   * It is ignored without the join secret.
    *
    * @generated from field: holdfast.machines.v1.StoredBackupKey backup_key = 1260;
    */
@@ -630,8 +630,6 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   isGatewayOnAllAddresses: boolean;
 
   /**
-   * Version 0.1.0 never sets this field.
-   *
    * @generated from field: holdfast.encryption.v1.EncryptionCondition encryption = 1680;
    */
   encryption?: EncryptionCondition | undefined;
@@ -779,15 +777,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   rollback?: RollbackNotice | undefined;
 
   /**
-   * The answer to the request's `readiness`. Version 0.1.0 never sets it.
+   * The answer to the request's `readiness`.
    *
    * @generated from field: holdfast.machines.v1.ReadinessVerdict readiness = 1280;
    */
   readiness?: ReadinessVerdict | undefined;
 
   /**
-   * Version 0.1.0 never sets this field.
-   *
    * @generated from field: holdfast.machines.v1.BackupKeyOrder backup_key = 1260;
    */
   backupKey?: BackupKeyOrder | undefined;
@@ -807,7 +803,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   diagnosticsRequest?: DiagnosticsRequest | undefined;
 
   /**
-   * The answer to the request's `disk_key`. It is absent below feature level 10.
+   * The answer to the request's `disk_key`.
    *
    * @generated from field: holdfast.encryption.v1.DiskKeyAnswer disk_key = 1680;
    */
@@ -1069,8 +1065,8 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
   throughVersionId: bigint;
 
   /**
-   * The last row of the change journal that the whole stream covers. Absent below feature level 3 or if
-   * needs_full_listing is set, because the stream then includes no moves or deletions.
+   * The last row of the change journal that the whole stream covers. Absent if needs_full_listing is set, because the
+   * stream then includes no moves or deletions.
    *
    * @generated from field: optional uint64 through_change_number = 3;
    */
@@ -1085,7 +1081,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
   needsFullListing: boolean;
 
   /**
-   * Whether the stream includes table rows (see Label.row). They are included from feature level 10.
+   * Whether the stream includes table rows (see Label.row). They are included once the cluster has been created.
    *
    * @generated from field: bool has_rows = 5;
    */
@@ -1582,8 +1578,6 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
   commitLatency?: CommitLatency | undefined;
 
   /**
-   * Version 0.1.0 never sets this field.
-   *
    * @generated from field: holdfast.encryption.v1.ClusterEncryption encryption = 1680;
    */
   encryption?: ClusterEncryption | undefined;
@@ -2065,7 +2059,7 @@ export const MachineService: GenService<{
   },
   /**
    * Tells a machine that is about to join whether to encrypt its data folder, which it must do before it stores
-   * anything. Version 0.1.0 does not have this method. Errors: unauthenticated (no credential), denied.
+   * anything. Errors: unauthenticated (no credential), denied.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.PrepareJoin
    */
@@ -2110,8 +2104,7 @@ export const MachineService: GenService<{
   /**
    * Reports how up to date the machine's recovery records are, and waits for a revocation that they do not contain yet.
    * The call returns as soon as there is such a revocation, or after a minute. The leader acknowledges a revocation
-   * once most machines have recorded it (ADR 80). Requires feature level 10. Errors: denied, unavailable (the records
-   * are from before a recovery).
+   * once most machines have recorded it (ADR 80). Errors: denied, unavailable (the records are from before a recovery).
    *
    * @generated from rpc holdfast.machines.v1.MachineService.AwaitRevocation
    */
@@ -2122,7 +2115,7 @@ export const MachineService: GenService<{
   },
   /**
    * Reports that the machine has stopped its nodes. The leader records them as offline immediately, instead of waiting
-   * for their heartbeats (ADR 88). Version 0.1.0 does not have this method. Errors: denied.
+   * for their heartbeats (ADR 88). Errors: denied.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.AnnounceStop
    */

@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/access_requests.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// Requests for access to files and folders, from feature level 10.
+// Requests for access to files and folders.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";

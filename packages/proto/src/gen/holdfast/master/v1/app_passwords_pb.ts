@@ -73,7 +73,7 @@ export type CreateAppPassword = Message<"holdfast.master.v1.CreateAppPassword"> 
   mayDeletePermanently?: boolean | undefined;
 
   /**
-   * Whether items that the app password deletes skip the trash. Requires `may_delete_permanently` and feature level 10.
+   * Whether items that the app password deletes skip the trash. Requires `may_delete_permanently`.
    *
    * @generated from field: optional bool bypasses_trash = 115;
    */
@@ -81,7 +81,7 @@ export type CreateAppPassword = Message<"holdfast.master.v1.CreateAppPassword"> 
 
   /**
    * If set, the app password reads the files as they were at this date, in ms since 1970. The value 0 stands for the
-   * moment at which the app password is created. Requires `is_read_only` and feature level 10.
+   * moment at which the app password is created. Requires `is_read_only`.
    *
    * @generated from field: optional uint64 pinned_at_ms = 1920;
    */
@@ -181,8 +181,8 @@ export const CreateS3KeySchema: GenMessage<CreateS3Key> = /*@__PURE__*/
 /**
  * Applies the S3 key that a gateway's settings name. Each pair of id and secret takes effect only once, so the command
  * never brings back a key that was revoked or replaced. A new pair replaces the previous one. In a cluster without
- * accounts, the command also creates the key's owner, whom the first administrator later takes over. Requires feature
- * level 10. Errors: invalidArgument, precondition, and those of CreateS3Key.
+ * accounts, the command also creates the key's owner, whom the first administrator later takes over. Errors:
+ * invalidArgument, precondition, and those of CreateS3Key.
  *
  * @generated from message holdfast.master.v1.SetFirstS3Key
  */
@@ -320,7 +320,7 @@ export const EndAppPasswordSchema: GenMessage<EndAppPassword> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 6);
 
 /**
- * Reactivates suspended credentials (ADR 80). Requires feature level 10. Errors: notFound, invalidArgument.
+ * Reactivates suspended credentials (ADR 80). Errors: notFound, invalidArgument.
  *
  * @generated from message holdfast.master.v1.ConfirmSuspended
  */

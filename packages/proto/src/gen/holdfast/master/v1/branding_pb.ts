@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/branding.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// The organisation's name and logo, from feature level 10.
+// The organisation's name and logo.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";

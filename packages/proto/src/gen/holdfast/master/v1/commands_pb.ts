@@ -118,7 +118,7 @@ export const ExecuteGroupRequestSchema: GenMessage<ExecuteGroupRequest> = /*@__P
   messageDesc(file_holdfast_master_v1_commands, 0);
 
 /**
- * Lets the leader recognise an attempt that its caller has given up (ADR 118). Masters of version 0.1.0 ignore it.
+ * Lets the leader recognise an attempt that its caller has given up (ADR 118).
  *
  * @generated from message holdfast.master.v1.CallAttempt
  */
@@ -354,7 +354,7 @@ export type ExecuteResponse = Message<"holdfast.master.v1.ExecuteResponse"> & {
   outcome?: CommandOutcome | undefined;
 
   /**
-   * Always true. Gateways of version 0.1.0 only use ExecuteGroup after they have seen this flag.
+   * No longer used.
    *
    * @generated from field: bool takes_groups = 30;
    */
@@ -368,7 +368,7 @@ export type ExecuteResponse = Message<"holdfast.master.v1.ExecuteResponse"> & {
   takesStaged?: boolean | undefined;
 
   /**
-   * The ETag of the version in the outcome, if there is one. Masters of earlier releases leave it empty.
+   * The ETag of the version in the outcome, if there is one.
    *
    * @generated from field: string tag = 130;
    */

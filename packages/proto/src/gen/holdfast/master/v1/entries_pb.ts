@@ -674,8 +674,7 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   withProperties?: boolean | undefined;
 
   /**
-   * With is_listing: if the entry is a file, return it in `folder`, without entries. Masters of earlier releases still
-   * respond with notFound.
+   * With is_listing: if the entry is a file, return it in `folder`, without entries.
    *
    * @generated from field: optional bool accepts_file = 870;
    */

@@ -151,7 +151,7 @@ export const NoteSnapshotBrowsedSchema: GenMessage<NoteSnapshotBrowsed> = /*@__P
   messageDesc(file_holdfast_master_v1_folder_restores, 2);
 
 /**
- * The attributes of a restored version or folder that ordinary requests cannot set. From feature level 10.
+ * The attributes of a restored version or folder that ordinary requests cannot set.
  *
  * @generated from message holdfast.master.v1.RestoredAttributes
  */

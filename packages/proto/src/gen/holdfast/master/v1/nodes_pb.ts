@@ -241,21 +241,19 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   bucketDigests: Uint8Array;
 
   /**
-   * The current time on the sender's machine; 0 in earlier versions.
+   * The current time on the sender's machine.
    *
    * @generated from field: uint64 clock_ms = 31;
    */
   clockMs: bigint;
 
   /**
-   * Absent in earlier versions.
-   *
    * @generated from field: holdfast.model.v1.ScrubStatus scrub = 320;
    */
   scrub?: ScrubStatus | undefined;
 
   /**
-   * The chunks that this node is fetching. Empty in earlier versions.
+   * The chunks that this node is fetching.
    *
    * @generated from field: repeated holdfast.master.v1.FetchProgress fetches = 470;
    */
@@ -731,7 +729,7 @@ export type Welcome = Message<"holdfast.master.v1.Welcome"> & {
   name: string;
 
   /**
-   * host:port of all masters; empty in earlier versions.
+   * host:port of all masters.
    *
    * @generated from field: repeated string master_addresses = 5;
    */

@@ -92,7 +92,7 @@ export type AccountPrincipal = Message<"holdfast.master.v1.AccountPrincipal"> & 
   mayLockObjects?: boolean | undefined;
 
   /**
-   * The client is shown team folders in "Team folders" rather than in "Shared with me". Ignored below feature level 10.
+   * The client is shown team folders in "Team folders" rather than in "Shared with me".
    *
    * @generated from field: optional bool sees_team_folders = 1760;
    */
@@ -129,8 +129,8 @@ export type AccountPrincipal = Message<"holdfast.master.v1.AccountPrincipal"> & 
   isPinned?: boolean | undefined;
 
   /**
-   * A number from 1 to 2^48 that a session sends with all the requests of one action, such as one run of `holdfast put`.
-   * The action is undone as a whole. Ignored below feature level 10.
+   * A number from 1 to 2^48 that a session sends with all the requests of one action, such as one run of `holdfast
+   * put`. The action is undone as a whole.
    *
    * @generated from field: optional uint64 action_id = 1970;
    */
@@ -193,7 +193,6 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
 
   /**
    * The `ClientId` against which the leader counts the time that it spends on this request. The id is not stored.
-   * Gateways of version 0.1.0 leave it empty.
    *
    * @generated from field: string client = 110;
    */

@@ -769,7 +769,7 @@ export type ListObjectVersionsRequest = Message<"holdfast.master.v1.ListObjectVe
   principal?: Principal | undefined;
 
   /**
-   * Whether to return the origins of imported versions. It requires feature level 10.
+   * Whether to return the origins of imported versions.
    *
    * @generated from field: optional bool with_origins = 2380;
    */
@@ -822,7 +822,7 @@ export type ListObjectVersionsResponse = Message<"holdfast.master.v1.ListObjectV
   unindexedFolderId?: bigint | undefined;
 
   /**
-   * Confirms `with_origins`, which masters of earlier releases ignore.
+   * No longer used.
    *
    * @generated from field: optional bool has_origins = 2380;
    */

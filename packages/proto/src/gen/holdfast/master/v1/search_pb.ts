@@ -93,7 +93,7 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
   newest?: NewestPage | undefined;
 
   /**
-   * If set, the exact matches are followed by loose ones. It does not apply to `newest`, and older masters ignore it.
+   * If set, the exact matches are followed by loose ones. It does not apply to `newest`.
    *
    * @generated from field: holdfast.master.v1.LooseSearch loose = 1800;
    */
@@ -288,14 +288,14 @@ export type SearchResponse = Message<"holdfast.master.v1.SearchResponse"> & {
   totalCount?: number | undefined;
 
   /**
-   * Whether this master supports `filter`. Older masters ignore the filter.
+   * No longer used.
    *
    * @generated from field: bool knows_filters = 352;
    */
   knowsFilters: boolean;
 
   /**
-   * Whether this master supports `newest`. Older masters ignore that field.
+   * No longer used.
    *
    * @generated from field: bool knows_newest = 560;
    */

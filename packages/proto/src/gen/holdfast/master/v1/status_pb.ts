@@ -121,22 +121,20 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   stagedFileCount: number;
 
   /**
-   * The highest id of a node that has joined, even if it was removed since; 0 in earlier versions.
+   * The highest id of a node that has joined, even if it was removed since.
    *
    * @generated from field: uint32 last_node_id = 830;
    */
   lastNodeId: number;
 
   /**
-   * The class of the cluster, such as "replicas-3" or "parity-1". Empty in earlier versions.
+   * The class of the cluster, such as "replicas-3" or "parity-1".
    *
    * @generated from field: string storage_class = 2130;
    */
   storageClass: string;
 
   /**
-   * Absent in earlier versions.
-   *
    * @generated from field: holdfast.master.v1.Protection protection = 2131;
    */
   protection?: Protection | undefined;
@@ -591,7 +589,7 @@ export type GetMasterStatusResponse = Message<"holdfast.master.v1.GetMasterStatu
   stateHash: Uint8Array;
 
   /**
-   * The current time on the sender's machine; 0 in earlier versions.
+   * The current time on the sender's machine.
    *
    * @generated from field: uint64 clock_ms = 6;
    */
@@ -599,14 +597,14 @@ export type GetMasterStatusResponse = Message<"holdfast.master.v1.GetMasterStatu
 
   /**
    * Whether a gateway on this master's machine should read from it: its state is at most about half a second old, and
-   * it may hold a lease. False in earlier versions.
+   * it may hold a lease.
    *
    * @generated from field: bool is_current = 7;
    */
   isCurrent: boolean;
 
   /**
-   * Whether the cluster has begun to record the past. From then on, every master understands AccountPrincipal.at_ms.
+   * No longer used.
    *
    * @generated from field: bool records_past = 1902;
    */
@@ -646,7 +644,7 @@ export type GetStateHashesResponse = Message<"holdfast.master.v1.GetStateHashesR
   hashes: StateHash[];
 
   /**
-   * Like `hashes`, but state_hash is the sum of the checksums of the stored rows (6 bytes). Empty in earlier versions.
+   * Like `hashes`, but state_hash is the sum of the checksums of the stored rows (6 bytes).
    *
    * @generated from field: repeated holdfast.master.v1.StateHash digests = 2;
    */

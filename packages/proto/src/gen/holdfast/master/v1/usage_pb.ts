@@ -38,7 +38,7 @@ export type GetUsageRequest = Message<"holdfast.master.v1.GetUsageRequest"> & {
 
   /**
    * A file that is about to be uploaded, with its size but without content. The query fails if the file would exceed
-   * the quota. Masters of earlier releases ignore this field and refuse the commit instead.
+   * the quota.
    *
    * @generated from field: holdfast.master.v1.CommitFile planned_file = 3;
    */

@@ -388,8 +388,7 @@ export type RemoveUser = Message<"holdfast.master.v1.RemoveUser"> & {
 
   /**
    * Revoke the shares and links of the account's files first. While any remain, the command revokes one batch and
-   * returns purged_count instead of deleting the account. Nothing is revoked if the account cannot be deleted. From
-   * feature level 7.
+   * returns purged_count instead of deleting the account. Nothing is revoked if the account cannot be deleted.
    *
    * @generated from field: optional bool ends_shares = 435;
    */

@@ -142,8 +142,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   /**
    * The ETag. A file's ETag changes with each new version, and when the file is restored from the trash into a folder
    * that has moved. A folder's ETag changes when anything below the folder changes, and after every recovery. If the
-   * folder belongs to somebody else, its ETag also changes with the caller's role and groups. Below feature level 1,
-   * folders have an empty ETag.
+   * folder belongs to somebody else, its ETag also changes with the caller's role and groups.
    *
    * @generated from field: string tag = 35;
    */
@@ -164,7 +163,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   unreadable: Unreadable;
 
   /**
-   * For a folder, the number of folders below it at any depth. Absent in earlier releases.
+   * For a folder, the number of folders below it at any depth.
    *
    * @generated from field: optional uint64 tree_folder_count = 340;
    */
@@ -1170,7 +1169,7 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   fileSystemId: string;
 
   /**
-   * The highest feature level that the master supports. It is 0 for releases from before feature levels existed.
+   * The highest feature level that the master supports.
    *
    * @generated from field: uint32 feature_level = 45;
    */
@@ -1214,7 +1213,7 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
 
   /**
    * Whether the master's disk has more free space than the reserve. A master needs this space to accept changes as the
-   * leader. Always false in earlier versions.
+   * leader.
    *
    * @generated from field: bool has_disk_room = 322;
    */

@@ -51,7 +51,7 @@ export type ObjectMetadata = Message<"holdfast.model.v1.ObjectMetadata"> & {
   parts: ObjectPart[];
 
   /**
-   * Set if the version was imported from another S3 server. From feature level 10.
+   * Set if the version was imported from another S3 server.
    *
    * @generated from field: holdfast.model.v1.ObjectOrigin origin = 2380;
    */
@@ -108,7 +108,7 @@ export const ObjectOriginSchema: GenMessage<ObjectOrigin> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 1);
 
 /**
- * Marks a new version or delete marker as imported. From feature level 10.
+ * Marks a new version or delete marker as imported.
  *
  * @generated from message holdfast.model.v1.ImportTerms
  */
@@ -324,8 +324,7 @@ export type ObjectWrite = Message<"holdfast.model.v1.ObjectWrite"> & {
   lock?: ObjectLock | undefined;
 
   /**
-   * Gives the object the ACL public-read. Requires feature level 10. Additional errors: those of
-   * holdfast.master.v1.SetObjectAcl.
+   * Gives the object the ACL public-read. Additional errors: those of holdfast.master.v1.SetObjectAcl.
    *
    * @generated from field: optional bool is_public = 2340;
    */
@@ -361,8 +360,6 @@ export type BucketSettings = Message<"holdfast.model.v1.BucketSettings"> & {
   corsRules: CorsRule[];
 
   /**
-   * From feature level 10, like the following fields.
-   *
    * @generated from field: holdfast.model.v1.PublicAccessBlock public_access_block = 2300;
    */
   publicAccessBlock?: PublicAccessBlock | undefined;
@@ -550,7 +547,7 @@ export type CreateBucket = Message<"holdfast.model.v1.CreateBucket"> & {
   hasObjectLock?: boolean | undefined;
 
   /**
-   * The tags and the object ownership of the new bucket. Other settings are ignored. From feature level 10.
+   * The tags and the object ownership of the new bucket. Other settings are ignored.
    *
    * @generated from field: holdfast.model.v1.BucketSettings settings = 2300;
    */
@@ -633,8 +630,6 @@ export type SetBucketSettings = Message<"holdfast.model.v1.SetBucketSettings"> &
   replacesCorsRules: boolean;
 
   /**
-   * From feature level 10, like the following fields.
-   *
    * @generated from field: optional bool replaces_public_access_block = 2300;
    */
   replacesPublicAccessBlock?: boolean | undefined;

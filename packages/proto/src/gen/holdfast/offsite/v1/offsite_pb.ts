@@ -415,8 +415,8 @@ export const CancelJobResponseSchema: GenMessage<CancelJobResponse> = /*@__PURE_
   messageDesc(file_holdfast_offsite_v1_offsite, 15);
 
 /**
- * Manages off-site backups. All methods are for administrators, and need feature level 10. Adding, changing and removing
- * a target require that the administrator has entered their password recently (passwordNeeded).
+ * Manages off-site backups. All methods are for administrators. Adding, changing and removing a target require that the
+ * administrator has entered their password recently (passwordNeeded).
  *
  * @generated from service holdfast.offsite.v1.OffsiteService
  */

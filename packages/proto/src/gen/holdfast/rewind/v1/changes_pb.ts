@@ -130,7 +130,7 @@ export const CountChangesResponseSchema: GenMessage<CountChangesResponse> = /*@_
   messageDesc(file_holdfast_rewind_v1_changes, 1);
 
 /**
- * Summarises the history of a folder. It requires feature level 10.
+ * Summarises the history of a folder.
  *
  * @generated from service holdfast.rewind.v1.ChangeService
  */

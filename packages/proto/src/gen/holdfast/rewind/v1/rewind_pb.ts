@@ -278,8 +278,8 @@ export const ListRewindsResponseSchema: GenMessage<ListRewindsResponse> = /*@__P
   messageDesc(file_holdfast_rewind_v1_rewind, 11);
 
 /**
- * Puts folders back to the way they were. It requires feature level 10. Owners and managers can undo all changes, and
- * editors can undo their own. Public links and app passwords can't rewind.
+ * Puts folders back to the way they were. Owners and managers can undo all changes, and editors can undo their own.
+ * Public links and app passwords can't rewind.
  *
  * @generated from service holdfast.rewind.v1.RewindService
  */

@@ -256,8 +256,8 @@ export const DismissWarningResponseSchema: GenMessage<DismissWarningResponse> = 
   messageDesc(file_holdfast_rewind_v1_warnings, 8);
 
 /**
- * Reports devices that have changed or deleted many old files (ADR 108). It requires feature level 10. App passwords can
- * list warnings, but only a session can answer them.
+ * Reports devices that have changed or deleted many old files (ADR 108). App passwords can list warnings, but only a
+ * session can answer them.
  *
  * @generated from service holdfast.rewind.v1.WarningService
  */

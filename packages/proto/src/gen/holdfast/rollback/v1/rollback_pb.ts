@@ -44,7 +44,7 @@ export const ReportRollbackRequestSchema: GenMessage<ReportRollbackRequest> = /*
  */
 export type ReportRollbackResponse = Message<"holdfast.rollback.v1.ReportRollbackResponse"> & {
   /**
-   * False while the cluster's feature level is too low to record the rollback. The caller then reports it again.
+   * No longer used.
    *
    * @generated from field: bool is_complete = 1;
    */

@@ -198,8 +198,7 @@ export const MultiplexService: GenService<{
 
 /**
  * Lets a node recognise a connection for file data before it has read anything from it, which is when it can still pass
- * the connection to a thread (docs/internals/adr/0094-bulk-connections-run-on-threads.md). Version 0.1.0 lacks this
- * service.
+ * the connection to a thread (docs/internals/adr/0094-bulk-connections-run-on-threads.md).
  *
  * @generated from service holdfast.rpc.v1.BulkConnectionService
  */

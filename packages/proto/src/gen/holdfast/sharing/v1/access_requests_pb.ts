@@ -197,7 +197,7 @@ export const DeclineAccessRequestResponseSchema: GenMessage<DeclineAccessRequest
   messageDesc(file_holdfast_sharing_v1_access_requests, 7);
 
 /**
- * Lets users ask for access to a file or folder, and lets its owner and managers answer. It requires feature level 10.
+ * Lets users ask for access to a file or folder, and lets its owner and managers answer.
  *
  * @generated from service holdfast.sharing.v1.AccessRequestService
  */

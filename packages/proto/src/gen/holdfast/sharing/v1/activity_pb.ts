@@ -230,14 +230,13 @@ export const SetNotificationEmailsResponseSchema: GenMessage<SetNotificationEmai
   messageDesc(file_holdfast_sharing_v1_activity, 9);
 
 /**
- * Provides the activity history of files, and users' notifications. Both are recorded from feature level 7.
+ * Provides the activity history of files, and users' notifications.
  *
  * @generated from service holdfast.sharing.v1.ActivityService
  */
 export const ActivityService: GenService<{
   /**
-   * Lists the actions on an entry and its contents that the caller is allowed to see. Errors: notFound, precondition
-   * (the cluster's feature level is too low).
+   * Lists the actions on an entry and its contents that the caller is allowed to see. Errors: notFound.
    *
    * @generated from rpc holdfast.sharing.v1.ActivityService.ListActivity
    */

@@ -361,8 +361,8 @@ export const WatchCommentsResponseSchema: GenMessage<WatchCommentsResponse> = /*
   messageDesc(file_holdfast_sharing_v1_comments, 13);
 
 /**
- * Reads and writes the comments on files, from feature level 10. The caller needs the commenter role or a higher one.
- * If a link allows comments, its visitors can call every method except ListMentionablePeople below the link's URL.
+ * Reads and writes the comments on files. The caller needs the commenter role or a higher one. If a link allows
+ * comments, its visitors can call every method except ListMentionablePeople below the link's URL.
  *
  * All methods can fail with notFound (also if the file is in the trash) and denied.
  *
@@ -382,7 +382,7 @@ export const CommentService: GenService<{
   /**
    * Starts a thread, or replies to one. A reply reopens a resolved thread. A visitor must first give a name with
    * VisitRequest.sender_name. Errors: invalidArgument, quotaExceeded (the file or the account has too many comments),
-   * tooBusy (too many comments in a short time), precondition (the feature level is too low).
+   * tooBusy (too many comments in a short time).
    *
    * @generated from rpc holdfast.sharing.v1.CommentService.AddComment
    */

@@ -71,8 +71,8 @@ export type CreateLinkRequest = Message<"holdfast.sharing.v1.CreateLinkRequest">
   uploadBytesMax: bigint;
 
   /**
-   * Lets visitors who give a name comment. They see only the threads that visitors of this link have started. Requires
-   * feature level 10, and cannot be combined with `is_upload_only`.
+   * Lets visitors who give a name comment. They see only the threads that visitors of this link have started. It cannot be
+   * combined with `is_upload_only`.
    *
    * @generated from field: bool allows_comments = 1700;
    */

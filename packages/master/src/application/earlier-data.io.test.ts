@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { toHex } from "@holdfast/base";
-import { counterTable } from "@holdfast/domain/kernel";
-import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { must, toHex } from "@holdfast/base";
+import { clusterTable, counterTable } from "@holdfast/domain/kernel";
+import { tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/store";
 import { silentLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex } from "@holdfast/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
@@ -17,11 +17,11 @@ interface RecordedLog {
 }
 
 /**
- * The log of a cluster founded by the build from commit 121fa5ba, together with the state hash that this build
+ * The log of a cluster founded by the build from commit b56f2c7a, together with the state hash that this build
  * computed. Never re-record this file.
  */
 const recorded = JSON.parse(
-  readFileSync(new URL("../../testdata/logs/0.1.0.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../testdata/logs/b56f2c7a.json", import.meta.url), "utf8"),
 ) as RecordedLog;
 
 /** Returns a master's folder in which the recorded log has been applied. */
@@ -55,39 +55,47 @@ async function applyRecordedLog() {
     data: new Uint8Array(Buffer.from(entry.data, "base64")),
   }));
   await run(machine.apply(entries, recorded.index));
-  const setLevel = (value: number): Promise<void> => {
+  const change = (edit: (tables: Tables) => void): Promise<void> => {
     const buffer = new WriteBuffer(store);
-    tablesOf(buffer).set(counterTable, ["featureLevel"], { value });
+    edit(tablesOf(buffer));
     return run(store.write(buffer.changes(), { isDurable: true }));
   };
-  return { run, disk, open, tables, machine, setLevel };
+  return { run, disk, open, tables, machine, change };
 }
 
-test("a log that version 0.1.0 wrote gives the same state hash, and keeps its data format", async () => {
+test("a log that commit b56f2c7a wrote gives the same state hash, and keeps its data format", async () => {
   const { machine, tables } = await applyRecordedLog();
   expect(toHex(machine.foldedState().stateHash)).toBe(recorded.stateHash);
-  expect(tables.projections.format).toBe(12);
+  expect(tables.projections.format).toBe(13);
 });
 
 test.each([
-  { level: 9, isDropped: true },
-  { level: 10, isDropped: false },
-])("at level $level, a snapshot replaces the log at the start: $isDropped", async ({ level, isDropped }) => {
-  const { run, tables, machine, setLevel } = await applyRecordedLog();
-  await setLevel(level);
-  await run(dropOldLog(tables, machine, silentLogger));
-  const expected = isDropped ? [recorded.index, recorded.index] : [0, undefined];
-  expect([tables.snapshotFile.index, machine.obsoleteThroughIndex()]).toEqual(expected);
-});
+  { level: 9, etagSuffix: undefined, isDropped: true },
+  { level: 10, etagSuffix: "-c1", isDropped: false },
+])(
+  "a cluster that was created at level $level drops its log at the start: $isDropped",
+  async ({ etagSuffix, isDropped }) => {
+    const { run, tables, machine, change } = await applyRecordedLog();
+    await change((rows) =>
+      rows.set(clusterTable, [], { ...must(rows.get(clusterTable, []), "it exists"), etagSuffix }),
+    );
+    await run(dropOldLog(tables, machine, silentLogger));
+    const expected = isDropped ? [recorded.index, recorded.index] : [0, undefined];
+    expect([tables.snapshotFile.index, machine.obsoleteThroughIndex()]).toEqual(expected);
+  },
+);
 
-test("tables and a snapshot file below level 9 are refused and kept", async () => {
-  const { run, disk, open, tables, machine, setLevel } = await applyRecordedLog();
-  await setLevel(8);
+test.each([
+  ["at level 9", "featureLevel", 9],
+  ["with unmeasured folders", "featureLevel:10:lastEntryId", 1],
+])("tables and a snapshot file %s are refused and kept", async (_name, counter, value) => {
+  const { run, disk, open, tables, machine, change } = await applyRecordedLog();
+  await change((rows) => rows.set(counterTable, [counter], { value }));
   await run(tables.snapshotFile.write(await run(machine.openDurableSnapshot()), async () => undefined));
   await run(tables.projections.close());
-  await expect(run(open())).rejects.toThrow(/^\/data is from a version of Holdfast before 0.1.0/);
+  await expect(run(open())).rejects.toThrow(/^\/data has not been fully upgraded/);
   // This file makes the next start rebuild the tables from the snapshot file.
   await run((await run(disk.open("/data/damage.found", "create"))).close());
-  await expect(run(open())).rejects.toThrow(/^The snapshot or backup for \/data is from a version/);
+  await expect(run(open())).rejects.toThrow(/^The snapshot or backup for \/data has not been fully upgraded/);
   expect(await run(disk.stat("/data/snapshot"))).toBeDefined();
 });
