@@ -4,7 +4,7 @@ import path from "node:path";
 import { fromJsonString } from "@bufbuild/protobuf";
 import { deviceIdOf } from "@holdfast/base";
 import { PutFilesResponseSchema } from "@holdfast/proto/drive/v1/drive";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-harness";
 import { DriveRequests } from "../noisy-neighbour/drive-requests.ts";
 import { cpuMsOf, untilAtRest } from "../process-tree.ts";

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { noThumbnails, type CachedOrigins, type Origin } from "@holdfast/previews";
 import { expect, test } from "vitest";
 import { once } from "./fs/limits/incoming-bytes.ts";

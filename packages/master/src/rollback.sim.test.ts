@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import { GetOverviewRequestSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { CreateFolderSchema } from "@holdfast/proto/master/v1/entries";
 import { replaceFile, type Disk } from "@holdfast/runtime";

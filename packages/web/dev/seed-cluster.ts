@@ -1,5 +1,5 @@
 import { hourMs } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
 import { apiOf, storeFile } from "../../gateway/src/testing/calls.ts";
 

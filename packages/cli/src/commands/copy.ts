@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { englishOf, HoldfastError, must, unreadableReason, unreadableWords } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";

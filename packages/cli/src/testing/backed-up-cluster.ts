@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { must, plainBytes } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { vi } from "vitest";
 import type { Caller } from "../../../gateway/src/fs/caller.ts";

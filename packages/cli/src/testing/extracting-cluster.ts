@@ -1,5 +1,5 @@
 import { plainBytes, systemClient } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { vi } from "vitest";
 import { once } from "../../../gateway/src/fs/limits/incoming-bytes.ts";

@@ -8,7 +8,7 @@ import {
   must,
   toHex,
 } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { forEachConcurrently } from "@holdfast/runtime";
 import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";

@@ -1,5 +1,5 @@
 import { asAccount, encodeUtf8, must } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { entryTable } from "../tree/entries/entries.ts";
 import { versionsOf } from "../tree/versions/versions.ts";

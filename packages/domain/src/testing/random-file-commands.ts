@@ -1,6 +1,6 @@
 /** Random commands about files, for property tests of the domain. */
 import { crc32OfSmall, encodeUtf8 } from "@holdfast/base";
-import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { vacatedNamesTable } from "../changes/entries/vacated-names.ts";
 import { entryKind, entryTable } from "../tree/entries/entries.ts";
 import { ownerOf } from "../tree/entries/new-owners.ts";

@@ -1,6 +1,6 @@
 /** A `DomainWorld` with a folder to rewind, for tests of particular situations. */
 import { asAccount, must } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { SkipReasonSchema } from "@holdfast/proto/rewind/v1/model";
 import { expect } from "vitest";

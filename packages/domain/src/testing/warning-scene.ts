@@ -1,5 +1,5 @@
 import { controllerActor, dayMs, deviceIdOf, must, roles, userActor, type AccountPrincipal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { decideWarnings } from "../accounts/warnings/raise.ts";
 import { controllerRules, decide, decideStep } from "../features.ts";

@@ -1,6 +1,6 @@
 /** Generates random histories of files on a `DomainWorld`, with a full snapshot after every step. */
 import { dayMs, hourMs, must, roles, userActor, type AccountPrincipal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
 import { controllerRules, decide, decideStep } from "../../src/features.ts";
 import { entryKind, entryTable } from "../../src/tree/entries/entries.ts";

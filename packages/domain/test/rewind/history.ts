@@ -1,6 +1,6 @@
 /** A random history of one owner's files, with a full snapshot after every change. */
 import { asAccount, must, roles } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
 import { decide } from "../../src/features.ts";
 import { decideContinuePurge } from "../../src/changes/deletion/purge.ts";

@@ -1,6 +1,6 @@
 import { asAccount, decodeUtf8, encodeUtf8, isHoldfastError, must, roles, sharedWithMeId } from "@holdfast/base";
 import type { Principal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { expect } from "vitest";
 import {

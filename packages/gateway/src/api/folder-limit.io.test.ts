@@ -3,7 +3,7 @@ import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

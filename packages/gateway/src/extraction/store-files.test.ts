@@ -1,5 +1,5 @@
 import { toHex } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { expect, test } from "vitest";
 import { once, sha256Of } from "../fs/limits/incoming-bytes.ts";
 import { storeFile } from "../testing/calls.ts";

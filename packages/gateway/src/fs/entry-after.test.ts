@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./limits/incoming-bytes.ts";
 import { apiOf, storeFile } from "../testing/calls.ts";

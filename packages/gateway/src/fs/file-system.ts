@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { backOffMs, HoldfastError, must, phrase } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
-import { PropertyChangeSchema } from "@holdfast/proto/events/v1/events";
+import { PropertyChangeSchema } from "@holdfast/proto/events/v1/files";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { DeadProperty, ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Entry, FileReplicas, Version } from "@holdfast/proto/model/v1/model";

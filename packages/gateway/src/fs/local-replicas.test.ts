@@ -1,6 +1,6 @@
 import { HoldfastError, must } from "@holdfast/base";
 import type { OwnMachine } from "@holdfast/client";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./limits/incoming-bytes.ts";

@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { beforeAll, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";

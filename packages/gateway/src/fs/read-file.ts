@@ -66,7 +66,7 @@ export async function openFile(
   requester: Requester,
   which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint; readonly isContinuing?: true },
 ): Promise<OpenFile> {
-  const layout = await requester.query("getFileLayout", { ...which });
+  const layout = await requester.query("getFileLayout", which);
   const { entryId, versionId } = which;
   // A snapshot does not say whether a file has changed since.
   const isOldVersion =

@@ -1,5 +1,5 @@
 import { ByteReader, checkName, checkPath, HoldfastError, invalidNameMessage, normaliseName } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Caller } from "./caller.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { HoldfastError, minuteMs, must, plainBytes } from "@holdfast/base";
 import type { TargetCall } from "@holdfast/offsite/testing";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import { followRealTime } from "@holdfast/runtime/sim";
 import { expect, inject, test } from "vitest";

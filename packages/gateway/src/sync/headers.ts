@@ -1,6 +1,6 @@
 /** The headers that Nextcloud and ownCloud have added to WebDAV. */
 import { checkModifiedAt, secondMs } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
 import { verifiableChecksums, withChecksums } from "../fs/uploads/client-checksums.ts";

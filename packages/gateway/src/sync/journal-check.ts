@@ -18,7 +18,7 @@
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isVirtualFolder, toHex } from "@holdfast/base";
-import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { FirstSyncState } from "@holdfast/proto/events/v1/accounts";
 import { GetAppPasswordRequestSchema, RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { actorOf } from "../fs/requester.ts";

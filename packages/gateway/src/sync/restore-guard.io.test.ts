@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { FirstSyncState } from "@holdfast/proto/events/v1/accounts";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { SyncAccount } from "../testing/sync-account.ts";

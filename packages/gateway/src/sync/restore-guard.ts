@@ -8,7 +8,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { FirstSyncState } from "@holdfast/proto/events/v1/accounts";
 import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";

@@ -4,7 +4,7 @@
  * a piece of that upload (ADR 60).
  */
 import { HoldfastError, ignoringKinds, isHoldfastError, must, phrase } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { StoredPiece } from "@holdfast/proto/master/v1/uploads";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Target } from "../fs/refs.ts";

@@ -2,7 +2,7 @@ import { create, type DescService, type MessageInitShape, type MessageShape } fr
 import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
-import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";

@@ -5,7 +5,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { IndexState, type SearchRequestSchema, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { createNodeTimers } from "@holdfast/runtime/node";
 import type { DocumentText, Thumbnails } from "@holdfast/previews";
 import { MemoryGuard } from "@holdfast/previews/node";

@@ -4,7 +4,7 @@
  * section 10.4.
  */
 import { coveringLocks, ignoringKinds, isHoldfastError } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { EntryInPlace } from "../fs/file-system.ts";
 import { isNominalToken } from "../fs/locks.ts";

@@ -1,6 +1,6 @@
 /** Serves GET, HEAD and PUT, which read and write the content of files. */
 import { HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { exactly } from "../fs/limits/incoming-bytes.ts";
 import type { OpenFile } from "../fs/read-file.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { CreateFolderSchema, GetEntryRequestSchema, TrashEntrySchema } from "@holdfast/proto/master/v1/entries";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { EnableObjectLockSchema } from "@holdfast/proto/master/v1/s3";

@@ -6,7 +6,7 @@ import { entryTable, recentVersionsMax, versionTable } from "@holdfast/domain/tr
 import { beforeEach, describe, expect, it } from "vitest";
 import { flushReplicasMax } from "../services/fleet/replica-report-buffer.ts";
 import { chunksPerBatchMax } from "./garbage/controller.ts";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 
 /**
  * The maximum number of rows that one batch may change. A master applies that many rows in a few tens of milliseconds.

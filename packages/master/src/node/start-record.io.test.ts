@@ -2,7 +2,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/pro
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { silentLogger } from "@holdfast/observability";
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import { expect, onTestFinished, test } from "vitest";
 import { resetStartRecord, StartRecord } from "./start-record.ts";
 

@@ -11,7 +11,7 @@ import { homedir } from "node:os";
 import path from "node:path";
 import { ignoreSystemError, ignoringCodes } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import { syncFolder, writeFileDurably } from "@holdfast/runtime/node";
 
 const recordName = "start-record";

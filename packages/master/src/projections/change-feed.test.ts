@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { DomainCommand } from "@holdfast/domain/kernel";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/watch";
 import { describe, expect, test } from "vitest";
 import { changesOf } from "./change-feed-changes.ts";

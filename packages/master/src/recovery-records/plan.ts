@@ -19,7 +19,7 @@ import {
   readVersion,
   resolveOwnerId,
 } from "@holdfast/domain/tree";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Label, LabelledChunk } from "@holdfast/proto/machines/v1/machines";
 
 /** The account or the team folder in a recovery record. */

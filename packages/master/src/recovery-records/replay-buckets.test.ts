@@ -3,7 +3,7 @@ import type { TableReader } from "@holdfast/domain/store";
 import { commitFile } from "@holdfast/domain/testing/domain-world";
 import { setLifecycle } from "@holdfast/domain/testing/lifecycle-world";
 import { childNamed, entryTable, folderSumsTable, lifecycleTable, versioningTable } from "@holdfast/domain/tree";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import fc from "fast-check";
 import { expect, inject, it } from "vitest";
 import { tableRange } from "../indexes/table-range.ts";

@@ -7,7 +7,7 @@ import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "@hol
 import { isCertain, listMachines } from "@holdfast/domain/cluster";
 import type { DomainEvent } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
-import type { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import type { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import { positionOf } from "../recovery-records/recorded-state.ts";
 import type { RecoveredAccess } from "./recover-files.ts";
 

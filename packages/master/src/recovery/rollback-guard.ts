@@ -4,7 +4,7 @@ import { describeRollback, isCertain, nextIdFloor, rollbackTable } from "@holdfa
 import { clusterTable, idFloorCounter, readCounter, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import {
   ReportRollbackRequestSchema,
   ReportRollbackResponseSchema,

@@ -3,7 +3,7 @@ import type { DomainEvent } from "@holdfast/domain/kernel";
 import { checkAgreement } from "@holdfast/domain/testing/check-agreement";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { entryKind, entryTable, lineageOf, versionsOf } from "@holdfast/domain/tree";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { tableRange } from "../indexes/table-range.ts";
 import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "../recovery-records/list-records.ts";

@@ -1,6 +1,6 @@
 /** Scenarios in which something happens between the steps of a rewind. */
 import { dayMs } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { type Rewind, RewindState } from "@holdfast/proto/rewind/v1/model";
 import type { Scenario, Scene } from "./scene.ts";
 import { checkEqual, type Mark, readSnapshot, type Snapshot, Violation } from "./snapshot.ts";

@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { SeededRandom } from "@holdfast/runtime/sim";
 import { once } from "../../../../packages/gateway/src/fs/limits/incoming-bytes.ts";

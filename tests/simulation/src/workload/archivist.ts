@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { create } from "@bufbuild/protobuf";
 import type { Caller } from "@holdfast/gateway";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
 import { Person } from "../rewind/person.ts";
 import { PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";

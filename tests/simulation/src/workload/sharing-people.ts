@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8, must, roles, sharedWithMeId } from "@holdfast/base";
 import type { Caller, Gateway, RequestScope } from "@holdfast/gateway";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { SeededRandom, SimWorld } from "@holdfast/runtime/sim";
 import {

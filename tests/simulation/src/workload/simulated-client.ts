@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type HoldfastError, toHex } from "@holdfast/base";
 import type { Caller, Gateway, RequestScope } from "@holdfast/gateway";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { type Content, ModelDrive } from "./model-drive.ts";
 import { type Outcome, PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";

@@ -1,5 +1,5 @@
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Caller } from "../../../../gateway/src/fs/caller.ts";
 import { once } from "../../../../gateway/src/fs/limits/incoming-bytes.ts";

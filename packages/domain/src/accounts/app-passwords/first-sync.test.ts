@@ -1,4 +1,4 @@
-import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { FirstSyncState } from "@holdfast/proto/events/v1/accounts";
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
 

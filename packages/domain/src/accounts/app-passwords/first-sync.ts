@@ -7,7 +7,7 @@
  * have completed a sync without errors, because such a client cannot notice the recovery.
  */
 import { must } from "@holdfast/base";
-import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { FirstSyncState } from "@holdfast/proto/events/v1/accounts";
 import { appPasswordTable, type AppPasswordRecord } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";

@@ -1,5 +1,5 @@
 import { checkName, normaliseGranteeName, ok, roles, type AccountPrincipal, type Result } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { checkInheritedDepth } from "../../changes/checks/depth.ts";
 import { managersOf } from "../../changes/sharing/managers.ts";
 import { chooseName } from "../../changes/entries/new-entries.ts";

@@ -1,5 +1,5 @@
 import { must, ok, type Result } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { forgetAccessRequests } from "../../sharing/access-requests/state.ts";
 import { forgetActions } from "../../activity/log/recent-actions.ts";
 import { forgetExtractions } from "../../files/extractions/state.ts";

@@ -1,5 +1,5 @@
 /** Determines which existing file a write applies to, and whether the write's condition holds. */
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayReplace } from "../../tree/access/access.ts";

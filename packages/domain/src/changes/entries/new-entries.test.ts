@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { commitFile, DomainWorld, moveEntry, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";
 import { chunkTable, garbageTable } from "../../cluster/chunks/tables.ts";
 import { usageTable } from "../../kernel/state.ts";

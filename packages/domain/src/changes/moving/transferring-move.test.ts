@@ -1,5 +1,5 @@
 import { asAccount, must, roles } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test } from "vitest";

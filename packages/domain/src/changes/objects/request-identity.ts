@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { CommandOf } from "../../kernel/commands.ts";
 import { identifyObject } from "./object-conditions.ts";
 

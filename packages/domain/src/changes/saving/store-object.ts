@@ -1,6 +1,6 @@
 /** The decisions that store an S3 object's content or tags. */
 import { keyNames, must, normaliseName, ok, type AccountPrincipal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";

@@ -1,5 +1,5 @@
 /** Records that the masters' data was rolled back, for example to a snapshot (ADR 81). */
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineTable, type Tables } from "../../store/tables.ts";

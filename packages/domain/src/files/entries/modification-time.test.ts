@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import { beforeEach, describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import { readWireEntry } from "../../tree/listings/entry-message.ts";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 

@@ -1,5 +1,5 @@
 import { asAccount } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";

@@ -1,5 +1,5 @@
 import { distinctBytesFormat, must, ok, type Result } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { isGuestId } from "../../kernel/guests.ts";

@@ -1,5 +1,5 @@
 import { activeLocks, asAccount, must, roles, type Principal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";

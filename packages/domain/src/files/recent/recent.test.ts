@@ -1,5 +1,5 @@
 import { asAccount } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { recentFilesMax, recentTable } from "./list.ts";

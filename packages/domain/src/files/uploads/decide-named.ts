@@ -4,7 +4,7 @@
  * uploads are limited, listed and cleaned up like any other upload.
  */
 import { asAccount, checkModifiedAt, checkName, formatBytes, ok, type AccountPrincipal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";

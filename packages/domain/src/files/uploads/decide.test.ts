@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, describe, expect, it } from "vitest";
 import { checkDeadline } from "../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";

@@ -1,5 +1,5 @@
 import { asAccount, roles } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../testing/domain-world.ts";

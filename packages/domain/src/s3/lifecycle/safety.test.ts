@@ -1,5 +1,5 @@
 import { asAccount, dayMs, hourMs, roles } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import fc from "fast-check";
 import { beforeEach, describe, expect, inject, test } from "vitest";

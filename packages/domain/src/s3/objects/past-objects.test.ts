@@ -1,5 +1,5 @@
 import { asAccount, dayMs, type AccountPrincipal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ListObjectsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/s3";
 import { unpackObjects } from "@holdfast/proto/packed-objects";
 import fc from "fast-check";

@@ -1,5 +1,5 @@
 import { asAccount, must, roles } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { annId, RewindWorld } from "../../testing/rewind-world.ts";

@@ -1,5 +1,5 @@
 import { asAccount, must } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, describe, expect, inject, test } from "vitest";
 import { checkAgreement, rows } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";

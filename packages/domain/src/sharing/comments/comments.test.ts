@@ -1,6 +1,6 @@
 import { asAccount, commentLimits, must, roles, type LinkPrincipal } from "@holdfast/base";
 import type { Principal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { CommentAuthorKind } from "@holdfast/proto/model/v1/comment";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { describe, expect, test } from "vitest";

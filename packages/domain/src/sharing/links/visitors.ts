@@ -3,7 +3,7 @@
  * request from a visitor passes through this file, which adds its checks to the decisions that accounts also use.
  */
 import { checkName, formatBytes, must, ok, phrase, type LinkPrincipal } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";

@@ -1,6 +1,6 @@
 /** "Rule N" refers to the numbered rules of ADR 46. */
 import { asAccount, must, roles, sharedWithMeId } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";

@@ -4,7 +4,7 @@
  * `tree/entries/new-owners.ts` tracks the progress of that update.
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok, phrase } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";

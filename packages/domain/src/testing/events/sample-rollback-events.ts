@@ -1,4 +1,4 @@
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import type { DomainEvent } from "../../kernel/events.ts";
 
 /** Samples of the events about rollbacks. See `sampleEvents`. */

@@ -1,4 +1,4 @@
-import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { FirstSyncState } from "@holdfast/proto/events/v1/accounts";
 import type { DomainEvent } from "../../kernel/events.ts";
 
 const tokenSha256 = new Uint8Array(32).fill(77);

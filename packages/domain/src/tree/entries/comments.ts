@@ -1,5 +1,5 @@
 /** The tables of comments (ADR 102). Their rows are keyed by the file's id, so comments follow a file wherever it goes. */
-import type { CommentWriter } from "@holdfast/proto/events/v1/events";
+import type { CommentWriter } from "@holdfast/proto/events/v1/sharing";
 import { CommentPinSchema, type CommentPin } from "@holdfast/proto/model/v1/comment";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { idPart } from "../../store/key-codec.ts";

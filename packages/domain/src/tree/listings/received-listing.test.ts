@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { asAccount, roles, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { ListFolderRequestSchema } from "@holdfast/proto/master/v1/entries";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";

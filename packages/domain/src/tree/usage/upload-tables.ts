@@ -1,5 +1,5 @@
 import { concatBytes, encodeUtf8, fromHex, must } from "@holdfast/base";
-import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { idPart, textPart, uint32Part } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, firstDerivedTag } from "../../store/tables.ts";

@@ -1,5 +1,5 @@
 import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifiedAt, toHex } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Gateway } from "../../gateway.ts";
 import { parseRequestId } from "../../fs/request-id.ts";
 import type { FileSystem } from "../../fs/file-system.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { CopyEntryRequest, DriveService } from "@holdfast/proto/drive/v1/drive";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { entryAfter } from "../../fs/entry-after.ts";
 import type { Target } from "../../fs/refs.ts";
 import { searchFiles } from "../../search/search-files.ts";

@@ -1,5 +1,5 @@
 import { anonymousClient } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { expect, test } from "vitest";
 import { SignInPace } from "./sign-in-pace.ts";
 import { ada, startSimulatedGateway } from "../../testing/simulated-gateway.ts";

@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, expect, test } from "vitest";
 import type { Gateway } from "../../gateway.ts";
 import { apiOf, storeFile } from "../../testing/calls.ts";

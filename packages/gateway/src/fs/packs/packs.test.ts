@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { must, packIndexBytes } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { expect, test } from "vitest";
 import { pathOf } from "../../../../../tests/simulation/src/checkers/chunk-files.ts";

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { concatBytes } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeAll, expect, test } from "vitest";
 import { apiOf } from "../../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";

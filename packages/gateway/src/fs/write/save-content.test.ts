@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, expect, test } from "vitest";
 import { apiOf, storeFile } from "../../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { concatBytes } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { storeFile } from "../../testing/calls.ts";

@@ -1,5 +1,5 @@
 import { assert, must, toHex } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { Role } from "@holdfast/proto/model/v1/model";

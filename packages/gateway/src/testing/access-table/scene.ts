@@ -12,7 +12,7 @@ import { apiOf } from "../calls.ts";
 import { clientOf } from "../connect-clients.ts";
 import { inviteGuest, signInGuest, type Mailbox } from "../guests.ts";
 import type { HttpGateway } from "../http-gateway.ts";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 
 /** The columns of the access table. `access-table.io.test.ts` describes each of them. */
 export const placeNames = ["folder", "subfolder", "file", "alone", "above", "beside", "trashed", "deleted"] as const;

@@ -5,7 +5,7 @@ import { decideGiveUp } from "@holdfast/domain/files";
 import { checkAgreement } from "@holdfast/domain/testing/check-agreement";
 import { commitFile, DomainWorld, startUpload } from "@holdfast/domain/testing/domain-world";
 import { entryTable, locateFolder, readVersion, uploadTable, versionsOf } from "@holdfast/domain/tree";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
 import { expect, it } from "vitest";
 import { applyWithoutLog } from "../../recovery/recover-files.ts";

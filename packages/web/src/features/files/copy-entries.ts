@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { isRetryable } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";

@@ -1,4 +1,4 @@
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { MoveEffect } from "@holdfast/proto/master/v1/shares";
 import { extensionOf, handledElsewhere, must } from "@holdfast/base";
 import { t } from "../../lib/i18n.ts";

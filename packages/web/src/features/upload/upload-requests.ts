@@ -7,7 +7,7 @@ import {
   must,
   toHex,
 } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";

@@ -1,6 +1,6 @@
 /** Restores single items from History, without rewinding the folder that contains them. */
 import { HoldfastError } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { ArchiveRestore } from "lucide-react";
 import { formatMoment } from "../../../lib/format.ts";

@@ -4,15 +4,15 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { RollbackEvidence } from "../../events/v1/events_pb.ts";
-import { file_holdfast_events_v1_events } from "../../events/v1/events_pb.ts";
+import type { RollbackEvidence } from "../../events/v1/cluster_pb.ts";
+import { file_holdfast_events_v1_cluster } from "../../events/v1/cluster_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file holdfast/rollback/v1/rollback.proto.
  */
 export const file_holdfast_rollback_v1_rollback: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9yb2xsYmFjay92MS9yb2xsYmFjay5wcm90bxIUaG9sZGZhc3Qucm9sbGJhY2sudjEiYwoVUmVwb3J0Um9sbGJhY2tSZXF1ZXN0EjYKCGV2aWRlbmNlGAEgASgOMiQuaG9sZGZhc3QuZXZlbnRzLnYxLlJvbGxiYWNrRXZpZGVuY2USEgoKbGFzdF9pbmRleBgCIAEoBCJOChZSZXBvcnRSb2xsYmFja1Jlc3BvbnNlEhMKC2lzX2NvbXBsZXRlGAEgASgIEg0KBWluZGV4GAIgASgEEhAKCGlkX2Zsb29yGAMgASgEMn4KD1JvbGxiYWNrU2VydmljZRJrCg5SZXBvcnRSb2xsYmFjaxIrLmhvbGRmYXN0LnJvbGxiYWNrLnYxLlJlcG9ydFJvbGxiYWNrUmVxdWVzdBosLmhvbGRmYXN0LnJvbGxiYWNrLnYxLlJlcG9ydFJvbGxiYWNrUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_events_v1_events]);
+  fileDesc("CiNob2xkZmFzdC9yb2xsYmFjay92MS9yb2xsYmFjay5wcm90bxIUaG9sZGZhc3Qucm9sbGJhY2sudjEiYwoVUmVwb3J0Um9sbGJhY2tSZXF1ZXN0EjYKCGV2aWRlbmNlGAEgASgOMiQuaG9sZGZhc3QuZXZlbnRzLnYxLlJvbGxiYWNrRXZpZGVuY2USEgoKbGFzdF9pbmRleBgCIAEoBCJOChZSZXBvcnRSb2xsYmFja1Jlc3BvbnNlEhMKC2lzX2NvbXBsZXRlGAEgASgIEg0KBWluZGV4GAIgASgEEhAKCGlkX2Zsb29yGAMgASgEMn4KD1JvbGxiYWNrU2VydmljZRJrCg5SZXBvcnRSb2xsYmFjaxIrLmhvbGRmYXN0LnJvbGxiYWNrLnYxLlJlcG9ydFJvbGxiYWNrUmVxdWVzdBosLmhvbGRmYXN0LnJvbGxiYWNrLnYxLlJlcG9ydFJvbGxiYWNrUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_events_v1_cluster]);
 
 /**
  * @generated from message holdfast.rollback.v1.ReportRollbackRequest
