@@ -20,6 +20,25 @@ export type { AccessTarget, AccountPrincipal, Action, HeldShare, LinkPrincipal, 
 export { accessRequestLimits, itemPath } from "./access-requests.ts";
 export { brandingLimits, logoTooLargeMessage } from "./branding.ts";
 export { appPasswordIdOf, formatCredentialId, parseCredentialId, type Confirmable } from "./formats/credential-id.ts";
+export {
+  areEncryptionKeys,
+  dataFolderNames,
+  masterFolderNames,
+  masterFolderPattern,
+  metadataBackupName,
+  nodeFolderNames,
+  roleCertificateName,
+  roleFolderPattern,
+  runFolderNames,
+} from "./formats/data-folder.ts";
+export {
+  dataFormat,
+  formatProjectionsPointer,
+  oldestDataFormat,
+  parseProjectionsPointer,
+  projectionsSlots,
+  type ProjectionsPointer,
+} from "./formats/data-format.ts";
 export { gatewaysHeader } from "./formats/gateways-header.ts";
 export type {
   EncryptResult,

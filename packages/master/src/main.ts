@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { areEncryptionKeys, HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, openTracing, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -55,7 +55,7 @@ async function readAddedEncryptionKeys(file: string): Promise<string> {
   const text = await readFile(file, "utf8").catch((cause: unknown) => {
     throw new HoldfastError("invalidArgument", message, { cause });
   });
-  if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
+  if (areEncryptionKeys(text)) return text;
   throw new HoldfastError("invalidArgument", message);
 }
 

@@ -1,6 +1,6 @@
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { adviceText, describeOneDisk, describeOpenKeyFiles, ignoringCodes } from "@holdfast/base";
+import { adviceText, describeOneDisk, describeOpenKeyFiles, ignoringCodes, runFolderNames } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
 import { findOpenKeyFiles } from "./key-files.ts";
 import { requestRestarts } from "./launcher.ts";
@@ -72,8 +72,8 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
     removed: machine.reporter.removed.promise,
     siteAuthority: trust?.isOk === true ? trust.text : undefined,
     encryptedRunPath: data.diskKey && data.runPath,
-    setupLink: () => readText(path.join(data.runPath, "setup-url")),
-    recoveryLink: () => readText(path.join(data.runPath, "recovery-url")),
+    setupLink: () => readText(path.join(data.runPath, runFolderNames.setupLink)),
+    recoveryLink: () => readText(path.join(data.runPath, runFolderNames.recoveryLink)),
     stop: () => running.disposeAsync(),
   };
 }
@@ -85,13 +85,13 @@ async function prepareDataFolder(data: OpenData, options: ClusterOptions): Promi
   if (markerWarning !== undefined) options.report(markerWarning);
   const openReason = await closeToOthers(data.path);
   if (openReason !== undefined) options.report(openReason);
-  for (const name of ["setup-url", "recovery-url", "start-warnings"])
+  for (const name of [runFolderNames.setupLink, runFolderNames.recoveryLink, runFolderNames.startWarnings])
     await rm(path.join(data.runPath, name), { force: true });
 }
 
 /** Passes on the gateway's warnings, and warns at the first start if all replicas are on one disk. */
 async function reportStartWarnings(data: OpenData, isFirstStart: boolean, options: ClusterOptions): Promise<void> {
-  const warnings = await readText(path.join(data.runPath, "start-warnings"));
+  const warnings = await readText(path.join(data.runPath, runFolderNames.startWarnings));
   for (const line of warnings?.trim().split("\n") ?? []) options.report(`Warning: ${line}`);
   const { moreData, replication, chunkservers } = data.settings;
   if (isFirstStart && moreData.length === 0)

@@ -2,15 +2,20 @@ import { randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { crc32 } from "node:zlib";
 import {
+  dataFolderNames,
+  dataFormat,
   describeTooOldData,
   errorCodeOf,
   errorMessageOf,
   HoldfastError,
   ignoreSystemError,
   ignoringCodes,
+  masterFolderNames,
+  masterFolderPattern,
+  oldestDataFormat,
   parseObject,
+  parseProjectionsPointer,
 } from "@holdfast/base";
 import { isVolumeFolder } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
@@ -45,13 +50,9 @@ export interface DataDirectory {
   release(): Promise<void>;
 }
 
-const identityName = "holdfast.json";
+const identityName = dataFolderNames.identity;
 /** The file that records a restore from an off-site backup. */
 export const restoreRecordName = "restore.json";
-/** See `dataFormat` in packages/master. */
-const formatNewest = 13;
-/** See `oldestDataFormat` in packages/master. */
-const formatOldest = 13;
 /**
  * The files and folders that a data directory may contain before it has an identity file. An interrupted start can
  * leave them behind, or an administrator can add them for a restore.
@@ -69,7 +70,7 @@ export async function claimDataDirectory(
   wanted: { readonly masters: number; readonly chunkSizeBytes: number },
   prepare?: () => Promise<void>,
 ): Promise<DataDirectory> {
-  const runPath = path.join(dataPath, "run");
+  const runPath = path.join(dataPath, dataFolderNames.run);
   await ensureWritable(dataPath);
   await refuseForeign(dataPath);
   await mkdir(runPath, { recursive: true, mode: 0o700 });
@@ -118,7 +119,7 @@ export function writeJoinedIdentity(
   dataPath: string,
   cluster: Pick<ClusterIdentity, "clusterId" | "chunkSizeBytes">,
 ): Promise<void> {
-  return writeIdentity(dataPath, { format: formatNewest, masters: 0, ...cluster });
+  return writeIdentity(dataPath, { format: dataFormat, masters: 0, ...cluster });
 }
 
 function writeIdentity(dataPath: string, identity: ClusterIdentity): Promise<void> {
@@ -168,7 +169,7 @@ async function refuseForeign(dataPath: string): Promise<void> {
     (name) => !allowedWithoutIdentity.test(name) && !isVolumeFolder(name) && !isDiskKeyFile(name),
   );
   if (foreign.length === 0) return;
-  if (foreign.includes("join.secret")) throw lostIdentity(path.join(dataPath, identityName), "missing");
+  if (foreign.includes(dataFolderNames.joinSecret)) throw lostIdentity(path.join(dataPath, identityName), "missing");
   throw new HoldfastError(
     "precondition",
     `The folder ${dataPath} contains files that do not belong to Holdfast (${foreign.slice(0, 3).join(", ")}). Nothing was changed. Choose an empty folder with --data.`,
@@ -182,7 +183,7 @@ async function readOrCreateIdentity(
   const file = path.join(dataPath, identityName);
   const text = await readFile(file, "utf8").catch(ignoringCodes("ENOENT"));
   if (text !== undefined) return checkedIdentity(file, text, wanted.masters);
-  const identity: ClusterIdentity = { format: formatOldest, clusterId: randomBytes(16).toString("hex"), ...wanted };
+  const identity: ClusterIdentity = { format: oldestDataFormat, clusterId: randomBytes(16).toString("hex"), ...wanted };
   await writeIdentity(dataPath, identity);
   return identity;
 }
@@ -207,11 +208,11 @@ async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<
 async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
   const formats: number[] = [];
   for (const name of await readdir(dataPath)) {
-    if (!/^master-\d+$/.test(name)) continue;
-    const file = path.join(dataPath, name, "projections.current");
+    if (!masterFolderPattern.test(name)) continue;
+    const file = path.join(dataPath, name, masterFolderNames.projectionsPointer);
     const text = await readFile(file, "utf8").catch(ignoreSystemError);
-    const [, stated, format, checksum] = /^(\S+ format (\d{1,6})) ([0-9a-f]{8})\n$/.exec(text ?? "") ?? [];
-    if (stated !== undefined && crc32(stated) === Number(`0x${checksum}`)) formats.push(Number(format));
+    const pointer = parseProjectionsPointer(text ?? "");
+    if (pointer !== undefined) formats.push(pointer.format);
   }
   return formats;
 }
@@ -223,10 +224,10 @@ async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
 export async function refuseOlder(dataPath: string): Promise<void> {
   const identityText = await readFile(path.join(dataPath, identityName), "utf8").catch(ignoreSystemError);
   const { format } = parseObject(identityText ?? "") ?? {};
-  if (typeof format !== "number" || format >= formatOldest) return;
+  if (typeof format !== "number" || format >= oldestDataFormat) return;
   // The identity file can lag behind the masters, and a master that is still empty can have an older format.
   const masterFormats = await readMasterFormats(dataPath);
-  if (masterFormats.length > 0 && Math.max(...masterFormats) < formatOldest)
+  if (masterFormats.length > 0 && Math.max(...masterFormats) < oldestDataFormat)
     throw new HoldfastError("precondition", describeTooOldData(`The data in ${dataPath}`));
 }
 
@@ -245,10 +246,10 @@ export function reconcileIdentity(file: string, found: string, spare: string): s
 
 function refuseNewer(file: string, text: string, advice = ""): void {
   const { format } = parseObject(text) ?? {};
-  if (typeof format !== "number" || format <= formatNewest) return;
+  if (typeof format !== "number" || format <= dataFormat) return;
   throw new HoldfastError(
     "precondition",
-    `The data in ${path.dirname(file)} was written by a newer version of Holdfast (data format ${format}; this version supports up to ${formatNewest}). Nothing was changed. Start the newer version instead.${advice}`,
+    `The data in ${path.dirname(file)} was written by a newer version of Holdfast (data format ${format}; this version supports up to ${dataFormat}). Nothing was changed. Start the newer version instead.${advice}`,
   );
 }
 

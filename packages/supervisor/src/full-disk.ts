@@ -1,7 +1,14 @@
 import { randomBytes } from "node:crypto";
 import { readdir, rm, statfs, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { formatBytes, HoldfastError, ignoreSystemError, masterReserveBytes } from "@holdfast/base";
+import {
+  dataFolderNames,
+  formatBytes,
+  HoldfastError,
+  ignoreSystemError,
+  masterReserveBytes,
+  roleFolderPattern,
+} from "@holdfast/base";
 import { ballastFileName } from "@holdfast/runtime";
 import { toDiskError } from "@holdfast/runtime/node";
 
@@ -22,9 +29,9 @@ export async function makeRoomToStart(dataPath: string, report: (line: string) =
     ((await readdir(folder).catch(ignoreSystemError)) ?? [])
       .filter((name) => pattern.test(name))
       .map((name) => path.join(folder, name));
-  const runPath = path.join(dataPath, "run");
+  const runPath = path.join(dataPath, dataFolderNames.run);
   await removeAll([
-    ...(await inFolder(dataPath, /^(master|node)-\d+$/)).map((folder) => path.join(folder, ballastFileName)),
+    ...(await inFolder(dataPath, roleFolderPattern)).map((folder) => path.join(folder, ballastFileName)),
     ...(await inFolder(path.join(dataPath, "cache"), /^(thumbnails-\d+$|search-\d+-)/)),
     ...(await inFolder(runPath, /\.log\.1$/)),
   ]);

@@ -1,6 +1,6 @@
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { ignoreSystemError, ignoringCodes, parseObject } from "@holdfast/base";
+import { ignoreSystemError, ignoringCodes, nodeFolderNames, parseObject } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 
 /** Join secrets and identities of this machine's chunkservers (docs/reference/formats/data-directory.md). */
@@ -56,7 +56,7 @@ export async function readJoinedNode(
   name: string,
 ): Promise<{ readonly nodeId: number; readonly nodeUuid: string } | undefined> {
   // An unreadable folder must not affect other nodes. The node's own process reports the problem.
-  const text = await readFile(path.join(dataPath, name, "node.json"), "utf8").catch(ignoreSystemError);
+  const text = await readFile(path.join(dataPath, name, nodeFolderNames.identity), "utf8").catch(ignoreSystemError);
   const { nodeId, nodeUuid } = parseObject(text ?? "") ?? {};
   return typeof nodeId === "number" && Number.isSafeInteger(nodeId) && nodeId > 0
     ? { nodeId, nodeUuid: String(nodeUuid) }

@@ -1,11 +1,19 @@
 import { constants, readdir, stat } from "node:fs/promises";
 import path from "node:path";
-import { ignoreSystemError } from "@holdfast/base";
+import { dataFolderNames, ignoreSystemError, roleCertificateName } from "@holdfast/base";
+import { sparePathOf } from "@holdfast/runtime";
 
 /** The keys and secrets that stay at the top of a data directory (docs/reference/formats/data-directory.md). */
-const keyFileNames = ["authority.pem", "join.secret", "sealing.keys", "backup.key", "disk.key", "machine.json"];
+const keyFileNames = [
+  dataFolderNames.authorityKey,
+  dataFolderNames.joinSecret,
+  dataFolderNames.encryptionKeys,
+  dataFolderNames.backupKey,
+  "disk.key",
+  dataFolderNames.machine,
+];
 
-const withSpare = (name: string): string[] => [name, `${name}.spare`];
+const withSpare = (name: string): string[] => [name, sparePathOf(name)];
 
 /**
  * Returns the paths, relative to the data directory, at which there may be a key file. Node's `glob` would do the same,
@@ -19,7 +27,7 @@ async function possibleKeyFiles(dataPath: string): Promise<string[]> {
     "backup.key.copy",
     ...names
       .filter((name) => name.startsWith("node-"))
-      .flatMap((name) => (name.endsWith(".join") ? [name] : withSpare(`${name}/certificate.pem`))),
+      .flatMap((name) => (name.endsWith(".join") ? [name] : withSpare(`${name}/${roleCertificateName}`))),
     ...tlsNames.filter((name) => /\/.*\.pem(\.spare)?$/.test(name)).map((name) => `tls/${name}`),
   ];
 }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
+import { dataFolderNames, encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
 import { findOffsiteRestore, remainingRestore, type OffsiteRestore } from "./cluster-restore/find-restore.ts";
 import {
   claimDataDirectory,
@@ -173,7 +173,11 @@ async function openSnapshot(
 async function needsInvitation(dataPath: string): Promise<boolean> {
   if (hasIdentity(dataPath)) {
     const hasJoined = (await readMachineState(dataPath)) !== undefined;
-    return hasJoined && !existsSync(path.join(dataPath, "join.secret")) && (await readNodeId(dataPath, "node-1")) === 0;
+    return (
+      hasJoined &&
+      !existsSync(path.join(dataPath, dataFolderNames.joinSecret)) &&
+      (await readNodeId(dataPath, "node-1")) === 0
+    );
   }
   await requireClaimable(dataPath);
   if (existsSync(dataPath)) await refuseLostMasters(dataPath);

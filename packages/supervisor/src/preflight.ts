@@ -4,7 +4,15 @@ import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import {
+  dataFolderNames,
+  errorCodeOf,
+  errorMessageOf,
+  HoldfastError,
+  ignoreSystemError,
+  isHoldfastError,
+} from "@holdfast/base";
+import { sparePathOf } from "@holdfast/runtime";
 import {
   becomeUser,
   findLockedFolder,
@@ -132,7 +140,7 @@ export async function requireVolume(settings: StartSettings, dataPath: string, m
   refuseConverting(dataPath);
   // A locked folder looks empty too, but its disk is evidently mounted.
   const isLocked = findLockedFolder(dataPath) !== undefined;
-  if (!isLocked && !hasIdentity(dataPath) && !existsSync(path.join(dataPath, "holdfast.json.spare"))) {
+  if (!isLocked && !hasIdentity(dataPath) && !existsSync(path.join(dataPath, sparePathOf(dataFolderNames.identity)))) {
     const unmounted = await findUnmounted(resolveLinks(dataPath));
     if (unmounted !== undefined)
       refuse(

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { areEncryptionKeys, dataFolderNames, HoldfastError } from "@holdfast/base";
 import { sparePathOf, type Reconcile } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import { isKeyOf, isSoundAuthorityCertificate } from "@holdfast/trust";
@@ -9,14 +9,20 @@ import { reconcileIdentity, restoreRecordName } from "./data-directory.ts";
 import { helpPages } from "./help-pages.ts";
 
 /** The files that the supervisor rewrites while it runs. Their content is validated by the code that reads them. */
-const stateFiles = ["holdfast.json", "machine.json", "addresses.json", "local-nodes.json", restoreRecordName];
+const stateFiles = [
+  dataFolderNames.identity,
+  dataFolderNames.machine,
+  dataFolderNames.addresses,
+  "local-nodes.json",
+  restoreRecordName,
+];
 
 /** The cluster's keys, each with a check of its content. */
 const keyFiles: Readonly<Record<string, (text: string) => boolean>> = {
-  "authority.pem": (text) => isSoundAuthorityCertificate(text) && isKeyOf(text, text),
-  "authority.crt": isSoundAuthorityCertificate,
-  "join.secret": (text) => /^[0-9a-f]{64}$/.test(text.trim()),
-  "sealing.keys": areEncryptionKeys,
+  [dataFolderNames.authorityKey]: (text) => isSoundAuthorityCertificate(text) && isKeyOf(text, text),
+  [dataFolderNames.authorityCertificate]: isSoundAuthorityCertificate,
+  [dataFolderNames.joinSecret]: (text) => /^[0-9a-f]{64}$/.test(text.trim()),
+  [dataFolderNames.encryptionKeys]: areEncryptionKeys,
 };
 
 type Report = (line: string) => void;
@@ -41,8 +47,8 @@ async function repair(dataPath: string, names: readonly string[], report: Report
   for (const name of names) {
     const file = path.join(dataPath, name);
     const special: Readonly<Record<string, Reconcile>> = {
-      "holdfast.json": (found, spare) => reconcileIdentity(file, found, spare),
-      "sealing.keys": reconcileEncryptionKeys,
+      [dataFolderNames.identity]: (found, spare) => reconcileIdentity(file, found, spare),
+      [dataFolderNames.encryptionKeys]: reconcileEncryptionKeys,
     };
     if (await spareCopies.repair(file, special[name]))
       report(
@@ -60,7 +66,7 @@ export async function requireSoundKeys(dataPath: string, required: readonly stri
     const file = path.join(dataPath, name);
     const exists = existsSync(file);
     // A machine that has authority.pem regenerates the certificate from it.
-    if (name === "authority.crt" && !required.includes(name)) continue;
+    if (name === dataFolderNames.authorityCertificate && !required.includes(name)) continue;
     if (exists ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
     throw new HoldfastError(
       "dataLoss",
@@ -86,8 +92,4 @@ export function reconcileEncryptionKeys(found: string, spare: string): string {
   const isNew = (key: string): boolean =>
     !known.some((other) => other.startsWith(key.slice(0, 32)) || other.endsWith(key.slice(32)));
   return [...keysIn(found).filter(isNew), spare].join("\n");
-}
-
-function areEncryptionKeys(text: string): boolean {
-  return /^([0-9a-f]{64}\s+)+$/.test(`${text}\n`);
 }

@@ -2,19 +2,24 @@ import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import {
+  dataFolderNames,
   errorMessageOf,
   HoldfastError,
   ignoreMissingFile,
   ignoreSystemError,
   ignoringCodes,
   isSystemError,
+  masterFolderNames,
+  masterFolderPattern,
+  metadataBackupName,
+  nodeFolderNames,
   parseObject,
+  runFolderNames,
   splitAddress,
 } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { decodeSpare, isVolumeFolder, sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
-import { backupFile } from "./backups/backup-checksum.ts";
 import { backupKeyCopyName } from "./backups/backup-key-file.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { describeRestore, type Restored } from "./describe-restore.ts";
@@ -55,7 +60,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
   if (!existsSync(keyFile))
     refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
   const presentKeys = await readPresentKeys(dataPath);
-  const unfinished = path.join(dataPath, "run", "restore");
+  const unfinished = path.join(dataPath, dataFolderNames.run, "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
     const records = await recoveryFilesIn(dataPath, isNodeFolder ? backupPath : undefined);
@@ -71,7 +76,8 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
     await writeClusterFiles(dataPath, { ...header, sealingKeys }, { masters, oldPorts });
     // This may be the last copy of the key. The restored masters may not know that, and would have it discarded.
-    if (keyFile === path.join(dataPath, backupKeyCopyName)) await rename(keyFile, path.join(dataPath, "backup.key"));
+    if (keyFile === path.join(dataPath, backupKeyCopyName))
+      await rename(keyFile, path.join(dataPath, dataFolderNames.backupKey));
     const masterIds = Array.from({ length: masters }, (_, position) => position + 1);
     if (state !== undefined) await writeMachineState(dataPath, { ...state, masterIds, hasGateway: true });
     await rm(sparePathOf(addressesFileOf(dataPath)), { force: true });
@@ -95,7 +101,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
  */
 export async function markRolledBack(dataPath: string, report: (line: string) => void): Promise<void> {
   const masters = await mastersIn(dataPath);
-  for (const name of masters) await writeFileDurably(path.join(dataPath, name, "rolled-back"), "");
+  for (const name of masters) await writeFileDurably(path.join(dataPath, name, masterFolderNames.rollbackMarker), "");
   report(
     masters.length === 0
       ? "This machine has no master, so --rolled-back has no effect here."
@@ -121,18 +127,18 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
 /** Whether a path is a metadata backup, its folder, or the folder of a node with recovery records. */
 export function isMetadataBackup(backupPath: string): boolean {
   if (!existsSync(backupPath)) return false;
-  const names = [backupFile, path.join("labels", "keys.age")];
+  const names = [metadataBackupName, path.join(nodeFolderNames.recoveryRecords, "keys.age")];
   return statSync(backupPath).isFile() || names.some((name) => existsSync(path.join(backupPath, name)));
 }
 
 /** Returns the encrypted file and the key file that the options refer to. Neither is checked for existence. */
 function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions) {
   const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
-  const keysOfNode = path.join(backupPath, "labels", "keys.age");
+  const keysOfNode = path.join(backupPath, nodeFolderNames.recoveryRecords, "keys.age");
   const isNodeFolder = existsSync(keysOfNode);
-  const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, backupFile);
-  const beside = path.join(path.dirname(file), "backup.key");
-  const own = ["backup.key", backupKeyCopyName].map((name) => path.join(dataPath, name));
+  const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, metadataBackupName);
+  const beside = path.join(path.dirname(file), dataFolderNames.backupKey);
+  const own = [dataFolderNames.backupKey, backupKeyCopyName].map((name) => path.join(dataPath, name));
   const defaultKeyFile = [beside, ...own].find(existsSync) ?? beside;
   return { file, keyFile: keyFile || defaultKeyFile, isNodeFolder };
 }
@@ -157,11 +163,11 @@ export async function writeClusterFiles(
   const identity: ClusterIdentity = { format, clusterId, masters, chunkSizeBytes };
   const ports = oldPorts.slice(0, masters).map((port, position) => [`master-${position + 1}`, port]);
   const files = {
-    "holdfast.json": `${JSON.stringify(identity, undefined, 2)}\n`,
-    "authority.pem": header.authority,
-    "join.secret": header.joinSecret,
-    "sealing.keys": header.sealingKeys,
-    "run/ports.json": JSON.stringify(Object.fromEntries(ports)),
+    [dataFolderNames.identity]: `${JSON.stringify(identity, undefined, 2)}\n`,
+    [dataFolderNames.authorityKey]: header.authority,
+    [dataFolderNames.joinSecret]: header.joinSecret,
+    [dataFolderNames.encryptionKeys]: header.sealingKeys,
+    [path.join(dataFolderNames.run, runFolderNames.ports)]: JSON.stringify(Object.fromEntries(ports)),
   };
   for (const [name, text] of Object.entries(files)) {
     if (text === "") continue;
@@ -175,8 +181,8 @@ export async function writeClusterFiles(
  * refuses to start until the identity is repaired, and then checks the cluster itself.
  */
 export async function requireSameCluster(dataPath: string, clusterId: string): Promise<void> {
-  const own = path.join(dataPath, "holdfast.json");
-  const nodes = (await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node, "node.json"));
+  const own = path.join(dataPath, dataFolderNames.identity);
+  const nodes = (await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node, nodeFolderNames.identity));
   for (const file of [own, ...nodes]) {
     const found = await readClusterId(file);
     if (found === undefined && file === own)
@@ -210,7 +216,7 @@ async function readClusterId(file: string): Promise<string | undefined> {
  */
 async function recoveryFilesIn(dataPath: string, namedNode: string | undefined): Promise<readonly string[]> {
   const filesOfNodes = (nodes: readonly string[]) =>
-    nodes.map((node) => path.join(node, "labels", "files")).filter(existsSync);
+    nodes.map((node) => path.join(node, nodeFolderNames.recoveryRecords, "files")).filter(existsSync);
   const own = filesOfNodes((await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node)));
   own.sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
   return [...filesOfNodes(namedNode === undefined ? [] : [namedNode]), ...own];
@@ -218,7 +224,7 @@ async function recoveryFilesIn(dataPath: string, namedNode: string | undefined):
 
 /** The encryption keys in the data directory; empty if it has none. Errors: `precondition` if they are unreadable. */
 async function readPresentKeys(dataPath: string): Promise<string> {
-  const file = path.join(dataPath, "sealing.keys");
+  const file = path.join(dataPath, dataFolderNames.encryptionKeys);
   try {
     return (await readFile(file, "utf8").catch(ignoreMissingFile)) ?? "";
   } catch (error) {
@@ -230,7 +236,7 @@ async function readPresentKeys(dataPath: string): Promise<string> {
 
 /** Names of the masters' folders that may hold data. */
 async function mastersIn(dataPath: string): Promise<readonly string[]> {
-  const names = (await readdir(dataPath)).filter((name) => /^master-\d+$/.test(name));
+  const names = (await readdir(dataPath)).filter((name) => masterFolderPattern.test(name));
   const areInUse = await Promise.all(names.map((name) => mayHoldData(path.join(dataPath, name))));
   return names.filter((_name, position) => areInUse[position]);
 }
@@ -249,7 +255,9 @@ async function mayHoldData(folder: string): Promise<boolean> {
 /** Names of the folders of nodes that have joined a cluster. A node with a damaged identity is assumed to have joined. */
 async function joinedNodesIn(dataPath: string): Promise<readonly string[]> {
   const names = (await readdir(dataPath)).filter((name) => name.startsWith("node-"));
-  const clusterIds = await Promise.all(names.map((name) => readClusterId(path.join(dataPath, name, "node.json"))));
+  const clusterIds = await Promise.all(
+    names.map((name) => readClusterId(path.join(dataPath, name, nodeFolderNames.identity))),
+  );
   return names.filter((_name, position) => clusterIds[position] !== "");
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import { dataFolderNames, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory } from "@holdfast/runtime/node";
 
@@ -17,7 +17,7 @@ export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
   // The process's own umask is not restricted until the web app has been built, so restrict it temporarily.
   const mask = process.umask(0o077);
   try {
-    return await lockNodeDirectory(path.join(dataPath, "run"));
+    return await lockNodeDirectory(path.join(dataPath, dataFolderNames.run));
   } catch (error) {
     if (!isHoldfastError(error) || error.reason !== "FolderInUse") throw error;
     throw alreadyRunning(dataPath, await readOwnerPid(dataPath));
@@ -28,7 +28,7 @@ export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
 
 /** Throws `precondition` if another supervisor is running on this data directory. */
 export async function refuseRunning(dataPath: string): Promise<void> {
-  if (!existsSync(path.join(dataPath, "run", "lock"))) return;
+  if (!existsSync(path.join(dataPath, dataFolderNames.run, "lock"))) return;
   try {
     await (await lockRunFolder(dataPath)).release();
   } catch (error) {
@@ -40,7 +40,10 @@ export async function refuseRunning(dataPath: string): Promise<void> {
 
 /** Returns the process id in the pid file, or undefined if the file is missing or unreadable. */
 async function readOwnerPid(dataPath: string): Promise<number | undefined> {
-  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(ignoreSystemError)) || undefined;
+  return (
+    Number(await readFile(path.join(dataPath, dataFolderNames.run, pidName), "utf8").catch(ignoreSystemError)) ||
+    undefined
+  );
 }
 
 function alreadyRunning(dataPath: string, owner: number | undefined): HoldfastError {

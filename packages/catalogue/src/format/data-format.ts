@@ -1,19 +1,7 @@
-import { describeTooOldData, HoldfastError } from "@holdfast/base";
+import { describeTooOldData, HoldfastError, oldestDataFormat } from "@holdfast/base";
 import { clusterTable, featureLevels, hasLevel, oldestFeatureLevel } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { hasUnmeasuredFolders } from "@holdfast/domain/tree";
-
-/**
- * The newest data format that this build supports. The data format is the schema version of the tables and events. Any
- * release that adds to the tables or events must increase this number.
- */
-export const dataFormat = 13;
-
-/**
- * The data format of the oldest supported feature level. New tables are created in this format, so that older builds
- * refuse to open them.
- */
-export const oldestDataFormat = 13;
 
 /** Earlier builds gave this format to tables that contained no cluster yet, so only their rows show how old they are. */
 export const formerEmptyDataFormat = 12;

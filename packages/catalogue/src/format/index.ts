@@ -1,8 +1,6 @@
 export {
-  dataFormat,
   formatOfLevel,
   formerEmptyDataFormat,
-  oldestDataFormat,
   requireSupportedLevel,
   requireSupportedTables,
   tooOldError,

@@ -1,7 +1,7 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError } from "@holdfast/base";
+import { dataFormat, HoldfastError, oldestDataFormat } from "@holdfast/base";
 import { BackupRecordSchema } from "@holdfast/proto/master/v1/backup";
-import { dataFormat, oldestDataFormat, tooOldError } from "../format/data-format.ts";
+import { tooOldError } from "../format/data-format.ts";
 import { Catalogue } from "../catalogue.ts";
 import { RowFile } from "./row-file.ts";
 

@@ -1,13 +1,13 @@
-import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isHoldfastError, nodeFolderNames, roleCertificateName } from "@holdfast/base";
 import { isVolumeFolder, replaceFile, SpareCopies, type Disk, type Reconcile } from "@holdfast/runtime";
 import { overwrite } from "./overwrite.ts";
 
 /** Names that a chunkserver creates in a data directory. */
 const ownNames = new Set([
-  "node.json",
-  "term.json",
+  nodeFolderNames.identity,
+  nodeFolderNames.highestTerm,
   "scrub.json",
-  "certificate.pem",
+  roleCertificateName,
   "holdfast.ballast",
   "lock",
   "chunks",
@@ -15,7 +15,7 @@ const ownNames = new Set([
   "prepared",
   "trash",
   "quarantine",
-  "labels",
+  nodeFolderNames.recoveryRecords,
   "log",
 ]);
 /** Matches the suffixes of spare copies and of unfinished writes. */
@@ -130,7 +130,7 @@ export class DataDirectories {
    */
   async assertOwn(directory: string): Promise<void> {
     const names = await this.#list(directory);
-    if (names.includes("node.json")) return;
+    if (names.includes(nodeFolderNames.identity)) return;
     const foreign = names.filter((name) => !ownNames.has(name.replace(ownSuffixes, "")) && !isVolumeFolder(name));
     if (foreign.length > 0) {
       throw new HoldfastError(

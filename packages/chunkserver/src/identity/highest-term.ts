@@ -1,10 +1,10 @@
 import { crc32 } from "node:zlib";
-import { parseObject } from "@holdfast/base";
+import { nodeFolderNames, parseObject } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import type { DataDirectories } from "./data-directories.ts";
 import { refuseNewer } from "./refuse-newer.ts";
 
-const fileName = "term.json";
+const fileName = nodeFolderNames.highestTerm;
 
 /** The file has a fixed length, so that it can be overwritten in place on a full disk. */
 const fileBytes = 64;

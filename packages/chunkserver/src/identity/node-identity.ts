@@ -1,4 +1,4 @@
-import { HoldfastError, parseObject, toHex } from "@holdfast/base";
+import { HoldfastError, nodeFolderNames, parseObject, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import { lostIdentityAdvice, type DataDirectories } from "./data-directories.ts";
 import { refuseNewer } from "./refuse-newer.ts";
@@ -26,7 +26,7 @@ interface SavedIdentity {
   readonly masterAddresses: readonly string[];
 }
 
-const fileName = "node.json";
+const fileName = nodeFolderNames.identity;
 
 /**
  * A node's identity, stored in `node.json` (docs/reference/formats/node-files.md). Once a node has joined a cluster, it

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { createZipArchiveSync, ZipEntry } from "node:zlib";
-import { HoldfastError, ignoreSystemError, isHoldfastError, parseObject } from "@holdfast/base";
+import { dataFolderNames, HoldfastError, ignoreSystemError, isHoldfastError, parseObject } from "@holdfast/base";
 import { collectDiagnostics, describeSystem, jsonText, openRedactor } from "@holdfast/observability/support";
 import { requireUnlocked } from "@holdfast/runtime/node";
 import { locally } from "../local/local-failure.ts";
@@ -51,7 +51,7 @@ async function collectWithFallback({ dataFolder }: BundleOptions, collecting: Co
     if (!isHoldfastError(error, "unavailable", "deadline", "notLeader")) throw error;
     const dataPath = await dataFolder();
     requireUnlocked(dataPath);
-    if (existsSync(path.join(dataPath, "run"))) return collectFromFolder(dataPath, collecting, error);
+    if (existsSync(path.join(dataPath, dataFolderNames.run))) return collectFromFolder(dataPath, collecting, error);
     throw new HoldfastError(
       "unavailable",
       "The cluster did not answer, so no bundle was created. Run this command with --data DIR on each machine instead.",
@@ -67,7 +67,7 @@ async function collectFromFolder(
 ): Promise<BundleContent> {
   requireUnlocked(dataPath);
   const names = await locally(dataPath, "read", () => readdir(dataPath));
-  if (!names.includes("run") && !names.includes("machine.json"))
+  if (!names.includes(dataFolderNames.run) && !names.includes(dataFolderNames.machine))
     throw new HoldfastError(
       "notFound",
       `${dataPath} is not a Holdfast data folder. Specify the folder that contains run/ and machine.json.`,
@@ -75,8 +75,10 @@ async function collectFromFolder(
   // A damaged file must not prevent the bundle, because the damage may be the very bug.
   const read = async (name: string) =>
     (await readFile(path.join(dataPath, name), "utf8").catch(ignoreSystemError)) ?? "";
-  const { name, host } = parseObject(await read("machine.json")) ?? {};
-  const hosts = [...(await read("addresses.json")).matchAll(/"address":\s*"([^"]+):\d+"/g)].map(([, found]) => found);
+  const { name, host } = parseObject(await read(dataFolderNames.machine)) ?? {};
+  const hosts = [...(await read(dataFolderNames.addresses)).matchAll(/"address":\s*"([^"]+):\d+"/g)].map(
+    ([, found]) => found,
+  );
   const redactor = await openRedactor(
     pseudonymKey,
     [name, host, ...hosts].filter((known) => typeof known === "string"),

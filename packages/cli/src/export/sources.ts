@@ -1,7 +1,14 @@
 /** Opens the places that an export reads: an off-site backup, or the data folders of stopped machines. */
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoreMissingFile, isHoldfastError } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoreMissingFile,
+  isHoldfastError,
+  masterFolderNames,
+  nodeFolderNames,
+  roleFolderPattern,
+} from "@holdfast/base";
 import { StoppedNodes, type Remains } from "@holdfast/chunkserver/stopped-nodes";
 import { openBackupCatalogue, type Catalogue, type CatalogueChunk } from "@holdfast/catalogue";
 import { readStoppedMasters } from "@holdfast/master/stopped-masters";
@@ -92,12 +99,12 @@ export async function findRoleFolders(given: readonly string[]): Promise<RoleFol
   for (const top of given) {
     const names = await locally(top, "read", () => readdir(top).catch(ignoreMissingFile));
     if (names !== undefined) requireUnlocked(top);
-    const roleNames = (names ?? []).filter((name) => /^(master|node)-\d+$/.test(name));
+    const roleNames = (names ?? []).filter((name) => roleFolderPattern.test(name));
     const countBefore = masters.length + nodes.length;
     for (const folder of names === undefined ? [] : [top, ...roleNames.map((name) => path.join(top, name))]) {
       const inside = await locally(folder, "read", () => readdir(folder));
-      if (inside.includes("raft") || inside.includes("projections.current")) masters.push(folder);
-      if (inside.includes("node.json") || inside.includes("term.json")) nodes.push(folder);
+      if (inside.includes("raft") || inside.includes(masterFolderNames.projectionsPointer)) masters.push(folder);
+      if (inside.includes(nodeFolderNames.identity) || inside.includes(nodeFolderNames.highestTerm)) nodes.push(folder);
     }
     if (masters.length + nodes.length > countBefore) continue;
     if (given.length === 1) return undefined;

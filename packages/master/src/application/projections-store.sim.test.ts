@@ -1,4 +1,4 @@
-import { dataFormat } from "@holdfast/catalogue/format";
+import { dataFormat } from "@holdfast/base";
 import { replaceFile } from "@holdfast/runtime";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";

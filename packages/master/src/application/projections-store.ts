@@ -1,10 +1,20 @@
-import { crc32 } from "node:zlib";
-import { HoldfastError, ignoreHoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import {
   dataFormat,
+  formatProjectionsPointer,
+  HoldfastError,
+  ignoreHoldfastError,
+  ignoringKinds,
+  isHoldfastError,
+  masterFolderNames,
+  must,
+  oldestDataFormat,
+  parseProjectionsPointer,
+  projectionsSlots,
+  type ProjectionsPointer,
+} from "@holdfast/base";
+import {
   formerEmptyDataFormat,
   digestKey,
-  oldestDataFormat,
   requireSupportedTables,
   rowsIn,
   tooOldError,
@@ -51,9 +61,8 @@ export interface ProjectionsPlace {
   readonly removeStore: (path: string) => Promise<void>;
 }
 
-const slots = ["projections", "projections-b"] as const;
-type Slot = (typeof slots)[number];
-const pointerName = "projections.current";
+type Slot = ProjectionsPointer["slot"];
+const pointerName = masterFolderNames.projectionsPointer;
 const clearRowsMax = 1000;
 
 type OnDamage = (reason: string) => void;
@@ -92,7 +101,12 @@ export class ProjectionsStore implements KeyValueStore {
   /** Identifies the replacement that may use the inactive folder. All earlier ones are cancelled. */
   #replacementId: symbol | undefined;
 
-  private constructor(place: ProjectionsPlace, { slot, format }: Pointer, current: CheckedStore, onDamage: OnDamage) {
+  private constructor(
+    place: ProjectionsPlace,
+    { slot, format }: ProjectionsPointer,
+    current: CheckedStore,
+    onDamage: OnDamage,
+  ) {
     this.#place = place;
     this.#onDamage = onDamage;
     this.#slot = slot;
@@ -254,7 +268,7 @@ export class ProjectionsStore implements KeyValueStore {
 /** Ignores an error in a folder. This is safe if the folder will be deleted or checked again before its next use. */
 const ignore = (_error: unknown): void => undefined;
 
-const otherSlot = (slot: Slot): Slot => (slot === slots[0] ? slots[1] : slots[0]);
+const otherSlot = (slot: Slot): Slot => (slot === projectionsSlots[0] ? projectionsSlots[1] : projectionsSlots[0]);
 const pathOf = ({ data }: ProjectionsPlace, slot: Slot): string => `${data}/${slot}`;
 
 /**
@@ -309,7 +323,7 @@ async function activate(
 
 /** Returns the folder with the newest complete state. This is needed only if the pointer file is missing or damaged. */
 async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
-  if ((await place.disk.stat(pathOf(place, slots[1]))) === undefined) return slots[0];
+  if ((await place.disk.stat(pathOf(place, projectionsSlots[1]))) === undefined) return projectionsSlots[0];
   // A damaged folder ranks below every intact folder.
   const appliedIndexIn = async (slot: Slot): Promise<number> => {
     try {
@@ -322,7 +336,9 @@ async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
       throw error;
     }
   };
-  return (await appliedIndexIn(slots[1])) > (await appliedIndexIn(slots[0])) ? slots[1] : slots[0];
+  return (await appliedIndexIn(projectionsSlots[1])) > (await appliedIndexIn(projectionsSlots[0]))
+    ? projectionsSlots[1]
+    : projectionsSlots[0];
 }
 
 async function clear(store: KeyValueStore): Promise<void> {
@@ -346,24 +362,17 @@ function writeFormat(store: KeyValueStore, format: number): Promise<void> {
   return store.write(buffer.changes());
 }
 
-interface Pointer {
-  readonly slot: Slot;
-  readonly format: number;
-}
-
 /**
  * Returns undefined if the pointer file is missing or damaged. Throws `invalidArgument` if it names an unsupported data
  * format.
  */
-async function readPointer(place: ProjectionsPlace): Promise<Pointer | undefined> {
+async function readPointer(place: ProjectionsPlace): Promise<ProjectionsPointer | undefined> {
   const path = `${place.data}/${pointerName}`;
   if ((await place.disk.stat(path)) === undefined) return undefined;
   const text = new TextDecoder().decode(await place.disk.readFile(path));
-  const [, name, format = "1"] = /^(\S+)(?: format (\d{1,6}))? [0-9a-f]{8}\n$/.exec(text) ?? [];
-  const slot = slots.find((each) => each === name);
-  if (slot === undefined || text !== pointerText({ slot, format: Number(format) })) return undefined;
-  requireKnownFormat(place, Number(format));
-  return { slot, format: Number(format) };
+  const pointer = parseProjectionsPointer(text);
+  if (pointer !== undefined) requireKnownFormat(place, pointer.format);
+  return pointer;
 }
 
 function requireKnownFormat({ data }: ProjectionsPlace, format: number): void {
@@ -375,15 +384,6 @@ function requireKnownFormat({ data }: ProjectionsPlace, format: number): void {
   );
 }
 
-function writePointer({ disk, data }: ProjectionsPlace, pointer: Pointer): Promise<void> {
-  return replaceFile(disk, `${data}/${pointerName}`, new TextEncoder().encode(pointerText(pointer)));
-}
-
-/**
- * In data format 1, the pointer file did not state a format. Such files are still recognised, so that they can be
- * refused as too old.
- */
-function pointerText({ slot, format }: Pointer): string {
-  const content = format === 1 ? slot : `${slot} format ${format}`;
-  return `${content} ${crc32(content).toString(16).padStart(8, "0")}\n`;
+function writePointer({ disk, data }: ProjectionsPlace, pointer: ProjectionsPointer): Promise<void> {
+  return replaceFile(disk, `${data}/${pointerName}`, new TextEncoder().encode(formatProjectionsPointer(pointer)));
 }

@@ -9,14 +9,14 @@ import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { ignoreSystemError, ignoringCodes } from "@holdfast/base";
+import { ignoreSystemError, ignoringCodes, masterFolderNames } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import { syncFolder, writeFileDurably } from "@holdfast/runtime/node";
 
-const recordName = "start-record";
+const recordName = masterFolderNames.startRecord;
 /** The supervisor creates this file for `--rolled-back`. */
-const flagName = "rolled-back";
+const flagName = masterFolderNames.rollbackMarker;
 
 export interface StartRecordOptions {
   /** The absolute path of the master's folder. */

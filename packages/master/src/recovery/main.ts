@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, parseChecksummed, type RestoreStart } from "@holdfast/base";
+import { HoldfastError, nodeFolderNames, parseChecksummed, type RestoreStart } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -36,7 +36,7 @@ const options = {
 async function readPosition(
   folder: string,
 ): Promise<Partial<Record<"sizeBytes" | "idFloor" | "changeNumber", number>>> {
-  const file = path.join(folder, "position.json");
+  const file = path.join(folder, nodeFolderNames.recordsPosition);
   return (existsSync(file) ? parseChecksummed(await readFile(file, "utf8")) : undefined) ?? {};
 }
 
@@ -63,7 +63,9 @@ async function recover(
 ): Promise<object> {
   const discardFrom = Number(firstDiscardedIndex ?? Infinity);
   // A machine keeps its recovery records in the folder of its first node, next to the master's folder.
-  const { idFloor, changeNumber } = await readPosition(path.join(data, "..", "node-1", "labels"));
+  const { idFloor, changeNumber } = await readPosition(
+    path.join(data, "..", "node-1", nodeFolderNames.recoveryRecords),
+  );
   const recorded = idFloor === undefined || changeNumber === undefined ? undefined : { idFloor, changeNumber };
   return recoverMaster(options, { isDryRun, discardFrom, recorded });
 }

@@ -1,6 +1,13 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError, must, type RestoredAccess, type RestoreStart } from "@holdfast/base";
-import { dataFormat, oldestDataFormat, tooOldError } from "@holdfast/catalogue/format";
+import {
+  dataFormat,
+  HoldfastError,
+  must,
+  oldestDataFormat,
+  type RestoredAccess,
+  type RestoreStart,
+} from "@holdfast/base";
+import { tooOldError } from "@holdfast/catalogue/format";
 import {
   chunkTable,
   decideStartRestore,

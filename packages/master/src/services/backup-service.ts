@@ -1,7 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
-import { HoldfastError } from "@holdfast/base";
-import { dataFormat } from "@holdfast/catalogue/format";
+import { dataFormat, HoldfastError } from "@holdfast/base";
 import {
   BackupRecordSchema,
   BackupResponseSchema,

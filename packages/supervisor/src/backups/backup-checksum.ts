@@ -2,10 +2,8 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { isSystemError } from "@holdfast/base";
+import { isSystemError, metadataBackupName } from "@holdfast/base";
 
-/** The name of the encrypted file in a backup's folder. */
-export const backupFile = "metadata.age";
 const checksumFile = "SHA256SUMS";
 
 /**
@@ -33,6 +31,6 @@ export async function isBackupDamaged(folder: string): Promise<boolean> {
 
 async function checksumLineOf(folder: string): Promise<string> {
   const hash = createHash("sha256");
-  for await (const piece of createReadStream(path.join(folder, backupFile))) hash.update(piece as Buffer);
-  return `${hash.digest("hex")}  ${backupFile}\n`;
+  for await (const piece of createReadStream(path.join(folder, metadataBackupName))) hash.update(piece as Buffer);
+  return `${hash.digest("hex")}  ${metadataBackupName}\n`;
 }

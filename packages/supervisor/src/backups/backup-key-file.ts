@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, isSystemError, minuteMs } from "@holdfast/base";
+import { dataFolderNames, HoldfastError, isSystemError, minuteMs } from "@holdfast/base";
 import { BackupKeyOrder_Duty, type BackupKeyOrder } from "@holdfast/proto/machines/v1/machines";
 import { saveFile, toDiskError, writeFileDurably } from "@holdfast/runtime/node";
 
@@ -45,7 +45,7 @@ export class BackupKeyFile {
 
   constructor(dataPath: string) {
     this.#dataPath = dataPath;
-    this.path = path.join(dataPath, "backup.key");
+    this.path = path.join(dataPath, dataFolderNames.backupKey);
     this.#copyPath = path.join(dataPath, backupKeyCopyName);
   }
 
@@ -60,7 +60,7 @@ export class BackupKeyFile {
   /** Reads both files. It checks them for damage, because a damaged key could never decrypt the backups. */
   async read(): Promise<StoredKeys> {
     const [file, copy] = [await this.#readKey(this.path), await this.#readKey(this.#copyPath)];
-    return { file, copy, isFolderIntact: existsSync(path.join(this.#dataPath, "machine.json")) };
+    return { file, copy, isFolderIntact: existsSync(path.join(this.#dataPath, dataFolderNames.machine)) };
   }
 
   /** Returns the fields of `StoredBackupKey`. `recipient` is the cluster's public key, and `nowMs` is monotonic. */

@@ -1,10 +1,10 @@
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, ignoreSystemError, isSystemError, minuteMs } from "@holdfast/base";
+import { errorMessageOf, ignoreSystemError, isSystemError, metadataBackupName, minuteMs } from "@holdfast/base";
 import type { BackupKeyOrder } from "@holdfast/proto/machines/v1/machines";
 import { syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
-import { backupFile, isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
+import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
 import { BackupKeyFile, type StoredKeys } from "./backup-key-file.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
@@ -152,7 +152,7 @@ export class Backups {
     try {
       await mkdir(unfinished, { recursive: true });
       const pieces = whileSpareRoom(unfinished, this.#options.fetch(signal));
-      await writeFile(path.join(unfinished, backupFile), pieces, { flush: true });
+      await writeFile(path.join(unfinished, metadataBackupName), pieces, { flush: true });
       await writeBackupChecksum(unfinished);
       await syncFolder(unfinished);
       await rename(unfinished, path.join(this.#folder, name));

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import { ignoreSystemError, parseChecksummed } from "@holdfast/base";
+import { ignoreSystemError, nodeFolderNames, parseChecksummed } from "@holdfast/base";
 
 /** A summary of the records that a machine stored before the last recovery. */
 export interface EarlierRecords {
@@ -23,10 +23,14 @@ export async function readEarlierRecords(
   if (names === undefined) return undefined;
   let newest = 0;
   const ends: NonNullable<EarlierRecords["position"]>[] = [];
-  for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
-    const text = await readFile(path.join(nodePath, name, "position.json"), "utf8").catch(ignoreSystemError);
+  for (const name of names.filter(
+    (one) => one === nodeFolderNames.recoveryRecords || one.startsWith("labels-before-"),
+  )) {
+    const text = await readFile(path.join(nodePath, name, nodeFolderNames.recordsPosition), "utf8").catch(
+      ignoreSystemError,
+    );
     const { versionId, changeNumber, idFloor = currentIdFloor } = parseChecksummed(text ?? "") ?? {};
-    if (name === "labels" && idFloor === currentIdFloor) continue;
+    if (name === nodeFolderNames.recoveryRecords && idFloor === currentIdFloor) continue;
     if (isCount(idFloor) && isCount(changeNumber))
       ends.push({ idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) });
     // Records without a valid position may contain any version.

@@ -6,6 +6,7 @@ import {
   errorMessageOf,
   ignoreSystemError,
   isHoldfastError,
+  nodeFolderNames,
   parseChecksummed,
   stringifyChecksummed,
   type ErrorKind,
@@ -119,7 +120,7 @@ export class RecoveryRecordStore {
   }
 
   async #tryUpdate(signal: AbortSignal, isLast: boolean): Promise<void> {
-    if (!existsSync(path.join(this.#node, "node.json"))) return;
+    if (!existsSync(path.join(this.#node, nodeFolderNames.identity))) return;
     try {
       const isRewriteDue = await this.#lock.run(() => this.#update(signal, isLast));
       if (!isRewriteDue) return;
@@ -221,7 +222,7 @@ export class RecoveryRecordStore {
       if (this.#latest.idFloor !== idFloor) return;
       // Delete the old position first. If it survived a crash, the next append would truncate the new file to the size
       // of the old file.
-      await rm(this.#pathOf("position.json"), { force: true });
+      await rm(this.#pathOf(nodeFolderNames.recordsPosition), { force: true });
       await rename(this.#pathOf("files.new"), this.#pathOf("files"));
       const dueAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
       await this.#writePosition({
@@ -271,17 +272,17 @@ export class RecoveryRecordStore {
    * records are fetched again.
    */
   async #readPosition(): Promise<Position | undefined> {
-    const text = await readFile(this.#pathOf("position.json"), "utf8").catch(ignoreSystemError);
+    const text = await readFile(this.#pathOf(nodeFolderNames.recordsPosition), "utf8").catch(ignoreSystemError);
     const position = parseChecksummed(text ?? "") as Position | undefined;
     const file = await stat(this.#pathOf("files")).catch(ignoreSystemError);
     return position !== undefined && file !== undefined && file.size >= position.sizeBytes ? position : undefined;
   }
 
   #writePosition(position: Position): Promise<void> {
-    return writeFileDurably(this.#pathOf("position.json"), stringifyChecksummed(position));
+    return writeFileDurably(this.#pathOf(nodeFolderNames.recordsPosition), stringifyChecksummed(position));
   }
 
   #pathOf(name: string): string {
-    return path.join(this.#node, "labels", name);
+    return path.join(this.#node, nodeFolderNames.recoveryRecords, name);
   }
 }

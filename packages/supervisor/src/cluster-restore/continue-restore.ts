@@ -3,7 +3,16 @@ import { existsSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { create } from "@bufbuild/protobuf";
-import { counted, errorMessageOf, HoldfastError, isHoldfastError, isSystemError, minuteMs, must } from "@holdfast/base";
+import {
+  counted,
+  dataFolderNames,
+  errorMessageOf,
+  HoldfastError,
+  isHoldfastError,
+  isSystemError,
+  minuteMs,
+  must,
+} from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { listAllUnreadable } from "@holdfast/proto/fsck-paging";
 import { FsckService, GetFsckStatusRequestSchema, ListUnreadableRequestSchema } from "@holdfast/proto/fsck/v1/fsck";
@@ -44,7 +53,7 @@ export function continueRestore(options: ContinueOptions): () => Promise<void> {
 
 async function run(options: ContinueOptions, signal: AbortSignal): Promise<void> {
   const { data, roles, source, report } = options;
-  const authorityFile = path.join(data.path, "authority.pem");
+  const authorityFile = path.join(data.path, dataFolderNames.authorityKey);
   // A machine without a master has no key with which it could write chunks.
   if (!existsSync(authorityFile)) return report("This machine has no master, so it does not take part in the restore.");
   await using cleanup = new AsyncDisposableStack();

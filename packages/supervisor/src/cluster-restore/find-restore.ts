@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoringCodes, parseObject } from "@holdfast/base";
+import { dataFolderNames, HoldfastError, ignoringCodes, parseObject } from "@holdfast/base";
 import { sparePathOf } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import { hasIdentity, restoreRecordName, type DataDirectory } from "../data-directory.ts";
@@ -42,7 +42,7 @@ export async function findOffsiteRestore(
   callerDirectory: string,
 ): Promise<OffsiteRestore | undefined> {
   const record = await readRestoreRecord(dataPath);
-  const hasRun = existsSync(path.join(dataPath, "machine.json"));
+  const hasRun = existsSync(path.join(dataPath, dataFolderNames.machine));
   const needsMetadata = !hasRun && (!hasIdentity(dataPath) || record?.stage === "metadata");
   if (settings.abandonRestore && needsMetadata)
     throw new HoldfastError(

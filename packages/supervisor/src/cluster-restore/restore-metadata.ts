@@ -4,6 +4,7 @@ import { readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
 import {
   adviceText,
+  dataFolderNames,
   describeSuspension,
   HoldfastError,
   ignoreSystemError,
@@ -128,7 +129,7 @@ async function restoreMetadata(
   const { dataPath, source, settings, report } = options;
   const record = { source, snapshotId: snapshot.id };
   const masterPath = path.join(dataPath, "master-1");
-  const unfinished = path.join(dataPath, "run", "restore");
+  const unfinished = path.join(dataPath, dataFolderNames.run, "restore");
   // The record is written first, so that a start without --restore never creates an empty cluster with this identity.
   await writeRestoreRecord(dataPath, { ...record, stage: "metadata" });
   for (const folder of [masterPath, unfinished]) await rm(folder, { recursive: true, force: true });

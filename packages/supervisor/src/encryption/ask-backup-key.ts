@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { fstatSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { errorCodeOf, errorMessageOf, HoldfastError, minuteMs } from "@holdfast/base";
+import { dataFolderNames, errorCodeOf, errorMessageOf, HoldfastError, minuteMs } from "@holdfast/base";
 import { readLine } from "@holdfast/runtime/read-line";
 import { generateIdentity } from "age-encryption";
 import { parseBackupKey, type BackupKey } from "./disk-key.ts";
@@ -102,7 +102,7 @@ let input: Promise<string> | undefined;
 /** Reads all of standard input. Later calls return the same text. */
 function readInput(dataPath: string): Promise<string> {
   const given = fstatSync(0);
-  for (const name of ["backup.key", "backup.key.copy"]) {
+  for (const name of [dataFolderNames.backupKey, "backup.key.copy"]) {
     const stored = statSync(path.join(dataPath, name), { throwIfNoEntry: false });
     if (stored?.dev === given.dev && stored.ino === given.ino) throw keyInDataFolder(dataPath);
   }

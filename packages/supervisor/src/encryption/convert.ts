@@ -6,10 +6,13 @@ import { existsSync, readdirSync, realpathSync, statfsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import {
+  dataFolderNames,
   formatBytes,
   HoldfastError,
   ignoreMissingFile,
   ignoreSystemError,
+  metadataBackupName,
+  nodeFolderNames,
   parseObject,
   type EncryptResult,
 } from "@holdfast/base";
@@ -46,7 +49,7 @@ import { FolderOwner } from "./folder-owner.ts";
 import { KeyStore } from "./key-store.ts";
 import { measureTree, moveTree, type TreeSize } from "./move-tree.ts";
 
-const backupKeyNames = ["backup.key", "backup.key.copy"];
+const backupKeyNames = [dataFolderNames.backupKey, "backup.key.copy"];
 const discardedSuffix = ".discarded";
 const ageHeaderBytesMax = 16 * 1024;
 
@@ -181,7 +184,7 @@ async function askForKey({ dataPath, source }: ConvertOptions, records: readonly
       .filter((name) => /^\d/.test(name))
       .sort()
       .at(-1) ?? "";
-  const encrypted = ["node-1/labels/keys.age", `backups/${newest}/metadata.age`]
+  const encrypted = [`node-1/${nodeFolderNames.recoveryRecords}/keys.age`, `backups/${newest}/${metadataBackupName}`]
     .map((name) => path.join(dataPath, name))
     .filter(existsSync);
   if (encrypted.length === 0 && stored.every((key) => key === undefined))
@@ -202,7 +205,7 @@ async function askForKey({ dataPath, source }: ConvertOptions, records: readonly
 /** Returns the real paths of the machine's folders that are not encrypted yet. Throws if one cannot be encrypted. */
 async function listUnencrypted({ dataPath, moreData }: ConvertOptions, { keyId }: KeyRecord): Promise<string[]> {
   const state = parseObject(
-    (await readFile(path.join(dataPath, "machine.json"), "utf8").catch(ignoreMissingFile)) ?? "",
+    (await readFile(path.join(dataPath, dataFolderNames.machine), "utf8").catch(ignoreMissingFile)) ?? "",
   );
   const remembered = (state?.["defaults"] as { readonly moreData?: readonly string[] } | undefined)?.moreData ?? [];
   // A disk that is missing now is encrypted by the start that finds it empty, or by running this command again.

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { dataFolderNames, HoldfastError } from "@holdfast/base";
+import { sparePathOf } from "@holdfast/runtime";
 import { findLockedFolder, lockedFolderError, readFolderEncryption } from "@holdfast/runtime/node";
 import { helpPages } from "../help-pages.ts";
 import type { KeyRecord } from "./disk-key.ts";
@@ -18,7 +19,7 @@ export async function examineFolder(
   if (locked !== undefined && locked !== dataPath) throw lockedFolderError(locked);
   const { kind } = existsSync(dataPath) ? readFolderEncryption(dataPath) : ({ kind: "unencrypted" } as const);
   const records = await store.readRecords();
-  const names = [diskKeyName, "holdfast.json"].flatMap((name) => [name, `${name}.spare`]);
+  const names = [diskKeyName, dataFolderNames.identity].flatMap((name) => [name, sparePathOf(name)]);
   const state = judgeFolder({
     encryption: kind === "locked" || kind === "unlocked" ? kind : "none",
     record: records[0]?.kind,

@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import {
   backupKeyIdOf,
+  dataFolderNames,
   errorMessageOf,
   HoldfastError,
   ignoringCodes,
@@ -84,7 +85,7 @@ export class ManagedDiskKey {
     opened.#access = (await store.readAccess()) ?? opened.#access;
     if (unlocked?.source === "backupKey") opened.#backupKeyUnlockAtMs = unlocked.atMs;
     if (records[0].kind === "folder") opened.#folders.push(dataPath);
-    const temporaryFolder = path.join(dataPath, "run", "tmp");
+    const temporaryFolder = path.join(dataPath, dataFolderNames.run, "tmp");
     await rm(temporaryFolder, { recursive: true, force: true });
     await mkdir(temporaryFolder, { recursive: true, mode: 0o700 });
     process.env["TMPDIR"] = temporaryFolder;
@@ -139,7 +140,7 @@ export class ManagedDiskKey {
 
   /** Begins to tell all masters that this machine is running. Disposing the result tells them that it is stopping. */
   async announce(membership: Membership): Promise<AsyncDisposable> {
-    const authority = await readFile(path.join(this.#store.dataPath, "authority.crt"), "utf8");
+    const authority = await readFile(path.join(this.#store.dataPath, dataFolderNames.authorityCertificate), "utf8");
     this.#membership = membership;
     this.#access = { ...this.#access, authority };
     await this.#guarded(() => (this.#access.slots.length === 0 ? this.#addSlot([]) : this.#save()));

@@ -2,7 +2,15 @@
 import { constants, existsSync } from "node:fs";
 import { copyFile, lstat, mkdir, open, readdir, readlink, rm, rmdir, stat, symlink, unlink } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, HoldfastError, ignoreMissingFile, isSystemError, mebibyte } from "@holdfast/base";
+import {
+  errorMessageOf,
+  HoldfastError,
+  ignoreMissingFile,
+  isSystemError,
+  masterFolderNames,
+  masterFolderPattern,
+  mebibyte,
+} from "@holdfast/base";
 import { syncFolder, toDiskError } from "@holdfast/runtime/node";
 
 /** The files of a batch exist twice until it is durable, so these limits also bound the free space that is needed. */
@@ -81,7 +89,7 @@ async function copyDurably(sourceFolder: string, targetFolder: string, name: str
     // Sockets and pipes have no content.
     if (!found.isFile()) return;
     // A master would take a copy of its start record for a sign of a rollback. An empty record means "unknown".
-    const isEmptied = name === "start-record" && /^master-\d+$/.test(path.basename(sourceFolder));
+    const isEmptied = name === masterFolderNames.startRecord && masterFolderPattern.test(path.basename(sourceFolder));
     if (!isEmptied) await copyFile(source, target, constants.COPYFILE_EXCL);
     await using copy = await open(target, isEmptied ? "w" : "r", found.mode);
     if (!isEmptied && (await copy.stat()).size !== found.size)

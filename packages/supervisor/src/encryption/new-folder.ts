@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { dataFolderNames, HoldfastError } from "@holdfast/base";
 import type { PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import type { ClusterSettings } from "../settings.ts";
 import { askBackupKey, askOrCreateBackupKey, type KeySource } from "./ask-backup-key.ts";
@@ -44,7 +44,7 @@ export async function encryptNewFolder(dataPath: string, options: NewFolderOptio
 
   const { recipient, isConfirmed } = await chooseBackupKey(dataPath, options);
   const { key, record } = await createDiskKey("folder", recipient);
-  await rm(path.join(dataPath, "run"), { recursive: true, force: true });
+  await rm(path.join(dataPath, dataFolderNames.run), { recursive: true, force: true });
   await encryptFolder(dataPath, key, record);
   await store.saveDiskKey(key);
   if (isConfirmed) await store.saveConfirmedRecipient(recipient);
@@ -72,8 +72,8 @@ export async function acceptRestoreKey(dataPath: string, options: NewFolderOptio
 
 /** Whether a folder contains only what a failed start leaves behind. A machine that has begun to join has a secret. */
 function hasOnlyLogs(dataPath: string): boolean {
-  if (!existsSync(dataPath) || existsSync(path.join(dataPath, "run", "joining.secret"))) return false;
-  return readdirSync(dataPath).every((name) => name === "run");
+  if (!existsSync(dataPath) || existsSync(path.join(dataPath, dataFolderNames.run, "joining.secret"))) return false;
+  return readdirSync(dataPath).every((name) => name === dataFolderNames.run);
 }
 
 async function chooseBackupKey(dataPath: string, options: NewFolderOptions) {
@@ -92,7 +92,7 @@ async function chooseBackupKey(dataPath: string, options: NewFolderOptions) {
 
 function sourceOf(dataPath: string, { settings, callerDirectory, signal }: NewFolderOptions): KeySource {
   const { restore, restoreKeyFile, unlockCommand } = settings;
-  const besideBackup = path.resolve(callerDirectory, restore, "backup.key");
+  const besideBackup = path.resolve(callerDirectory, restore, dataFolderNames.backupKey);
   const ofRestore =
     restoreKeyFile === "" ? [besideBackup].find(existsSync) : path.resolve(callerDirectory, restoreKeyFile);
   return { keyFile: restore === "" ? "" : (ofRestore ?? ""), unlockCommand, dataPath, signal };

@@ -4,8 +4,10 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { create } from "@bufbuild/protobuf";
 import {
+  dataFolderNames,
   HoldfastError,
   ignoreMissingFile,
+  nodeFolderNames,
   parseObject,
   type MachineAwaitingUnlock,
   type UnlockReview,
@@ -37,7 +39,7 @@ export async function unlockWithBackupKey(source: KeySource, { checksKey }: { re
   becomeOwnerOf(store.dataPath);
   if (state === "locked") addFolderKey(store.dataPath, key);
   // An additional disk has neither a copy of the key nor a supervisor that would read these files.
-  if (existsSync(path.join(store.dataPath, "node.json"))) return { wasLocked: state === "locked" };
+  if (existsSync(path.join(store.dataPath, nodeFolderNames.identity))) return { wasLocked: state === "locked" };
   if ((await store.readDiskKey(records[0])) === undefined) await store.saveDiskKey(key);
   if ((await store.readConfirmedRecipient()) !== backupKey.recipient)
     await store.saveConfirmedRecipient(backupKey.recipient);
@@ -72,13 +74,16 @@ export async function reviewWaiting(
   approved: readonly MachineAwaitingUnlock[],
 ): Promise<UnlockReview> {
   becomeOwnerOf(dataPath);
-  const text = await readFile(path.join(dataPath, "machine.json"), "utf8").catch(ignoreMissingFile);
+  const text = await readFile(path.join(dataPath, dataFolderNames.machine), "utf8").catch(ignoreMissingFile);
   const { secret, masterIds } = parseObject(text ?? "") ?? {};
   const access = await new KeyStore(dataPath).readAccess();
   const hasMaster = Array.isArray(masterIds) && masterIds.length > 0;
   if (typeof secret !== "string" || !hasMaster) return { kind: "noMaster" };
   // Taking the machine's lock to find this out could make a supervisor that is just starting fail.
-  const noAnswer = { kind: "noAnswer", isRunning: existsSync(path.join(dataPath, "run", pidName)) } as const;
+  const noAnswer = {
+    kind: "noAnswer",
+    isRunning: existsSync(path.join(dataPath, dataFolderNames.run, pidName)),
+  } as const;
   // If the unlock folder was lost, the supervisor recreates it when it starts.
   if (access === undefined) return noAnswer;
   await using link = openMasterLink(access.authority);

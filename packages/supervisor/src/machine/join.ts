@@ -1,6 +1,13 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { decodeJoinToken, HoldfastError, isOnLoopback, presetNames, type JoinToken } from "@holdfast/base";
+import {
+  dataFolderNames,
+  decodeJoinToken,
+  HoldfastError,
+  isOnLoopback,
+  presetNames,
+  type JoinToken,
+} from "@holdfast/base";
 import type { PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import { spareCopies } from "@holdfast/runtime/node";
 import { clusterOfAuthority } from "@holdfast/trust";
@@ -71,7 +78,7 @@ export async function joinCluster(
     hosts: ["127.0.0.1", host],
   });
   const preset = presetNames.find((name) => answer.isPresetChosen === true && name === answer.preset) ?? "auto";
-  await spareCopies.write(inData("authority.crt"), authority);
+  await spareCopies.write(inData(dataFolderNames.authorityCertificate), authority);
   await writeAddresses(dataPath, { masters: answer.masters, gateways: answer.gatewayUrls });
   await writeMachineState(dataPath, {
     secret,

@@ -1,6 +1,13 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoreSystemError, joinAddress, parseObject, splitAddress } from "@holdfast/base";
+import {
+  dataFolderNames,
+  HoldfastError,
+  ignoreSystemError,
+  joinAddress,
+  parseObject,
+  splitAddress,
+} from "@holdfast/base";
 import { readAddresses, spareCopies, type ClusterAddresses } from "@holdfast/runtime/node";
 import type { ClusterSettings } from "../settings.ts";
 
@@ -46,7 +53,7 @@ export function withPreset(
  * Reads `machine.json`; undefined before the first start. Errors: `precondition` (the file is unreadable or damaged).
  */
 export async function readMachineState(dataPath: string): Promise<MachineState | undefined> {
-  const file = path.join(dataPath, "machine.json");
+  const file = path.join(dataPath, dataFolderNames.machine);
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
     throw new HoldfastError("precondition", `${file} cannot be read (${error.code}). Nothing was changed.`, {
@@ -65,12 +72,12 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
 
 /** Durably stores `machine.json`. */
 export function writeMachineState(dataPath: string, state: MachineState): Promise<void> {
-  return writeIfChanged(path.join(dataPath, "machine.json"), state);
+  return writeIfChanged(path.join(dataPath, dataFolderNames.machine), state);
 }
 
 /** Returns the path of the file that tells this machine's processes the addresses of the masters and gateways. */
 export function addressesFileOf(dataPath: string): string {
-  return path.join(dataPath, "addresses.json");
+  return path.join(dataPath, dataFolderNames.addresses);
 }
 
 /** Durably stores `addresses.json`. `ownIds` are the masters that run on this machine. */

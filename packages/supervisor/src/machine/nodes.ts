@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
+import { dataFolderNames } from "@holdfast/base";
 import type { CertificateAuthority } from "@holdfast/trust";
 import { createJoinFiles, nodeNameOf, readNodeId } from "../join-files.ts";
 import { openLocalNodesFile } from "../local-nodes/local-nodes-file.ts";
@@ -20,7 +21,7 @@ export async function openNodes(
   tokenSecret: string,
   { roles, fixed: { dataPath }, make, portRegistry }: Omit<RolesOptions, "report"> & { readonly roles: Roles },
 ): Promise<{ readonly nodes: LocalNodes; readonly nodeProcesses: ReadonlyMap<string, Supervised> }> {
-  const joinFiles = createJoinFiles(dataPath, path.join(dataPath, "join.secret"));
+  const joinFiles = createJoinFiles(dataPath, path.join(dataPath, dataFolderNames.joinSecret));
   if (tokenSecret !== "" && (await joinFiles.nodeIdOf("node-1")) === 0) await joinFiles.keep("node-1", tokenSecret);
   const nodeProcesses = new Map<string, Supervised>();
   const nodes = new LocalNodes({

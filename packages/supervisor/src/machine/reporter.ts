@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { errorMessageOf, ignoringCodes, isHoldfastError } from "@holdfast/base";
+import { dataFolderNames, errorMessageOf, ignoringCodes, isHoldfastError } from "@holdfast/base";
 import type { ReadinessVerdict, ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import type { DiagnosticsRequest } from "@holdfast/proto/support/v1/support";
 import { untilNextMultipleMs } from "@holdfast/runtime";
@@ -206,7 +206,12 @@ export class Reporter {
 }
 
 function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse): readonly string[] {
-  const needed = masterIds.length > 0 ? ["join.secret", "authority.pem"] : hasGateway ? ["join.secret"] : [];
+  const needed =
+    masterIds.length > 0
+      ? [dataFolderNames.joinSecret, dataFolderNames.authorityKey]
+      : hasGateway
+        ? [dataFolderNames.joinSecret]
+        : [];
   return needed.filter((name) => !existsSync(path.join(dataPath, name)));
 }
 
@@ -215,7 +220,11 @@ function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse
  * keys once that file exists, even if `sealing.keys` is still missing.
  */
 async function saveKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
-  const keys = { "join.secret": joinSecret, "sealing.keys": sealingKeys, "authority.pem": authority };
+  const keys = {
+    [dataFolderNames.joinSecret]: joinSecret,
+    [dataFolderNames.encryptionKeys]: sealingKeys,
+    [dataFolderNames.authorityKey]: authority,
+  };
   for (const [name, text] of Object.entries(keys))
     if (text !== "" && !existsSync(path.join(dataPath, name))) await spareCopies.write(path.join(dataPath, name), text);
 }

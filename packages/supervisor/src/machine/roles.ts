@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, rename } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, joinAddress, must } from "@holdfast/base";
+import { dataFolderNames, HoldfastError, joinAddress, must } from "@holdfast/base";
 import type { ClusterAddresses } from "@holdfast/runtime/node";
 import { planGateway, planMaster, portNamesOf, type ClusterShape } from "../plan.ts";
 import type { PortRegistry } from "../port-registry.ts";
@@ -70,8 +70,8 @@ export class Roles {
       // changing its members.
       isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
       addressesFile: addressesFileOf(fixed.dataPath),
-      joinSecretFile: pathIfExists("join.secret"),
-      encryptionKeysFile: pathIfExists("sealing.keys"),
+      joinSecretFile: pathIfExists(dataFolderNames.joinSecret),
+      encryptionKeysFile: pathIfExists(dataFolderNames.encryptionKeys),
     };
   }
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, joinAddress, secondMs, splitAddress } from "@holdfast/base";
+import { dataFolderNames, HoldfastError, joinAddress, runFolderNames, secondMs, splitAddress } from "@holdfast/base";
 import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
@@ -95,16 +95,16 @@ export async function startMachine(
   const known = await readKnownAddresses(dataPath, settings.moved);
   const moves = new PendingMoves((await readKnownAddresses(dataPath, [])).masters, known.masters);
   const own = known.masters.filter(({ id }) => state.masterIds.includes(id));
-  const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), {
+  const portRegistry = await openPortRegistry(path.join(data.runPath, runFolderNames.ports), {
     basePort: settings.basePort === 0 ? undefined : settings.basePort,
     hosts: [...new Set(["127.0.0.1", settings.advertiseHost])],
     // Nothing listens on the gateway's ports yet, so they must be excluded explicitly.
     reserved: [settings.port, settings.s3Port, settings.httpPort, settings.healthPort, data.seeds?.port ?? 0],
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
-  const hasAuthority = isFounding || existsSync(path.join(dataPath, "authority.pem"));
+  const hasAuthority = isFounding || existsSync(path.join(dataPath, dataFolderNames.authorityKey));
   const authority = hasAuthority ? await loadOrCreateAuthority(data) : undefined;
-  if (isFounding) await saveSecretFile(path.join(dataPath, "join.secret"));
+  if (isFounding) await saveSecretFile(path.join(dataPath, dataFolderNames.joinSecret));
   // The masters take their ports first, so that master-1 gets the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
@@ -206,8 +206,8 @@ async function followLeader(
 async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]> {
   const state = await readMachineState(dataPath);
   if (state === undefined) return [];
-  if (state.isFirst) return ["authority.pem", "join.secret"];
-  return existsSync(path.join(dataPath, "authority.pem")) ? [] : ["authority.crt"];
+  if (state.isFirst) return [dataFolderNames.authorityKey, dataFolderNames.joinSecret];
+  return existsSync(path.join(dataPath, dataFolderNames.authorityKey)) ? [] : [dataFolderNames.authorityCertificate];
 }
 
 /**
@@ -265,8 +265,8 @@ function shapeOf(
       ...(hasLittleMemory() ? ["--uploads-held-bytes", String(littleMemoryUploadsHeldBytes)] : []),
     ],
     authority: {
-      keyFile: path.join(data.path, "authority.pem"),
-      certificateFile: path.join(data.path, "authority.crt"),
+      keyFile: path.join(data.path, dataFolderNames.authorityKey),
+      certificateFile: path.join(data.path, dataFolderNames.authorityCertificate),
     },
     supervisorSecretFile: path.join(data.runPath, "supervisor.secret"),
   };
@@ -277,8 +277,8 @@ function shapeOf(
  * certificate, but only masters get its private key.
  */
 async function loadOrCreateAuthority(data: DataDirectory): Promise<CertificateAuthority> {
-  const pem = await saveAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId);
+  const pem = await saveAuthorityFile(path.join(data.path, dataFolderNames.authorityKey), data.identity.clusterId);
   const authority = openAuthority(pem);
-  await spareCopies.write(path.join(data.path, "authority.crt"), authority.certificate);
+  await spareCopies.write(path.join(data.path, dataFolderNames.authorityCertificate), authority.certificate);
   return authority;
 }

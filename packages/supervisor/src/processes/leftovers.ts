@@ -1,7 +1,7 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { errorCodeOf, ignoreMissingFile, ignoreSystemError } from "@holdfast/base";
+import { dataFolderNames, errorCodeOf, ignoreMissingFile, ignoreSystemError } from "@holdfast/base";
 import { isOurProcess } from "./process-identity.ts";
 import { lockRunFolder } from "../run-lock.ts";
 
@@ -14,7 +14,7 @@ const exitPollMs = 20;
  * `lockRunFolder`.
  */
 export async function killLeftovers(dataPath: string, report: (line: string) => void): Promise<void> {
-  const runPath = path.join(dataPath, "run");
+  const runPath = path.join(dataPath, dataFolderNames.run);
   // An unreadable folder is ignored here, because `claimDataDirectory` reports the problem later.
   const names = (await readdir(runPath).catch(ignoreSystemError)) ?? [];
   const pidFiles = names.filter((name) => rolePidFile.test(name)).map((name) => path.join(runPath, name));

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { ignoreMissingFile, isHoldfastError } from "@holdfast/base";
+import { dataFolderNames, ignoreMissingFile, isHoldfastError } from "@holdfast/base";
 import type { Invitation, SeedResponseSchema } from "@holdfast/proto/seeds/v1/seeds";
 import { fingerprintOf } from "@holdfast/trust";
 import { openLeaderLink } from "../leader-link.ts";
@@ -20,8 +20,8 @@ export async function invite(
   const read = (file: string) => readFile(path.join(dataPath, file), "utf8").catch(ignoreMissingFile);
   const [state, authority, joinSecret] = [
     await readMachineState(dataPath),
-    await read("authority.crt"),
-    await read("join.secret"),
+    await read(dataFolderNames.authorityCertificate),
+    await read(dataFolderNames.joinSecret),
   ];
   if (state === undefined || authority === undefined || joinSecret === undefined || masterAddresses.length === 0)
     return { refusal: "It is still starting, or has neither the master nor the gateway role." };

@@ -1,12 +1,13 @@
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { roleCertificateName } from "@holdfast/base";
 import type { TlsCredentials } from "@holdfast/rpc/node";
 import { spareCopies } from "@holdfast/runtime/node";
 import { isKeyOf, isSoundAuthorityCertificate } from "../authority.ts";
 import { pemBlock } from "../pem.ts";
 
-const fileName = "certificate.pem";
+const fileName = roleCertificateName;
 
 /**
  * Reads a node's certificate, its key and the authority's certificate from its data directories

@@ -138,8 +138,7 @@ const changesOfNextVersion = [
   ["package.json", /(?<="version": ")\d+/, "99"],
   ["packages/base/src/feature-levels.ts", /(?<=featureLevels = \{)/, " next: 99,"],
   ["packages/catalogue/src/format/data-format.ts", /(?<=formatsOfLevels: .* = \{)/, " next: 99,"],
-  ["packages/catalogue/src/format/data-format.ts", /(?<=dataFormat = )\d+/, "99"],
-  ["packages/supervisor/src/data-directory.ts", /(?<=formatNewest = )\d+/, "99"],
+  ["packages/base/src/formats/data-format.ts", /(?<=dataFormat = )\d+/, "99"],
 ] as const;
 
 export async function upgrade(site: Site): Promise<Experience> {

@@ -1,7 +1,14 @@
 import { existsSync, openAsBlob } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { formatBytes, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
+import {
+  dataFolderNames,
+  formatBytes,
+  HoldfastError,
+  ignoreSystemError,
+  isSystemError,
+  metadataBackupName,
+} from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
 import { localFailure, locally } from "../../local/local-failure.ts";
 import { openSession, withPasswordAgain } from "../../session.ts";
@@ -28,10 +35,10 @@ export const adminBackup = defineCommand({
   examples: ["holdfast admin backup /mnt/usb/monday --key-file ~/backup.key"],
   async run(given, { output, signal }) {
     const target = path.resolve(given.target);
-    const file = target.endsWith(".age") ? target : path.join(target, "metadata.age");
+    const file = target.endsWith(".age") ? target : path.join(target, metadataBackupName);
     const folder = path.dirname(file);
     await requireUnused(target, { isFile: file === target });
-    const keyFile = path.resolve(given.keyFile ?? path.join(folder, "backup.key"));
+    const keyFile = path.resolve(given.keyFile ?? path.join(folder, dataFolderNames.backupKey));
     const isKeyNew = !existsSync(keyFile);
     const key = isKeyNew ? await (await age()).generateIdentity() : await readKey(keyFile);
     const { profile } = await openSession();

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { lstat, readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { dataFolderNames, HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
 import { dataFolderDefault, localDataFolder } from "../../local/data-folder.ts";
 import { locally } from "../../local/local-failure.ts";
@@ -20,14 +20,14 @@ export const adminNewEncryptionKey = defineCommand({
     // The module is imported on demand, so that other commands start faster.
     const { becomeUser, requireUnlocked, writeFileDurably } = await import("@holdfast/runtime/node");
     requireUnlocked(dataPath);
-    const owner = await lstat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
+    const owner = await lstat(path.join(dataPath, dataFolderNames.identity)).catch((cause: unknown) => {
       const message = `${dataPath} is not a Holdfast data folder, or you do not have permission to read it. Specify the data folder with --data.`;
       throw new HoldfastError("notFound", message, { cause });
     });
     // The service's user must be able to read the new file. That user could also plant links in the folder, which root
     // must not follow.
     if (process.getuid?.() === 0 && owner.uid !== 0) becomeUser(owner);
-    const file = path.join(dataPath, "sealing.keys");
+    const file = path.join(dataPath, dataFolderNames.encryptionKeys);
     const former = existsSync(file) ? await locally(file, "read", () => readFile(file, "utf8")) : "";
     await locally(file, "written", () => writeFileDurably(file, `${randomBytes(32).toString("hex")}\n${former}`));
     output.document({ file });

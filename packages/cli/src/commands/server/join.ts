@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { decodeJoinToken } from "@holdfast/base";
+import { dataFolderNames, decodeJoinToken } from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { localDataFolder } from "../../local/data-folder.ts";
@@ -47,7 +47,9 @@ export const join = defineCommand({
     const given = words.find((word, position) => word.startsWith("hfj_") || (position === 0 && !word.startsWith("-")));
     const token = given ?? process.env["HOLDFAST_JOIN"];
     const flags = words.filter((word) => word !== given);
-    const hasJoined = ["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name)));
+    const hasJoined = [dataFolderNames.identity, dataFolderNames.machine].some((name) =>
+      existsSync(path.join(data, name)),
+    );
     // The supervisor unlocks an encrypted folder, and explains the problem if this user cannot look inside the folder.
     const { findLockedFolder } = await import("@holdfast/runtime/node");
     const isClosed = (existsSync(data) && !existsSync(`${data}/.`)) || findLockedFolder(data) !== undefined;

@@ -1,7 +1,13 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { adviceText, describeSuspension, HoldfastError, type MasterKnowledge } from "@holdfast/base";
+import {
+  adviceText,
+  describeSuspension,
+  HoldfastError,
+  masterFolderPattern,
+  type MasterKnowledge,
+} from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { localDataFolder } from "../../local/data-folder.ts";
@@ -64,7 +70,7 @@ export const masterRecover = defineCommand({
 async function findOnlyMaster(): Promise<string> {
   const dataPath = await localDataFolder(undefined);
   const names = await locally(dataPath, "read", () => readdir(dataPath));
-  const folders = names.filter((name) => /^master-\d+$/.test(name)).map((name) => path.join(dataPath, name));
+  const folders = names.filter((name) => masterFolderPattern.test(name)).map((name) => path.join(dataPath, name));
   const [only, ...others] = folders;
   if (only !== undefined && others.length === 0) return only;
   const found = only === undefined ? "no master" : `several masters (${folders.join(", ")})`;

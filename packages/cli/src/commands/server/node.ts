@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 import { createInterface } from "node:readline";
-import { errorKinds, HoldfastError, parseObject, repeatedSignalMs } from "@holdfast/base";
+import { dataFolderNames, errorKinds, HoldfastError, parseObject, repeatedSignalMs } from "@holdfast/base";
 import { optionName } from "../../arguments.ts";
 import { defineCommand, type Given } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
@@ -90,7 +90,12 @@ export function chunkserverCall(values: Pick<NodeOptions, "data"> & Partial<Node
   const { clusterData } = values;
   if (clusterData !== undefined) {
     const inside = (name: string): string => path.join(path.resolve(clusterData), name);
-    parameters.push("--join-secret-file", inside("join.secret"), "--authority", inside("authority.crt"));
+    parameters.push(
+      "--join-secret-file",
+      inside(dataFolderNames.joinSecret),
+      "--authority",
+      inside(dataFolderNames.authorityCertificate),
+    );
   }
   if (values.trustedNetwork === true) parameters.push("--trusted-network");
   // The token must not be a flag, because every user of the machine can see the flags of a process.

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { normaliseEmail } from "@holdfast/base";
+import { normaliseEmail, runFolderNames } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
 
@@ -9,7 +9,7 @@ import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
  * the link is no longer needed.
  */
 export function createFileSetupLink(runDirectory: string, origin: string): SetupLink {
-  const path = join(runDirectory, "setup-url");
+  const path = join(runDirectory, runFolderNames.setupLink);
   return {
     publish: (token) => writeFileDurably(path, `${origin}/setup?token=${token}\n`),
     withdraw: () => rm(path, { force: true }),
@@ -20,6 +20,6 @@ export function createFileSetupLink(runDirectory: string, origin: string): Setup
 export function createFileRecovery(runDirectory: string, origin: string, email: string): AccountRecovery {
   return {
     email: normaliseEmail(email),
-    publish: (token) => writeFileDurably(join(runDirectory, "recovery-url"), `${origin}/reset#${token}\n`),
+    publish: (token) => writeFileDurably(join(runDirectory, runFolderNames.recoveryLink), `${origin}/reset#${token}\n`),
   };
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { isAccessKeyId, isBucketName, utf8Length } from "@holdfast/base";
+import { isAccessKeyId, isBucketName, runFolderNames, utf8Length } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
@@ -57,7 +57,10 @@ export async function readFirstS3Key(values: FirstS3KeySettings, logger: Logger)
     const all = isWorking ? [...warnings, ...cautions] : warnings;
     for (const reason of all) logger.warn("gateway.first_s3_key_warning", { reason });
     if (values.runDirectory !== "" && all.length > 0)
-      await writeFileDurably(join(values.runDirectory, "start-warnings"), all.map((line) => `${line}\n`).join(""));
+      await writeFileDurably(
+        join(values.runDirectory, runFolderNames.startWarnings),
+        all.map((line) => `${line}\n`).join(""),
+      );
   };
   return { accessKeyId, secretAccessKey, isForNewCluster: !isOwn, buckets, report };
 }

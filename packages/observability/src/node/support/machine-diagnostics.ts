@@ -3,7 +3,14 @@ import { availableParallelism, loadavg, release, totalmem, uptime } from "node:o
 import path from "node:path";
 import { promisify } from "node:util";
 import { gunzipSync, gzip } from "node:zlib";
-import { errorMessageOf, HoldfastError, ignoreMissingFile, parseObject } from "@holdfast/base";
+import {
+  dataFolderNames,
+  errorMessageOf,
+  HoldfastError,
+  ignoreMissingFile,
+  parseObject,
+  runFolderNames,
+} from "@holdfast/base";
 import { installation, readMemoryLimit, readVersion } from "@holdfast/runtime/node";
 import { redactLogLine, redactMetrics, redactSettings } from "../../support/redact-formats.ts";
 import type { Redactor } from "../../support/redactor.ts";
@@ -35,7 +42,7 @@ export async function collectDiagnostics(
   redactor: Redactor,
   running?: RunningState,
 ): Promise<Diagnostics> {
-  const runPath = path.join(dataPath, "run");
+  const runPath = path.join(dataPath, dataFolderNames.run);
   const files: Record<string, string> = {};
   const unreadable: { readonly part: string; readonly reason: string }[] = [];
   const attempt = <T>(part: string, work: Promise<T>): Promise<T | undefined> =>
@@ -83,7 +90,9 @@ export function describeSystem(): Record<string, unknown> {
 
 /** Asks each master and node for its readiness and metrics. Both are undefined if the role does not answer. */
 async function probeRoles(runPath: string) {
-  const ports = parseObject((await readFile(path.join(runPath, "ports.json"), "utf8").catch(ignoreMissingFile)) ?? "");
+  const ports = parseObject(
+    (await readFile(path.join(runPath, runFolderNames.ports), "utf8").catch(ignoreMissingFile)) ?? "",
+  );
   const get = (port: unknown, page: string): Promise<string | undefined> =>
     fetch(`http://127.0.0.1:${Number(port)}/${page}`, { signal: AbortSignal.timeout(probeTimeoutMs) })
       .then((response) => response.text())

@@ -1,0 +1,54 @@
+/** The names in a data folder that several packages use (docs/reference/formats/data-directory.md). */
+
+/** The names at the top of a machine's data folder. */
+export const dataFolderNames = {
+  identity: "holdfast.json",
+  machine: "machine.json",
+  addresses: "addresses.json",
+  authorityKey: "authority.pem",
+  authorityCertificate: "authority.crt",
+  joinSecret: "join.secret",
+  encryptionKeys: "sealing.keys",
+  backupKey: "backup.key",
+  run: "run",
+} as const;
+
+/** The names in the `run` folder. */
+export const runFolderNames = {
+  ports: "ports.json",
+  setupLink: "setup-url",
+  recoveryLink: "recovery-url",
+  startWarnings: "start-warnings",
+} as const;
+
+/** The names in a master's folder. */
+export const masterFolderNames = {
+  projectionsPointer: "projections.current",
+  startRecord: "start-record",
+  rollbackMarker: "rolled-back",
+} as const;
+
+/** The names in a node's folder. `recordsPosition` is inside the folder `recoveryRecords`. */
+export const nodeFolderNames = {
+  identity: "node.json",
+  highestTerm: "term.json",
+  recoveryRecords: "labels",
+  recordsPosition: "position.json",
+} as const;
+
+/** The file in a role's folder that contains its certificate and private key. */
+export const roleCertificateName = "certificate.pem";
+
+/** The encrypted file in the folder of a metadata backup. */
+export const metadataBackupName = "metadata.age";
+
+/** Matches the name of a master's folder. */
+export const masterFolderPattern = /^master-\d+$/;
+
+/** Matches the name of a master's or a node's folder. */
+export const roleFolderPattern = /^(master|node)-\d+$/;
+
+/** Whether a text is a valid file of encryption keys: one or more keys of 64 hex digits, separated by white space. */
+export function areEncryptionKeys(text: string): boolean {
+  return /^([0-9a-f]{64}\s+)+$/.test(`${text}\n`);
+}
