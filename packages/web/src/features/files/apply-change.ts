@@ -2,7 +2,7 @@
 import { produce, castDraft } from "../../lib/produce.ts";
 import { useDrive } from "./drive-store.ts";
 import { compareEntries, isTrashed, noParentId, mergeEntry, type DriveEntry } from "./model/entry.ts";
-import { withChangeAt, withInsertedId, withoutId } from "./model/folder-pages.ts";
+import { withoutId, withInsertedId, withChangeAt } from "./model/page-changes.ts";
 
 /** The `atIndex` of an optimistic change, which is shown before its log index is known. */
 export const unconfirmedIndex = 0;

@@ -9,13 +9,10 @@ import {
   pagesToFetch,
   rowOfId,
   withAllStale,
-  withChangeAt,
-  withFeedFrom,
-  withInsertedId,
-  withoutId,
   withPage,
   type FolderPages,
 } from "./folder-pages.ts";
+import { withoutId, withInsertedId, withFeedFrom, withChangeAt } from "./page-changes.ts";
 
 const ids = (first: number, count: number) => Array.from({ length: count }, (_, step) => (first + step) * 10);
 
