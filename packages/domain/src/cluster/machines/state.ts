@@ -4,7 +4,7 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, flag, later, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
 import { nodeIntent, nodeNameLengthMax, nodeTable, type NodeRow } from "../nodes/tables.ts";
 
-/** A machine. The fields are explained at `MachineChanged` in events.proto. */
+/** A machine. The fields are explained at `holdfast.events.v1.MachineChanged`. */
 export type MachineRow = Omit<EventOf<"machineChanged">, "kind" | "change">;
 export type MachineMaster = MachineRow["masters"][number];
 

@@ -1,6 +1,6 @@
 import { BoundSocket } from "node:net";
 import { create } from "@bufbuild/protobuf";
-import { errorMessageOf, HoldfastError, joinAddress, must, splitAddress } from "@holdfast/base";
+import { errorMessageOf, joinAddress, must, splitAddress, type HoldfastError } from "@holdfast/base";
 import { AnnounceConnectionRequestSchema, BulkConnectionService } from "@holdfast/proto/rpc/v1/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import { callOver, clientStopping, type ClientCall, type EncodedMessage, type OpenCall } from "../../binding/call.ts";
