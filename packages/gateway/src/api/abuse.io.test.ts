@@ -175,29 +175,23 @@ const asNobody = (name: string, credential: string | undefined): Intruder => ({
   credential: async () => credential,
 });
 
-test(
-  "requests without a valid credential are refused, and other users cannot access an account",
-  { timeout: 120_000 },
-  async () => {
-    const hash = Buffer.from(tokenSha256(await signIn(ada, deviceToken))).toString("base64url");
-    const intruders: readonly Intruder[] = [
-      asNobody("nobody", undefined),
-      asNobody("an expired session", ended.expiredSession),
-      asNobody("an expired app password", ended.expiredAppPassword),
-      asNobody("an ended session", ended.session),
-      asNobody("an ended app password", ended.appPassword),
-      asNobody("a session of another cluster", ended.foreign),
-      asNobody("a half-finished sign-in", ended.ticket),
-      asNobody("the hash of a session, which is in the log", hash),
-      asNobody("the cookie of a browser that was signed in", deviceToken),
-      { name: "another person", credential: async () => signIn(mallory), isSomebody: true },
-    ];
-    const successes: string[] = [];
-    for (const intruder of intruders)
-      successes.push(...(await attack(intruder)).map((what) => `${intruder.name}: ${what}`));
-    expect(successes).toEqual([]);
-  },
-);
+test.each<[string, () => Promise<string> | string | undefined]>([
+  ["no credential", () => undefined],
+  ["an expired session", () => ended.expiredSession],
+  ["an expired app password", () => ended.expiredAppPassword],
+  ["an ended session", () => ended.session],
+  ["an ended app password", () => ended.appPassword],
+  ["a session of another cluster", () => ended.foreign],
+  ["a half-finished sign-in", () => ended.ticket],
+  ["a session's hash", async () => Buffer.from(tokenSha256(await signIn(ada, deviceToken))).toString("base64url")],
+  ["the cookie of a browser that was signed in", () => deviceToken],
+])("requests with %s are refused", async (name, credential) => {
+  expect(await attack(asNobody(name, await credential()))).toEqual([]);
+});
+
+test("other users cannot access an account", async () => {
+  expect(await attack({ name: "another person", credential: () => signIn(mallory), isSomebody: true })).toEqual([]);
+});
 
 test("app passwords cannot exceed their permissions", { timeout: 120_000 }, async () => {
   const readOnly = await newAppPassword({ isReadOnly: true });
