@@ -22,7 +22,13 @@ import { tiers } from "./test-tiers.ts";
  * Chromium fails new requests with ERR_NETWORK_CHANGED whenever this machine gains or loses an address, even requests
  * to 127.0.0.1.
  */
-const lanes = [["network", "browser"], ["io", "process"], ["sim", "defect"], ["unit"]];
+const lanes = [["network", "browser", "process"], ["io"], ["sim", "defect"], ["unit"]];
+
+/**
+ * The system tier runs these groups of lanes one after another. Its containers run alone, because each container gets as
+ * much processor time as all other tests together.
+ */
+const systemStages = [[["network"]], [["browser"], ["process"]]];
 
 /** The projects that only compute. None of their tests depends on timing, so they run at a low priority. */
 const computingProjects = ["sim", "unit", "defect"];
@@ -110,13 +116,15 @@ async function main(): Promise<number> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-test-"));
   // A project or a file that is asked for by name runs regardless of its tier.
   const run: TestRun = { folder, filters, tierName: isWholeTier ? tierName : undefined, isAlone: chosen.length === 1 };
-  let total: TestTally;
+  let total = addTallies([]);
   try {
     await ensurePageBuilt(root, process.execPath, console.log);
     const startedAtMs = performance.now();
     const endMeasurement = measureProcessorTime({ isSampled: isWholeTier });
-    const chosenLanes = lanes.map((lane) => lane.filter((project) => chosen.includes(project)));
-    total = addTallies(await Promise.all(chosenLanes.map((lane) => runLane(lane, run))));
+    for (const stage of tierName === "system" ? systemStages : [lanes]) {
+      const chosenLanes = stage.map((lane) => lane.filter((project) => chosen.includes(project)));
+      total = addTallies([total, ...(await Promise.all(chosenLanes.map((lane) => runLane(lane, run))))]);
+    }
     const cost = { processorMs: endMeasurement(), tookMs: performance.now() - startedAtMs };
     if (isWholeTier) console.log(describeBudget(tiers[tierName], cost));
   } finally {
