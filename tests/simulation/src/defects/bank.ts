@@ -77,7 +77,7 @@ export const defectBank: readonly PlantedDefect[] = [
       inDomain("cluster/chunks/decide.ts", "confirmed.size >= needed", "true"),
       inFolder("packages/client/src")(
         "chunk-writer.ts",
-        "this.writeCopiesMin = granted.copiesMin || defaultReplicasMin",
+        "this.writeCopiesMin = granted.copiesMin",
         "this.writeCopiesMin = 1",
       ),
     ],
