@@ -59,8 +59,8 @@ export async function openData(asked: GivenSettings, options: OpenOptions): Prom
   ];
   const usesHttps = gatewayUrls(asked.values).own.startsWith("https:");
   const unlocked = await unlockData(dataPath, { ...options, onWaiting, unlockCommand, masterAddresses, usesHttps });
-  await refuseRunning(dataPath);
   await refuseOlder(dataPath);
+  await refuseRunning(dataPath);
   if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
   // Leftover processes still use the ports and the data, so they must end before either is checked or changed.
   await killLeftovers(dataPath, report);
