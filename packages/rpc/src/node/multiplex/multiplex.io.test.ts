@@ -15,6 +15,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { createTestNetwork, untilMultiplexed } from "../../../test/test-network.ts";
 import { dataFrame, failure, served, stat, type DataHandlers } from "../../contract/network-harness.ts";
 import { fromWireError } from "../../errors/wire-error.ts";
+import { versionedPath } from "../../protocol-version.ts";
 import { frameMessage } from "../http2/message-frames.ts";
 
 const statPath = "/holdfast.chunk.v1.ChunkControlService/StatChunk";
@@ -83,16 +84,16 @@ describe("the server of a shared stream", () => {
 });
 
 describe("the client of a shared stream", () => {
-  test("uses separate streams with an older server, and retries the shared stream only after a delay", async () => {
+  test("uses separate streams if the shared stream is refused, and retries it only after a delay", async () => {
     const answer = concatBytes(frameMessage([toBinary(StatChunkResponseSchema, create(StatChunkResponseSchema))]));
     const headers = { ":status": 200, "content-type": "application/grpc" };
     let askedCount = 0;
     const server = createServer();
     server.on("stream", (stream: ServerHttp2Stream, { ":path": path }) => {
       stream.on("error", () => undefined).resume();
-      if (path !== statPath) {
+      if (path !== versionedPath(statPath)) {
         askedCount++;
-        return stream.respond({ ...headers, "grpc-status": "12" }, { endStream: true });
+        return stream.respond({ ...headers, "grpc-status": "8" }, { endStream: true });
       }
       stream.respond(headers, { waitForTrailers: true });
       stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" })).end(answer);

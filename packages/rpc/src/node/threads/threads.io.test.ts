@@ -14,7 +14,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { collect, dataFrame, failure, read, served, stat, type DataHandlers } from "../../contract/network-harness.ts";
 import { networkContract } from "../../contract/network.contract.ts";
 import { createTestNetwork, type TestNetwork } from "../../../test/test-network.ts";
-import { hasBulkRoute } from "../routes.ts";
 import { runningWorkers } from "./connection-threads.ts";
 
 const mib = 1024 * 1024;
@@ -168,19 +167,6 @@ describe.runIf(hasThreads)("connections on threads", () => {
     expect(await collect(setup.data.readChunk(read(3), { dataBytes: mib }))).toHaveLength(3);
     await setup.heatUp();
     expect(await collect(setup.data.readChunk(read(3)))).toHaveLength(3);
-  });
-
-  test("a server without announcements, such as version 0.1.0, is still called from a thread", async () => {
-    const both = createTestNetwork({ route: { connection: "http2Bulk", isMultiplexed: false } });
-    // Only listeners that serve file data accept announcements.
-    const others = served().filter(({ service }) => !hasBulkRoute(service));
-    const listener = await both.network.listen("127.0.0.1:0", others);
-    onTestFinished(() => both.network.close().then(() => listener.close()));
-    await untilThreaded(both, listener.address);
-    const before = both.callCount("http2Thread");
-    expect((await both.network.client(ChunkControlService, listener.address).statChunk(stat)).lengthBytes).toBe(7);
-    expect(both.callCount("http2Thread")).toBe(before + 1);
-    expect(both.threadedAcceptCount()).toBe(0);
   });
 
   test("the threads end when the load has stopped, but only after the last call", async () => {
