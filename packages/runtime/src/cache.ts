@@ -24,8 +24,7 @@ export function createCache<Key extends {}, Value extends {}>(options: CacheOpti
       ttl: expiry.afterMs,
       // Any other resolution makes the library remember the time until a real timer fires.
       ttlResolution: 0,
-      // An entry that is set at time 0 would never expire.
-      perf: { now: () => expiry.clock.monotonicMs() + 1 },
+      perf: { now: () => expiry.clock.monotonicMs() },
     }),
   });
 }
