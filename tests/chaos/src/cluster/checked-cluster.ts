@@ -42,3 +42,6 @@ export interface CheckedCluster {
   /** Stops everything. Deletes data and logs unless `keepData` is set. */
   destroy(options?: { readonly keepData?: boolean }): Promise<void>;
 }
+
+/** The part of a cluster that the final checks read. */
+export type InspectedCluster = Pick<CheckedCluster, "shape" | "ofRole" | "dataPath" | "metricOf" | "logEnd">;

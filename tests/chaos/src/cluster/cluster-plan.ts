@@ -26,10 +26,6 @@ export interface ClusterShape {
   readonly masterFlags?: readonly string[];
   /** Names of planted defects; usually empty. */
   readonly planted: readonly string[];
-  /**
-   * Chooses the checkout that a process runs, except in a container. It is called each time the process starts.
-   */
-  readonly buildPathOf?: (name: string) => string | undefined;
 }
 
 /** Names such as "master-1", in starting order. */
@@ -75,10 +71,9 @@ export function addressesFileOf(shape: ClusterShape, gateway: string, endpointOf
 export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): Program {
   const role = roleOf(name);
   const script = { master: "master", node: "chunkserver", gateway: "gateway" }[role];
-  // Without `--import`, a program starts from its bundle, as it does for users. A checkout of another version may have
-  // no preload module other than preload.ts.
+  // Without `--import`, a program starts from its bundle, as it does for users.
   const preload =
-    shape.planted.length === 0 && shape.buildPathOf === undefined
+    shape.planted.length === 0
       ? ["--require", "./tests/chaos/src/cluster/wrong-clock.ts"]
       : ["--import", "./tests/chaos/src/cluster/preload.ts"];
   const parameters = { master: masterParameters, node: nodeParameters, gateway: gatewayParameters }[role];
@@ -105,7 +100,6 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
         ? { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password }
         : {}),
     },
-    folder: shape.buildPathOf?.(name),
     mounts: role === "gateway" ? [runPath] : [runPath, dataPath],
     // Ctrl+C must reach only the test, which then stops the processes.
     isDetached: true,

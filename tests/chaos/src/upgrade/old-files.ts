@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { CommandLine } from "@holdfast/tests-harness";
-import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { sha256Of } from "../workload/contents.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
@@ -33,10 +32,10 @@ export async function writeOldFiles(session: EdgeSession): Promise<readonly OldF
 /** Runs a `holdfast` command that must succeed. */
 export type Holdfast = (...words: readonly string[]) => ReturnType<CommandLine["run"]>;
 
-/** Signs in to the first gateway with this build's CLI. */
-export async function signInCommandLine(cluster: ChaosCluster): Promise<Holdfast> {
-  const line = new CommandLine(cluster.dataPath("profile"));
-  const login = ["login", "--server", cluster.originOf("gateway-1"), "--email", chaosUser.email, "--password-stdin"];
+/** Signs in to a gateway with this build's CLI. */
+export async function signInCommandLine(origin: string, profilePath: string): Promise<Holdfast> {
+  const line = new CommandLine(profilePath);
+  const login = ["login", "--server", origin, "--email", chaosUser.email, "--password-stdin"];
   const signedIn = await line.run(login, { input: chaosUser.password });
   assert.equal(signedIn.code, 0, signedIn.stderr);
   return async (...words) => {

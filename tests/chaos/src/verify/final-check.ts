@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { checkLinearizability } from "@holdfast/tests-linearizability";
-import type { CheckedCluster } from "../cluster/checked-cluster.ts";
+import type { InspectedCluster } from "../cluster/checked-cluster.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
 import { Refused } from "../workload/edge-session.ts";
 import { folderModel } from "../workload/folder-model.ts";
@@ -32,7 +32,7 @@ export interface FinalInfo {
 }
 
 export interface FinalCheckOptions {
-  readonly cluster: CheckedCluster;
+  readonly cluster: InspectedCluster;
   readonly workload: Workload;
   readonly violations: Violations;
   readonly report: (line: string) => void;

@@ -23,15 +23,3 @@ export async function internalErrorsInDataFolder(dataPath: string): Promise<read
     found.push(...internalErrorsInLog(name, await readFile(path.join(runPath, name), "utf8")));
   return found;
 }
-
-/**
- * Returns the errors that the current build caused during an upgrade run. The result omits errors that the earlier
- * build logged. It also omits errors with the same incident id or request id as one of those, because they only pass
- * the original error on.
- */
-export function withoutErrorsOfEarlierBuild(all: readonly string[], earlier: readonly string[]): readonly string[] {
-  const ids = earlier.flatMap(
-    (error) => (/"incidentId":"(\w+)"/.exec(error) ?? /"requestId":"(\w+)"/.exec(error))?.[1] ?? [],
-  );
-  return all.filter((error) => !earlier.includes(error) && !ids.some((id) => error.includes(id)));
-}

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { CheckedCluster } from "../cluster/checked-cluster.ts";
+import type { InspectedCluster } from "../cluster/checked-cluster.ts";
 import { statusOf } from "../leader-of.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
 
@@ -12,7 +12,7 @@ const disputes = ["master.state_diverged", "master.state_disputed"];
  * Checks that the masters' tables are identical. Reports any differences that the masters found during the run, and any
  * master that currently disagrees with the majority.
  */
-export async function findStateDisputes(cluster: CheckedCluster, session: EdgeSession): Promise<readonly string[]> {
+export async function findStateDisputes(cluster: InspectedCluster, session: EdgeSession): Promise<readonly string[]> {
   const found: string[] = [];
   // Create new log entries, so that newly started masters have something to compare.
   const folderId = await session.createFolder("compared");
