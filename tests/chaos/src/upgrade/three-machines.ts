@@ -35,7 +35,7 @@ export class ThreeMachines extends Cluster<LocalMachine> implements InspectedClu
         `--base-port=${basePort + number * portsPerMachine}`,
       ];
       const dataPath = path.join(folder, name);
-      return new LocalMachine({ name, host, port, flags, environment, dataPath, logPath: `${dataPath}.log` });
+      return new LocalMachine({ name, host, port, flags, environment, dataPath });
     });
     return new ThreeMachines(folder, processDriver, machines);
   }
