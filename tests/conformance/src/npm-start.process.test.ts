@@ -21,9 +21,8 @@ class NpmStart extends LocalMachine {
   static async create(command = (words: readonly string[]): readonly string[] => words): Promise<NpmStart> {
     const program = (flags: readonly string[]) => ({
       command: command(["npm", "start", "--", ...flags]),
-      // A shell creates a process group for each command, and does not name itself as the parent.
+      // A shell creates a process group for each command.
       isDetached: true,
-      environment: { HOLDFAST_PARENT_PID: undefined },
     });
     const machine = destroyAfterTest(new NpmStart(await completeLocalOptions({ program, flags: smallestCluster })));
     await machine.start().untilReady();

@@ -158,6 +158,8 @@ function planSupervisor(machine: CompleteOptions, start: StartOptions): Program 
     environment: bulkOptions.environment,
   };
   const environment = {
+    // If another program starts the supervisor, the test is not its parent.
+    ...(rest.program !== undefined && { HOLDFAST_PARENT_PID: undefined }),
     ...program.environment,
     ...(rest.isWithoutUser !== true && testUserVariables),
     HOLDFAST_HOST: host,

@@ -28,9 +28,7 @@ export async function startRelease(
   { hasAccount = true } = {},
 ): Promise<LocalMachine> {
   // A release must need none of the variables that the launcher and the test runner set.
-  const unset = Object.fromEntries(
-    [...Object.keys(process.env), "HOLDFAST_PARENT_PID"].map((name) => [name, undefined]),
-  );
+  const unset = Object.fromEntries(Object.keys(process.env).map((name) => [name, undefined]));
   const environment = { ...unset, PATH: "/usr/sbin:/usr/bin:/sbin:/bin" };
   const program = (flags: readonly string[]) => ({ command: [...command, ...flags], environment });
   const options = { dataPath, program, timeoutMs, port: await freePort(), isWithoutUser: !hasAccount };
