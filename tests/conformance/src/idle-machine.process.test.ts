@@ -9,6 +9,8 @@ import { expect, onTestFinished, test } from "vitest";
 /** The only libraries that an idle machine may load. Every other library must be imported on first use (ADR 95). */
 const neededLibraries = [
   /^(@bufbuild\/protobuf|@connectrpc\/.*|@node-rs\/crc32.*|mime|otpauth|pofile-ts|punycode\.js|snappyjs)$/,
+  // The caches that the roles create when they start.
+  /^lru-cache$/,
   // LevelDB and its dependencies.
   /^((classic-|abstract-)?level(-supports|-transcoder)?|module-error|maybe-combine-errors|node-gyp-build)$/,
   // The encryption of automatic backups.
