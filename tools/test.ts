@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import { ensurePageBuilt } from "../packages/supervisor/src/page-build.ts";
 import { measureProcessorTime } from "./processor-time.ts";
@@ -33,6 +33,13 @@ const systemStages = [[["network"]], [["browser"], ["process"]]];
 /** The projects that only compute. None of their tests depends on timing, so they run at a low priority. */
 const computingProjects = ["sim", "unit", "defect"];
 
+/** The longest project of each tier often waits, so with one worker it would finish long after all others. */
+function hasTwoWorkers(project: string, { tierName, isAlone }: TestRun): boolean {
+  if (tierName === "system") return project === "browser";
+  // On larger machines, Vitest already gives `io` several workers.
+  return project === "io" && !isAlone && availableParallelism() <= 2;
+}
+
 async function runLane(projects: readonly string[], run: TestRun): Promise<TestTally> {
   const tallies: TestTally[] = [];
   for (const project of projects) tallies.push(await runProject(project, run));
@@ -50,8 +57,7 @@ async function runProject(name: string, run: TestRun): Promise<TestTally> {
     environment: {
       TEST_COSTS_FILE: costsFile,
       ...(run.tierName !== undefined && { TEST_TIER: run.tierName }),
-      // These tests spend about a third of their time waiting, and would otherwise finish long after all others.
-      ...(run.tierName === "system" && name === "browser" && { VITEST_MAX_WORKERS: "2" }),
+      ...(hasTwoWorkers(name, run) && { VITEST_MAX_WORKERS: "2" }),
     },
     isInBackground: computingProjects.includes(name) && !run.isAlone,
     parameters: [
