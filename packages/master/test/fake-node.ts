@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { AsyncQueue, encodeBucketDigests, isHoldfastError, toHex } from "@holdfast/base";
+import { AsyncQueue, encodeBucketDigests, isHoldfastError, must, toHex } from "@holdfast/base";
 import { addDigests, bucketOf, replicaDigest, type HeldReplica } from "@holdfast/domain/cluster";
 import {
   FleetService,
@@ -169,6 +169,7 @@ export class FakeNode {
       joinCredential: this.clusterId === "" ? this.joinCredential : "",
       disks: [{ path: "/data", state: "ok", capacityBytes: 7n, usedBytes: 3n }],
       latency: this.latency,
+      clockMs: BigInt(Math.floor(must(this.#process, "the node is running").clock.wallMs())),
       drillIds: this.drills.map((drill) => drill.drillId),
       ip: "10.0.0.1",
       mac: "02:00:00:00:00:01",

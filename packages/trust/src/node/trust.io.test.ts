@@ -22,6 +22,7 @@ import { networkContract } from "@holdfast/rpc/contract";
 import { createGrpcNetwork, type GrpcNetworkOptions, type TlsCredentials } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { grpcJsServerName } from "../../../rpc/src/node/grpc-js/grpc-js-options.ts";
 import { createAuthority, openAuthority, type CertificateAuthority } from "../authority.ts";
 import { ClusterTrust } from "../cluster-trust.ts";
 import { fingerprintOf } from "../fingerprint.ts";
@@ -282,7 +283,7 @@ test("one port serves by grpc-js those who name it and have a certificate, with 
   // The two servers differ in this setting.
   const [http2, grpcJs] = [256 * 1024, 1024 * 1024];
   const certified = { cert: own.certificate, key: own.privateKey };
-  const named = { servername: "grpc-js.holdfast.invalid" };
+  const named = { servername: grpcJsServerName };
   expect(await frameBytesOf({ ...certified, ...named })).toBe(grpcJs);
   expect(await frameBytesOf(certified)).toBe(http2);
   expect(await frameBytesOf(named)).toBe(http2);

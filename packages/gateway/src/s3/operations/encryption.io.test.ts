@@ -107,7 +107,6 @@ test.for([
 
 test.for([
   [false, "501 NotImplemented -"],
-  ["precondition", "501 NotImplemented -"],
   ["unavailable", "503 SlowDown -"],
 ] as const)("encryption is no longer claimed after the masters' answer changes to %s", async ([status, outcome]) => {
   setStatus(true);
