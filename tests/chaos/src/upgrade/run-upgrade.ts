@@ -79,7 +79,10 @@ async function upgradeMachines(
     second.start({ checkout: earlier });
     for (const machine of [first, second]) await machine.untilPrinted("run incompatible versions of Holdfast");
     report("both builds refused the mixed cluster");
-    await second.stop();
+    third.start({ checkout: earlier });
+    for (const machine of [second, third]) await machine.untilReady();
+    report("the earlier build's majority kept working");
+    for (const machine of [second, third]) await machine.stop();
   }
   // This file makes one master rebuild its tables from the earlier build's log. The final check compares the result.
   const replaying = must(cluster.ofRole("master").at(-1), "the third machine has a master");

@@ -87,11 +87,7 @@ describe("an HTTP/2 server", () => {
   test.each([
     ["no protocol version", path, grpcStatus.unavailable],
     ["the next protocol version", `/v${protocolVersion + 1}${path}`, grpcStatus.unavailable],
-    [
-      "no protocol version, from a supervisor",
-      "/holdfast.machines.v1.MachineService/Report",
-      grpcStatus.failedPrecondition,
-    ],
+    ["no protocol version, from a supervisor", "/holdfast.machines.v1.MachineService/Report", grpcStatus.unavailable],
   ])("refuses a call of Holdfast with %s", async (_name, callPath, status) => {
     expect((await call(request, callPath, { [requestIdHeader]: "r" })).status).toBe(String(status));
     expect(answered).toBe(0);

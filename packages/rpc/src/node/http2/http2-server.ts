@@ -13,7 +13,7 @@ import { grpcStatus } from "../../errors/code-table.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
-import { methodPathOf, refusalOfVersion } from "../../protocol-version.ts";
+import { createVersionRefusals, methodPathOf } from "../../protocol-version.ts";
 import { identityOf, readPeer, type TlsPeer } from "../tls-peer.ts";
 import { MessageChannel, type BorrowingSender } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
@@ -48,6 +48,7 @@ export class Http2Server {
       const client = { peer: `${session.socket.remoteAddress}:${session.socket.remotePort}`, caller: identityOf(peer) };
       session.on("close", () => this.#sessions.delete(session));
       session.on("error", (error) => onFailed(error.message));
+      const refusalOfVersion = createVersionRefusals();
       session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         const given = headers[requestIdHeader];
         const requestId = typeof given === "string" && given !== "" ? given : toHex(random.bytes(8));
