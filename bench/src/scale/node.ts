@@ -237,6 +237,7 @@ export class ScaleNode {
       usedBytes,
       freeBytes: capacityBytes - usedBytes,
       diskState: "ok",
+      clockMs: BigInt(Date.now()),
       chunkCount: BigInt(chunkCount),
       added: this.#added,
       trimmed: this.#trimmed,
