@@ -152,7 +152,21 @@ describe.skipIf(mustSkipBrowser("history"))("History and Rewind", () => {
     await rowOf(other, photo).getByRole("img", { name: "Content unavailable" }).waitFor();
     await expect.poll(() => button("Rewind to this time…", other).count()).toBe(0);
     expect(await axeFindings(other)).toEqual([]);
+    // Without a time in the URL, the page first asks for the chart's range, which a viewer is refused.
+    await other.goto(`/history/${story.folderId}`);
+    await rowOf(other, `${photo}.locked`).waitFor();
     await leave();
+  });
+
+  test("a URL cannot open the comments of a past file, and a malformed id is not found", async () => {
+    const entryId = (await shown.find("/Studio/Read me.md"))?.entryId;
+    await goWithin(page, `${beforeAttack}&preview=${entryId}&comment=0`);
+    await dialog("Read me.md").getByRole("img", { name: "The lake" }).waitFor();
+    await expect.poll(() => button("Close comments").count()).toBe(0);
+    for (const path of ["/history/abc", "/f/abc"]) {
+      await page.goto(path);
+      await page.getByText("This page does not exist").waitFor();
+    }
   });
 
   test("rewinding one device keeps the colleague's work, and lists a locked file", async () => {

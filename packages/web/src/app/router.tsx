@@ -13,7 +13,14 @@ import type { ReactNode } from "react";
 import { appliesToAccount, isGuest, loadSession, useSession } from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
-import { handledElsewhere, isHoldfastError, sharedWithMeId, teamFoldersId, type PagePath } from "@holdfast/base";
+import {
+  handledElsewhere,
+  isHoldfastError,
+  parseId,
+  sharedWithMeId,
+  teamFoldersId,
+  type PagePath,
+} from "@holdfast/base";
 import { basePath } from "../lib/base-path.ts";
 import { StartFailure } from "./start-failure.tsx";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
@@ -235,7 +242,7 @@ function FolderView(): ReactNode {
   if (folderId === String(teamFoldersId)) return <Navigate to="/teams" search replace />;
   if (folderId === String(sharedWithMeId) || (isGuest() && folderId === String(rootId)))
     return <Navigate to="/shared" search replace />;
-  return rootId === undefined ? null : (
-    <DrivePage folderId={/^\d+$/.test(folderId) ? Number(folderId) : 0} rootId={rootId} />
-  );
+  const id = folderId === "0" ? rootId : parseId(folderId);
+  if (rootId === undefined) return null;
+  return id === undefined ? <NotFoundPage /> : <DrivePage folderId={id} rootId={rootId} />;
 }

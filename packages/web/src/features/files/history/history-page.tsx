@@ -42,10 +42,12 @@ function HistoryWithJob({ folderId }: { readonly folderId: number }): ReactNode 
   const [{ at, job }, changeSearch] = useHistorySearch();
   const overview = useOverview(folderId);
   const failure = failureOf(overview.failureReason);
+  // A refused query is pending again whenever it is repeated, and the list must stay on the page meanwhile.
+  const isUnanswered = overview.isPending && !overview.isFetched;
   // Without a time in the URL, the list stays at the time when it was opened, instead of moving with each change.
   const openedMs = useMemo(
-    () => overview.data?.bounds.toMs ?? (overview.isPending ? undefined : nowMs()),
-    [overview.isPending, overview.isPlaceholderData, at, job],
+    () => overview.data?.bounds.toMs ?? (isUnanswered ? undefined : nowMs()),
+    [isUnanswered, overview.isPlaceholderData, at, job],
   );
   const atMs = at ?? openedMs;
   return (
@@ -103,7 +105,7 @@ function useFolderHistory(folderId: number, atMs: number, search: HistorySearch)
   const { name, subject } = useSubject(folderId, path);
   const overview = useOverview(subject.id);
   const endMs = useNow();
-  const bounds = overview.data?.bounds ?? (overview.isError ? boundsOf(endMs - historyMaxMs, endMs) : undefined);
+  const bounds = overview.data?.bounds ?? (overview.isFetched ? boundsOf(endMs - historyMaxMs, endMs) : undefined);
   const isUnknown =
     failureOf(overview.error)?.kind === "notFound" && source.failure?.kind === "notFound" && position === -1;
   return {
