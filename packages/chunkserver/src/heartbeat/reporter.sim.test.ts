@@ -1,6 +1,7 @@
-import { decodeBucketDigests } from "@holdfast/base";
+import { decodeBucketDigests, HoldfastError } from "@holdfast/base";
 import { ListBucketsSchema } from "@holdfast/proto/master/v1/nodes";
 import { create } from "@bufbuild/protobuf";
+import { createRecordingLogger } from "@holdfast/observability";
 import { describe, expect, it } from "vitest";
 import { sampleBytes } from "../store/chunk-store.contract.ts";
 import { FakeLeader } from "../testing/fake-leader.ts";
@@ -171,6 +172,23 @@ describe("Reporter", () => {
       await expect(fleet.startNode("node-2", { expectedClusterId: "c9" })).rejects.toMatchObject({
         kind: "wrongCluster",
       });
+    }));
+
+  it("warns once about a version mismatch, and connects when the masters have been upgraded", () =>
+    inEmptyFleet(async (fleet) => {
+      const { options } = fleet.leader;
+      fleet.leader.options = {
+        ...options,
+        failWith: new HoldfastError("unavailable", "Upgrade.", { reason: "VersionMismatch" }),
+      };
+      await fleet.startLeader();
+      const logger = createRecordingLogger();
+      const { chunkserver } = await fleet.startNode("node-1", {}, { logger });
+      await fleet.sleep(15_000);
+      const warnings = logger.records.filter(({ event }) => event === "chunkserver.version_mismatch");
+      expect(warnings).toMatchObject([{ level: "warn", fields: { reason: "Upgrade." } }]);
+      fleet.leader.options = options;
+      await fleet.until(() => chunkserver.readiness().isReady, 15_000);
     }));
 
   it("will not serve chunks whose identity is lost", () =>

@@ -52,6 +52,8 @@ export class Reporter {
   #streamAddress = "";
   #sequence = 0;
   #failureCount = 0;
+  /** A version mismatch is logged only once until a leader accepts this node again. */
+  #isMismatchLogged = false;
 
   constructor(options: ReporterOptions) {
     this.#options = options;
@@ -112,11 +114,17 @@ export class Reporter {
         logger.warn("chunkserver.refused", { address, kind: error.kind, reason: error.message });
         this.#options.onRefused?.(error);
         end = "refused";
+      } else if (isHoldfastError(error) && error.reason === "VersionMismatch" && !this.#isMismatchLogged) {
+        this.#isMismatchLogged = true;
+        logger.warn("chunkserver.version_mismatch", { address, reason: error.message });
       } else if (!this.#stopping.signal.aborted)
         logger.debug("chunkserver.heartbeat_broken", { address, reason: String(error) });
     } finally {
       this.#stopping.signal.removeEventListener("abort", onStop);
-      if (stream.isWelcome) logger.info("chunkserver.leader_lost", { address, end });
+      if (stream.isWelcome) {
+        this.#isMismatchLogged = false;
+        logger.info("chunkserver.leader_lost", { address, end });
+      }
       this.#stream = undefined;
       stream.stop();
       cancel.abort();

@@ -21,6 +21,8 @@ export interface FakeLeaderOptions {
   readonly redirectTo?: string;
   /** If set, this master refuses all nodes with this reason. */
   readonly refuseWith?: string;
+  /** If set, every heartbeat fails with this error. */
+  readonly failWith?: Error;
 }
 
 /** A master's side of the heartbeat, for tests. It assigns node ids in order and records all reports. */
@@ -83,7 +85,8 @@ export class FakeLeader {
   }
 
   async *#heartbeat(requests: AsyncIterable<HeartbeatRequest>): AsyncGenerator<HeartbeatResponse> {
-    const { redirectTo, refuseWith } = this.options;
+    const { redirectTo, refuseWith, failWith } = this.options;
+    if (failWith !== undefined) throw failWith;
     if (redirectTo !== undefined) {
       yield create(HeartbeatResponseSchema, {
         order: { case: "redirect", value: { leaderAddress: redirectTo } as never },

@@ -1,7 +1,8 @@
 import { createServer, type Server, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { HoldfastError, joinAddress, must, splitAddress } from "@holdfast/base";
+import { HoldfastError, joinAddress, minuteMs, must, splitAddress } from "@holdfast/base";
 import type { Listener } from "../network.ts";
+import { versionMismatch } from "../protocol-version.ts";
 import type { Dispatcher, DispatcherOptions } from "./dispatcher.ts";
 import { grpcJsServerName } from "./grpc-js/grpc-js-options.ts";
 import { GrpcJsServer } from "./grpc-js/grpc-js-server.ts";
@@ -25,7 +26,14 @@ export async function listenRemotely(
   ports: DispatcherOptions,
 ): Promise<Listener> {
   const onFailed = (message: string): void => ports.logger.debug("rpc.session_failed", { message });
-  const http2 = new Http2Server(dispatcher, { ...ports, onFailed });
+  let warnedAtMs = -Infinity;
+  // Refused clients keep retrying, so the warning is written at most once a minute.
+  const onVersionMismatch = (peer: string): void => {
+    if (ports.clock.monotonicMs() - warnedAtMs < minuteMs) return;
+    warnedAtMs = ports.clock.monotonicMs();
+    ports.logger.warn("rpc.version_mismatch", { peer, reason: versionMismatch().message });
+  };
+  const http2 = new Http2Server(dispatcher, { ...ports, onFailed, onVersionMismatch });
   let grpcJs: GrpcJsServer | undefined;
   let closing: Promise<void> | undefined;
   const sockets = new Set<Socket>();

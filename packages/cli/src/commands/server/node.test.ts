@@ -44,6 +44,8 @@ describe("node start", () => {
     expect(sentenceOf({ event: "chunkserver.joined", clusterId: "c1", nodeId: 5, name: "n" })).toBe(
       "Joined cluster c1 as n (node 5).",
     );
+    for (const event of ["chunkserver.version_mismatch", "trust.waiting_for_masters"])
+      expect(sentenceOf({ event, reason: "Upgrade." })).toContain("Upgrade.");
     expect(sentenceOf({ event: "process.starting" })).toBeUndefined();
   });
 });

@@ -161,6 +161,10 @@ export function sentenceOf(entry: LogEntry): string | undefined {
       return `Connected to the leader at ${text("address")}.`;
     case "chunkserver.leader_lost":
       return "Lost the connection to the leader. Reconnecting ...";
+    case "chunkserver.version_mismatch":
+      return text("reason");
+    case "trust.waiting_for_masters":
+      return `Waiting for the masters: ${text("reason")}`;
     case "chunkserver.disk_failed":
       return `The disk of ${text("directory")} failed: ${text("reason")}`;
     case "drill.started":

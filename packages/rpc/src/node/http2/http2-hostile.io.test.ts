@@ -93,6 +93,12 @@ describe("an HTTP/2 server", () => {
     expect(answered).toBe(0);
   });
 
+  test("logs one warning for a series of calls with another protocol version", async () => {
+    const countBefore = logger.records.length;
+    for (const requestId of ["a", "b"]) await call(request, path, { [requestIdHeader]: requestId });
+    expect(logger.records.slice(countBefore).filter(({ event }) => event === "rpc.version_mismatch")).toHaveLength(1);
+  });
+
   const invalid = String(codeByKind.invalidArgument.status);
   test.each([
     ["no message", [], invalid],

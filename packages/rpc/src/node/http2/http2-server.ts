@@ -34,6 +34,8 @@ interface Http2ServerPorts {
   readonly random: Random;
   /** Called when a connection fails. Its calls are aborted too, so the reason is only of interest for debugging. */
   readonly onFailed: (reason: string) => void;
+  /** Called with the address of a client whose call was refused because of its protocol version. */
+  readonly onVersionMismatch?: (peer: string) => void;
 }
 
 /** Serves gRPC directly on `node:http2`. It does not listen itself: the caller passes it accepted connections. */
@@ -41,7 +43,7 @@ export class Http2Server {
   readonly #server = createServer({ settings: http2Settings, maxSessionMemory: sessionMemoryMb });
   readonly #sessions = new Set<ServerHttp2Session>();
 
-  constructor(dispatcher: CallAcceptor, { timers, random, onFailed }: Http2ServerPorts) {
+  constructor(dispatcher: CallAcceptor, { timers, random, onFailed, onVersionMismatch }: Http2ServerPorts) {
     this.#server.on("session", (session) => {
       this.#sessions.add(session);
       const peer = dispatcher.security && readPeer(session, dispatcher.security);
@@ -54,7 +56,10 @@ export class Http2Server {
         const requestId = typeof given === "string" && given !== "" ? given : toHex(random.bytes(8));
         const receivedPath = headers[":path"] ?? "";
         const path = methodPathOf(receivedPath, given !== undefined);
-        if (path === undefined) return refuse(stream, trailersOf(refusalOfVersion(receivedPath), requestId));
+        if (path === undefined) {
+          onVersionMismatch?.(client.peer);
+          return refuse(stream, trailersOf(refusalOfVersion(receivedPath), requestId));
+        }
         if (!dispatcher.paths.has(path)) return refuse(stream, unknownMethodTrailers);
         dispatcher.accept(path, new Http2ServerCall(stream, headers, { ...client, requestId, timers }), peer);
       });
