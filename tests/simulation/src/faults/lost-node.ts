@@ -13,6 +13,8 @@ const leaderAwayMs = 1_500;
 export interface LostNodeOptions extends Omit<Awaited, "until"> {
   readonly checker: ReplicaChecker;
   readonly report: (violation: string) => void;
+  /** Called for each node that is still offline at the end, which can only be a node whose disk was replaced. */
+  readonly giveUp: (nodeId: number) => Promise<unknown>;
 }
 
 /**
@@ -56,6 +58,8 @@ export async function loseNode(
         until: ({ nodes }) => nodes.some((node) => node.nodeId === nodeId && node.liveness === livenessLive),
       });
       if (!isLive.isReached) report(`${host.name} was started again and is not live`);
+      for (const node of isLive.latest?.nodes ?? [])
+        if (node.liveness === livenessDead) await options.giveUp(node.nodeId);
       const { isReached, latest } = await awaitStatus(world, {
         ...options,
         until: ({ chunks }) => chunks?.over === 0n && chunks.under === 0n && chunks.missing === 0n,

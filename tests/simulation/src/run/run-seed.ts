@@ -179,7 +179,9 @@ class SeedRun {
     if (shortage !== undefined) this.report(`not every chunk got its full number of replicas back: ${shortage}`);
     if (this.#shape.losesNode) {
       const report = (violation: string): void => this.report(violation);
-      const lost = await loseNode(world, this.#cluster, { ...calm, report });
+      const giveUp = async (nodeId: number) =>
+        this.#archivist && this.#settle("giving up a node", this.#archivist.giveUp(nodeId));
+      const lost = await loseNode(world, this.#cluster, { ...calm, report, giveUp });
       const readings = Promise.all([...clients.map((client) => client.verifyAll()), this.#archivist?.verifyAll()]);
       await this.#settle("reading everything back without the node", readings);
       await lost.bringBack();

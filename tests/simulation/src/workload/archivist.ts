@@ -106,6 +106,12 @@ export class Archivist {
     } else await this.#verify(name, bytes);
   }
 
+  /** Marks a node that will not return as failed. Until then, the members of stripes keep their surplus replicas. */
+  async giveUp(nodeId: number): Promise<void> {
+    const command = create(FleetCommandSchema, { command: { case: "failNode", value: { nodeId } } });
+    await new PatientCaller(this.#deps).call(({ fleet }, scope) => fleet.change(this.#caller, command, scope));
+  }
+
   /** The class is refused if too many nodes are being drained, which is legitimate. */
   async #setClass(storageClass: string): Promise<void> {
     const command = create(FleetCommandSchema, {
