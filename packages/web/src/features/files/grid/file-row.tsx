@@ -68,10 +68,10 @@ export const FileRow = memo(function FileRow(props: FileRowProps) {
       </div>
       {showsAuthor && (
         <div role="gridcell" className={styles["who"]}>
-          <Suspense>{entry.changedBy && <AuthorName author={entry.changedBy} />}</Suspense>
+          <Suspense>{entry.changedBy && <AuthorName author={entry.changedBy} atMs={entry.arrivedAtMs} />}</Suspense>
         </div>
       )}
-      <WhenCell entry={entry} atMs={info?.atMs ?? (showsAuthor ? entry.arrivedAtMs : entry.modifiedAtMs)} />
+      <WhenCell entry={entry} atMs={info?.atMs ?? entry.modifiedAtMs} />
       <div role="gridcell" className={styles["size"]}>
         {sizeText(entry, info)}
         {info?.share !== undefined && <i style={{ width: `${info.share * 100}%`, ...kindColour(kindOf(entry)) }} />}

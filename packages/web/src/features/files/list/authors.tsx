@@ -2,10 +2,12 @@
 import { ProfileKind, type Author } from "@holdfast/proto/model/v1/model";
 import { ChevronDown } from "lucide-react";
 import { useEffect, useTransition, type ReactNode } from "react";
+import { formatMoment, formatWhen } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { nameOf } from "../../../lib/profile-words.ts";
 import { Avatar } from "../../../ui/avatar.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import { openMenu } from "../../../ui/overlay-store.ts";
 import styles from "./authors.module.css";
 import { entriesOf, folderPages, setFolderPages, useDrive } from "../drive-store.ts";
@@ -21,14 +23,18 @@ function authorName(author: Author): string {
   return nameOf(author.userId === 0n ? undefined : author);
 }
 
-/** The contents of the "Changed by" cell. */
-export function AuthorName({ author }: { readonly author: Author }): ReactNode {
+/** The contents of the "Changed by" cell. `atMs` is the time of the upload. */
+export function AuthorName({ author, atMs }: { readonly author: Author; readonly atMs: number }): ReactNode {
+  const nowMs = useNow();
   return (
     <span className={styles["author"]} title={author.email}>
       {author.userId !== 0n && (
         <Avatar profile={{ ...author, id: author.userId, kind: ProfileKind.PERSON }} sizePx={22} />
       )}
-      <bdi>{authorName({ ...author, isGuest: false })}</bdi>
+      <div>
+        <bdi>{authorName({ ...author, isGuest: false })}</bdi>
+        <time title={formatMoment(atMs)}>{formatWhen(atMs, nowMs)}</time>
+      </div>
       {/* The label is separate from the name, because a long name is cut off. */}
       {author.isGuest && <small>{t("Guest")}</small>}
     </span>

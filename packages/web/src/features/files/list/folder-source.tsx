@@ -44,10 +44,7 @@ export function useFolderSource(folderId: number): RowSource {
   const showsAuthors = useDrive(({ ancestors }) =>
     entriesOf([folderId, ...(ancestors.get(folderId) ?? [])]).some(({ role, isShared }) => role ?? isShared),
   );
-  const filter = useMemo(
-    () => filterOf(chosen, showsAuthors),
-    [chosen.type, chosen.modified, chosen.size, chosen.person, showsAuthors],
-  );
+  const filter = useMemo(() => filterOf(chosen), [chosen.type, chosen.modified, chosen.size, chosen.person]);
   const { isFiltered } = filter;
   const arranged = useArrangedRows(folderId, pages, order, filter);
   const rows = useMemo(() => arranged ?? rowsOfPages(pages), [arranged, pages]);
@@ -93,19 +90,17 @@ export function useFolderSource(folderId: number): RowSource {
 /** The filters of a folder. */
 interface FolderFilter {
   readonly isFiltered: boolean;
-  /** Returns the entries that match, each with the date that the list shows as its `modifiedAtMs`. */
+  /** Returns the entries that match. */
   readonly select: (entries: DriveEntry[]) => DriveEntry[];
 }
 
-function filterOf(chosen: ChosenFilters, showsAuthors: boolean): FolderFilter {
+function filterOf(chosen: ChosenFilters): FolderFilter {
   const conditions = conditionsOf(chosen, nowMs());
   const { person } = chosen;
   return {
     isFiltered: (conditions ?? person) !== undefined,
     select: (entries) =>
-      entries
-        .map((entry) => (showsAuthors ? { ...entry, modifiedAtMs: entry.arrivedAtMs } : entry))
-        .filter((entry) => fits(entry, conditions) && (person === undefined || authorIdOf(entry) === person)),
+      entries.filter((entry) => fits(entry, conditions) && (person === undefined || authorIdOf(entry) === person)),
   };
 }
 

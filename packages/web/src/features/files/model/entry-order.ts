@@ -31,7 +31,7 @@ export function comparisonOf({ by, isDescending }: EntryOrder): (left: DriveEntr
   const difference = (left: DriveEntry, right: DriveEntry): number => {
     if (by === "modified") return left.modifiedAtMs - right.modifiedAtMs;
     if (by === "size") return left.sizeBytes - right.sizeBytes;
-    if (by === "author") return authorKey(left).localeCompare(authorKey(right));
+    if (by === "author") return authorKey(left).localeCompare(authorKey(right)) || right.arrivedAtMs - left.arrivedAtMs;
     if (by === "kind") return kindOf(left).localeCompare(kindOf(right), "en");
     return compareEntries(left, right);
   };
