@@ -26,6 +26,7 @@ import { measureNoisyNeighbour } from "./noisy-neighbour/noisy-neighbour.ts";
 import { measureOffsite } from "./offsite/offsite.ts";
 import { printReport } from "./report.ts";
 import { measureRewind, type RewindPart, rewindParts } from "./rewind/rewind.ts";
+import { measureLongestPause } from "./scale/longest-pause.ts";
 import { measureErasure } from "./versus/erasure.ts";
 import { measureTracing } from "./versus/tracing.ts";
 import { measureVersus, type VersusOptions } from "./versus/versus.ts";
@@ -74,6 +75,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       folder,
       profiles,
     }),
+  "longest-pause": () => measureLongestPause(Math.min(1, numberOf(values.scale, "scale"))),
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
   "search-inside": () => measureSearchInside(numberOf(values.documents, "documents")),
   "search-quality": ({ folder = searchFolder }) => measureSearchQuality(folder),
@@ -177,7 +179,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" uses only the first
@@ -339,6 +341,7 @@ const options: BenchOptions = {
  * programs.
  */
 const rare = [
+  "longest-pause",
   "noisy-neighbour",
   "scale",
   "erasure",

@@ -84,6 +84,8 @@ const webReasons = [
   "LinkSuspended",
   /** Object Lock protects a version that the request would delete or change. */
   "ObjectLock",
+  /** Another attempt with the same request id was refused, so the request needs a new id. */
+  "RefusedEarlier",
 ] as const;
 
 /** The reasons for `unavailable` errors. */

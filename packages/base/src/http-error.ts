@@ -1,4 +1,4 @@
-import { errorKinds, HoldfastError, type ErrorKind } from "./errors.ts";
+import { errorKinds, errorReasonOf, HoldfastError, type ErrorKind } from "./errors.ts";
 import { parseObject } from "./json-object.ts";
 
 const kindByStatus: Readonly<Record<number, ErrorKind>> = {
@@ -26,12 +26,12 @@ const kindByStatus: Readonly<Record<number, ErrorKind>> = {
  * was lost.
  */
 export function errorFromHttp(status: number, body: string): HoldfastError {
-  const { kind, message, requestId } = parseObject(body) ?? {};
+  const { kind, message, reason, requestId } = parseObject(body) ?? {};
   const sentKind = errorKinds.find((known) => known === kind);
   const defaultMessage = status === 0 ? "The connection was lost." : `The server responded with status ${status}.`;
   return new HoldfastError(
     sentKind ?? kindByStatus[status] ?? (status >= 500 ? "unavailable" : "invalidArgument"),
     typeof message === "string" ? message : defaultMessage,
-    typeof requestId === "string" ? { requestId } : {},
+    { reason: errorReasonOf(String(reason)), ...(typeof requestId === "string" && { requestId }) },
   );
 }

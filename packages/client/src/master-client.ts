@@ -177,8 +177,8 @@ async function isLeading(network: Network, address: string): Promise<boolean> {
 }
 
 function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {
-  const { requestId, actor, principal, comparison } = options;
-  return create(ExecuteRequestSchema, { requestId, actor, principal, comparison, command: { command } });
+  const { requestId, hasClientId, actor, principal, comparison } = options;
+  return create(ExecuteRequestSchema, { requestId, hasClientId, actor, principal, comparison, command: { command } });
 }
 
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {

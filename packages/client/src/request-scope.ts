@@ -6,6 +6,8 @@ import type { Timer, Timers } from "@holdfast/runtime";
 export interface RequestScope {
   /** 32 random hex digits, sent with every call for this request. */
   readonly requestId: string;
+  /** Set if the client chose `requestId`, so that other gateways may have copies of the request (ADR 118). */
+  readonly hasClientId?: boolean | undefined;
   /** Aborts when the caller no longer needs the result. */
   readonly signal: AbortSignal;
   /** The client whose turn a read waits for if chunks have to be decoded. By default, it is the cluster's own work. */

@@ -324,11 +324,6 @@ export function changesAccess(tables: TableReader, event: DomainEvent): boolean 
   return typeof rule === "function" ? rule(event, tables) : rule === true;
 }
 
-/** Whether an accepted command needs a log entry even if it has no events. */
-export function alwaysStoresOutcome(command: DomainCommand): boolean {
-  return rulesOfCommand(command).alwaysStoresOutcome === true;
-}
-
 /** Whether a command is refused while the disk of the leading master is nearly full. */
 export function isRefusedOnFullDisk(tables: TableReader, command: DomainCommand): boolean {
   const { onFullDisk } = rulesOfCommand(command);

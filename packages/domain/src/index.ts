@@ -1,6 +1,5 @@
 export { decodeBatch, encodeBatch } from "./event-codec/event-codec.ts";
 export {
-  alwaysStoresOutcome,
   answerQuery,
   applyEventRules,
   changesAccess,

@@ -169,6 +169,7 @@ function prefixesOf(tables: readonly { readonly tag: number }[], families: reado
  */
 export function journalling(tables: Tables, context: EvolveContext): Tables {
   return {
+    meter: tables.meter,
     get: (table, key) => tables.get(table, key),
     set(table, key, value) {
       const watched = watchedProperties.get(table.tag);

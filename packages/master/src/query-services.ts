@@ -1,7 +1,7 @@
 import { HoldfastError, phrase } from "@holdfast/base";
 import { freeBytesAmong, placementNodes, roomForUploads, unreadableSets } from "@holdfast/domain/cluster";
 import { clusterTable } from "@holdfast/domain/kernel";
-import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { readerOf, StepMeter, type TableReader } from "@holdfast/domain/store";
 import type { ServedService } from "@holdfast/rpc";
 import { readProgress } from "./application/fold-entry.ts";
 import type { ClockComparison } from "./clocks/clock-comparison.ts";
@@ -73,6 +73,7 @@ function queryService(core: Core, deps: QueryDeps & MasterViews, clusterStatus: 
   return createQueryService({
     ...core,
     ...deps,
+    meter: new StepMeter(),
     snapshots: deps.listings,
     machine: ports.clock,
     // A follower hears nothing from the nodes. It relies on the log, which says which nodes are offline.

@@ -1,8 +1,7 @@
 import { blobPart } from "../store/key-codec.ts";
 import { blob, flag, later, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
-import { orderedFamily, orderedRank, type OrderedSet } from "../store/ordered-index.ts";
+import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
-import { oldestFirstKey } from "../store/time-key.ts";
 import { hasExpired } from "./expiry.ts";
 import { accessEpochField, type Credential } from "./suspension.ts";
 
@@ -74,12 +73,6 @@ export function appPasswordsSet(userId: number): OrderedSet {
 
 /** The app passwords with a `pinnedAtMs`. Each key is that date and the password's hash, by `oldestFirstKey`. */
 export const pinnedMomentsSet: OrderedSet = { family: orderedFamily.pinnedMoments, group: 0 };
-
-/** Returns whether an app password is pinned to a date that is later than `afterMs` and not later than `throughMs`. */
-export function hasPinnedMoment(tables: TableReader, afterMs: number, throughMs: number): boolean {
-  const countThrough = (dateMs: number) => orderedRank(tables, pinnedMomentsSet, oldestFirstKey(dateMs + 1, 0));
-  return countThrough(throughMs) > countThrough(afterMs);
-}
 
 /** The additional fields of each S3 key. Rows have the same table key as in `appPasswordTable`. */
 export const s3KeyTable = defineTable({

@@ -1,8 +1,10 @@
 import { compareBytes } from "@holdfast/base";
+import type { Meter } from "../store/step-meter.ts";
 import type { ChangedRow, Derivation, Derive } from "./derived-value.ts";
 import { progressTable } from "./state.ts";
-import { tableKey, type ByteView, type TableReader } from "../store/tables.ts";
+import { decodeRow, tableKey, type ByteView, type TableReader } from "../store/tables.ts";
 import { keyText, layeredRead } from "../store/write-buffer.ts";
+import type { Slices } from "./feature.ts";
 
 /** A row from which a value was computed. */
 interface Source extends Pick<ChangedRow, "table" | "key"> {
@@ -11,8 +13,20 @@ interface Source extends Pick<ChangedRow, "table" | "key"> {
   bytes: Uint8Array | undefined;
 }
 
+/** A source row that has changed, with its new bytes. */
+interface Change extends ChangedRow {
+  readonly source: Source;
+  readonly bytes: Uint8Array | undefined;
+}
+
+/** The tables of a query. */
+interface Rows {
+  readonly view: ByteView;
+  readonly meter: Meter;
+}
+
 interface Kept {
-  value: unknown;
+  readonly value: unknown;
   readonly sources: Map<string, Source>;
   /** The progress row at the last check. The store returns the same array until the next log entry is applied. */
   progress: Uint8Array | undefined;
@@ -22,6 +36,10 @@ interface Kept {
 const defaultRowsMin = 100;
 /** The maximum number of source rows of all values. With its part of the value, each row uses about 600 bytes. */
 const rowsMax = 40_000;
+/** If more rows than this have changed, the value is computed again, because an update cannot pause. */
+const changesMax = 500;
+/** The cost of comparing a row, which is not decoded. */
+const comparisonCost = 1 / 4;
 
 /**
  * Keeps derived values between queries. Before a value is used again, the bytes of all its source rows are compared
@@ -39,8 +57,8 @@ export class DerivedValues {
   }
 
   /** Returns the `derive` function for a query that reads `view`. */
-  on(view: ByteView): Derive {
-    return (derivation) => this.#derive(view, derivation);
+  on(view: ByteView, meter: Meter): Derive {
+    return (derivation) => this.#derive({ view, meter }, derivation);
   }
 
   /** Frees the memory of all values. */
@@ -48,29 +66,37 @@ export class DerivedValues {
     this.#kept.clear();
   }
 
-  *#derive<T>(view: ByteView, derivation: Derivation<T>): Generator<undefined, T, undefined> {
-    const { name } = derivation;
-    const known = this.#kept.get(name);
-    // The value is removed first, so that it is not left half updated if a read fails.
-    this.#kept.delete(name);
-    if (known !== undefined && this.#refresh(view, derivation, known)) {
-      this.#kept.set(name, known);
-      return known.value as T;
-    }
+  *#derive<T>(rows: Rows, derivation: Derivation<T>): Slices<T> {
+    const progress = rows.view.get(this.#progressKey);
+    const refreshed = yield* this.#refresh(rows, derivation, progress);
+    if (refreshed !== undefined) return refreshed;
     const sources = new Map<string, Source>();
-    const value = yield* derivation.compute(recording(view, sources));
-    if (sources.size >= this.#rowsMin) this.#keep(name, { value, sources, progress: view.get(this.#progressKey) });
+    const value = yield* derivation.compute(recording(rows, sources));
+    if (sources.size >= this.#rowsMin) this.#keep(derivation.name, { value, sources, progress });
     return value;
   }
 
-  /** Brings a value up to date, and returns whether that was possible. */
-  #refresh<T>(view: ByteView, derivation: Derivation<T>, kept: Kept): boolean {
-    const progress = view.get(this.#progressKey);
-    if (progress !== undefined && progress === kept.progress) return true;
-    kept.progress = progress;
-    const changes = takeChanges(view, kept.sources);
-    if (changes.length > 0) kept.value = derivation.update(recording(view, kept.sources), kept.value as T, changes);
-    return kept.value !== undefined;
+  /** Brings a kept value up to date and returns it. Returns undefined if the value must be computed. */
+  *#refresh<T>(rows: Rows, derivation: Derivation<T>, progress: Kept["progress"]): Slices<T | undefined> {
+    const { name } = derivation;
+    const kept = this.#kept.get(name);
+    if (kept === undefined) return undefined;
+    const { sources } = kept;
+    const changes = progress !== undefined && progress === kept.progress ? [] : yield* findChanges(rows, sources);
+    // Another query may have updated the sources during the comparison.
+    if (this.#kept.get(name) !== kept) return undefined;
+    // The value is removed first, so that it is not left half updated if a read fails.
+    this.#kept.delete(name);
+    if (changes.length > changesMax) return undefined;
+    if (changes.length === 0) {
+      kept.progress = progress;
+      this.#kept.set(name, kept);
+      return kept.value as T;
+    }
+    for (const { source, bytes } of changes) source.bytes = bytes;
+    const value = derivation.update(recording(rows, sources), kept.value as T, changes);
+    if (value !== undefined) this.#kept.set(name, { value, sources, progress });
+    return value;
   }
 
   #keep(name: string, kept: Kept): void {
@@ -85,36 +111,40 @@ export class DerivedValues {
 }
 
 /** Returns a reader that adds every row that it reads to `sources`, including rows that do not exist. */
-function recording(view: ByteView, sources: Map<string, Source>): TableReader {
+function recording({ view, meter }: Rows, sources: Map<string, Source>): TableReader {
   const read = layeredRead(view);
   return {
+    meter,
     get(table, key) {
       const storedKey = tableKey(table, key);
       const text = keyText(storedKey);
       const bytes = read(text, storedKey);
       sources.set(text, { table: table as unknown as Source["table"], key, storedKey, text, bytes });
-      return bytes === undefined ? undefined : table.value.decode(bytes);
+      return decodeRow(table, bytes, meter);
     },
   };
 }
 
-/** Returns the source rows that differ in `view`, and records their new bytes. */
-function takeChanges(view: ByteView, sources: ReadonlyMap<string, Source>): ChangedRow[] {
+/** Returns the source rows that differ in `view`. */
+function* findChanges({ view, meter }: Rows, sources: ReadonlyMap<string, Source>): Slices<readonly Change[]> {
   const read = layeredRead(view);
-  const changes: ChangedRow[] = [];
+  const changes: Change[] = [];
   for (const source of sources.values()) {
-    const before = source.bytes;
-    const after = read(source.text, source.storedKey);
-    if (after === before) continue;
-    source.bytes = after;
-    if (before !== undefined && after !== undefined && compareBytes(before, after) === 0) continue;
-    const { table, key } = source;
-    changes.push({
-      table,
-      key,
-      before: before && table.value.decode(before),
-      after: after && table.value.decode(after),
-    });
+    meter.charge(comparisonCost);
+    if (meter.isSliceFull()) yield;
+    const { table, key, bytes: former } = source;
+    const bytes = read(source.text, source.storedKey);
+    if (bytes === former) continue;
+    if (former !== undefined && bytes !== undefined && compareBytes(former, bytes) === 0) source.bytes = bytes;
+    else
+      changes.push({
+        source,
+        bytes,
+        table,
+        key,
+        before: decodeRow(table, former, meter),
+        after: decodeRow(table, bytes, meter),
+      });
   }
   return changes;
 }

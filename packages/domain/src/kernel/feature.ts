@@ -72,11 +72,6 @@ export interface CommandRules<C, R extends Resources> {
   readonly onFullDisk: OnFullDisk | ((command: C, tables: TableReader) => OnFullDisk);
   /** Set this to accept the command from a principal that reads the past. It must not change any files. */
   readonly allowsPast?: true;
-  /**
-   * Set this to store the outcome even if there is nothing to change. A copy of the request that another gateway sends
-   * later is then recognised as a retry, and cannot delete data or give access back (ADR 118).
-   */
-  readonly alwaysStoresOutcome?: true;
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
   /**
@@ -231,8 +226,8 @@ export interface FileMessage {
 export interface QueryRules<Q, A, R extends Resources> {
   readonly access: (request: Q) => R;
   /**
-   * Answers the query, or throws a `HoldfastError` to refuse it. For a long computation, return a generator that yields
-   * regularly so that other work can run. A generator reads from a snapshot, so its answer is still consistent.
+   * Answers the query, or throws a `HoldfastError` to refuse it. If it handles a list of items, return a generator
+   * that yields for each item. The answer is consistent even if the master pauses the generator.
    */
   readonly answer: (
     tables: TableReader,
@@ -248,7 +243,7 @@ export interface PastQueryRules<Q, A, R extends Resources> extends Pick<QueryRul
   readonly access: (request: Q, nowMs: number) => R;
 }
 
-/** A long computation that yields between its slices. */
+/** A long computation. It yields wherever it can be paused, and `StepMeter` decides whether it is. */
 export type Slices<T> = Generator<undefined, T, undefined>;
 
 /** The declaration of a background task on the leader. A pure function finds the work and returns its events. */

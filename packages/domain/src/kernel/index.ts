@@ -70,3 +70,4 @@ export {
   usersTable,
   type UserRecord,
 } from "./users.ts";
+export { mapInSlices } from "./sequences.ts";

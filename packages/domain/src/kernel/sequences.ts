@@ -21,3 +21,25 @@ export function findFirst<T>(items: Iterable<T>, test: (item: T) => boolean): T 
   for (const item of items) if (test(item)) return item;
   return undefined;
 }
+
+/** Converts the items of a query, which can be paused before each of them. Undefined results are omitted. */
+export function* mapInSlices<T, R>(
+  items: Iterable<T>,
+  convert: (item: T) => R | undefined,
+): Generator<undefined, R[], undefined> {
+  const results: R[] = [];
+  for (const item of items) {
+    yield;
+    const result = convert(item);
+    if (result !== undefined) results.push(result);
+  }
+  return results;
+}
+
+/** Runs a computation without pauses, for a decision that shares it with a query. */
+export function inOneStep<T>(slices: Generator<undefined, T, undefined>): T {
+  for (;;) {
+    const slice = slices.next();
+    if (slice.done === true) return slice.value;
+  }
+}

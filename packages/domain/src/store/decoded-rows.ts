@@ -1,5 +1,6 @@
 import { assert } from "@holdfast/base";
-import type { Table, TableReader, Tables } from "./tables.ts";
+import { cachedRowCost, StepMeter, type Meter } from "./step-meter.ts";
+import { readerOf, type ByteView, type Table, type TableReader, type Tables } from "./tables.ts";
 
 interface Row<K extends readonly unknown[], V> {
   readonly table: Table<K, V>;
@@ -18,12 +19,14 @@ type RowsByPart = Map<unknown, AnyRow | RowsByPart>;
  * tables must not change while the cache is in use.
  */
 export class DecodedRows implements Tables {
+  readonly meter: Meter;
   readonly #below: Tables;
   readonly #rowsByTag: RowsByPart[] = [];
   readonly #changed = new Set<AnyRow>();
   #readCount = 0;
 
   constructor(below: Tables) {
+    this.meter = below.meter;
     this.#below = below;
   }
 
@@ -64,6 +67,7 @@ export class DecodedRows implements Tables {
   }
 
   #row<K extends readonly unknown[], V>(table: Table<K, V>, key: K, isRead: boolean): AnyRow {
+    this.meter.charge(cachedRowCost);
     let rows = this.#rowsByTag[table.tag] ?? (new Map() as RowsByPart);
     this.#rowsByTag[table.tag] = rows;
     for (let position = 0; position < key.length - 1; position++) {
@@ -91,7 +95,7 @@ export function decodingOnce(tables: TableReader): TableReader {
 
 /** Wraps a reader in the `Tables` interface, for a cache that is never flushed. Any write fails an assertion. */
 export function readOnly(tables: TableReader): Tables {
-  return { get: (table, key) => tables.get(table, key), set: neverWritten, delete: neverWritten };
+  return { meter: tables.meter, get: (table, key) => tables.get(table, key), set: neverWritten, delete: neverWritten };
 }
 
 function neverWritten(): void {
@@ -104,4 +108,9 @@ function neverWritten(): void {
  */
 function comparable(part: unknown): unknown {
   return part instanceof Uint8Array ? part.join() : part;
+}
+
+/** Returns the tables for one step of background work that only reads, such as a controller's search for work. */
+export function stepReader(view: ByteView): TableReader {
+  return decodingOnce(readerOf(view, new StepMeter()));
 }

@@ -1,4 +1,4 @@
-export { DecodedRows, decodingOnce } from "./decoded-rows.ts";
+export { DecodedRows, decodingOnce, stepReader } from "./decoded-rows.ts";
 export { idPart, uint8Part } from "./key-codec.ts";
 export {
   idsIn,
@@ -13,6 +13,7 @@ export {
   orderedRemove,
   type OrderedSet,
 } from "./ordered-index.ts";
+export { stepBudget, StepMeter, type Meter } from "./step-meter.ts";
 export {
   defineTable,
   isDerivedKey,

@@ -1,5 +1,6 @@
 import { assert, ByteReader, ByteWriter } from "@holdfast/base";
 import type { KeyPart } from "./key-codec.ts";
+import { unmetered, type Meter } from "./step-meter.ts";
 import type { ValueCodec } from "./value-codec.ts";
 
 /**
@@ -31,6 +32,8 @@ export interface Table<K extends readonly unknown[], V> {
   readonly tag: number;
   readonly keyParts: { readonly [I in keyof K]: KeyPart<K[I]> };
   readonly value: ValueCodec<V>;
+  /** The number of bytes that cost as much as one more row. Lower it if the rows are slow to decode. */
+  readonly bytesPerCost?: number;
 }
 
 /** The first tag of the tables that contain derived rows. Masters do not compare these rows with each other. */
@@ -91,6 +94,7 @@ export function parseTableKey<K extends readonly unknown[], V>(table: Table<K, V
 
 /** Typed read access, used by `decide` and queries. */
 export interface TableReader {
+  readonly meter: Meter;
   get<K extends readonly unknown[], V>(table: Table<K, V>, key: K): V | undefined;
 }
 
@@ -100,21 +104,35 @@ export interface Tables extends TableReader {
   delete<K extends readonly unknown[], V>(table: Table<K, V>, key: K): void;
 }
 
+const defaultBytesPerCost = 1024;
+
+/** Charges a row to the meter, and then decodes it. */
+export function decodeRow<K extends readonly unknown[], V>(
+  table: Table<K, V>,
+  bytes: Uint8Array | undefined,
+  meter: Meter,
+): V | undefined {
+  meter.charge(1 + (bytes?.length ?? 0) / (table.bytesPerCost ?? defaultBytesPerCost));
+  return bytes === undefined ? undefined : table.value.decode(bytes);
+}
+
 /** Returns typed read access to a byte view. */
-export function readerOf(view: ByteView): TableReader {
-  return {
-    get: (table, key) => {
-      const bytes = view.get(tableKey(table, key));
-      return bytes === undefined ? undefined : table.value.decode(bytes);
-    },
-  };
+export function readerOf(view: ByteView, meter = unmetered): TableReader {
+  return { meter, get: (table, key) => decodeRow(table, view.get(tableKey(table, key)), meter) };
 }
 
 /** Returns typed read and write access to a byte view. */
-export function tablesOf(view: MutableByteView): Tables {
+export function tablesOf(view: MutableByteView, meter = unmetered): Tables {
   return {
-    ...readerOf(view),
-    set: (table, key, value) => view.set(tableKey(table, key), table.value.encode(value)),
-    delete: (table, key) => view.delete(tableKey(table, key)),
+    ...readerOf(view, meter),
+    set(table, key, value) {
+      const bytes = table.value.encode(value);
+      meter.charge(1 + bytes.length / defaultBytesPerCost);
+      view.set(tableKey(table, key), bytes);
+    },
+    delete(table, key) {
+      meter.charge(1);
+      view.delete(tableKey(table, key));
+    },
   };
 }

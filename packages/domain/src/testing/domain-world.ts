@@ -92,7 +92,7 @@ export class DomainWorld {
     const context = { index: BigInt(this.index), ...time, rankPlaces: () => [], freeBytes: () => 0 };
     const slices = answerQuery(this.tables, { method, request }, principal, {
       ...context,
-      derive: this.derived.on(this.view),
+      derive: this.derived.on(this.view, this.tables.meter),
     });
     for (let slice = slices.next(); ; slice = slices.next())
       if (slice.done === true) return slice.value as MessageShape<QueryMethod<K>["output"]>;

@@ -24,6 +24,7 @@ import { writeLifecycle } from "./buckets/lifecycles.ts";
 import { isPending, markPending, ownerOf, resolveOwnerId } from "./entries/new-owners.ts";
 import { forgetPlaces, recordPlace } from "./places/places.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "./access/share-indexes.ts";
+import { forgetRuleWeight } from "./buckets/nested-rules.ts";
 import { addNestedFolders, addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "./usage/sums.ts";
 import { versionsOf } from "./versions/versions.ts";
 
@@ -72,6 +73,7 @@ export function deleteEntryRows(tables: Tables, entryId: number): void {
   if (entryOf(tables, entryId).hasLifecycle === true) writeLifecycle(tables, entryId, undefined);
   if (kind === entryKind.folder) {
     forgetHeight(tables, entryId);
+    forgetRuleWeight(tables, entryId);
     forgetFolderClass(tables, entryId);
   }
   tables.delete(entryTable, [entryId]);

@@ -2,7 +2,10 @@ import type { Defect } from "@holdfast/tests-defects";
 
 const domain = "packages/domain/src";
 
-/** Faults that hostile accounts could once exploit. `hostile-accounts.defect.test.ts` must find each of them. */
+/**
+ * Faults that hostile accounts could once exploit. `hostile-accounts.defect.test.ts` or the master's
+ * `step-budget.defect.test.ts` must find each of them.
+ */
 export const hostileDefects: readonly Defect[] = [
   {
     name: "moveIgnoresSubtreeHeight",
@@ -21,6 +24,16 @@ export const hostileDefects: readonly Defect[] = [
         file: `${domain}/changes/entries/transient-entries.ts`,
         find: "atMs - createdAtMs <= saveDurationMsMax",
         replace: "true",
+      },
+    ],
+  },
+  {
+    name: "nestedRulesAreUnlimited",
+    patches: [
+      {
+        file: `${domain}/s3/lifecycle/decide.ts`,
+        find: "checkRulesFit(tables, entryId, bucket.ancestorIds, weight)",
+        replace: "undefined",
       },
     ],
   },

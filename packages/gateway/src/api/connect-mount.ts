@@ -11,7 +11,7 @@ import { gatewaysHeader, HoldfastError, ignoreHoldfastError, must } from "@holdf
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
-import { parseRequestId } from "../fs/request-id.ts";
+import { parseRequestId, withClientRequestId } from "../fs/request-id.ts";
 import { compressedBytesMin, isPlainUnary, serveUnary } from "../http/connect-unary.ts";
 import { logUnexpected, sendError } from "../http/error-response.ts";
 import { chargeForBody, header, type Exchange } from "../http/exchange.ts";
@@ -169,7 +169,7 @@ function handle({ gateway }: ConnectDeps, call: IncomingCall, caller: Caller | u
   const { exchange, served, request, signal } = call;
   const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
   const { span, actionId } = exchange.scope;
-  const scope = { requestId: ownId ?? exchange.info.requestId, signal, span, actionId };
+  const scope = withClientRequestId({ requestId: exchange.info.requestId, signal, span, actionId }, ownId);
   return served.handle(request, new Call(gateway, caller, scope, exchange));
 }
 

@@ -1,7 +1,7 @@
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { PutFilesRequest, SmallFile } from "@holdfast/proto/drive/v1/drive";
 import { once } from "../fs/limits/incoming-bytes.ts";
-import { parseRequestId } from "../fs/request-id.ts";
+import { parseRequestId, withClientRequestId } from "../fs/request-id.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
 import type { Call } from "./call.ts";
 import { errorDetailOf } from "./connect-errors.ts";
@@ -18,8 +18,7 @@ export async function putFiles({ files, folders }: PutFilesRequest, { gateway, c
       "invalidArgument",
       `A request can contain at most ${itemsMax} files and folders, and each needs its own request id. Nothing was stored.`,
     );
-  const filesAt = (position: number) =>
-    gateway.files(caller, { ...scope, requestId: must(requestIds[position], "each item has a request id") });
+  const filesAt = (position: number) => gateway.files(caller, withClientRequestId(scope, requestIds[position]));
   // A refused item gets an error as its result, and the other items are still stored.
   const refusalOf = (error: unknown) => {
     if (!isHoldfastError(error)) throw error;

@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { HoldfastError, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
+import type { RequestScope } from "./ports.ts";
 
 /**
  * Parses the request id that a client uses for all its retries: 32 hex digits or a UUID. Returns undefined if the
@@ -24,4 +25,9 @@ export function derivedRequestId(text: string): string {
 /** Returns a random request id. */
 export function newRequestId(random: Random): string {
   return toHex(random.bytes(16));
+}
+
+/** Returns the scope for a request whose client may have chosen the request id, so that it can send retries. */
+export function withClientRequestId(scope: RequestScope, requestId: string | undefined): RequestScope {
+  return requestId === undefined ? scope : { ...scope, requestId, hasClientId: true };
 }

@@ -45,7 +45,7 @@ export class Requester {
    * deduplicated, if the client retries its request.
    */
   withNewId(random: Random): Requester {
-    return this.with({ requestId: newRequestId(random) });
+    return this.with({ requestId: newRequestId(random), hasClientId: false });
   }
 
   /**
@@ -80,9 +80,10 @@ export class Requester {
 
 /** Returns the options for a command that is sent on behalf of a caller. */
 export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
-  const { requestId, signal, retryForMs, span } = scope;
+  const { requestId, hasClientId, signal, retryForMs, span } = scope;
   return {
     requestId: ownRequestId(caller, requestId),
+    hasClientId,
     signal,
     retryForMs,
     span,

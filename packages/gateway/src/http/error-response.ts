@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import { HoldfastError, phrase, stackOf, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, phrase, stackOf, webReasonOf, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { languageOf, messageIn } from "./language.ts";
 
@@ -60,7 +60,12 @@ export function sendError(response: ServerResponse, thrown: unknown, requestId: 
   const error = outsideError(thrown);
   const status = statusByKind[error.kind];
   if (status === 429 || status === 503) response.setHeader("Retry-After", "1");
-  sendJson(response, status, { kind: error.kind, message: messageIn(languageOf(response.req), error), requestId });
+  sendJson(response, status, {
+    kind: error.kind,
+    message: messageIn(languageOf(response.req), error),
+    reason: webReasonOf(error.reason),
+    requestId,
+  });
 }
 
 const headersOfFiles = [

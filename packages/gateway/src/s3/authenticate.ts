@@ -4,7 +4,7 @@
  */
 import type { S3Key } from "../auth/s3-keys.ts";
 import { clientOf } from "../fs/caller.ts";
-import { derivedRequestId } from "../fs/request-id.ts";
+import { derivedRequestId, withClientRequestId } from "../fs/request-id.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { isReading } from "./routing.ts";
@@ -73,7 +73,7 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
   if (isWrite && caller.access.isReadOnly)
     throw new S3Error("AccessDenied", "This S3 key is read-only. Nothing was changed.");
   const requestId = isWrite ? repeatableIdOf(exchange, accessKeyId, payload) : undefined;
-  const files = gateway.files(caller, requestId === undefined ? scope : { ...scope, requestId });
+  const files = gateway.files(caller, withClientRequestId(scope, requestId));
   const checkCallerAgain = () => findKey(exchange, accessKeyId);
   return { ...exchange, caller, files, payload, checkCallerAgain };
 }

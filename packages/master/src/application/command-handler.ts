@@ -1,20 +1,29 @@
-import { assert, handledElsewhere, HoldfastError, InFlightMap, phrase, type Result } from "@holdfast/base";
+import { assert, handledElsewhere, HoldfastError, InFlightMap, phrase } from "@holdfast/base";
 import { encodeBatch, evolveBatch } from "@holdfast/domain";
 import { findOutcome } from "@holdfast/domain/kernel";
-import type { DecideContext, Decision, EventBatch, ObservedNode, Refusal } from "@holdfast/domain/kernel";
-import { DecodedRows, readerOf, tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/store";
+import type { DecideContext, EventBatch, ObservedNode } from "@holdfast/domain/kernel";
+import {
+  DecodedRows,
+  readerOf,
+  stepBudget,
+  StepMeter,
+  tablesOf,
+  WriteBuffer,
+  type Tables,
+} from "@holdfast/domain/store";
 import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
+import { decodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
 import type { CommitTimes } from "./commit-times.ts";
 import { notLeader, tooBusy } from "./handler-errors.ts";
 import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
+import { answerOf } from "./late-copies.ts";
 import { Overlay } from "./overlay.ts";
 import { isSameRequest, type RequestFingerprint } from "./request-fingerprint.ts";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
-import { needsLogEntry, type Submission, type SubmitResult, type Submitter } from "./submission.ts";
+import type { Submission, SubmitResult, Submitter } from "./submission.ts";
 
 const defaultInFlightBatchesMax = 4096;
 const inFlightBytesMax = 32 * 2 ** 20;
@@ -62,6 +71,7 @@ interface RunningRequest {
 interface Changes {
   readonly buffer: WriteBuffer;
   readonly rows: DecodedRows;
+  readonly meter: StepMeter;
 }
 
 /** The decisions of several commands that will be proposed as one log entry. */
@@ -165,22 +175,22 @@ export class CommandHandler implements Submitter {
     this.checkRoom();
     const context = this.contextFor(submission);
     const changes = this.group ?? this.newChanges();
-    const decided = submission.decide(changes.rows, context);
-    if (!decided.ok || !needsLogEntry(submission, decided.value)) return this.settleWithoutEvents(decided);
-    const { events, outcome, changer } = decided.value;
-    const stored = { ...outcome, requestFingerprint: submission.fingerprint ?? [] };
-    const batch: EventBatch = {
-      requestId: submission.requestId ?? "",
+    // A group is one step. Its caller sends it again, and the commands that are already done then cost nothing.
+    if (changes.meter.cost > stepBudget / 2) throw tooBusy();
+    changes.meter.budget = submission.budget ?? Infinity;
+    const { decided, batch } = answerOf(changes.rows, submission, submission.decide(changes.rows, context));
+    const { atMs, datedAtMs } = context;
+    const place = {
       actor: submission.actor,
-      changer,
-      atMs: context.atMs,
-      ...(context.datedAtMs !== undefined && { datedAtMs: context.datedAtMs }),
-      events,
-      outcome: submission.requestId === undefined ? noBytes : encodeOutcome(stored),
+      atMs,
+      ...(datedAtMs !== undefined && { datedAtMs }),
       sequence: this.nextSequence,
     };
-    const index = await this.propose(batch, changes);
-    return { index, outcome, events };
+    const index = await (batch === undefined ? this.confirmState() : this.propose({ ...batch, ...place }, changes));
+    if (decided.ok) return { index, outcome: decided.value.outcome, events: decided.value.events };
+    this.counts.refused.add();
+    const { kind, message, phrase, reason } = decided.error;
+    throw new HoldfastError(kind, phrase ?? message, { reason });
   }
 
   private enterTerm(): void {
@@ -235,23 +245,20 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Returns the result of a command that was refused or produced no events. The method first waits for the last batch
+   * Returns the log index for an answer that needs no batch of its own. The method first waits for the last batch
    * in flight, because the decision may depend on it. It also has Raft confirm that this master is still the leader.
    * That batch does not prove it, because the followers may have acknowledged it before they elected another leader.
    */
-  private async settleWithoutEvents(decided: Result<Decision, Refusal>): Promise<SubmitResult> {
+  private async confirmState(): Promise<number> {
     const confirmed = this.options.raft.readIndex();
     confirmed.catch(handledElsewhere);
-    const index = Math.max((await this.tail?.done) ?? 0, await confirmed);
-    if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
-    this.counts.refused.add();
-    const { kind, message, phrase, reason } = decided.error;
-    throw new HoldfastError(kind, phrase ?? message, { reason });
+    return Math.max((await this.tail?.done) ?? 0, await confirmed);
   }
 
   private newChanges(): Changes {
     const buffer = new WriteBuffer(this.overlay);
-    return { buffer, rows: new DecodedRows(tablesOf(buffer)) };
+    const meter = new StepMeter();
+    return { buffer, meter, rows: new DecodedRows(tablesOf(buffer, meter)) };
   }
 
   private propose(batch: EventBatch, { buffer, rows }: Changes): Promise<number> {
@@ -287,7 +294,9 @@ export class CommandHandler implements Submitter {
     if (failure !== undefined) throw failure.error;
     const [first, ...furtherOutcomes] = batches;
     assert(first !== undefined, "an empty group is not sent");
-    const batch = { ...first, events: batches.flatMap(({ events }) => events), furtherOutcomes };
+    // The batch that records a refusal has no changer.
+    const changer = batches.find((one) => one.changer !== undefined)?.changer;
+    const batch = { ...first, changer, events: batches.flatMap(({ events }) => events), furtherOutcomes };
     rows.flush();
     const data = encodeWithinLimit(batch);
     this.offerChanges(batch, data, buffer);
@@ -371,8 +380,6 @@ export class CommandHandler implements Submitter {
     }
   }
 }
-
-const noBytes = new Uint8Array(0);
 
 function encodeWithinLimit(batch: EventBatch): Uint8Array {
   const data = encodeBatch(batch);

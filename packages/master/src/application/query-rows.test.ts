@@ -1,5 +1,5 @@
 import { clusterTable, progressTable } from "@holdfast/domain/kernel";
-import { tablesOf } from "@holdfast/domain/store";
+import { StepMeter, tablesOf } from "@holdfast/domain/store";
 import { expect, it } from "vitest";
 import { QueryRows } from "./query-rows.ts";
 
@@ -15,7 +15,7 @@ function setUp() {
     tables.set(clusterTable, [], { clusterId, chunkSizeBytes: 1, replication: 3 });
     tables.set(progressTable, [], { appliedIndex, atMs: 0, stateHash: new Uint8Array(), leadTerm: 1, leadSequence: 1 });
   };
-  const rows = new QueryRows(view);
+  const rows = new QueryRows(view, new StepMeter());
   return { apply, read: () => rows.current().get(clusterTable, []) };
 }
 

@@ -1,4 +1,4 @@
-import type { CommandOutcome, DecideContext, DecideResult, Decision, DomainEvent } from "@holdfast/domain/kernel";
+import type { CommandOutcome, DecideContext, DecideResult, DomainEvent } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { RequestFingerprint } from "./request-fingerprint.ts";
 
@@ -14,10 +14,12 @@ export interface Submission {
    * refused.
    */
   readonly fingerprint?: RequestFingerprint;
-  /** If true, the outcome is committed even if the decision has no events. */
-  readonly alwaysStoresOutcome?: boolean;
+  /** See `ExecuteRequest.has_client_id`. If it is set, the answer is committed even if nothing changes. */
+  readonly hasClientId?: boolean | undefined;
   /** If set, the submission is accepted even while the master refuses all other changes; see `RollbackGuard`. */
   readonly bypassesHold?: true;
+  /** The submission is refused with `tooLarge` if deciding and applying it costs more than this. See `StepMeter`. */
+  readonly budget?: number;
   /** See `EventBatch.actor`. */
   readonly actor: string;
   /**
@@ -60,11 +62,3 @@ export interface AppliedBatch {
  * any read that the listener triggers will see them. The listener must not throw.
  */
 export type AppliedListener = (batch: AppliedBatch) => void;
-
-/**
- * Returns whether a decision must be committed. A request to compare content never is, because the gateway sends the
- * result with the same request id.
- */
-export function needsLogEntry({ alwaysStoresOutcome = false }: Submission, { events, outcome }: Decision): boolean {
-  return events.length > 0 || (alwaysStoresOutcome && outcome.comparison === undefined);
-}

@@ -2,7 +2,7 @@ import { dayMs, isHoldfastError, secondMs } from "@holdfast/base";
 import { evolve, foldersInUse, judgeDecision } from "@holdfast/domain";
 import { lifecycleControllerName } from "@holdfast/domain/kernel";
 import { bucketStep, firstCursor, hasCrowdedBacklog, uploadsStep, type Cursor, type Step } from "@holdfast/domain/s3";
-import { idAtEnd, orderedPageAfter, readerOf, type TableReader } from "@holdfast/domain/store";
+import { idAtEnd, orderedPageAfter, readerOf, stepReader, type TableReader } from "@holdfast/domain/store";
 import { lifecyclesSet, noteDueAtMs, readLifecycleClock } from "@holdfast/domain/tree";
 import type { Timers } from "@holdfast/runtime";
 import { StatelessStepError, submitEvents, type Controller } from "./controller.ts";
@@ -101,7 +101,7 @@ export class LifecycleController implements Controller {
   async #run<C>(find: (tables: TableReader) => Step<C>): Promise<C | undefined> {
     const { submitter, clock, timers } = this.#options;
     const context = { evolve, foldersInUse, judgeDecision };
-    const trial = find(this.#applied);
+    const trial = find(stepReader(this.#options.store));
     let next: C | undefined;
     if (trial.hasWork)
       await submitEvents(submitter, this.name, (tables, { atMs, datedAtMs }) => {

@@ -1,6 +1,6 @@
 import { controllerActor, isHoldfastError, ok } from "@holdfast/base";
 import type { BatchTime, Decision } from "@holdfast/domain/kernel";
-import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { stepReader, type TableReader } from "@holdfast/domain/store";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import { StatelessStepError, type Controller } from "./controller.ts";
@@ -29,10 +29,10 @@ export interface StepControllerOptions {
 export function createStepController(options: StepControllerOptions): Controller {
   const { name, intervalMs, store, submitter, clock, decide, dueAtMs } = options;
   const { hasWork = (tables, atMs) => decide(tables, { atMs }).events.length > 0 } = options;
-  const applied = readerOf(store);
   const work: Controller["step"] = async (isLeading) => {
     while (isLeading()) {
       const nowMs = Math.floor(clock.wallMs());
+      const applied = stepReader(store);
       if (!hasWork(applied, nowMs)) return (dueAtMs?.(applied) ?? untilWoken) - nowMs;
       const result = await submitter.submit({
         actor: controllerActor(name),

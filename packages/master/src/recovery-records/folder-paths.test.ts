@@ -13,7 +13,7 @@ test("the paths of a very deep tree read each folder once, and end at the depth 
     tables.set(entryTable, [id], newRecord(folder, { index: 1, atMs: 1, actor: "" }));
   }
   let readCount = 0;
-  const paths = new FolderPaths({ get: (table, key) => (readCount++, tables.get(table, key)) });
+  const paths = new FolderPaths({ ...tables, get: (table, key) => (readCount++, tables.get(table, key)) });
   for (let id = depth; id > 0; id--) paths.of(id);
   expect(readCount).toBe(depth);
   expect(namesOf(paths.of(3))).toEqual(["2", "3"]);

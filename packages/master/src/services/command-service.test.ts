@@ -55,7 +55,7 @@ describe("command service", () => {
   it("ignores a late copy of a request that found nothing to delete or to give access to", async () => {
     const send = (requestId: string, kind: string, fields: object) => {
       const command = { command: { case: kind, value: { userId: BigInt(userId), ...fields } } };
-      return execute({ requestId, actor: "user:1", command });
+      return execute({ requestId, hasClientId: true, actor: "user:1", command });
     };
     const idOf = async (command: DomainCommand) => BigInt((await master.execute(command)).outcome.userId ?? 0);
     const bobId = await idOf(createUser({ email: "bob@example.org" }));

@@ -11,7 +11,7 @@ import {
   type ClientId,
   type Principal,
 } from "@holdfast/base";
-import { alwaysStoresOutcome, decide, isRefusedOnFullDisk, rulesOfCommand } from "@holdfast/domain";
+import { decide, isRefusedOnFullDisk, rulesOfCommand } from "@holdfast/domain";
 import { nodeByUuidTable } from "@holdfast/domain/cluster";
 import type { InPlacePlan } from "@holdfast/domain/files";
 import type { CommandOutcome, DomainCommand } from "@holdfast/domain/kernel";
@@ -33,6 +33,7 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
+import { budgetOf } from "../application/step-budget.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { mayRevoke, type RevocationTracker } from "../recovery-records/revocations.ts";
@@ -147,8 +148,9 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const result = await submit(options, command, {
       requestId,
       fingerprint: fingerprintOf(command),
-      alwaysStoresOutcome: alwaysStoresOutcome(command),
+      hasClientId: request.hasClientId,
       actor,
+      budget: budgetOf(request.principal),
       decide(tables, context) {
         const decided = decide(tables, command, principal, { ...context, comparison, mayStage });
         if (decided.ok) scheduler.chargeForEvents(clientOfCommand(request), decided.value.events.length);

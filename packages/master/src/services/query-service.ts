@@ -16,7 +16,7 @@ import {
   type RankPlaces,
   type Slices,
 } from "@holdfast/domain/kernel";
-import { readerOf, type ByteView, type TableReader } from "@holdfast/domain/store";
+import { readerOf, type ByteView, type StepMeter, type TableReader } from "@holdfast/domain/store";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -35,9 +35,10 @@ import { serve, type CallContext, type ServedService, type ServiceHandlers } fro
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { findDamagedPack, listSparsePacks } from "../indexes/pack-queries.ts";
-import { QueryRows } from "../application/query-rows.ts";
+import { cachingReader, QueryRows } from "../application/query-rows.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
+import { budgetOf } from "../application/step-budget.ts";
 import { incidentsOf } from "../projections/account-history.ts";
 import { listFileVersions } from "../projections/search/file-versions.ts";
 import { judgeHits } from "../projections/search/judge-hits.ts";
@@ -60,6 +61,8 @@ export interface QueryServiceOptions {
   /** The time that the masters agree on. Leader time, which `clock` gives, can be ahead of it. */
   readonly clusterClock: Pick<Clock, "wallMs">;
   readonly scheduler: ClientScheduler;
+  /** Measures the steps of all queries, which never overlap. */
+  readonly meter: StepMeter;
   readonly snapshots: ListingSnapshots;
   /** This machine's uncorrected clock, which the other masters compare with their own clocks. */
   readonly machine: Pick<Clock, "wallMs">;
@@ -80,6 +83,12 @@ export interface QueryServiceOptions {
   readonly clusterStatus: (signal: AbortSignal) => Promise<GetClusterStatusResponse>;
 }
 
+/** A running query. */
+interface Call extends ScheduledCall {
+  /** The most that one of its steps may cost. */
+  readonly budget: number;
+}
+
 /** The fields that queries have in common. */
 interface Read {
   readonly atLeastIndex?: bigint;
@@ -95,7 +104,10 @@ interface Read {
  */
 export function createQueryService(options: QueryServiceOptions): ServedService {
   const tables = readerOf(options.store);
-  const rows = new QueryRows(options.store);
+  const { meter } = options;
+  const rows = new QueryRows(options.store, meter);
+  // A search reads the present tables in each of its steps, because the index of names has no snapshots.
+  const present: TableReader = { meter, get: (table, key) => rows.current().get(table, key) };
   const declared = Object.fromEntries(
     [...queryRules].map(([method, rules]) => [
       method,
@@ -103,11 +115,12 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         // A listing continues on the snapshot of its first page, even if this master has lost its lease since then.
         const hasSnapshot = request.isListing === true && options.snapshots.has(request.snapshotId);
         if (!hasSnapshot) await untilFresh(options, method, request, context);
-        const call = { client: clientOfPrincipal(request.principal), context };
+        const call = callOf(request, context);
         if (request.isListing === true) return answerListing(options, request, call);
-        const slicesOn = (view: ByteView, on = readerOf(view)) => slicesOf(options, view, on, { method, request });
+        const slicesOn = (view: ByteView, on = cachingReader(view, meter)) =>
+          slicesOf(options, view, on, { method, request });
         const answer =
-          (await options.scheduler.run("step", call, () => slicesOn(options.store, rows.current()).next().value)) ??
+          (await runStep(options, call, () => slicesOn(options.store, rows.current()))).value ??
           (await answerOnSnapshot(options, slicesOn, call));
         if (rules.files !== "none") await markFiles(options, rules.files(answer), call);
         return answer;
@@ -120,11 +133,19 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     ...declared,
     async search(request, context) {
       await catchUp("search", context, request);
-      return answerSearch(options, request, context, (asker) => search(tables, options.names, request, asker));
+      return answerSearch(
+        options,
+        callOf(request, context),
+        asSearcher(present, request, (asker) => search(present, options.names, request, asker)),
+      );
     },
     async judgeHits(request, context) {
       await catchUp("judgeHits", context, request);
-      return answerSearch(options, request, context, (asker) => judgeHits(tables, options.names, request, asker));
+      return answerSearch(
+        options,
+        callOf(request, context),
+        asSearcher(present, request, (asker) => judgeHits(present, options.names, request, asker)),
+      );
     },
     async listFileVersions(request, context) {
       await catchUp("listFileVersions", context);
@@ -162,20 +183,29 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   });
 }
 
+function callOf({ principal }: Read, context: CallContext): Call {
+  return { client: clientOfPrincipal(principal), context, budget: budgetOf(principal) };
+}
+
+/** Waits for the client's turn, and then runs the next slice of the query that `query` returns. */
+function runStep<T>({ scheduler, meter }: QueryServiceOptions, call: Call, query: () => Slices<T>) {
+  return scheduler.run("step", call, () => meter.nextSlice(query(), call.budget));
+}
+
+/** Checks that the sender of a request may search, and then runs the search. */
+function* asSearcher<A>(tables: TableReader, request: Read, slicesFor: (asker: Asker) => Slices<A>): Slices<A> {
+  const principal = principalFromWire(request.principal, request, () => searchAccess);
+  const granted = readsPast(principal) ? needsPresent : grant(tables, principal, searchAccess);
+  if (!granted.ok) throw queryError(granted.error);
+  return yield* slicesFor(granted.value);
+}
+
 async function answerSearch<A extends { readonly entries: readonly FoundEntry[] }>(
   options: QueryServiceOptions,
-  request: Read,
-  context: CallContext,
-  slicesFor: (asker: Asker) => Slices<A>,
+  call: Call,
+  slices: Slices<A>,
 ): Promise<A> {
-  const call = { client: clientOfPrincipal(request.principal), context };
-  const found = await options.scheduler.run("longQuery", call, () => {
-    const principal = principalFromWire(request.principal, request, () => searchAccess);
-    const granted = readsPast(principal) ? needsPresent : grant(readerOf(options.store), principal, searchAccess);
-    if (!granted.ok) throw queryError(granted.error);
-    const slices = slicesFor(granted.value);
-    return inTurns(options, call, () => slices.next());
-  });
+  const found = await options.scheduler.run("longQuery", call, () => inTurns(options, call, () => slices));
   const files = found.entries.map(({ entry }) => entry);
   await markFiles(options, files, call);
   return found;
@@ -185,18 +215,14 @@ async function answerSearch<A extends { readonly entries: readonly FoundEntry[] 
  * Runs a query slice by slice, and waits for the client's turn before each slice. Throws `cancelled` or `tooBusy`, and
  * passes on errors from the query.
  */
-async function inTurns<T>(
-  { scheduler, pause }: QueryServiceOptions,
-  call: ScheduledCall,
-  nextSlice: () => IteratorResult<undefined, T>,
-): Promise<T> {
+async function inTurns<T>(options: QueryServiceOptions, call: Call, query: () => Slices<T>): Promise<T> {
   // The caller may itself be running inside the scheduler, which measures its synchronous work. Without this await, the
   // client would be charged twice for the first slice.
   await Promise.resolve();
   for (;;) {
-    const slice = await scheduler.run("step", call, nextSlice);
+    const slice = await runStep(options, call, query);
     if (slice.done === true) return slice.value;
-    await pause();
+    await options.pause();
     call.context.signal.throwIfAborted();
   }
 }
@@ -205,12 +231,12 @@ async function inTurns<T>(
 async function answerOnSnapshot(
   options: QueryServiceOptions,
   slicesOn: (view: ByteView) => ReturnType<typeof answerQuery>,
-  call: ScheduledCall,
+  call: Call,
 ): Promise<object> {
   return options.scheduler.run("longQuery", call, async () => {
     const snapshot = await options.store.snapshot();
     const slices = slicesOn(snapshot);
-    return inTurns(options, call, () => slices.next()).finally(() => snapshot.close());
+    return inTurns(options, call, () => slices).finally(() => snapshot.close());
   });
 }
 
@@ -218,12 +244,15 @@ async function answerOnSnapshot(
  * Returns a page of a listing. All pages are read from the same snapshot, but a folder that fits into one slice does
  * not need a snapshot.
  */
-async function answerListing(options: QueryServiceOptions, request: Read, call: ScheduledCall): Promise<object> {
+async function answerListing(options: QueryServiceOptions, request: Read, call: Call): Promise<object> {
   const { store, snapshots, scheduler } = options;
   const slicesOn = (view: ByteView) =>
-    slicesOf(options, view, readerOf(view), { method: "listFolder", request }) as Slices<ListFolderResponse>;
+    slicesOf(options, view, cachingReader(view, options.meter), {
+      method: "listFolder",
+      request,
+    }) as Slices<ListFolderResponse>;
   if (request.snapshotId === undefined) {
-    const { value } = await scheduler.run("step", call, () => slicesOn(store).next());
+    const { value } = await runStep(options, call, () => slicesOn(store));
     if (value?.cursor.length === 0) return value;
   }
   const readPage = (snapshot: ByteView): Promise<ListFolderResponse> => {
@@ -233,7 +262,7 @@ async function answerListing(options: QueryServiceOptions, request: Read, call: 
     return inTurns(options, call, () => {
       // If nothing has been applied since the snapshot, the store has the same rows, and many of them are in its cache.
       source = readProgress(readerOf(store)).appliedIndex === appliedIndex ? store : snapshot;
-      return slices.next();
+      return slices;
     });
   };
   return scheduler.run("longQuery", call, () => snapshots.read(call.client, request.snapshotId, readPage));
@@ -256,7 +285,7 @@ function contextOf(options: QueryServiceOptions, tables: TableReader): QueryCont
  * Returns a generator that computes the answer to a declared query in slices, with the access rights of the request's
  * principal. `tables` must read the same rows as `view`.
  */
-function slicesOf(
+function* slicesOf(
   options: QueryServiceOptions,
   view: ByteView,
   tables: TableReader,
@@ -264,19 +293,19 @@ function slicesOf(
 ): ReturnType<typeof answerQuery> {
   const { method, request } = query;
   const access = () => must(queryRules.get(method), "the query is declared").access(request);
-  const context = { ...contextOf(options, tables), derive: options.derived.on(view) };
-  return answerQuery(tables, query, principalFromWire(request.principal, request, access), context);
+  const context = { ...contextOf(options, tables), derive: options.derived.on(view, options.meter) };
+  return yield* answerQuery(tables, query, principalFromWire(request.principal, request, access), context);
 }
 
 /** Marks the files that cannot be read. This costs nothing while the cluster has no unreadable chunks. */
 async function markFiles(
   options: QueryServiceOptions,
   files: readonly (FileMessage | undefined)[],
-  call: ScheduledCall,
+  call: Call,
 ): Promise<void> {
   if (!(await options.hasUnreadableChunks())) return;
-  const slices = markUnreadable(readerOf(options.store), files);
-  await inTurns(options, call, () => slices.next());
+  const slices = markUnreadable(readerOf(options.store, options.meter), files);
+  await inTurns(options, call, () => slices);
 }
 
 function hashToWire({ index, stateHash }: StateHashAt) {

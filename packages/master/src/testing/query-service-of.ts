@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { DerivedValues } from "@holdfast/domain/kernel";
+import { StepMeter } from "@holdfast/domain/store";
 import { silentLogger } from "@holdfast/observability";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { MasterSchema } from "@holdfast/proto/model/v1/model";
@@ -8,11 +9,14 @@ import { ReadGate } from "../application/read-gate.ts";
 import { NameIndex } from "../projections/search/name-index.ts";
 import { ClientScheduler } from "../services/client-scheduler.ts";
 import { ListingSnapshots } from "../services/listing-snapshots.ts";
-import { createQueryService } from "../services/query-service.ts";
+import { createQueryService, type QueryServiceOptions } from "../services/query-service.ts";
 import type { TestMaster } from "./test-master.ts";
 
 /** The query service on a master's tables, with fixed answers about the rest of the cluster. */
-export function queryServiceOf(master: TestMaster): ServedService {
+export function queryServiceOf(
+  master: Pick<TestMaster, "raft" | "store" | "clock">,
+  overrides: Partial<QueryServiceOptions> = {},
+): ServedService {
   const { raft, store, clock } = master;
   const timers = { after: () => ({ cancel: () => undefined }) };
   return createQueryService({
@@ -36,5 +40,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     freeBytes: () => 1000,
     pause: async () => undefined,
     encryptionKeys: [],
+    meter: new StepMeter(),
+    ...overrides,
   });
 }

@@ -57,19 +57,29 @@ export function translated<Client extends object>(client: Client, isSessionServi
     get(target, name, receiver) {
       const method: unknown = Reflect.get(target, name, receiver);
       if (typeof method !== "function") return method;
-      return (...args: unknown[]): unknown => {
+      return function call(...args: unknown[]): unknown {
         const attempt = (): unknown => Reflect.apply(method, target, args);
         const answer = attempt();
         if (!(answer instanceof Promise)) return answer;
         return answer
           .catch(async (thrown: unknown) => {
-            if (fromConnect(thrown).kind !== "passwordNeeded" || !(await askForPassword())) throw thrown;
+            const { kind, reason } = fromConnect(thrown);
+            if (reason === "RefusedEarlier") return call(withNextId(args[0] as { requestId: string }), args[1]);
+            if (kind !== "passwordNeeded" || !(await askForPassword())) throw thrown;
             return attempt();
           })
           .catch((thrown: unknown) => fail(thrown, isSessionService));
       };
     },
   });
+}
+
+/**
+ * Gives a request that the user repeats after a refusal another id. The id follows from the refused one, so that the
+ * server still recognises further repetitions.
+ */
+function withNextId(request: { readonly requestId: string }): object {
+  return { ...request, requestId: (BigInt(`0x${request.requestId}`) + 1n).toString(16).padStart(32, "0") };
 }
 
 function fail(thrown: unknown, isSessionService: boolean): never {

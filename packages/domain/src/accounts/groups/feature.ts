@@ -28,8 +28,6 @@ import { evolveGroupMembersChanged } from "./memberships.ts";
 
 const groupCommand = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
 const groupEvent = { ...unannounced, since: "first", timeline: accountEvent } as const;
-/** A query yields to other work after reading this many rows. */
-const sliceRows = 500;
 
 /** Groups of people, managed by administrators or by the sign-in provider (ADR 48). */
 export const groupsFeature = [
@@ -41,7 +39,6 @@ export const groupsFeature = [
   }),
   defineCommand("changeGroupMembers", {
     ...groupCommand,
-    alwaysStoresOutcome: true,
     identify: ({ groupId, addedIds, removedIds }) => [groupId, addedIds, removedIds],
     decide: decideChangeGroupMembers,
   }),
@@ -99,7 +96,7 @@ export const groupsFeature = [
         const memberCount = orderedCount(tables, membersSet(groupId));
         const shareCount = orderedCount(tables, receivedSet(groupId));
         groups.push({ groupId, name, isFromProvider, memberCount, shareCount });
-        if (groups.length % sliceRows === 0) yield;
+        yield;
       }
       return messageOf(ListGroupsResponseSchema, { groups: sortedByText(groups, ({ name }) => name) });
     },
@@ -113,7 +110,7 @@ export const groupsFeature = [
       const members = [];
       for (const userId of idsIn(tables, membersSet(groupId))) {
         members.push(must(profileOf(tables, userId), "a member has an account"));
-        if (members.length % sliceRows === 0) yield;
+        yield;
       }
       return messageOf(ListGroupMembersResponseSchema, { members: sortedByText(members, ({ email }) => email) });
     },

@@ -32,8 +32,6 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 import { decideInviteGuests, isInvitable } from "./invite.ts";
 
 const previewedNamesMax = 1000;
-/** A query yields to other work after this many rows. */
-const sliceRows = 500;
 
 /** Guests (ADR 103). They sign in and are removed with the commands of other accounts. */
 export const guestsFeature = [
@@ -53,7 +51,6 @@ export const guestsFeature = [
   defineCommand("setGuestPolicy", {
     since: "first",
     onFullDisk: "allow",
-    alwaysStoresOutcome: true,
     identify: ({ isOff }) => [isOff],
     access: permittedByGateway,
     decide: (tables, { isOff }) =>
@@ -120,8 +117,8 @@ function* previewInvitation(
 
 function* listGuests(tables: TableReader): Slices<ListGuestsResponse> {
   const guests: PlainOf<Guest>[] = [];
-  for (const [position, userId] of idsIn(tables, usersSet).entries()) {
-    if (position > 0 && position % sliceRows === 0) yield;
+  for (const userId of idsIn(tables, usersSet)) {
+    yield;
     const user = personOf(tables, userId);
     if (user?.invitedById === undefined) continue;
     guests.push({

@@ -40,9 +40,6 @@ import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf, isS3Key } from "../app-passwords/decide.ts";
 import { ownsLifecycle } from "./confirm.ts";
 
-/** The query yields to other work after checking this many rows. */
-const sliceRows = 200;
-
 type Item = Partial<PlainOf<SuspendedCredential>> & { readonly kind: SuspendedKind };
 
 /** A generator that yields one value for each row that it checks: the item to list, or undefined to skip the row. */
@@ -67,12 +64,10 @@ export function* listSuspended(
     isAdmin ? checkAccounts(tables) : [],
   ];
   const credentials: Item[] = [];
-  let checkedCount = 0;
   for (const source of sources)
     for (const item of source) {
       if (item !== undefined) credentials.push(item);
-      checkedCount += 1;
-      if (checkedCount % sliceRows === 0) yield;
+      yield;
     }
   return messageOf(ListSuspendedResponseSchema, { credentials });
 }

@@ -38,8 +38,6 @@ import {
 const teamCommand = { since: "first", onFullDisk: "allow", access: () => ({ account: wholeAccount }) } as const;
 const teamEvent = { ...unannounced, since: "first", timeline: accountEvent } as const;
 const managersShownMax = 20;
-/** The query yields to other work after reading this many team folders. */
-const sliceTeams = 20;
 
 /**
  * Team folders, which belong to no individual user (ADR 48). The members of a team folder are the people and groups
@@ -55,7 +53,6 @@ export const teamsFeature = [
   defineCommand("changeTeamFolder", {
     ...teamCommand,
     access: permittedByGateway,
-    alwaysStoresOutcome: true,
     identify: ({ teamId, name, quotaBytes, entriesMax, editorsMayLink }) => [
       teamId,
       name,
@@ -68,7 +65,6 @@ export const teamsFeature = [
   defineCommand("setEditorLinks", {
     since: "first",
     onFullDisk: "allow",
-    alwaysStoresOutcome: true,
     identify: ({ entryId, editorsMayLink }) => [entryId, editorsMayLink],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideSetEditorLinks,
@@ -138,8 +134,8 @@ export const teamsFeature = [
     access: () => ({ account: wholeAccount, view: ownView }),
     *answer(tables, { isAll }, { account, view }) {
       const teamFolders: PlainOf<TeamFolder>[] = [];
-      for (const [position, teamId] of idsIn(tables, teamsSet).entries()) {
-        if (position > 0 && position % sliceTeams === 0) yield;
+      for (const teamId of idsIn(tables, teamsSet)) {
+        yield;
         const team = must(teamOf(tables, teamId), "a listed team folder exists");
         const found = view.find(team.rootEntryId);
         const role = found === undefined ? 0 : roleOf(account.userId, found);

@@ -43,15 +43,13 @@ export function* getAccountShares(
   if (personOf(tables, userId) === undefined) throw absent("account");
   const counts = { entryCount: 0, shareCount: 0, linkCount: 0 };
   const shareCounts = new Map<number, number>();
-  let rowCount = 0;
   for (const { entryId, entry } of sharedEntriesOf(tables, userId)) {
     const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== userId);
     for (const id of granteeIds) shareCounts.set(id, (shareCounts.get(id) ?? 0) + 1);
     counts.entryCount += granteeIds.length > 0 || entry.linkCount !== undefined ? 1 : 0;
     counts.shareCount += granteeIds.length;
     counts.linkCount += entry.linkCount ?? 0;
-    rowCount += 1;
-    if (rowCount % sliceRows === 0) yield;
+    yield;
   }
   const soleTeamIds: number[] = [];
   for (const teamId of idsIn(tables, teamsSet)) {

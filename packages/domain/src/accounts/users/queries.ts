@@ -53,8 +53,6 @@ import { sessionTable, setupTable, type SessionRecord } from "./state.ts";
 import { isSetUp } from "./unclaimed.ts";
 
 const listedUsersMax = 10_000;
-/** `listUsers` yields to other work after reading this many accounts. */
-const sliceUsers = 500;
 
 /** Returns an account with its password hash. Errors: `notFound`. */
 export function getUser(tables: TableReader, request: GetUserRequest, read: QueryContext): GetUserResponse {
@@ -91,8 +89,8 @@ export function* listUsers(
 ): Slices<ListUsersResponse> {
   const users: User[] = [];
   const activities: UserActivity[] = [];
-  for (const [position, userId] of idsIn(tables, usersSet).entries()) {
-    if (position > 0 && position % sliceUsers === 0) yield;
+  for (const userId of idsIn(tables, usersSet)) {
+    yield;
     const user = tables.get(usersTable, [userId]);
     if (user === undefined || isGuest(user)) continue;
     const listed = withAccountSettings(tables, userToWire(userId, user, { withHash: false }));

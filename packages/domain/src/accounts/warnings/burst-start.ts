@@ -19,7 +19,6 @@ const pauseMs = 5 * minuteMs;
 const marginMs = minuteMs;
 /** After each this many ids, the walk skips one more id per step. A million ids then take 30,000 reads. */
 const exactIdsMax = 5000;
-const sliceReads = 256;
 
 interface EntryChange extends Change {
   readonly entryId: number;
@@ -45,9 +44,8 @@ export function* findBurstStart(tables: TableReader, warning: WarningRecord, his
   const seenIds = new Set<number>();
   let startMs = firstDateMs;
   let longest: Pause = { endMs: startMs, lengthMs: 0 };
-  let readCount = 0;
   for (const change of changesBefore(tables, firstDateMs, limitMs)) {
-    if (++readCount % sliceReads === 0) yield;
+    yield;
     if (change === undefined || change.dateMs > startMs) continue;
     if (change.dateMs <= limitMs || startMs - change.dateMs >= pauseMs) break;
     if (!isSameChanger(change, warning) || seenIds.has(change.entryId)) continue;

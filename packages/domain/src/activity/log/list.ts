@@ -9,9 +9,6 @@ import { lineOf, type ItemGroup, type SeenItem, type UndoFields } from "./senten
 import { activityRowsOf, hasOtherParty, isCounter } from "./state.ts";
 import { ActivityFilter, type Asking } from "./visibility.ts";
 
-/** The query yields to other work after this many items or lines. */
-const sliceItemsMax = 500;
-const sliceLinesMax = 25;
 /** Limits how many owners' activity one query reads, counting the entry's current owner and its former owners. */
 const ownersMax = 4;
 /** If the reader may see more than this many items of a row, the items are summarised in one line. */
@@ -41,7 +38,6 @@ export function* listActivity(
   // Activity is stored under the owner at the time of the action. The loop adds former owners as it discovers them.
   const ownerIds = new Set([found.ownerId]);
   const groups: ItemGroup[] = [];
-  let itemCount = 0;
   for (const ownerId of ownerIds) {
     const filter = new ActivityFilter(tables, asking, ownerId);
     const ofOwner: ItemGroup[] = [];
@@ -49,6 +45,7 @@ export function* listActivity(
       const kind = must(kinds.get(row.kind), "every stored kind of activity is declared");
       const seen: SeenItem[] = [];
       for (const item of row.items) {
+        yield;
         const isBetweenOwners = kind.isMove === true && hasOtherParty(item);
         if (isBetweenOwners && pathIds.has(item.entryId) && ownerIds.size < ownersMax) ownerIds.add(item.granteeId);
         // A move between owners is recorded in the activity of both owners. Skip the former owner's item, because the
@@ -58,18 +55,16 @@ export function* listActivity(
         if (visible !== undefined) seen.push(visible);
       }
       for (const items of splitIntoLines(kind, seen)) ofOwner.push({ kind, actorId, row, ownerId, items });
-      itemCount += row.items.length;
-      if (itemCount < sliceItemsMax) continue;
-      itemCount = 0;
-      yield;
     }
     groups.push(...newestFirst(ofOwner));
   }
   const reader = { userId: account.userId, entryId: found.entryId };
   const undoFieldsOf = offerUndo(tables, asking);
   const lines = [];
-  for (const group of groups.slice(offset, offset + limit))
-    if (lines.push({ ...lineOf(tables, group, reader), ...undoFieldsOf(group) }) % sliceLinesMax === 0) yield;
+  for (const group of groups.slice(offset, offset + limit)) {
+    lines.push({ ...lineOf(tables, group, reader), ...undoFieldsOf(group) });
+    yield;
+  }
   return messageOf(ListActivityResponseSchema, { lines, hasMore: groups.length > offset + limit });
 }
 

@@ -14,6 +14,7 @@ import { groupTable, membersSet } from "../../kernel/groups.ts";
 import { areGuestsOff, isGuest } from "../../kernel/guests.ts";
 import type { NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
 import { invalid, unchanged } from "../../kernel/refusals.ts";
+import { inOneStep } from "../../kernel/sequences.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { languagesOf, usersTable } from "../../kernel/users.ts";
 import { orderedHas, orderedInsert, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
@@ -36,8 +37,6 @@ export const emailPauseMs = 10 * minuteMs;
 /** The maximum number of e-mails that one person receives in any 24 hours. */
 export const dailyEmailsMax = 10;
 const claimedAtOnceMax = 20;
-/** The query yields to other work after an e-mail that has more notifications than this. */
-const sliceNotifications = 20;
 
 type Urgency = Pick<NotificationKind, "isUrgent">;
 
@@ -112,13 +111,13 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
  * Returns the notifications that a person has not received by e-mail, and that are unread or urgent. The list is empty
  * if the person has turned e-mails off, or if their account is disabled or deleted.
  */
-function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
+function* unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
   const user = tables.get(usersTable, [userId]);
   if (refusesEmails || user?.isDisabled !== false) return [];
   // Notifications quote names that users choose. They must not reach an outside address whose owner never signed in.
   if (isGuest(user) && (user.lastSignInAtMs === 0 || areGuestsOff(tables))) return [];
-  return notificationsFor(tables, kinds, userId, ({ number }, kind) => {
+  return yield* notificationsFor(tables, kinds, userId, ({ number }, kind) => {
     return number > emailedThroughNumber && (number > readThroughNumber || kind?.isUrgent === true);
   });
 }
@@ -127,14 +126,14 @@ function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number
 export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): Slices<ListDueEmailsResponse> {
   const emails = [];
   for (const userId of firstIds(tables, dueEmailsSet, claimedAtOnceMax)) {
-    const notifications = unsentFor(tables, kinds, userId);
+    const notifications = yield* unsentFor(tables, kinds, userId);
     emails.push({
       userId,
       address: tables.get(usersTable, [userId])?.email,
       notifications,
       ...languagesOf(tables, userId),
     });
-    if (notifications.length > sliceNotifications) yield;
+    yield;
   }
   return messageOf(ListDueEmailsResponseSchema, { emails, throughNumber: readCounter(tables, notificationCounter) });
 }
@@ -150,7 +149,9 @@ export function decideClaimEmails(
   const throughNumber = Math.min(command.throughNumber, readCounter(tables, notificationCounter));
   const dueIds = [...new Set(command.userIds)].filter((id) => orderedHas(tables, dueEmailsSet, idKey(id)));
   if (dueIds.length === 0) return unchanged;
-  const userIds = dueIds.filter((id) => unsentFor(tables, kinds, id).some(({ number }) => number <= throughNumber));
+  const userIds = dueIds.filter((id) =>
+    inOneStep(unsentFor(tables, kinds, id)).some(({ number }) => number <= throughNumber),
+  );
   const skippedUserIds = dueIds.filter((id) => !userIds.includes(id));
   const claimed = { kind: "emailsClaimed", userIds, skippedUserIds, throughNumber } as const;
   return ok({ events: [claimed], outcome: { claimedUserIds: userIds } });

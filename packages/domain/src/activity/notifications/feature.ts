@@ -55,11 +55,12 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
 
   defineQuery("listNotifications", {
     access: () => ({ account: wholeAccount }),
-    answer: (tables, _request, { account: { userId } }) =>
-      messageOf(ListNotificationsResponseSchema, {
-        notifications: notificationsFor(tables, kinds, userId),
+    *answer(tables, _request, { account: { userId } }) {
+      return messageOf(ListNotificationsResponseSchema, {
+        notifications: yield* notificationsFor(tables, kinds, userId),
         wantsEmails: !recipientOf(tables, userId).refusesEmails,
-      }),
+      });
+    },
     files: "none",
   }),
 

@@ -4,6 +4,7 @@ import { quoted } from "../../kernel/activity.ts";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
+import type { Slices } from "../../kernel/feature.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import type { AddressedNotice, NoticeTarget, NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
 import { profileOf } from "../../kernel/profiles.ts";
@@ -46,14 +47,15 @@ export function newestNumberOf(tables: TableReader, kinds: NotificationKinds, re
  * Returns a person's notifications that `isWanted` selects, newest first. Notifications about
  * entries that the person can no longer access are skipped.
  */
-export function notificationsFor(
+export function* notificationsFor(
   tables: TableReader,
   kinds: NotificationKinds,
   readerId: number,
   isWanted: (notification: Header, kind?: NotificationKind) => boolean = () => true,
-): readonly PlainOf<Notification>[] {
+): Slices<readonly PlainOf<Notification>[]> {
   const all: Worded[] = [];
   for (const received of receivedBy(tables, kinds, readerId)) {
+    yield;
     if (all.length === inboxMax) break;
     const worded = isWanted(received, received.kind) ? putIntoWords(tables, received) : undefined;
     if (worded !== undefined) all.push(worded);

@@ -88,6 +88,7 @@ test("storing and deleting a key takes work in proportion to its number of folde
   const readsFor = (command: DomainCommand): number => {
     let readCount = 0;
     const counting = (tables: TableReader): TableReader => ({
+      ...tables,
       get: (table, key) => (readCount++, tables.get(table, key)),
     });
     const decided = decide(world.tables, command, asAccount(userId), world.context);

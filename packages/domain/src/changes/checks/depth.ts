@@ -5,6 +5,7 @@
 import { phrase, type AccessTarget } from "@holdfast/base";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { checkRulesFit } from "../../tree/buckets/nested-rules.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { heightOf } from "../../tree/entries/heights.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
@@ -38,10 +39,16 @@ export function checkDepth(target: Target, levelCount: number): Refused | undefi
 
 /**
  * Returns a refusal unless an entry and all of its contents can be moved or restored into `target`. The check reads
- * only a few rows, however large the subtree is. A move that does not increase the depth is always allowed, so that
+ * only a few rows, however large the subtree is. A move that does not increase the depth is never too deep, so that
  * users can break up a tree that is already too deep.
  */
-export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: Target): Refused | undefined {
+export function checkSubtreeFits(
+  tables: TableReader,
+  subtree: Subtree,
+  target: Target & Pick<AccessTarget, "entryId">,
+): Refused | undefined {
+  const tooManyRules = checkRulesFit(tables, subtree.entryId, [target.entryId, ...target.ancestorIds]);
+  if (tooManyRules !== undefined) return tooManyRules;
   // A trashed entry has no ancestors, but may always be restored into a root folder.
   if (target.ancestorIds.length < Math.max(1, subtree.ancestorIds.length)) return undefined;
   return checkDepth(target, levelsOf(tables, subtree));

@@ -50,6 +50,7 @@ export function holdersFrom(
  * as their holder.
  */
 export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
+  tables.meter.allowForFile(holding.chunkIds.length);
   for (const chunkId of holding.chunkIds) {
     const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
     const holder = addHolder(tables, { chunkId, row }, holding);

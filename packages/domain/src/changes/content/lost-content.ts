@@ -8,6 +8,7 @@ import { readVersion } from "../../tree/versions/versions.ts";
 
 /** Returns whether any of these chunks is lost, which means that no node has an intact replica of it. */
 export function isLost(tables: TableReader, chunkIds: readonly number[]): boolean {
+  tables.meter.allowForFile(chunkIds.length);
   return chunkIds.some((chunkId) => {
     const row = tables.get(chunkTable, [chunkId]);
     return row !== undefined && chunkAvailability(tables, chunkId, row) === "lost";

@@ -46,11 +46,15 @@ export interface Extent {
 
 /** Returns the extents of a version in order. Inline content has none. */
 export function extentsOf(tables: TableReader, content: VersionContent): readonly Extent[] {
+  tables.meter.allowForFile(content.chunkIds.length);
+  return content.chunkIds.map((chunkId) => extentIn(tables, content, chunkId));
+}
+
+/** Returns the part of a version that is stored in one of its chunks. */
+export function extentIn(tables: TableReader, content: VersionContent, chunkId: number): Extent {
   const { offsetBytes, sizeBytes, sha256, crc32 } = content;
-  return content.chunkIds.map((chunkId) => {
-    const whole = wholeChunk(tables, chunkId);
-    return offsetBytes === undefined ? whole : { ...whole, offsetBytes, lengthBytes: sizeBytes, sha256, crc32 };
-  });
+  const whole = wholeChunk(tables, chunkId);
+  return offsetBytes === undefined ? whole : { ...whole, offsetBytes, lengthBytes: sizeBytes, sha256, crc32 };
 }
 
 /** Returns the extent that covers a whole chunk. */

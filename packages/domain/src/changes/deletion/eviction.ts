@@ -45,7 +45,7 @@ interface Candidate {
 }
 
 /** The most versions that one decision examines. An upload is refused if these do not free enough space. */
-const examinedMax = 20_000;
+const examinedMax = 5000;
 
 /** The accounts that are over their quota until the controller has deleted more versions; keys by `evictingKey`. */
 export const evictingSet: OrderedSet = { family: orderedFamily.evicting, group: 0 };

@@ -3,11 +3,11 @@
  * therefore deletes the object that it replaces, unless a folder is set to keep replaced objects (ADR 111).
  */
 import type { AccountPrincipal } from "@holdfast/base";
-import { hasPinnedMoment } from "../../kernel/app-passwords.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
+import { snapshotTest, type IsInSnapshot } from "../../tree/past/snapshots.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { foldersBeforeHiding, lineageOf } from "../../tree/places/lookup.ts";
 import { isDispensable } from "../../tree/versions/version-retention.ts";
@@ -52,14 +52,20 @@ export function replacedObjects(
   tables: TableReader,
   versions: readonly Version[],
   writer: AccountPrincipal,
+  isInSnapshot: IsInSnapshot,
 ): Version[] {
   const replaced = versions.filter((version, position) => {
     const next = versions[position + 1];
     if (next?.isFromS3 !== true || !isDeletableByS3(version) || !isDispensable(version)) return false;
-    return !hasPinnedMoment(tables, version.createdAtMs, next.createdAtMs);
+    return !isInSnapshot(version, next);
   });
   const entryId = replaced[0]?.entryId;
   if (entryId === undefined) return [];
   const isUnversioned = versioningIn(tables, entryId) === undefined;
   return isUnversioned && mayDiscardObjects(tables, writer, entryId) ? replaced.reverse() : [];
+}
+
+/** Returns whether a snapshot may show the "null" version that a write or a deletion would replace. */
+export function isNullVersionInSnapshot(tables: TableReader, { entryId, version }: StoredItem, nowMs: number): boolean {
+  return version !== undefined && snapshotTest(tables, entryId, nowMs)(version);
 }

@@ -8,6 +8,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isVersioningEnabled } from "../../tree/buckets/bucket-versioning.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { pushedOut } from "../../tree/versions/version-retention.ts";
 import { currentVersionOf, readVersion, versionsOf } from "../../tree/versions/versions.ts";
 import { purgesOfOneBatch } from "../deletion/purge.ts";
@@ -24,7 +25,7 @@ export function decideResave(
   tables: TableReader,
   entry: EntryRecord,
   incoming: IncomingContent & { readonly modifiedAtMs: number },
-  context: ComparisonContext & { readonly writer: AccountPrincipal },
+  context: ComparisonContext & { readonly writer: AccountPrincipal; readonly atMs: number },
 ): Decision | undefined {
   if (!mayBeResave(tables, entry, incoming.sizeBytes)) return undefined;
   const current = currentVersionOf(tables, entry);
@@ -40,7 +41,9 @@ export function decideResave(
   // therefore becomes the owner's.
   const isTakenOver = current.appPasswordId !== undefined && context.writer.appPasswordId === undefined;
   return {
-    events: isTakenOver ? [{ ...resaved, isTakenOver }, ...purgesAfterTakeover(tables, entry)] : [resaved],
+    events: isTakenOver
+      ? [{ ...resaved, isTakenOver }, ...purgesAfterTakeover(tables, entry, context.atMs)]
+      : [resaved],
     outcome: { entryId, versionId, name: entry.name, isUnchanged: true, isReplaced: true },
   };
 }
@@ -59,8 +62,10 @@ export function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: 
  * Returns the deletions that follow when the owner takes over a version from an app password. That version now counts
  * towards the owner's limit of recent versions, so an older version may have to be deleted.
  */
-function purgesAfterTakeover(tables: TableReader, entry: EntryRecord): readonly DomainEvent[] {
+function purgesAfterTakeover(tables: TableReader, entry: EntryRecord, atMs: number): readonly DomainEvent[] {
   const versions = [...versionsOf(tables, entry)];
   const current = must(versions.pop(), "a file has a version");
-  return purgesOfOneBatch(pushedOut(tables, [...versions, { ...current, appPasswordId: undefined }]));
+  return purgesOfOneBatch(
+    pushedOut([...versions, { ...current, appPasswordId: undefined }], snapshotTest(tables, current.entryId, atMs)),
+  );
 }

@@ -11,6 +11,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
 import { isVersioningEnabled } from "../../tree/buckets/bucket-versioning.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { pushedOut, recentVersionsMax } from "../../tree/versions/version-retention.ts";
 import { olderBytesOf, versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { decideRoom } from "../deletion/eviction.ts";
@@ -67,14 +68,16 @@ export function decideSpaceForVersion(
   const request = { ownerId, writer: context.writer, dateMs: dateOf(context) };
   if (isVersioningEnabled(tables, entry.parentId)) return needsSpace ? decideRoom(tables, request, sizeBytes) : ok([]);
   const all = versionsAfterSave(tables, added, context);
-  const replaced = isFromS3 ? replacedObjects(tables, all, context.writer) : [];
-  const surplus = [...new Set([...replaced, ...pushedOut(tables, all)])];
+  const { entryId } = must(all[0], "a file has a version");
+  const isInSnapshot = snapshotTest(tables, entryId, context.atMs);
+  const replaced = isFromS3 ? replacedObjects(tables, all, context.writer, isInSnapshot) : [];
+  const surplus = [...new Set([...replaced, ...pushedOut(all, isInSnapshot)])];
   const purges = purgesOfOneBatch(surplus);
   if (!needsSpace) return ok(purges);
   const purged = new Set(surplus.slice(0, purges.length));
   const remaining = all.filter((version) => !purged.has(version));
   const freedBytes = olderBytesOf(all) - olderBytesOf(remaining);
-  const save = { entryId: must(all[0], "a file has a version").entryId, versions: remaining };
+  const save = { entryId, versions: remaining };
   const evictions = decideRoom(tables, { ...request, save }, sizeBytes - freedBytes);
   return evictions.ok ? ok([...purges, ...evictions.value]) : evictions;
 }

@@ -1,5 +1,5 @@
 /** The decisions that store an S3 object's content or tags. */
-import { keyNames, must, normaliseName, ok, type AccountPrincipal } from "@holdfast/base";
+import { keyNames, must, normaliseName, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -45,7 +45,7 @@ import {
 } from "../objects/object-metadata.ts";
 import { withObjectAcl } from "../objects/publish.ts";
 import { purgeEvents, versionPurged } from "../deletion/purge.ts";
-import { isDeletableByS3, isKeptNullVersion } from "../objects/replaced-objects.ts";
+import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../objects/replaced-objects.ts";
 import type { SaveContext } from "./save-space.ts";
 import { contentOf, type VersionContent } from "../content/version-content.ts";
 
@@ -91,7 +91,7 @@ export function decideStoreObject(
   if (versioning.isSuspended !== true) return ok({ events, outcome: { ...outcome, isVersioned: true } });
   const draft = createDraft(tables, context);
   draft.add(events);
-  const removal = formerNullRemoval({ before: tables, after: draft.tables }, write, context.writer);
+  const removal = formerNullRemoval({ before: tables, after: draft.tables }, write, context);
   return ok({ events: [...events, ...removal], outcome });
 }
 
@@ -115,7 +115,7 @@ function withDistinctTime(
 function formerNullRemoval(
   { before, after }: { readonly before: TableReader; readonly after: TableReader },
   { bucket: name, key }: Write,
-  writer: AccountPrincipal,
+  { writer, atMs }: StoreContext,
 ): readonly DomainEvent[] {
   const bucket = bucketNamed("read", name)(before, writer);
   const former = bucket.ok ? findItem(before, keyIn(before, bucket.value, key), nullVersionId) : undefined;
@@ -124,7 +124,7 @@ function formerNullRemoval(
     return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];
   const { entryId, version } = former;
   if (version === undefined || !isDeletableByS3(version) || !isOwnerOf(bucket.value, writer)) return [];
-  if (isKeptNullVersion(before, former)) return [];
+  if (isKeptNullVersion(before, former) || isNullVersionInSnapshot(before, former, atMs)) return [];
   const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
   if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
   // There is nothing to delete if the save kept the version because the content is identical, or if the save has

@@ -15,8 +15,6 @@ import { unreadableToWire } from "../../tree/listings/entry-message.ts";
 import { entryKind, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 
-/** The query yields to other work after this many chunks. */
-const sliceChunks = 500;
 const listedNodesMax = 64;
 /** The most chunk ids that are listed for one node. */
 const listedChunksMax = 4096;
@@ -53,8 +51,8 @@ export function* countFileReplicas(tables: TableReader, entry: EntryRecord): Sli
   let weakestStriped: ChunkProtection | undefined;
   const totals = { shortChunkCount: 0, stripedChunkCount: 0 };
   let worst: Availability = "readable";
-  for (const [position, chunkId] of chunkIds.entries()) {
-    if (position > 0 && position % sliceChunks === 0) yield;
+  for (const chunkId of chunkIds) {
+    yield;
     const chunk = must(tables.get(chunkTable, [chunkId]), "a version's chunks are placed");
     for (const nodeId of chunk.confirmedNodeIds) {
       const holder = holders.get(nodeId) ?? emptyReplicasOf(tables, nodeId);

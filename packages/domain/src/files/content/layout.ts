@@ -8,7 +8,8 @@ import { absent, notFound } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { extentsOf, type Extent } from "../../changes/content/version-content.ts";
+import { extentIn, type Extent } from "../../changes/content/version-content.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { aliveEntry, anyEntry, mayReadHistory, type EntryRef, type View } from "../../tree/access/access.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { unreadableToWire } from "../../tree/listings/entry-message.ts";
@@ -41,17 +42,14 @@ export function fileToRead(
   };
 }
 
-/** The query yields to other work after this many versions. */
-const sliceVersions = 500;
-
 /** Checks that the principal may still read these versions. See `GetTreeRequest.version_ids`. Errors: `notFound`. */
 export function* requireReadable(
   tables: TableReader,
   versionIds: readonly bigint[],
   { principal }: Pick<View, "principal">,
 ): Slices<void> {
-  for (const [position, versionId] of versionIds.entries()) {
-    if (position > 0 && position % sliceVersions === 0) yield;
+  for (const versionId of versionIds) {
+    yield;
     const version = readVersion(tables, requestInteger(versionId, "version_ids"));
     if (version === undefined || fileToRead(version.entryId, { versionId })(tables, principal).ok) continue;
     throw new HoldfastError(
@@ -62,11 +60,11 @@ export function* requireReadable(
 }
 
 /** Returns the chunks of a version and the nodes that store them. */
-export function getFileLayout(
+export function* getFileLayout(
   tables: TableReader,
   request: Pick<GetFileLayoutRequest, "versionId">,
   options: QueryContext & SeenEntry,
-): GetFileLayoutResponse {
+): Slices<GetFileLayoutResponse> {
   const { entryId, entry } = options.found;
   if (entry.kind !== entryKind.file) throw absent("file");
   const wanted = requestInteger(request.versionId, "version_id");
@@ -74,21 +72,23 @@ export function getFileLayout(
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("version");
   const shown = shownEntry(tables, options.view, options.found);
-  return layoutOf(tables, { shown, versionId, version }, options);
+  return yield* layoutOf(tables, { shown, versionId, version }, options);
 }
 
 /** Returns the layout of a version that the principal may read. `shown` is the message of its file. */
-export function layoutOf(
+export function* layoutOf(
   tables: TableReader,
   { shown, versionId, version }: { readonly shown: Entry; readonly versionId: number; readonly version: VersionRecord },
   options: QueryContext,
-): GetFileLayoutResponse {
+): Slices<GetFileLayoutResponse> {
   // This code runs for every download, so it builds the message as an object literal, which is several times faster
   // than calling `create`.
   return {
     $typeName: "holdfast.master.v1.GetFileLayoutResponse",
     entry: shown,
-    chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),
+    chunks: yield* mapInSlices(version.chunkIds, (chunkId) =>
+      extentLayout(tables, extentIn(tables, version, chunkId), options.rankPlaces),
+    ),
     inlineContent: version.inlineContent,
     inlineSha256: version.chunkIds.length === 0 ? version.sha256 : new Uint8Array(),
     index: options.index,

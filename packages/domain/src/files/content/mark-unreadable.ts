@@ -4,9 +4,6 @@ import type { TableReader } from "../../store/tables.ts";
 import { unreadableToWire } from "../../tree/listings/entry-message.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 
-/** The query yields to other work after this many chunks. */
-const sliceChunks = 200;
-
 /**
  * Sets the `unreadable` field in each of these messages. The function reads the row of every chunk, so it regularly
  * yields to other work.
@@ -15,14 +12,13 @@ export function* markUnreadable(
   tables: TableReader,
   messages: readonly (FileMessage | undefined)[],
 ): Generator<undefined, void, undefined> {
-  let readCount = 0;
   for (const message of messages) {
     if (message === undefined || message.versionId === 0n) continue;
     const steps = worstAvailability(tables, readVersion(tables, Number(message.versionId))?.chunkIds ?? []);
     let step;
     do {
       step = steps.next();
-      if (++readCount % sliceChunks === 0) yield;
+      yield;
     } while (step.done !== true);
     message.unreadable = unreadableToWire[step.value];
   }

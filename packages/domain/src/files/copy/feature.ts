@@ -12,6 +12,7 @@ import { identifyMoveOrCopy } from "../../changes/objects/request-identity.ts";
 import { folderCopyTable, forgetCopy, runningSet } from "../../changes/entries/running-copies.ts";
 import { accessToMoveOrCopy, anyEntry, idOrPath } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
+import { entryKind } from "../../tree/entries/entry-record.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
 import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
@@ -94,6 +95,6 @@ function getCopy(tables: TableReader, { entryId, entry }: LocatedEntry): GetCopy
   const copy = tables.get(folderCopyTable, [entryId]);
   if (copy !== undefined && copy.failure !== "")
     throw new HoldfastError("precondition", explainFailure(entry.name, copy.failure));
-  const { fileCount } = sumsOf(tables, entryId, entry);
+  const fileCount = entry.kind === entryKind.file ? 1 : sumsOf(tables, entryId, entry).fileCount;
   return messageOf(GetCopyResponseSchema, { isCopying: copy !== undefined, fileCount });
 }

@@ -91,6 +91,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const cursors = copy.cursors.filter(({ targetId }) => mayFill(tables, copy, targetId));
   const storeFile = (file: Content) => decideFileOfFolderCopy(tables, file, asAccount(userId));
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
+    if (count > 0 && tables.meter.isSliceFull()) break;
     const cursor = cursors.pop();
     if (cursor === undefined) break;
     const [afterKey] = orderedPageAfter(tables, childrenSet(cursor.sourceId), { key: cursor.afterKey, limit: 1 });

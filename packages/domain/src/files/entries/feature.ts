@@ -103,7 +103,6 @@ export const entriesFeature = [
   defineCommand("moveEntry", {
     since: "first",
     onFullDisk: ({ createParents }) => (createParents === true ? "refuse" : "allow"),
-    alwaysStoresOutcome: true,
     identify: (move) => [move.ifRevision, ...identifyMoveOrCopy(move)],
     access: (move) => accessToMoveOrCopy("change", move),
     decide: (tables, move, context) =>
@@ -141,7 +140,6 @@ export const entriesFeature = [
   defineCommand("emptyTrash", {
     since: "first",
     onFullDisk: "allow",
-    alwaysStoresOutcome: true,
     identify: ({ teamFolderId }) => (teamFolderId === undefined ? [] : [teamFolderId]),
     access: ({ teamFolderId = 0 }) => ({ account: purgingAccount, ownerId: trashOwner(teamFolderId) }),
     decide: (tables, _empty, { ownerId }) => decideEmptyTrash(tables, ownerId),

@@ -20,6 +20,7 @@ import { idsIn, orderedPage, type OrderedSet } from "../../store/ordered-index.t
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { trashCount } from "../../changes/deletion/purge.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { findFor, type View } from "../../tree/access/access.ts";
 import { childrenSet, entryKind, entryTable, trashedByCollaboratorSet, trashSet } from "../../tree/entries/entries.ts";
 import { readWireEntry } from "../../tree/listings/entry-message.ts";
@@ -33,8 +34,8 @@ import { sortedPage, type SortedRow } from "./sorted-page.ts";
 import { expiryOf } from "./trash-expiry.ts";
 
 const pageLimits = { whenZero: 200, max: 1000 } as const;
-/** The query yields to other work after this many entries and versions. */
-const sliceRows = 1000;
+/** The number of keys that are read at a time. */
+const keysAtOnce = 1000;
 
 interface TrashContext extends QueryContext {
   readonly account: AccountPrincipal;
@@ -66,7 +67,6 @@ export function* listTrash(
   answer.retentionDays = retention.days;
   // The original folders are cached, because most entries on a page come from the same few folders.
   const origins = new Map<string, Pick<TrashOrigin, "path" | "isThere">>();
-  let rowCount = 0;
   for (const message of page.entries) {
     const entry = rowOf(tables, Number(message.entryId));
     const trashedAtMs = folders[0]?.trashedAtMs ?? message.trashedAtMs;
@@ -79,9 +79,6 @@ export function* listTrash(
     answer.entries.push({ ...message, trashedAtMs, role });
     answer.origins.push(messageOf(TrashOriginSchema, { ...origin, owner, trashedBy }));
     answer.expiresAtMs.push(BigInt(expiryOf(tables, entry, Number(trashedAtMs), retention) ?? 0));
-    rowCount += entry.versionCount;
-    if (rowCount < sliceRows) continue;
-    rowCount = 0;
     yield;
   }
   return answer;
@@ -108,8 +105,8 @@ function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<Tra
 /** Returns the entries that an account has moved to other owners' trashes and may still restore. */
 function* trashedAsCollaborator(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
   const entryIds: number[] = [];
-  for (const [position, entryId] of idsIn(tables, trashedByCollaboratorSet(account.userId)).entries()) {
-    if (position > 0 && position % (sliceRows / 10) === 0) yield;
+  for (const entryId of idsIn(tables, trashedByCollaboratorSet(account.userId))) {
+    yield;
     const found = findFor(tables, account, "change", entryId);
     if (found !== undefined && found.ownerId !== account.userId) entryIds.push(entryId);
   }
@@ -133,19 +130,15 @@ function* readOrdered(tables: TableReader, request: ListTrashRequest, listed: Li
   const limit = pageLimit(request.limit, pageLimits);
   if (order === undefined) return yield* readPage(tables, listed.set, { cursor, offset: 0 }, limit);
   const sorted = yield* sortedPage(allRows(tables, listed), { order, cursor, limit });
-  return { cursor: sorted.cursor, entries: sorted.entryIds.flatMap((id) => readWireEntry(tables, id) ?? []) };
+  return { cursor: sorted.cursor, entries: yield* mapInSlices(sorted.entryIds, (id) => readWireEntry(tables, id)) };
 }
 
-function* allRows(tables: TableReader, { set, keyCount, collaboratorIds }: Listed): Generator<SortedRow | undefined> {
-  for (let offset = 0; offset < keyCount; offset += sliceRows) {
-    if (offset > 0) yield;
-    for (const key of orderedPage(tables, set, { offset, limit: Math.min(sliceRows, keyCount - offset) }))
+function* allRows(tables: TableReader, { set, keyCount, collaboratorIds }: Listed): Generator<SortedRow> {
+  for (let offset = 0; offset < keyCount; offset += keysAtOnce) {
+    for (const key of orderedPage(tables, set, { offset, limit: Math.min(keysAtOnce, keyCount - offset) }))
       yield sortedRow(tables, idAtEnd(key));
   }
-  for (const [position, entryId] of collaboratorIds.entries()) {
-    if (position > 0 && position % sliceRows === 0) yield;
-    yield sortedRow(tables, entryId);
-  }
+  for (const entryId of collaboratorIds) yield sortedRow(tables, entryId);
 }
 
 function sortedRow(tables: TableReader, entryId: number): SortedRow {

@@ -11,6 +11,7 @@ import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { orderedCount, orderedIds, orderedOffsetAfter, orderedPage } from "../../store/ordered-index.ts";
+import { sliceCost } from "../../store/step-meter.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { childSortKey } from "../../tree/entries/collation.ts";
@@ -20,8 +21,9 @@ import { entryToWire, usualFileFields } from "../../tree/listings/entry-message.
 import { holderOf } from "../../tree/access/held-shares.ts";
 import { isPublicChild, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
 import { everHeldTeamFolderIds } from "../../tree/access/share-names.ts";
+import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { showChildren, shownEntry } from "../../tree/listings/shown.ts";
-import { getEntry, listFolder, sliceEntries, type Listed, type Place } from "./queries.ts";
+import { getEntry, listFolder, type Listed, type Place } from "./queries.ts";
 
 /** The default and maximum number of entries in a page of a complete listing. */
 export const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
@@ -82,9 +84,9 @@ export function* listingPage(
   if ("account" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
-  // A query that yields is restarted on a snapshot, which repeats all the work before its first yield. A large folder
-  // therefore yields immediately.
-  if (entry.childCount > sliceEntries) yield;
+  // A query that is paused starts again on a snapshot. A long page will be paused anyway, so it pauses before any work.
+  if (Math.min(entry.childCount, limit) > sliceCost) tables.meter.charge(sliceCost);
+  yield;
   const place: Place =
     request.omitsAncestors === true && entry.parentId !== 0
       ? { entry: shownEntry(tables, view, found), ancestors: [] }
@@ -101,22 +103,20 @@ export function* listingPage(
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
   const inherited = { ownerId: Number(folder.ownerId), role: folder.role, markAbove: found.restoreMark };
   const inBucket = view.principal.kind === "link" ? undefined : placeInPublicBucket(tables, found);
-  const addChild = (childId: number): void => {
+  const seen = { found, view, inBucket };
+  function* messageOfChild(childId: number, child: EntryRecord): Slices<Entry> {
+    const message = entryToWire(tables, childId, child, inherited.markAbove);
+    yield* showChildren(tables, seen, [message]);
+    return message;
+  }
+  for (const childId of orderedIds(tables, set, { offset, limit: endOffset - offset })) {
+    yield;
     const child = must(tables.get(entryTable, [childId]), "a folder's child exists");
     const file = isPublicChild(inBucket, child) ? undefined : usualFileFields(tables, childId, child, inherited);
-    if (file !== undefined) return page.addFile(file);
-    const message = entryToWire(tables, childId, child, found.restoreMark);
-    showChildren(tables, { found, view, inBucket }, [message]);
-    page.add(message);
-  };
-  while (offset < endOffset) {
-    for (const childId of orderedIds(tables, set, { offset, limit: Math.min(endOffset - offset, sliceEntries) })) {
-      addChild(childId);
-      offset++;
-      if (page.isFull) break;
-    }
-    if (page.isFull || offset === endOffset) break;
-    yield;
+    if (file !== undefined) page.addFile(file);
+    else page.add(yield* messageOfChild(childId, child));
+    offset++;
+    if (page.isFull) break;
   }
   // If more entries follow, the key of the last entry becomes the cursor.
   const [last, next] = orderedPage(tables, set, { offset: Math.max(0, offset - 1), limit: 2 });

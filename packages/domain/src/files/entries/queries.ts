@@ -32,8 +32,6 @@ const cursorBytesMax = 2048;
  * every entry has the longest possible name.
  */
 export const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
-/** A query yields to other work after this many entries. */
-export const sliceEntries = 1000;
 
 /** The entry that `listedEntry` has resolved, and the view of the principal who made the request. */
 export interface Listed extends Pick<QueryContext, "derive"> {
@@ -62,7 +60,7 @@ export function* getEntry(tables: TableReader, context: Listed): Slices<Place> {
     return { entry: virtualEntry(tables, found, all), ancestors: [rootOf(tables, found.account.userId)] };
   }
   const place = entryWithAncestors(tables, { found, view });
-  showAuthors(tables, view.principal, found, [place.entry]);
+  yield* showAuthors(tables, view.principal, found, [place.entry]);
   const { principal } = view;
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
@@ -92,8 +90,8 @@ export function* listFolder(
   if (entry.kind !== entryKind.folder) throw absent("folder");
   const { entry: folder, ancestors } = yield* getEntry(tables, context);
   const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
-  showChildren(tables, { found, view, inBucket: placeInPublicBucket(tables, found) }, page.entries);
-  showAuthors(tables, view.principal, found, page.entries);
+  yield* showChildren(tables, { found, view, inBucket: placeInPublicBucket(tables, found) }, page.entries);
+  yield* showAuthors(tables, view.principal, found, page.entries);
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }
 
@@ -155,8 +153,8 @@ export function* readPage(
   // Reading one extra id shows whether there is another page.
   const ids = orderedIds(tables, set, { offset, limit: limit + 1 });
   const entries: Entry[] = [];
-  for (const [position, entryId] of ids.slice(0, limit).entries()) {
-    if (position > 0 && position % sliceEntries === 0) yield;
+  for (const entryId of ids.slice(0, limit)) {
+    yield;
     const entry = readWireEntry(tables, entryId, request.markAbove);
     if (entry !== undefined) entries.push(entry);
   }

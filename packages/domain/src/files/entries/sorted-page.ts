@@ -25,7 +25,7 @@ export interface SortedPage {
 
 /**
  * Returns one page of a list, sorted in an order that has no index. The function reads all rows, but keeps at most two
- * pages in memory. Whenever `rows` produces undefined, the function yields to other work. The cursor is the sort key of
+ * pages in memory. `rows` may produce undefined, only to let the query be paused there. The cursor is the sort key of
  * the page's last row, so it stays valid even if that row is deleted. The last page has an empty cursor.
  */
 export function* sortedPage(
@@ -38,10 +38,8 @@ export function* sortedPage(
   let lastUsefulKey: Uint8Array | undefined;
   let totalCount = 0;
   for (const row of rows) {
-    if (row === undefined) {
-      yield;
-      continue;
-    }
+    yield;
+    if (row === undefined) continue;
     totalCount++;
     const key = sortKeyOf(row, order);
     const isAfterPage = lastUsefulKey !== undefined && compareBytes(key, lastUsefulKey) > 0;

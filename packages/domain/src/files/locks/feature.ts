@@ -14,10 +14,11 @@ import { userName } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { actionOn } from "../../activity/log/actions.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "../../tree/access/locks.ts";
-import { entryWithFolderPath } from "../../tree/listings/shown.ts";
+import { entryDescriber } from "../../tree/listings/shown.ts";
 import {
   breakableLocks,
   decideBreakLocks,
@@ -117,13 +118,13 @@ export const locksFeature = [
 
   defineQuery("listLocked", {
     access: ({ folderId }) => ({ account: ownAccount, view: ownView, found: aliveEntry("read", idOrPath(folderId)) }),
-    answer: (tables, _request, { view, found }) =>
-      create(ListLockedResponseSchema, {
-        entries: lockedBelow(tables, found.entryId)
-          .slice(0, listedLockedMax)
-          .flatMap((entryId) => entryWithFolderPath(tables, view, entryId) ?? []),
+    *answer(tables, _request, { view, found }) {
+      const entryIds = lockedBelow(tables, found.entryId).slice(0, listedLockedMax);
+      return create(ListLockedResponseSchema, {
+        entries: yield* mapInSlices(entryIds, entryDescriber(tables, view)),
         totalCount: orderedCount(tables, lockedBelowSet(found.entryId)),
-      }),
+      });
+    },
     files: "none",
   }),
 

@@ -188,8 +188,12 @@ export function reviewStep(
   if (fromEntryId === 0) return undefined;
   const page = { key: idKey(fromEntryId - 1), limit: reviewedMax + 1 };
   const entryIds = orderedPageAfter(tables, lockedBelowSet(aboveAllFoldersId), page).map(idAtEnd);
-  const locks = entryIds.slice(0, reviewedMax).flatMap((entryId) => ownLocks(tables, entryId));
-  return { lost: locks.filter((lock) => !hasAccess(tables, lock, atMs)), nextEntryId: entryIds[reviewedMax] ?? 0 };
+  const lost: PlacedLock[] = [];
+  for (const [position, entryId] of entryIds.entries()) {
+    if (position === reviewedMax || (position > 0 && tables.meter.isSliceFull())) return { lost, nextEntryId: entryId };
+    lost.push(...ownLocks(tables, entryId).filter((lock) => !hasAccess(tables, lock, atMs)));
+  }
+  return { lost, nextEntryId: 0 };
 }
 
 /** Returns whether a request comes from a lock's holder and includes its token. */

@@ -20,7 +20,7 @@ import { endEvents, reviewStep } from "./judge.ts";
  * The maximum number of entries handled in one step. Handling an entry changes the entry's own rows and the index of
  * every ancestor folder.
  */
-const stepEntriesMax = 100;
+const stepEntriesMax = 20;
 /** The maximum number of expired locks that are kept for an account. Any others are removed when they expire. */
 export const lapsedOfAccountMax = 1000;
 

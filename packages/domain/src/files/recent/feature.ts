@@ -3,9 +3,10 @@ import { minuteMs, must, type AccountPrincipal } from "@holdfast/base";
 import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/proto/master/v1/personal_lists";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { dateOf } from "../../kernel/evolve-context.ts";
-import { aboutFiles, defineCommand, defineEvent, defineQuery } from "../../kernel/feature.ts";
+import { aboutFiles, defineCommand, defineEvent, defineQuery, type Slices } from "../../kernel/feature.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { userName } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, ownView, type View } from "../../tree/access/access.ts";
@@ -29,10 +30,10 @@ function decideOpening(tables: TableReader, userId: number, found: LocatedEntry,
   return decided({ kind: "fileOpened", userId, entryId });
 }
 
-function listRecent(tables: TableReader, { userId }: AccountPrincipal, view: View): ListRecentResponse {
-  const files = recentFiles(tables, userId).flatMap(({ entryId, atMs, reason }) => {
+function* listRecent(tables: TableReader, { userId }: AccountPrincipal, view: View): Slices<ListRecentResponse> {
+  const files = yield* mapInSlices(recentFiles(tables, userId), ({ entryId, atMs, reason }) => {
     const found = entryWithFolderPath(tables, view, entryId);
-    if (found === undefined) return [];
+    if (found === undefined) return undefined;
     const { entry, folderPath } = found;
     return { entry, folderPath, atMs: BigInt(atMs), reason: must(reasonNames.get(reason), "a reason has a name") };
   });

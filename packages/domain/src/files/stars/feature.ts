@@ -16,8 +16,6 @@ import { entryWithFolderPath } from "../../tree/listings/shown.ts";
 
 /** The maximum number of items that one account can star, including items in the trash. */
 export const starsMax = 1000;
-/** The query yields to other work after this many entries. */
-const sliceEntries = 100;
 
 function decideSetStar(
   tables: TableReader,
@@ -62,8 +60,8 @@ export function forgetStars(tables: Tables, userId: number): void {
 
 function* listStarred(tables: TableReader, account: AccountPrincipal, view: View): Slices<ListStarredResponse> {
   const answer = create(ListStarredResponseSchema);
-  for (const [position, entryId] of starredIds(tables, account.userId).entries()) {
-    if (position > 0 && position % sliceEntries === 0) yield;
+  for (const entryId of starredIds(tables, account.userId)) {
+    yield;
     const found = entryWithFolderPath(tables, view, entryId);
     if (found !== undefined) answer.entries.push(found);
     else if (findFor(tables, account, "read", entryId)?.isInTrash === true)

@@ -19,6 +19,7 @@ import { checkUnfinishedUploads, quotaLimitOf } from "../../changes/checks/quota
 import type { SaveContext } from "../../changes/saving/save-space.ts";
 import { checkPartialUpload, checkPlannedQuota } from "../../changes/saving/upload-quota.ts";
 import type { VersionContent } from "../../changes/content/version-content.ts";
+import { inOneStep } from "../../kernel/sequences.ts";
 import { findFor, type Destination } from "../../tree/access/access.ts";
 import { checkUploadLimit, checkUploadMetadata } from "../../tree/usage/account-limits.ts";
 import { checkEntryName } from "../../tree/entries/entry-names.ts";
@@ -261,7 +262,9 @@ export function decideJoinPieces(
 ): DecideResult {
   const { uploadId } = upload;
   const stated = new Map(statedPieces.map(({ number, writeId }) => [number, writeId]));
-  const pieces = completePieces(tables, upload).filter(({ number, writeId }) => stated.get(number) === writeId);
+  const pieces = inOneStep(completePieces(tables, upload)).filter(
+    ({ number, writeId }) => stated.get(number) === writeId,
+  );
   if (pieces.length !== statedPieces.length)
     return refuse(
       "precondition",
@@ -288,7 +291,7 @@ export function decideJoinPieces(
   if (outcome.comparison !== undefined) return committed;
   if (outcome.isUnchanged === true) return ok({ events: [...events, discarded(tables, uploadId, upload)], outcome });
   const used = new Set(segments.map(({ part }) => part));
-  const unused = allSegments(tables, upload).filter(({ part }) => !used.has(part));
+  const unused = inOneStep(allSegments(tables, upload)).filter(({ part }) => !used.has(part));
   const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
   return ok({ events: [...events, ...dropping(uploadId, unused), ended], outcome });
 }

@@ -315,6 +315,7 @@ function collectParts(
   { uploadId, sizeBytes }: CommandOf<"commitUpload">,
   upload: UploadRecord,
 ): Result<readonly UploadPartRecord[], Refusal> {
+  tables.meter.allowForFile(upload.partLimit);
   const parts: UploadPartRecord[] = [];
   for (let number = 0; number < upload.partLimit; number++) {
     const part = tables.get(uploadPartTable, [uploadId, number]);

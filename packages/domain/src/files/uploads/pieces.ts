@@ -1,4 +1,6 @@
 import { must } from "@holdfast/base";
+import type { Slices } from "../../kernel/feature.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
 import {
   uploadPartTable,
@@ -27,29 +29,30 @@ export function segmentsOf(tables: TableReader, uploadId: string, number: number
 }
 
 /** Returns every stored part of an upload. The cost is one table read for each part that the upload has ever had. */
-export function allSegments(
+export function* allSegments(
   tables: TableReader,
   { uploadId, partLimit }: { readonly uploadId: string; readonly partLimit: number },
-): readonly Segment[] {
-  return Array.from({ length: partLimit }, (_, part) => part).flatMap((part) => {
+): Slices<readonly Segment[]> {
+  tables.meter.allowForFile(partLimit);
+  return yield* mapInSlices(Array(partLimit).keys(), (part) => {
     const stored = tables.get(uploadPartTable, [uploadId, part]);
-    return stored === undefined ? [] : [{ ...stored, part }];
+    return stored && { ...stored, part };
   });
 }
 
 /** Returns the complete pieces of a named upload, sorted by number. */
-export function completePieces(
+export function* completePieces(
   tables: TableReader,
   upload: { readonly uploadId: string; readonly partLimit: number },
-): readonly Piece[] {
-  const byNumber = Map.groupBy(allSegments(tables, upload), ({ pieceNumber = 0 }) => pieceNumber);
-  const pieces = [...byNumber].flatMap(([number, stored]) => {
+): Slices<readonly Piece[]> {
+  const byNumber = Map.groupBy(yield* allSegments(tables, upload), ({ pieceNumber = 0 }) => pieceNumber);
+  const pieces = yield* mapInSlices(byNumber, ([number, stored]) => {
     const piece = must(tables.get(uploadPieceTable, [upload.uploadId, number]), "a segment has a piece");
     const segments = stored
       .filter((one) => one.writeId === piece.writeId)
       .toSorted((one, other) => (one.segment ?? 0) - (other.segment ?? 0));
     // A `writeId` of 0 means that no write of this piece is complete.
-    return piece.writeId === 0 ? [] : [{ ...piece, number, lengthBytes: totalBytes(segments), segments }];
+    return piece.writeId === 0 ? undefined : { ...piece, number, lengthBytes: totalBytes(segments), segments };
   });
   return pieces.toSorted((one, other) => one.number - other.number);
 }

@@ -12,7 +12,7 @@ import {
   type ListUploadsResponse,
 } from "@holdfast/proto/master/v1/uploads";
 import { messageOf } from "@holdfast/proto/plain";
-import type { QueryContext } from "../../kernel/feature.ts";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
@@ -21,6 +21,7 @@ import { idsIn, orderedCount, orderedPageAfter } from "../../store/ordered-index
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { wholeChunk } from "../../changes/content/version-content.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { writerIdOf } from "../../kernel/writer-ids.ts";
 import { extentLayout } from "../content/layout.ts";
 import type { View } from "../../tree/access/access.ts";
@@ -48,25 +49,27 @@ interface Found {
 }
 
 /** Returns an unfinished upload with its stored parts or, for a named upload, its complete pieces. */
-export function getUpload(
+export function* getUpload(
   tables: TableReader,
   request: GetUploadRequest,
   options: QueryContext & Found,
-): GetUploadResponse {
+): Slices<GetUploadResponse> {
   const candidates = options.namesakes ?? [options.upload && { ...options.upload, uploadId: request.uploadId }];
   const upload = candidates.find((one) => isOpen(one, { atMs: options.nowMs }));
   if (upload === undefined || upload.isMultipart === true) throw absent("upload");
   const { uploadId } = upload;
   const isNamed = upload.clientName !== undefined;
-  const pieces = isNamed && request.withPieces === true ? completePieces(tables, upload) : [];
-  const storedParts = isNamed ? [] : allSegments(tables, upload);
-  const parts = storedParts.map(({ part, lengthBytes, sha256 }) =>
+  const pieces = isNamed && request.withPieces === true ? yield* completePieces(tables, upload) : [];
+  const storedParts = isNamed ? [] : yield* allSegments(tables, upload);
+  const parts = yield* mapInSlices(storedParts, ({ part, lengthBytes, sha256 }) =>
     create(StoredPartSchema, { part, lengthBytes, sha256 }),
   );
   const segments = isNamed ? pieces.flatMap((piece) => piece.segments) : storedParts;
   const chunkIds = request.withLayout === true ? segments.flatMap((segment) => segment.chunkIds) : [];
   const layout = create(GetFileLayoutResponseSchema, {
-    chunks: chunkIds.map((chunkId) => extentLayout(tables, wholeChunk(tables, chunkId), options.rankPlaces)),
+    chunks: yield* mapInSlices(chunkIds, (chunkId) =>
+      extentLayout(tables, wholeChunk(tables, chunkId), options.rankPlaces),
+    ),
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
   });
   return create(GetUploadResponseSchema, {
@@ -75,7 +78,7 @@ export function getUpload(
     partSizeBytes: upload.partSizeBytes,
     parts,
     uploadId: isNamed ? uploadId : undefined,
-    pieces: pieces.map((piece) => messageOf(StoredPieceSchema, piece)),
+    pieces: yield* mapInSlices(pieces, (piece) => messageOf(StoredPieceSchema, piece)),
     expiresAtMs: BigInt(upload.expiresAtMs),
     index: options.index,
     layout: request.withLayout === true ? layout : undefined,
@@ -86,11 +89,11 @@ export function getUpload(
  * Returns a page of an account's unfinished uploads, including visitors' uploads to the account's folders and team
  * folders.
  */
-export function listUploads(
+export function* listUploads(
   tables: TableReader,
   request: ListUploadsRequest,
   { account, view, nowMs }: QueryContext & { readonly account: AccountPrincipal; readonly view: View },
-): ListUploadsResponse {
+): Slices<ListUploadsResponse> {
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
   // During a transfer, a team can be in both lists.
   const receiverIds = [...new Set([...ownersOf(tables, account.userId), ...teamsWithLinkUploads(tables, view)])];
@@ -98,27 +101,25 @@ export function listUploads(
     .flatMap((set) => orderedPageAfter(tables, set, { key: request.cursor, limit }))
     .toSorted(compareBytes)
     .slice(0, limit);
-  const uploads = keys.flatMap((key) => {
+  const uploads = yield* mapInSlices(keys, (key) => {
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
-    if (!isOpen(upload, { atMs: nowMs }) || isHiddenFrom(account, upload)) return [];
-    if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return [];
+    if (!isOpen(upload, { atMs: nowMs }) || isHiddenFrom(account, upload)) return undefined;
+    if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return undefined;
     const isThroughLink = upload.ownerId !== account.userId;
-    if (isThroughLink && !managesUpload(tables, account, upload)) return [];
+    if (isThroughLink && !managesUpload(tables, account, upload)) return undefined;
     const { parentId, name } = shownPlace(tables, view, upload);
     const isReceived = Number(parentId) === sharedWithMeId;
     const folderPath = isReceived ? `/${sharedWithMeName}` : shownFormerPath(tables, view, upload.parentId);
-    return [
-      {
-        ...upload,
-        uploadId,
-        parentId: Number(parentId),
-        name: hasDestination(upload) ? name : (upload.clientName ?? ""),
-        folderPath: hasDestination(upload) ? folderPath : "",
-        startedAtMs: startedAtMsOf(upload),
-        ...(isThroughLink && { linkId: upload.ownerId, senderName: senderOf(tables, upload) }),
-      },
-    ];
+    return {
+      ...upload,
+      uploadId,
+      parentId: Number(parentId),
+      name: hasDestination(upload) ? name : (upload.clientName ?? ""),
+      folderPath: hasDestination(upload) ? folderPath : "",
+      startedAtMs: startedAtMsOf(upload),
+      ...(isThroughLink && { linkId: upload.ownerId, senderName: senderOf(tables, upload) }),
+    };
   });
   return messageOf(ListUploadsResponseSchema, { uploads, cursor: keys.length === limit ? keys.at(-1) : undefined });
 }

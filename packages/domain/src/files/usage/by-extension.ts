@@ -9,8 +9,6 @@ import { largeFilesSet } from "../../tree/usage/usage.ts";
 
 /** This many of the largest files are counted exactly. The remaining files are estimated from a sample of this size. */
 const sampleFiles = 1000;
-/** The query yields to other work after this many files. */
-const sliceFiles = 100;
 const extensionsMax = 200;
 
 interface UsageByExtension {
@@ -32,10 +30,9 @@ export function* usageByExtension(
 ): Slices<UsageByExtension> {
   const sums = new Map<string, number>();
   let isEstimate = false;
-  let readCount = 0;
   for (const ownerId of ownersOf(tables, userId))
     for (const { entryId, weight } of sampleOf(tables, largeFilesSet(ownerId), sampleSize)) {
-      if (++readCount % sliceFiles === 0) yield;
+      yield;
       isEstimate ||= weight > 1;
       const found = view.find(entryId);
       if (found?.ownerId !== userId) continue;

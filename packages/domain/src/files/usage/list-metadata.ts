@@ -25,9 +25,6 @@ import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { shownEntry, shownFormerPath } from "../../tree/listings/shown.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
 
-/** The query yields to other work after this many entries. */
-const sliceEntries = 200;
-
 interface MeasuredEntry {
   readonly entryId: number;
   readonly entry: EntryRecord;
@@ -58,12 +55,10 @@ export function* listMetadata(
   for (let folder = pending.pop(); folder !== undefined && !isComplete(); folder = pending.pop()) {
     if (folder.metadataBytes <= bytesToBeat()) continue;
     let ownBytes = folder.metadataBytes;
-    for (const children of childrenOf(tables, folder.entryId)) {
-      for (const child of children) {
-        ownBytes -= child.metadataBytes;
-        if (child.entry.childCount === 0) consider(child);
-        else if (child.metadataBytes > bytesToBeat()) pending.push(child);
-      }
+    for (const child of childrenOf(tables, folder.entryId)) {
+      ownBytes -= child.metadataBytes;
+      if (child.entry.childCount === 0) consider(child);
+      else if (child.metadataBytes > bytesToBeat()) pending.push(child);
       yield;
     }
     consider({ ...folder, metadataBytes: ownBytes });
@@ -78,11 +73,13 @@ export function* listMetadata(
   return create(ListMetadataResponseSchema, { entries, commentBytes });
 }
 
-function* childrenOf(tables: TableReader, folderId: number): Generator<readonly MeasuredEntry[], void, undefined> {
+const keysAtOnce = 200;
+
+function* childrenOf(tables: TableReader, folderId: number): Generator<MeasuredEntry, void, undefined> {
   for (let key: Uint8Array | undefined = new Uint8Array(0); key !== undefined;) {
-    const keys: readonly Uint8Array[] = orderedPageAfter(tables, childrenSet(folderId), { key, limit: sliceEntries });
-    yield keys.map((one) => withTotal(tables, idAtEnd(one)));
-    key = keys[sliceEntries - 1];
+    const keys: readonly Uint8Array[] = orderedPageAfter(tables, childrenSet(folderId), { key, limit: keysAtOnce });
+    for (const one of keys) yield withTotal(tables, idAtEnd(one));
+    key = keys[keysAtOnce - 1];
   }
 }
 

@@ -1,6 +1,7 @@
 import { asAccount } from "@holdfast/base";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { beforeEach, expect, it } from "vitest";
+import { inOneStep } from "../../kernel/sequences.ts";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { counterTable, idFloorCounter } from "../../kernel/state.ts";
 import { locate } from "../../tree/places/locate.ts";
@@ -49,7 +50,7 @@ it("with many files, the largest are counted exactly and the rest are estimated 
   for (let count = 0; count < 12; count++) large(`${count}.jpg`, 66_000);
   let readCount = 0;
   const find = (entryId: number) => (readCount++, locate(world.tables, entryId));
-  expect(usageByExtension(world.tables, userId, { principal: { kind: "cluster" }, find }, 3).next().value).toEqual({
+  expect(inOneStep(usageByExtension(world.tables, userId, { principal: { kind: "cluster" }, find }, 3))).toEqual({
     extensions: [
       { extension: "jpg", bytes: 12 * 66_000 },
       { extension: "mp4", bytes: 200_000 },

@@ -1,6 +1,8 @@
+import { create } from "@bufbuild/protobuf";
 import { formatBytes, HoldfastError, ok, phrase, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/versions";
+import { VersionSchema } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -14,6 +16,7 @@ import {
   unannounced,
   type QueryContext,
   type Resource,
+  type Slices,
 } from "../../kernel/feature.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
@@ -35,6 +38,7 @@ import { versionPurged } from "../../changes/deletion/purge.ts";
 import { contentOf } from "../../changes/content/version-content.ts";
 import { noteSave } from "../recent/list.ts";
 import { lockActivity, lockNotification } from "../../activity/object-activity.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
@@ -145,33 +149,40 @@ function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
 }
 
 /** Lists a file's versions, newest first. Viewers get only the current version. */
-function listVersions(tables: TableReader, { found, view, dateMs }: QueryContext & SeenEntry): ListVersionsResponse {
+function* listVersions(
+  tables: TableReader,
+  { found, view, dateMs }: QueryContext & SeenEntry,
+): Slices<ListVersionsResponse> {
   const { entry } = found;
   if (entry.kind !== entryKind.file)
     throw new HoldfastError("invalidArgument", "Only files have versions. Choose a file instead of a folder.");
   const hasHistory = mayReadHistory(view.principal, found);
-  const all = hasHistory ? [...versionsOf(tables, entry)] : [versionWithId(tables, entry.versionId)];
+  const all = hasHistory
+    ? yield* mapInSlices(versionsOf(tables, entry), (one) => one)
+    : [versionWithId(tables, entry.versionId)];
   const counted = new Set(countedOlder(all));
   const activeRetentionEndOf = ({ createdAtMs, retainUntilMs }: Version) => {
     const endMs = delayedEndOf(tables, { startMs: createdAtMs, endMs: retainUntilMs }, dateMs);
     return endMs > dateMs ? endMs : undefined;
   };
-  const versions = all.toReversed().map((version) => ({
-    ...version,
-    modifiedAtMs: modificationTimeOf(version),
-    arrivedAtMs: version.createdAtMs,
-    // A version without an author was stored by an earlier Holdfast release, in which only the owner could store
-    // versions.
-    authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
-    ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
-    isFromLink: writerKindOf(version.appPasswordId) === "visitor" ? true : undefined,
-    retainUntilMs: activeRetentionEndOf(version),
-    isVersioned: version.listedAs === undefined ? undefined : true,
-    isCurrent: version.versionId === entry.versionId,
-    isShared: version.versionId !== entry.versionId && !counted.has(version),
-    originVersionId: !hasHistory || version.contentId === version.versionId ? undefined : version.contentId,
-  }));
-  return messageOf(ListVersionsResponseSchema, { versions });
+  const versions = yield* mapInSlices(all.toReversed(), (version) =>
+    messageOf(VersionSchema, {
+      ...version,
+      modifiedAtMs: modificationTimeOf(version),
+      arrivedAtMs: version.createdAtMs,
+      // A version without an author was stored by an earlier Holdfast release, in which only the owner could store
+      // versions.
+      authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
+      ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
+      isFromLink: writerKindOf(version.appPasswordId) === "visitor" ? true : undefined,
+      retainUntilMs: activeRetentionEndOf(version),
+      isVersioned: version.listedAs === undefined ? undefined : true,
+      isCurrent: version.versionId === entry.versionId,
+      isShared: version.versionId !== entry.versionId && !counted.has(version),
+      originVersionId: !hasHistory || version.contentId === version.versionId ? undefined : version.contentId,
+    }),
+  );
+  return { ...create(ListVersionsResponseSchema), versions };
 }
 
 /** The version history of files: listing, restoring, pinning and deleting versions. */
@@ -179,7 +190,6 @@ export const versionsFeature = [
   defineCommand("restoreVersion", {
     since: "first",
     onFullDisk: "refuse",
-    alwaysStoresOutcome: true,
     identify: ({ entryId, versionId }) => [entryId, versionId],
     access: (restore) => ({
       writer: ownAccount,
@@ -205,7 +215,6 @@ export const versionsFeature = [
   defineCommand("purgeOlderVersions", {
     since: "first",
     onFullDisk: "allow",
-    alwaysStoresOutcome: true,
     identify: ({ replacedBeforeMs }) => [replacedBeforeMs],
     access: () => ({ account: purgingAccount }),
     decide: (tables, { replacedBeforeMs }, { account }) => decidePurgeOlderVersions(tables, account, replacedBeforeMs),

@@ -16,8 +16,6 @@ import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 const offeredAgesDays = [30, 7, 0];
 /** The maximum number of versions that one decision or one count examines. */
 const examinedMax = 2000;
-/** The query yields to other work after this many versions. */
-const sliceVersions = 100;
 
 /** Deletes one batch of an account's unpinned older versions that were replaced before a given time. */
 export function decidePurgeOlderVersions(
@@ -57,7 +55,8 @@ export function* countOlderVersions(
     for (const { entryId, versionId, contentId, sizeBytes } of replacedBefore(tables, userId, replacedBeforeMs)) {
       count.isPartial = seenIds.size === examinedMax;
       if (count.isPartial) break;
-      if (seenIds.add(versionId).size % sliceVersions === 0 || contentId !== undefined) yield;
+      seenIds.add(versionId);
+      yield;
       const found = view.find(entryId);
       if (found?.ownerId !== userId) continue;
       const { entry } = found;

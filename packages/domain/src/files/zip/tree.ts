@@ -21,8 +21,6 @@ import { modificationTime, readVersion } from "../../tree/versions/versions.ts";
 
 /** The maximum number of entries in one answer. It is limited because the answer must fit into one message. */
 const entriesMax = 200_000;
-/** The query yields to other work after this many entries. */
-const sliceEntries = 500;
 const pageEntries = 1000;
 
 /** Returns the requested files and folders with everything below them. */
@@ -34,8 +32,8 @@ export function* getTree(
   const entries: TreeEntry[] = [];
   const guestEntryIds: bigint[] = [];
   const { principal } = view;
-  for (const [position, wanted] of request.entryIds.entries()) {
-    if (position > 0 && position % sliceEntries === 0) yield;
+  for (const wanted of request.entryIds) {
+    yield;
     const entryId = requestInteger(wanted, "entry_ids");
     const found = view.find(entryId);
     if (found === undefined) throw absent("oneOfItems");
@@ -44,7 +42,7 @@ export function* getTree(
     for (const entry of walk(tables, entryId)) {
       if (entry.depth === 0) entry.name = shownEntry(tables, view, found).name;
       addToTree(entries, entry);
-      if (entries.length % sliceEntries === 0) yield;
+      yield;
     }
   }
   return create(GetTreeResponseSchema, { entries, index, guestEntryIds });

@@ -1,6 +1,7 @@
 import { asAccount, dayMs, deviceIdOf, hourMs, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
+import { inOneStep } from "../../kernel/sequences.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { locateFolder } from "../../tree/places/locate.ts";
 import { countChanges } from "./count-changes.ts";
@@ -135,7 +136,7 @@ test("unchanged folders cost no work, and the count says when it reached its lim
   const isPartialFrom = (dateMs: number) => {
     const counting = { account: asAccount(ann), found: locateFolder(world.tables, rootId), nowMs: world.atMs };
     const request = { entryId: 0, fromMs: dateMs, toMs: 0, periodCount: 0 };
-    return countChanges(world.tables, request, { ...counting, stepsMax: 20 }).next().value?.isPartial;
+    return inOneStep(countChanges(world.tables, request, { ...counting, stepsMax: 20 }))?.isPartial;
   };
   expect([isPartialFrom(fromMs), isPartialFrom(0)]).toEqual([false, true]);
 });

@@ -16,8 +16,6 @@ import { findMoment, pastStartMs, type IdentifiedEntry } from "../../tree/past/p
 import { PresentRoles } from "../../tree/past/present-roles.ts";
 import { findChanges, type FoundChange } from "./find-changes.ts";
 
-/** The query yields to other work after this many steps. */
-const sliceStepsMax = 500;
 const changersMax = 100;
 
 type Counts = Record<FoundChange["kind"], number>;
@@ -58,7 +56,7 @@ export function* countChanges(
   let stepCount = 0;
   for (const change of findChanges(tables, { folder: found, moment, isVisible })) {
     if (++stepCount > stepsMax) break;
-    if (stepCount % sliceStepsMax === 0) yield;
+    yield;
     if (change === undefined || change.dateMs < fromMs || change.dateMs >= toMs) continue;
     if (change.userId !== 0 && !isGuest) summarise(summaries, change);
     const period = periods[Math.floor((change.dateMs - fromMs) / periodMs)];

@@ -24,16 +24,13 @@ import { readVersion } from "../../tree/versions/versions.ts";
 import { addToTree } from "../../files/zip/tree.ts";
 import { pastMessage, pastPlace } from "./messages.ts";
 
-/** The query yields to other work after this many candidates. */
-const sliceCandidates = 500;
-
 /** Returns the layout of the content that a file had. If the request names a version, it must be that version. */
-export function getPastLayout(
+export function* getPastLayout(
   view: PastView,
   found: FoundPast | VirtualFolder,
   request: GetFileLayoutRequest,
   context: QueryContext,
-): GetFileLayoutResponse {
+): Slices<GetFileLayoutResponse> {
   if ("account" in found || found.entry.kind !== entryKind.file) throw absent("file");
   // As in the present, a viewer's download continues even if the file is replaced in the meantime.
   const { version } =
@@ -47,7 +44,7 @@ export function getPastLayout(
         );
   const { versionId } = version;
   if (request.versionId !== 0n && request.versionId !== BigInt(versionId)) throw absent("version");
-  return layoutOf(view.tables, { shown: pastPlace(view, found).entry, versionId, version }, context);
+  return yield* layoutOf(view.tables, { shown: pastPlace(view, found).entry, versionId, version }, context);
 }
 
 /** Returns the requested files and folders as they were, with everything that was below them. */
@@ -55,9 +52,8 @@ export function* getPastTree(view: PastView, request: GetTreeRequest, index: big
   yield* requireReadable(view.tables, request.versionIds, { principal: judgedAs(view.account) });
   const entries: TreeEntry[] = [];
   const guestEntryIds: bigint[] = [];
-  let count = 0;
   for (const wanted of request.entryIds) {
-    if (++count % sliceCandidates === 0) yield;
+    yield;
     const found = view.find(requestInteger(wanted, "entry_ids"));
     if (!found.ok) throw queryError(found.error);
     if (ownerOf(view.cachedTables, found.value.entry) !== view.account.userId) guestEntryIds.push(wanted);
@@ -65,7 +61,7 @@ export function* getPastTree(view: PastView, request: GetTreeRequest, index: big
     addToTree(entries, treeEntry(view, pastPlace(view, found.value).entry, 0));
     for (const entry of walk(view, found.value.entryId)) {
       if (entry !== undefined) addToTree(entries, entry);
-      if (++count % sliceCandidates === 0) yield;
+      yield;
     }
   }
   return create(GetTreeResponseSchema, { entries, index, guestEntryIds });

@@ -11,7 +11,7 @@ import type { Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { PackedPage, pageLimits } from "../../files/entries/listing.ts";
-import { checkCursor, folderPageLimits, sliceEntries } from "../../files/entries/queries.ts";
+import { checkCursor, folderPageLimits } from "../../files/entries/queries.ts";
 import { virtualFolder } from "../../tree/access/access.ts";
 import { childSortKey } from "../../tree/entries/collation.ts";
 import { entryKind } from "../../tree/entries/entry-record.ts";
@@ -29,8 +29,6 @@ import { pastMessage, pastPlace, virtualPlace } from "./messages.ts";
 const pageCostMin = 500;
 /** The cost of a candidate that is ruled out by its key alone, compared with one that is read. */
 const unreadCost = 1 / 8;
-/** The query yields to other work after this many shares. */
-const sliceShares = 100;
 
 /** An entry in a virtual folder, with its sort key. */
 interface Row {
@@ -48,7 +46,9 @@ class Page {
   constructor({ tables }: PastView, request: ListFolderRequest) {
     const { isListing = false } = request;
     this.limit = pageLimit(request.limit, isListing ? pageLimits : folderPageLimits);
-    this.#packed = isListing ? new PackedPage(tables, request, Math.min(this.limit, sliceEntries)) : undefined;
+    this.#packed = isListing
+      ? new PackedPage(tables, request, Math.min(this.limit, folderPageLimits.whenZero))
+      : undefined;
   }
 
   get isFull(): boolean {
@@ -117,7 +117,7 @@ function* addChildren(
   page: Page,
 ): Slices<Uint8Array | undefined> {
   const costMax = Math.max(2 * page.limit, pageCostMin);
-  let [cost, sliceEndCost] = [0, sliceEntries];
+  let cost = 0;
   let last: Candidate | undefined;
   for (const candidate of childrenAt(view.tables, folderId, view.moment, cursor)) {
     const child = view.child(candidate.child);
@@ -125,8 +125,6 @@ function* addChildren(
     if (child !== undefined) page.add(pastMessage(view, child));
     last = candidate;
     cost += candidate.isRead ? 1 : unreadCost;
-    if (cost < sliceEndCost) continue;
-    sliceEndCost += sliceEntries;
     yield;
   }
   return undefined;
@@ -151,9 +149,8 @@ function* addReceived(
 
 function* receivedRows(view: PastView, { account, folderId }: VirtualFolder): Slices<readonly Row[]> {
   const rows: Row[] = [];
-  let count = 0;
   for (const entryId of receivedIds(view.tables, holderOf(view.tables, account.userId))) {
-    if (++count % sliceShares === 0) yield;
+    yield;
     const found = receivedAt(view, entryId);
     if (found?.virtualParent?.folderId !== folderId) continue;
     const message = pastPlace(view, found).entry;

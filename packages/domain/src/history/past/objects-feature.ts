@@ -25,13 +25,7 @@ import { childrenAt } from "../../tree/past/past.ts";
 import { firstFileKey } from "../../tree/entries/collation.ts";
 import { presentPlace } from "../../tree/places/places.ts";
 import { teamFolderOfBucket } from "../../tree/access/team-buckets.ts";
-import {
-  bucketOf,
-  keyFolderGone,
-  listedBucketsMax,
-  sliceBuckets,
-  teamBuckets,
-} from "../../s3/objects/bucket-operations.ts";
+import { bucketOf, keyFolderGone, listedBucketsMax, teamBuckets } from "../../s3/objects/bucket-operations.ts";
 import { listObjects } from "../../s3/objects/list-objects.ts";
 import { listObjectVersions } from "../../s3/objects/list-versions.ts";
 import { objectResponse } from "../../s3/objects/object-response.ts";
@@ -87,12 +81,11 @@ function* listPastBuckets(view: PastView): Slices<readonly PlainOf<Bucket>[]> {
   const { entryId, place } = top.value;
   const ownName = view.account.folderId === 0 ? undefined : place.name;
   const buckets = ownName === undefined ? [] : [bucketOf(asBucket(view, top.value))];
-  let count = 0;
   for (const { key, child } of childrenAt(view.tables, entryId, view.moment)) {
     if (key[0] === firstFileKey[0] || buckets.length >= listedBucketsMax) break;
     const folder = view.child(child);
     if (folder !== undefined && folder.place.name !== ownName) buckets.push(bucketOf(asBucket(view, folder)));
-    if (++count % sliceBuckets === 0) yield;
+    yield;
   }
   const find = (rootId: number) => {
     const found = view.find(rootId);
@@ -103,7 +96,11 @@ function* listPastBuckets(view: PastView): Slices<readonly PlainOf<Bucket>[]> {
   return buckets.sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
-function getPastObject({ view, bucket }: Granted, request: GetObjectRequest, context: QueryContext): GetObjectResponse {
+function* getPastObject(
+  { view, bucket }: Granted,
+  request: GetObjectRequest,
+  context: QueryContext,
+): Slices<GetObjectResponse> {
   const { tables } = view;
   const { key, versionId } = request;
   const place = keyInPast(view, bucket, key);
@@ -116,18 +113,18 @@ function getPastObject({ view, bucket }: Granted, request: GetObjectRequest, con
   if (item.entry !== undefined && item.version === undefined && item.entry.kind === entryKind.file)
     throw queryError((mayReadHistory ? contentMissing : contentRestricted).error);
   const layout =
-    item.entry !== undefined && request.withLayout ? layoutOfItem({ view, bucket }, item, context) : undefined;
+    item.entry !== undefined && request.withLayout ? yield* layoutOfItem({ view, bucket }, item, context) : undefined;
   return objectResponse(tables, bucket.entryId, item, layout);
 }
 
-function layoutOfItem({ view, bucket }: Granted, item: StoredItem, context: QueryContext) {
+function* layoutOfItem({ view, bucket }: Granted, item: StoredItem, context: QueryContext) {
   const { entryId, version } = item;
   if (version === undefined) return undefined;
   const entry = entryAt(item);
   const message = pastMessage(view, { entryId, entry, place: presentPlace(entry), role: bucket.role });
   const { versionId, sizeBytes, sha256 } = version;
   const shown = { ...message, versionId: BigInt(versionId), sizeBytes: BigInt(sizeBytes), sha256 };
-  return layoutOf(view.tables, { shown, versionId, version }, context);
+  return yield* layoutOf(view.tables, { shown, versionId, version }, context);
 }
 
 function accessToBucket({ bucket }: { readonly bucket: string }, nowMs: number) {

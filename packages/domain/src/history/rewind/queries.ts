@@ -96,8 +96,8 @@ export function* getRewind(
   const all = skippedOf(tables, rewindId);
   const end = skippedOffset + shownChangesMax;
   const skipped = [];
-  for (const [position, { entryId, reason }] of all.slice(skippedOffset, end).entries()) {
-    if (position % 50 === 49) yield;
+  for (const { entryId, reason } of all.slice(skippedOffset, end)) {
+    yield;
     const change = shownChange(tables, reader.account, { action: RewindAction.SKIP, entryId, skipReason: reason });
     if (change !== undefined) skipped.push(change);
   }
@@ -113,8 +113,8 @@ export function* getRewind(
 export function* listRewinds(tables: TableReader, reader: Reader): Slices<ListRewindsResponse> {
   const { account } = reader;
   const ownerIds = [account.userId];
-  for (const [position, teamId] of idsIn(tables, teamsSet).entries()) {
-    if (position % 500 === 499) yield;
+  for (const teamId of idsIn(tables, teamsSet)) {
+    yield;
     const rootId = orderedCount(tables, ownedBySet(teamId)) === 0 ? undefined : teamOf(tables, teamId)?.rootEntryId;
     if (rootId !== undefined && findFor(tables, account, "share", rootId) !== undefined) ownerIds.push(teamId);
   }
@@ -122,10 +122,13 @@ export function* listRewinds(tables: TableReader, reader: Reader): Slices<ListRe
   for (const set of [startedBySet(account.userId), ...ownerIds.map(ownedBySet)]) {
     for (const rewind of newestRewinds(tables, set, rewindsOfAccountMax))
       if (visibleRewind(tables, account, rewind).ok) byId.set(rewind.rewindId, rewind);
-    if (byId.size > rewindsOfAccountMax) yield;
+    yield;
   }
   const newest = [...byId.values()].sort((one, other) => other.rewindId - one.rewindId).slice(0, rewindsOfAccountMax);
   const rewinds = [];
-  for (const rewind of newest) if (rewinds.push(shownRewind(tables, rewind, reader)) % 20 === 0) yield;
+  for (const rewind of newest) {
+    rewinds.push(shownRewind(tables, rewind, reader));
+    yield;
+  }
   return messageOf(ListRewindsResponseSchema, { rewinds });
 }

@@ -265,6 +265,7 @@ test("every step reads and writes a bounded number of rows, and unchanged folder
   const readsOfSteps = () => {
     const reads: number[] = [];
     const tables: TableReader = {
+      ...world.tables,
       get: (table, key) => (reads.push((reads.pop() ?? 0) + 1), world.tables.get(table, key)),
     };
     world.start();

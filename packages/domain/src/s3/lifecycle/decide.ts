@@ -15,6 +15,7 @@ import { entryKind } from "../../tree/entries/entry-record.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { noteDate } from "../../tree/buckets/lifecycle-clock.ts";
 import { configurationCodec, lifecycleBytes, lifecycleTable, writeLifecycle } from "../../tree/buckets/lifecycles.ts";
+import { checkRulesFit, setRuleWeight, weighRules } from "../../tree/buckets/nested-rules.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { addMetadata } from "../../tree/usage/sums.ts";
 import { checkConfiguration } from "./check-rules.ts";
@@ -48,9 +49,12 @@ export function decideSetLifecycle(
     return refuse("tooLarge", "The lifecycle rules are too large. Use fewer rules, or shorter IDs and prefixes.");
   const isSame = present !== undefined && equalBytes(present.configuration, configuration);
   if (isSame && activeLifecycle(tables, entryId) !== undefined) return unchanged;
+  const weight = weighRules(wanted.rules.length, configuration.length);
+  const tooMany = checkRulesFit(tables, entryId, bucket.ancestorIds, weight);
+  if (tooMany !== undefined) return tooMany;
   // Resuming the same rules does not end the week after a restore in which they delete nothing.
   const resumed = isSame && { idFloor: present.idFloor };
-  return decided({ ...event, ...resumed, configuration, accessEpoch: currentEpoch(tables) });
+  return decided({ ...event, ...resumed, configuration, weight, accessEpoch: currentEpoch(tables) });
 }
 
 /** Stores or removes the rules of a folder. New rules also record the date, so that they can be applied immediately. */
@@ -60,6 +64,7 @@ export function evolveLifecycleSet(tables: Tables, event: EventOf<"lifecycleSet"
   const formerBytes = lifecycleBytes(tables, entryId);
   const row = { configuration, userId, setAtMs: dateOf(context), revision: context.index, idFloor, accessEpoch };
   writeLifecycle(tables, entryId, hasLifecycle && row);
+  setRuleWeight(tables, entryId, event.weight ?? 0);
   if (hasLifecycle) noteDate(tables, context);
   addMetadata(tables, entryId, lifecycleBytes(tables, entryId) - formerBytes);
   tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasLifecycle });

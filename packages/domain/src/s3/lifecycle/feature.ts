@@ -17,7 +17,6 @@ export const lifecycleFeature = [
     since: "first",
     // Rules free up space, and a harmful rule must always be removable.
     onFullDisk: "allow",
-    alwaysStoresOutcome: true,
     identify: ({ entryId, bucket, configuration }) => [entryId, bucket, configuration?.rules.length ?? 0],
     access: ({ entryId, bucket }) => ({
       writer: ownAccount,

@@ -101,8 +101,9 @@ export function uploadsStep(tables: TableReader, afterKey: Uint8Array): Step<Uin
     if (upload?.isMultipart !== true || isCancelled(upload)) continue;
     const hasRules = tables.get(entryTable, [upload.parentId])?.hasLifecycle === true;
     const lifecycle = hasRules ? activeLifecycle(tables, upload.parentId) : undefined;
-    if (lifecycle === undefined || !isDue(lifecycle, abortOf(lifecycle, upload))) continue;
-    if (events.push(discarded(tables, uploadId, upload)) === abortedAtOnceMax) break;
+    if (lifecycle !== undefined && isDue(lifecycle, abortOf(lifecycle, upload)))
+      events.push(discarded(tables, uploadId, upload));
+    if (events.length === abortedAtOnceMax || tables.meter.isSliceFull()) break;
   }
   return { hasWork: events.length > 0, decide: () => ({ events, next }) };
 }

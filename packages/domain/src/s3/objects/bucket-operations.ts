@@ -28,9 +28,6 @@ import { hasTeamFolders } from "../../tree/places/team-folders.ts";
 
 /** The largest number of folders that are listed as buckets. */
 export const listedBucketsMax = 10_000;
-/** A listing of buckets yields to other work after this many folders. */
-export const sliceBuckets = 1000;
-const sliceTeams = 200;
 const settingsBytesMax = 128 * 1024;
 
 /**
@@ -135,7 +132,8 @@ export function* listBuckets(tables: TableReader, top: TopFolder, view: View): S
   for (const entryId of firstIds(tables, children, limit)) {
     const entry = must(tables.get(entryTable, [entryId]), "a folder's child exists");
     if (entry.name === top.ownName) continue;
-    if (buckets.push(bucketOf({ entryId, entry, ownerId: folder.ownerId })) % sliceBuckets === 0) yield;
+    buckets.push(bucketOf({ entryId, entry, ownerId: folder.ownerId }));
+    yield;
   }
   const teams = yield* teamBuckets(tables, view);
   buckets.push(...teams.filter(({ name }) => childNamed(tables, top.entryId, name) === undefined));
@@ -151,8 +149,8 @@ export function* teamBuckets(
   if (principal.kind !== "account" || !hasTeamFolders(tables, principal)) return [];
   const isHidden = hiddenFor(tables, principal.userId);
   const buckets = [];
-  for (const [position, teamId] of idsIn(tables, teamsSet).entries()) {
-    if (position % sliceTeams === sliceTeams - 1) yield;
+  for (const teamId of idsIn(tables, teamsSet)) {
+    yield;
     const found = view.find(teamOf(tables, teamId)?.rootEntryId ?? 0);
     if (found === undefined || isHidden(found.entryId)) continue;
     buckets.push({ ...bucketOf(found), name: teamBucketName(found.entryId, found.entry.name) });

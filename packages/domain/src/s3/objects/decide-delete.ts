@@ -28,7 +28,7 @@ import {
 } from "../../changes/objects/object-history.ts";
 import { isOwnerOf } from "../../changes/objects/object-lock.ts";
 import { purgeEvents, versionPurged } from "../../changes/deletion/purge.ts";
-import { isDeletableByS3, isKeptNullVersion } from "../../changes/objects/replaced-objects.ts";
+import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../../changes/objects/replaced-objects.ts";
 import { impliedFolder } from "../../changes/saving/store-object.ts";
 import { trashing } from "../../changes/deletion/trashing.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -46,11 +46,6 @@ import { removalEvents, removeWithImplied, type Removal } from "./removal.ts";
 const keysMax = 250;
 const rowsMax = 700;
 /**
- * A delete command stops taking more keys once it has read this many rows, which can happen for files with many
- * versions.
- */
-const readRowsMax = 5000;
-/**
  * A delete command stops taking more keys once its error messages reach this total length, because the masters have to
  * store the outcome in case the request is retried.
  */
@@ -67,7 +62,6 @@ interface DeleteContext extends MayDraft, SparesFolders {
 interface Deletion extends DeleteContext, Removal {
   /** Whether the writer has asked to bypass governance mode and is allowed to. */
   readonly isBypassing: boolean;
-  readonly atMs: number;
 }
 
 type ObjectToDelete = CommandOf<"deleteObjects">["objects"][number];
@@ -91,7 +85,8 @@ export function decideDeleteObjects(
   const objectResults = [];
   let errorsLength = 0;
   for (const object of command.objects.slice(0, keysMax)) {
-    if (all.rowCount() >= rowsMax || all.readCount() >= readRowsMax || errorsLength >= errorsLengthMax) break;
+    const isSliceFull = objectResults.length > 0 && tables.meter.isSliceFull();
+    if (isSliceFull || all.rowCount() >= rowsMax || errorsLength >= errorsLengthMax) break;
     // With versioning, a deletion has several steps and a later step may be refused, so it gets its own draft.
     const draft = isVersioned ? createDraft(all.tables, context) : all;
     let result = deleteObject({ ...context, draft, isInUse, isBypassing }, object);
@@ -178,7 +173,9 @@ function addMarker(deletion: Deletion, { key, imported }: ObjectToDelete, isNull
   // An invalid key cannot have an object, so it needs no marker.
   if (checkKey(key) !== undefined) return ok(undefined);
   const former = isNull ? findItem(draft.tables, placeOf(deletion, key), nullVersionId) : undefined;
-  const isKept = former?.entry !== undefined && deletion.keptKeys?.has(key) === true;
+  const isKept =
+    former?.entry !== undefined &&
+    (deletion.keptKeys?.has(key) === true || isNullVersionInSnapshot(draft.tables, former, deletion.atMs));
   if (former !== undefined && !isKept && mayDelete(deletion, former)) removeItem(deletion, key, former);
   const tooMany =
     checkMarkerLimit(draft.tables, bucket.ownerId, draft.tables.get(entryTable, [bucket.entryId])?.hiddenCount ?? 0) ??
@@ -265,9 +262,13 @@ function revealNewest(deletion: Deletion, key: string): Refused | undefined {
 }
 
 /** Removes an empty bucket. */
-export function decideDeleteBucket(tables: TableReader, _command: unknown, context: DeleteContext): DecideResult {
+export function decideDeleteBucket(
+  tables: TableReader,
+  _command: unknown,
+  context: DeleteContext & BatchTime,
+): DecideResult {
   const { writer, bucket } = context;
   if (holdsAnything(bucket.entry)) return refuse("notEmpty", "The bucket is not empty.", "BucketNotEmpty");
   const isUsed = usesOf(tables, context)(bucket.entryId);
-  return ok({ events: removalEvents(tables, bucket, { writer, isUsed }), outcome: {} });
+  return ok({ events: removalEvents(tables, bucket, { writer, isUsed, atMs: context.atMs }), outcome: {} });
 }

@@ -31,12 +31,8 @@ const indexedAtOnceMax = 1000;
  * listing may need only a folder's first child.
  */
 const pageSizes = { min: 8, max: 512 } as const;
-/** The amount of work after which a listing yields to other requests. A typical page of keys needs less. */
-const sliceCostMax = 2000;
 /** The cost of entering a folder, which reads its index and makes every key below it longer. */
 const folderCost = 24;
-/** A child from the past takes up to three reads. */
-const pastChildCost = 3;
 const slash = 0x2f;
 /** In an index, a zero byte and an id follow each name, so this byte sorts after all entries with that name. */
 const afterAllIds = Uint8Array.of(1);
@@ -121,8 +117,6 @@ interface Level {
 export class KeyWalk {
   /** Set when the walk has reached a folder that must be indexed first. The walk ends at that folder. */
   unindexedFolderId: number | undefined;
-  /** The work done since the last slice ended. Reading one child costs 1. */
-  #cost = 0;
   readonly #tables: TableReader;
   readonly #bucket: Child;
   readonly #past: PastView | undefined;
@@ -156,7 +150,6 @@ export class KeyWalk {
   #subfolder(folder: Child, keyPart: Uint8Array): Child | undefined {
     const past = this.#past;
     if (past !== undefined) {
-      this.#cost += folderCost;
       const found = childWithKeyPart(past, folder.entryId, decodeUtf8(keyPart));
       return found && asObject(past, found);
     }
@@ -169,18 +162,6 @@ export class KeyWalk {
   enter(folder: KeyedEntry): void {
     if (folder.entry.childCount > 0 || (this.#past !== undefined && folder.entry.kind === entryKind.folder))
       this.#levels.push({ key: folder.key, children: this.#childrenFrom(folder, noBytes) });
-  }
-
-  /** Counts the work for a key that the caller has examined and left out. */
-  noteSkippedKey(): void {
-    this.#cost += folderCost;
-  }
-
-  /** Returns whether the walk has done enough work for one slice. If so, it starts counting the next slice. */
-  endsSlice(): boolean {
-    if (this.#cost < sliceCostMax) return false;
-    this.#cost = 0;
-    return true;
   }
 
   /** Returns the next entry, or undefined at the end of the walk. */
@@ -200,12 +181,9 @@ export class KeyWalk {
 
   *#childrenFrom(folder: Child, from: Uint8Array): Generator<Child | Skipped, undefined> {
     const [tables, past] = [this.#tables, this.#past];
-    this.#cost += folderCost;
+    tables.meter.charge(folderCost);
     if (past !== undefined && isIndexed(tables, folder)) {
-      for (const child of indexedChildrenAt(past, folder.entryId, from)) {
-        this.#cost += pastChildCost;
-        yield child;
-      }
+      yield* indexedChildrenAt(past, folder.entryId, from);
     } else if (isIndexed(tables, folder)) {
       const set = childrenByKeySet(folder.entryId);
       let offset = from.length === 0 ? 0 : orderedRank(tables, set, from);
@@ -239,12 +217,10 @@ export class KeyWalk {
         this.#child(id),
       );
     const candidates = [...childrenAt(tables, folderId, past.moment)];
-    this.#cost += candidates.length * pastChildCost;
     return candidates.flatMap(({ child }) => past.child(child) ?? []).map((child) => asObject(past, child));
   }
 
   #child(entryId: number): Child {
-    this.#cost++;
     return { entryId, entry: must(this.#tables.get(entryTable, [entryId]), "a folder's child exists") };
   }
 }

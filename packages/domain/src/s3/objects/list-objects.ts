@@ -30,7 +30,7 @@ export function* listObjects(
   let last = "";
   walk.seek(startOf(request));
   for (let found = walk.next(); found?.key.startsWith(request.prefix) === true; found = walk.next()) {
-    if (walk.endsSlice()) yield;
+    yield;
     if (found.entry === undefined) continue;
     const { key, entry } = found;
     const commonPrefix = commonPrefixOf(key, request);

@@ -26,9 +26,6 @@ import { KeyWalk } from "./key-order.ts";
 import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";
 import { keyInPast } from "./past-objects.ts";
 
-/** The query yields to other work after this many items. */
-const sliceItems = 500;
-
 /**
  * One line of the listing. If `item` is set, the line is a version or a delete marker. Otherwise it is a common prefix.
  */
@@ -74,7 +71,7 @@ export function* listObjectVersions(
   const lines: Line[] = [];
   for (const line of limit === 0 ? [] : linesOf(tables, request, { ...source, walk })) {
     if (line !== undefined && lines.push(line) > limit) break;
-    if (line === undefined || lines.length % sliceItems === 0) yield;
+    yield;
   }
   const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
   const page: PlainOf<ListObjectVersionsResponse> = {
@@ -116,14 +113,13 @@ export function* linesOf(
   const keys = new MergedKeys(tables, source, walk);
   keys.seek(startOf(request));
   while (walk.unindexedFolderId === undefined) {
-    if (walk.endsSlice()) yield;
+    yield;
     const { key, isOnlyHidden } = keys;
     if (key?.startsWith(request.prefix) !== true) return;
     const place = keys.place();
     // A key whose delete markers are all newer than the moment must not appear as a common prefix.
     const isTooNew =
       place !== undefined && past !== undefined && isOnlyHidden && historyOf(tables, place).next().done === true;
-    if (isTooNew) walk.noteSkippedKey();
     if (place === undefined || isTooNew) {
       keys.advance();
       continue;

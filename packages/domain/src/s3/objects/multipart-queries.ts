@@ -24,26 +24,30 @@ import { multipartUploadTable, uploadsOfUserSet, uploadTable } from "../../tree/
 import { isHiddenFrom } from "../../files/uploads/access.ts";
 import { isOpen, startedAtMsOf } from "../../files/uploads/decide.ts";
 import { completePieces } from "../../files/uploads/pieces.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { commonPrefixOf } from "./list-objects.ts";
 import { abortOf, noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 
 const pageUploadsMax = 1000;
-const sliceUploads = 2000;
+const keysAtOnce = 2000;
 
 /** Returns an upload with a page of its completed parts. */
-export function getMultipartUpload(
+export function* getMultipartUpload(
   tables: TableReader,
   { afterNumber, limit }: GetMultipartUploadRequest,
   { upload, nowMs }: QueryContext & { readonly upload: MultipartUpload },
-): GetMultipartUploadResponse {
+): Slices<GetMultipartUploadResponse> {
   if (!isOpen(upload, { atMs: nowMs })) throw queryError(noSuchUpload.error);
-  const pieces = limit === 0 ? [] : completePieces(tables, upload).filter(({ number }) => number > afterNumber);
-  const parts = pieces.slice(0, limit).map(({ name: etag, checksumAlgorithm: algorithm, checksum: value, ...piece }) =>
-    messageOf(UploadedPartSchema, {
-      ...piece,
-      etag,
-      checksum: value === undefined ? undefined : { algorithm, value },
-    }),
+  const pieces =
+    limit === 0 ? [] : (yield* completePieces(tables, upload)).filter(({ number }) => number > afterNumber);
+  const parts = yield* mapInSlices(
+    pieces.slice(0, limit),
+    ({ name: etag, checksumAlgorithm: algorithm, checksum: value, ...piece }) =>
+      messageOf(UploadedPartSchema, {
+        ...piece,
+        etag,
+        checksum: value === undefined ? undefined : { algorithm, value },
+      }),
   );
   const abort = abortOf(lifecycleOf(tables, upload.bucket), upload);
   const expiry = abort && messageOf(ExpirySchema, abort);
@@ -105,9 +109,10 @@ function* uploadsWithPrefix(
   { account, bucket, nowMs }: Listing,
 ): Slices<Listed[]> {
   const found = new Map<string, Listed>();
-  for (let offset = 0; ; offset += sliceUploads) {
-    const keys = orderedPage(tables, uploadsOfUserSet(account.userId), { offset, limit: sliceUploads });
+  for (let offset = 0; ; offset += keysAtOnce) {
+    const keys = orderedPage(tables, uploadsOfUserSet(account.userId), { offset, limit: keysAtOnce });
     for (const id of keys.map((key) => toHex(restOfTimeKey(key)))) {
+      yield;
       const upload = tables.get(uploadTable, [id]);
       if (!isOpen(upload, { atMs: nowMs }) || upload.isMultipart !== true || isHiddenFrom(account, upload)) continue;
       if (upload.parentId !== bucket.entryId || !upload.name.startsWith(request.prefix)) continue;
@@ -116,7 +121,6 @@ function* uploadsWithPrefix(
       const createdAtMs = startedAtMsOf(upload);
       found.set(`${uploadId}/${key}`, { key, keyBytes: encodeUtf8(key), uploadId, createdAtMs });
     }
-    if (keys.length < sliceUploads) return [...found.values()];
-    yield;
+    if (keys.length < keysAtOnce) return [...found.values()];
   }
 }

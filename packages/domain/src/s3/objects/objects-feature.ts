@@ -11,7 +11,14 @@ import { BucketSettingsSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
+import {
+  defineCommand,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type QueryContext,
+  type Slices,
+} from "../../kernel/feature.ts";
 import { ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { expiryOfObject, lifecycleOf } from "../../changes/objects/expiry-dates.ts";
@@ -40,15 +47,15 @@ import { objectResponse } from "./object-response.ts";
 import { bucketToList, hasPublicAcl, publicAccessOf } from "./public-access.ts";
 import { withBucketAcl } from "./public-feature.ts";
 
-function getObject(
+function* getObject(
   tables: TableReader,
   { key, withLayout }: GetObjectRequest,
   context: QueryContext & { readonly named: Named; readonly view: View },
-): GetObjectResponse {
+): Slices<GetObjectResponse> {
   const { bucket, item, found } = context.named;
   const isRead = withLayout && found !== undefined && item.version !== undefined;
   const request = { versionId: 0n };
-  const layout = isRead ? getFileLayout(tables, request, { ...context, found }) : undefined;
+  const layout = isRead ? yield* getFileLayout(tables, request, { ...context, found }) : undefined;
   const response = objectResponse(tables, bucket.entryId, item, layout);
   const lifecycle = lifecycleOf(tables, bucket);
   const expiry = lifecycle && item.entry && isCurrent(item) ? expiryOfObject(tables, lifecycle, key, item) : undefined;

@@ -9,6 +9,7 @@ import { isDeletableByS3, mayDiscardObjects } from "../../changes/objects/replac
 import { trashing } from "../../changes/deletion/trashing.ts";
 import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { entryKind, hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import { departuresSet } from "../../tree/places/places.ts";
 import { versionsOf } from "../../tree/versions/versions.ts";
@@ -21,6 +22,7 @@ export interface Removal {
   readonly draft: Draft;
   readonly writer: AccountPrincipal;
   readonly bucket: LocatedEntry;
+  readonly atMs: number;
   /** Returns whether an app password or an upload refers to a folder. */
   readonly isInUse: (folderId: number) => boolean;
 }
@@ -30,17 +32,17 @@ export interface Removal {
  * shared or otherwise in use. If `events` is given, those events are used to remove the object.
  */
 export function removeWithImplied(removal: Removal, object: LocatedEntry, events?: readonly DomainEvent[]): void {
-  const { draft, writer, isInUse } = removal;
+  const { draft, writer, isInUse, atMs } = removal;
   const { tables } = draft;
   const emptiedIds = emptiedWith(removal, object);
   const isUsed = object.entry.kind === entryKind.folder && isInUse(object.entryId);
-  draft.add(events ?? removalEvents(tables, object, { writer, isUsed }));
+  draft.add(events ?? removalEvents(tables, object, { writer, atMs, isUsed }));
   // Each removal updates every ancestor folder. To limit that cost, a long chain of empty folders is removed in one
   // step by removing the outermost folder.
   const isWhole = emptiedIds.length > singleRemovalsMax;
   const isPathNeeded = isWhole && !emptiedIds.every((id) => isDispensableFolder(tables, id));
   for (const folderId of isWhole ? emptiedIds.slice(-1) : emptiedIds)
-    draft.add(removalEvents(tables, locateFolder(tables, folderId), { writer, isUsed: isPathNeeded }));
+    draft.add(removalEvents(tables, locateFolder(tables, folderId), { writer, atMs, isUsed: isPathNeeded }));
 }
 
 /** Returns the implied folders that contain nothing but this object and are not otherwise needed, innermost first. */
@@ -64,7 +66,8 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 
 /**
  * Returns the events that remove an entry. S3 permanently deletes only entries that were stored through S3, and moves
- * everything else to the trash, as well as the files in a folder that keeps replaced objects.
+ * everything else to the trash, as well as the files in a folder that keeps replaced objects, and whatever a snapshot
+ * shows.
  *
  * A folder also goes to the trash if an item that still exists came from it, because
  * restoring that item or reading the past needs the folder. Even a collaborator may permanently delete any other empty
@@ -73,14 +76,14 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 export function removalEvents(
   tables: TableReader,
   found: LocatedEntry,
-  { writer, isUsed }: { readonly writer: AccountPrincipal; readonly isUsed: boolean },
+  { writer, atMs, isUsed }: Pick<Removal, "writer" | "atMs"> & { readonly isUsed: boolean },
 ): readonly DomainEvent[] {
   const { entryId, entry } = found;
   const isDispensable =
     entry.kind === entryKind.folder
       ? isDispensableFolder(tables, entryId)
       : mayDiscardObjects(tables, writer, entryId) && [...versionsOf(tables, entry)].every(isDeletableByS3);
-  const isPermanent = isDispensable && !isUsed && !hasAdditions(entry);
+  const isPermanent = isDispensable && !isUsed && !hasAdditions(entry) && !snapshotTest(tables, entryId, atMs)(entry);
   return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
 }
 

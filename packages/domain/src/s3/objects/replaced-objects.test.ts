@@ -1,13 +1,10 @@
-import { asAccount, must, roles } from "@holdfast/base";
+import { asAccount, hourMs, must, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { annId, RewindWorld } from "../../testing/rewind-world.ts";
 import { decide } from "../../features.ts";
-import { pinnedMomentsSet } from "../../kernel/app-passwords.ts";
 import { usersTable } from "../../kernel/users.ts";
-import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
-import { oldestFirstKey } from "../../store/time-key.ts";
 import { usedBytes } from "../../changes/checks/quota.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
@@ -73,15 +70,41 @@ test("the replaced object makes room for its successor", () => {
   expect(world.run(putting(101))).toBe("quotaExceeded");
 });
 
-test("an object that a snapshot shows is kept until the snapshot is gone", () => {
+/** Creates an app password that is pinned to the present, and lasts for an hour. */
+function pin(fields: { readonly userId?: number; readonly folderId?: number } = {}): void {
+  world.atMs += 2000;
+  const key = { tokenSha256: world.token(), name: `key ${world.atMs}`, isReadOnly: true, lifetimeMs: hourMs };
+  world.must({ kind: "createAppPassword", userId, folderId: 0, pinnedAtMs: 0, ...key, ...fields });
+  world.atMs += 2000;
+}
+
+test("an object that a snapshot shows is kept until the snapshot has expired", () => {
   const { entryId } = put(1);
-  const moment = oldestFirstKey(world.atMs + 1, 1);
-  orderedInsert(world.tables, pinnedMomentsSet, moment);
-  world.atMs += 10;
+  pin();
   for (const sizeBytes of [2, 3]) put(sizeBytes);
   expect(sizesOf(entryId)).toEqual([1, 3]);
-  orderedRemove(world.tables, pinnedMomentsSet, moment);
+  world.atMs += hourMs;
   expect(sizesOf(put(4).entryId)).toEqual([4]);
+});
+
+test("the snapshots of other accounts and other folders keep nothing", () => {
+  put(1);
+  pin({ userId: world.user("bob@example.org").userId });
+  pin({ folderId: world.folder(userId, bucketId, "other") });
+  expect(sizesOf(put(2).entryId)).toEqual([2]);
+});
+
+test.each([false, true])("a snapshot keeps an object that S3 deletes (suspended versioning: %s)", (isSuspended) => {
+  if (isSuspended) world.must({ kind: "setVersioning", userId, bucket, versioning: { isSuspended } });
+  for (const key of ["a/deleted", "a/replaced"]) put(1, key);
+  pin({ folderId: bucketId });
+  const snapshot = { ...asAccount(userId, bucketId), isPinned: true, atMs: world.atMs - 2000 };
+  put(2, "a/replaced");
+  const later = put(2, "later");
+  world.must({ kind: "deleteObjects", userId, bucket, objects: [{ key: "a/deleted" }, { key: "later" }] });
+  for (const key of ["a/deleted", "a/replaced"])
+    expect(world.ask(snapshot, "getObject", { bucket, key, withLayout: true }).layout?.inlineContent).toHaveLength(1);
+  expect(world.tables.get(entryTable, [later.entryId])).toBeUndefined();
 });
 
 test("a folder can keep the objects that are replaced or deleted anywhere below it", () => {

@@ -35,7 +35,6 @@ import { eventTypes, matchesKey, mayUse } from "./subscriptions.ts";
 const pageEventsMax = 100;
 /** A page ends after this many steps, even if none of them has found an event to send. */
 const pageStepsMax = 1000;
-const sliceSteps = 25;
 
 /** One step through a queued event. */
 interface Step {
@@ -77,7 +76,7 @@ export function* listWebhookEvents(
     end = cursor === undefined ? { sequence: sequence + 1, cursor: noCursor } : { sequence, cursor };
     if (change !== undefined && filter !== undefined)
       events.push({ ...eventOf(tables, { ...queued, ...change }), configurationId: filter.id, isPrefix, end });
-    if (count % sliceSteps === 0) yield;
+    yield;
   }
   const isLast = end.sequence === queue.endSequence;
   return messageOf(ListWebhookEventsResponseSchema, { destination, events, end, isLast });

@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import { accountByEmail } from "../../kernel/users.ts";
+import { stepBudget, StepMeter } from "../../store/step-meter.ts";
+import { readerOf } from "../../store/tables.ts";
 import { limitsOf } from "../../tree/usage/account-limits.ts";
 import { commentRate } from "./limits.ts";
 import { searchComments } from "./search.ts";
@@ -26,7 +28,13 @@ test("a search yields to other work after each long comment that it compares wit
   const { world, ann, add } = setUp();
   const words = Array.from("abcdefghijklmnopqrst");
   for (let count = 0; count < 10; count++) add(ann.userId, `${"x ".repeat(950)}${words.join(" ")}`);
-  const yieldCount = (text: string) => [...searchComments(world.tables, asAccount(ann.userId), { text })].length;
+  const yieldCount = (text: string) => {
+    const meter = new StepMeter();
+    const search = searchComments(readerOf(world.view, meter), asAccount(ann.userId), { text });
+    let count = 0;
+    while (meter.nextSlice(search, stepBudget).done !== true) count++;
+    return count;
+  };
   expect(yieldCount([...words, "z"].join("-"))).toBeGreaterThanOrEqual(9);
   expect(yieldCount("absent")).toBe(0);
 });

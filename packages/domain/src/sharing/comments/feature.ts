@@ -69,7 +69,6 @@ export const commentsFeature = [
   defineCommand("editComment", {
     since: "first",
     onFullDisk: "refuse",
-    alwaysStoresOutcome: true,
     identify: ({ entryId, commentId, text, mentionedUserIds }) => [entryId, commentId, text, mentionedUserIds],
     access: accessToFile,
     decide: decideEditComment,

@@ -27,8 +27,6 @@ import {
 
 type FileRow = Pick<LocatedEntry, "entryId" | "entry">;
 
-/** The query yields to other work after this many comments. */
-const sliceComments = 100;
 /** Matches a mention that consists of "@" and an e-mail address. */
 const mentionByAddress = /(?<![\p{sc=Latin}\p{N}])@([^\s@]+@[^\s@]*[\p{L}\p{N}])/gu;
 
@@ -40,13 +38,9 @@ export function* listComments(
 ): Slices<ListCommentsResponse> {
   const ids = onlyThreadId === undefined ? commentsOfFile(tables, reader.found.entryId).threadIds : [onlyThreadId];
   const threads = [];
-  let readCount = 0;
   for (const threadId of ids) {
     const thread = visibleThread(tables, reader, threadId);
     if (thread !== undefined) threads.push(describeThread(tables, reader, thread));
-    readCount += thread?.commentIds.length ?? 1;
-    if (readCount < sliceComments) continue;
-    readCount = 0;
     yield;
   }
   return messageOf(ListCommentsResponseSchema, { threads });

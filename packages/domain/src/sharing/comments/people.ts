@@ -21,8 +21,6 @@ import { currentVersionOf } from "../../tree/versions/versions.ts";
 import { commentsOf, type Commenter } from "./access.ts";
 
 const listedPeopleMax = 20;
-/** The query yields to other work after this many people. */
-const slicePeople = 200;
 
 /** Returns whether a person has an enabled account that can see the comments on a file. */
 function seesComments(tables: TableReader, userId: number, entryId: number): boolean {
@@ -55,7 +53,8 @@ export function* listMentionable(
   const candidates = mayListShares(tables, commenter) ? peopleWithShares : knownPeople;
   for (const userId of candidates(tables, commenter)) {
     if (examinedIds.has(userId)) continue;
-    if (examinedIds.add(userId).size % slicePeople === 0) yield;
+    examinedIds.add(userId);
+    yield;
     const person = profileOf(tables, userId);
     if (person === undefined || ![person.name, person.email].some((one) => fold(one).includes(wanted))) continue;
     if (seesComments(tables, userId, commenter.found.entryId) && people.push(person) === listedPeopleMax) break;

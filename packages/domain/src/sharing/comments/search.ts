@@ -12,6 +12,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { invalid, queryError } from "../../kernel/refusals.ts";
 import { orderedCount, orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import { sliceCost } from "../../store/step-meter.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -23,10 +24,10 @@ const hitsMax = 200;
 const textLengthMax = 1024;
 const pageKeys = 512;
 /**
- * The query yields to other work once its steps have cost `sliceMax`. The unit is the time that it takes to compare one
- * character of a comment with one word of the search. Users control both, so counting only keys would not be enough.
+ * The cost of testing one filter of a key, and of comparing one character of a comment with one word of the search.
+ * Users control both numbers, so counting only rows would not be enough.
  */
-const cost = { key: 40, filter: 4, accessCheck: 200, sliceMax: 25_000 } as const;
+const cost = { filter: 1 / 4, character: 1 / 16 } as const;
 const idBytes = idKey(0).length;
 
 /** All comments, oldest first; keys by `searchKey`. */
@@ -59,25 +60,18 @@ export function* searchComments(
   if (text.length > textLengthMax) throw queryError(invalid("The search text is too long").error);
   const query = parseCommentQuery(text, loose);
   const filterCount = query.words.reduce((count, { filters }) => count + filters.length, 0);
-  let sliceCost = 0;
-  const find = memoised((entryId) => {
-    sliceCost += cost.accessCheck;
-    return findFor(tables, account, "comment", entryId);
-  });
+  const find = memoised((entryId) => findFor(tables, account, "comment", entryId));
   const hits = new Map<number, object>();
   for (const key of query.words.length === 0 ? [] : newestKeys(tables)) {
-    if (sliceCost >= cost.sliceMax) {
-      sliceCost = 0;
-      yield;
-    }
-    sliceCost += cost.key + filterCount * cost.filter;
+    yield;
+    tables.meter.charge(filterCount * cost.filter);
     if (!query.words.every(({ filters }) => filters.some((filter) => mayMatch(key, filter)))) continue;
     const entryId = idAtEnd(key);
     const found = hits.has(entryId) ? undefined : find(entryId);
     if (found?.isInTrash !== false) continue;
     const comment = tables.get(commentTable, [entryId, idAtEnd(key.subarray(0, idBytes))]);
     if (comment === undefined) continue;
-    sliceCost += cost.accessCheck + comment.text.length * (filterCount + 1);
+    tables.meter.charge(Math.min(sliceCost, comment.text.length * (filterCount + 1) * cost.character));
     const excerpt = excerptOf(comment.text, query);
     if (excerpt === undefined) continue;
     hits.set(entryId, { entryId, versionId: found.entry.versionId, threadId: comment.threadId, excerpt });

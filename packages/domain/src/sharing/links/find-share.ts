@@ -15,9 +15,6 @@ import { allReceived } from "../../tree/access/received-shares.ts";
 import { granteesSet, sharedBySet } from "../../tree/access/shares.ts";
 import { linkFacts } from "../../tree/places/team-folders.ts";
 
-/** The query yields to other work after this many entries. */
-const sliceEntries = 200;
-
 /** Returns a link's number (see `shareNumberOf`). The number stays the same when the link becomes upload-only. */
 export function numberOfLink({ entryId, tokenSha256 }: LinkRecord): number {
   return shareNumberOf(entryId, toHex(tokenSha256));
@@ -40,8 +37,8 @@ export function* findShare(
   const ownerIds = [...new Set([userId, ...managed.map(({ ownerId }) => ownerId)])];
   const entryIds = ownerIds.flatMap((id) => [...ownersOf(tables, id)]).flatMap((id) => idsIn(tables, sharedBySet(id)));
   const matches = [];
-  for (const [position, entryId] of [...new Set(entryIds)].entries()) {
-    if (position > 0 && position % sliceEntries === 0) yield;
+  for (const entryId of [...new Set(entryIds)]) {
+    yield;
     const shares = idsIn(tables, granteesSet(entryId))
       .filter((granteeId) => shareNumberOf(entryId, granteeId) === shareNumber)
       .filter(() => aliveEntry("share", entryId)(tables, account).ok)

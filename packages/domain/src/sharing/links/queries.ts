@@ -5,6 +5,7 @@ import {
   ListAllLinksResponseSchema,
   ListLinksResponseSchema,
   ResolveLinkResponseSchema,
+  SealedLinkSchema,
   type GetLinkResponse,
   type ListAllLinksRequest,
   type ListAllLinksResponse,
@@ -40,9 +41,6 @@ import { allowsReading, linksOfPublicName, placeInPublicBucket } from "../../tre
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
 import { numberOfLink } from "./find-share.ts";
 import { isRecorded } from "./visits.ts";
-
-/** A query yields to other work after this many links. */
-const sliceLinks = 200;
 
 /**
  * Returns what a gateway needs to serve a visitor's request. Errors: `notFound` if the link does not work for the
@@ -94,20 +92,25 @@ export function getLink(tables: TableReader, link: FoundLink, nowMs: number): Ge
  * Lists an entry's links, and the links through which visitors can view a folder above the entry. A folder's links are
  * included only if the principal may share that folder. Editors see only the links that they created.
  */
-export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
+export function* listLinks(
+  tables: TableReader,
+  { found, view, nowMs }: QueryContext & SeenEntry,
+): Slices<ListLinksResponse> {
   const linksOf = (entryId: number) =>
     linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs) ?? []);
-  const inheritedLinks = found.ancestorIds
-    .filter((id) => orderedCount(tables, linksSet(id)) > 0 && aliveEntry("share", id)(tables, view.principal).ok)
-    .flatMap(linksOf)
-    .filter(({ link }) => !link.isUploadOnly && link.bucket === undefined);
+  const inheritedLinks = [];
+  for (const id of found.ancestorIds) {
+    yield;
+    if (orderedCount(tables, linksSet(id)) === 0 || !aliveEntry("share", id)(tables, view.principal).ok) continue;
+    for (const one of linksOf(id))
+      if (!one.link.isUploadOnly && one.link.bucket === undefined)
+        inheritedLinks.push(messageOf(SealedLinkSchema, one));
+  }
   const policy = readLinkPolicy(tables);
   const links = linksOf(found.entryId).filter(({ link }) => revocableLink(link.linkId)(tables, view.principal).ok);
-  return messageOf(ListLinksResponseSchema, {
-    links,
-    inheritedLinks: [...inheritedLinks, ...linksFromBucket(tables, { found, view }, nowMs)],
-    policy,
-  });
+  for (const one of linksFromBucket(tables, { found, view }, nowMs))
+    inheritedLinks.push(messageOf(SealedLinkSchema, one));
+  return { ...messageOf(ListLinksResponseSchema, { links, policy }), inheritedLinks };
 }
 
 /** Describes the links of an enclosing bucket that make an entry readable, if the principal manages them. */
@@ -143,8 +146,8 @@ export function* listAllLinks(
   const offset = Math.max(0, end - limit);
   const keys = orderedPage(tables, allLinksSet, { offset, limit: end - offset });
   const links = [];
-  for (const [position, key] of keys.toReversed().entries()) {
-    if (position > 0 && position % sliceLinks === 0) yield;
+  for (const key of keys.toReversed()) {
+    yield;
     const described = describeLink(tables, idAtEnd(key), nowMs);
     if (described !== undefined) links.push(described);
   }

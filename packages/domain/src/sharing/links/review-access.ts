@@ -25,8 +25,6 @@ import type { SeenEntry } from "../../tree/listings/shown.ts";
 import { describeLink } from "./queries.ts";
 
 const listedMax = 200;
-/** The query yields to other work after this many rows. */
-const sliceRows = 200;
 
 type ReviewContext = QueryContext & SeenEntry & { readonly account: AccountPrincipal };
 
@@ -53,9 +51,8 @@ export function* reviewAccess(
   const links: ReturnType<typeof linksToReview> = [];
   const addedShares: PlainOf<Share>[] = [];
   const remainingShares: PlainOf<Share>[] = [];
-  let rowCount = 0;
   for (const entryId of candidateIds(tables, context.found)) {
-    if (++rowCount % sliceRows === 0) yield;
+    yield;
     const related = relatedEntry(tables, entryId, context);
     if (related === undefined) continue;
     // Normally only stopped links need a review. A former manager may know the URL of any link, so all links are listed
@@ -63,7 +60,7 @@ export function* reviewAccess(
     for (const link of linksToReview(tables, related, context.nowMs))
       if (formerManagerIds !== undefined || isStopped(link.state)) links.push(link);
     for (const share of sharesToReview(tables, related, context.account)) {
-      if (++rowCount % sliceRows === 0) yield;
+      yield;
       if (share.grantee !== undefined && formerManagerIds?.has(share.grantee.id) === true) remainingShares.push(share);
       else if (share.isSharerGone) addedShares.push(share);
     }

@@ -66,7 +66,8 @@ function reviewStep(tables: TableReader, atMs: number) {
   const page = { key: idKey(readCounter(tables, nextLinkCounter) - 1), limit: stepLinksMax + 1 };
   const stops: DomainEvent[] = [];
   for (const [position, linkId] of orderedPageAfter(tables, allLinksSet, page).map(idAtEnd).entries()) {
-    if (position === stepLinksMax || stops.length >= stepEventsMax) return { stops, nextLinkId: linkId };
+    const isSliceFull = position > 0 && tables.meter.isSliceFull();
+    if (isSliceFull || position === stepLinksMax || stops.length >= stepEventsMax) return { stops, nextLinkId: linkId };
     const link = readLink(tables, linkId);
     const found = link && locate(tables, link.entryId);
     // A link in the trash is checked when its entry is restored.

@@ -58,7 +58,6 @@ export const sharesFeature = [
   defineCommand("setShares", {
     since: "first",
     onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
-    alwaysStoresOutcome: true,
     identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideShareWithOthers,
@@ -181,7 +180,7 @@ export const sharesFeature = [
   defineController("orphaned-shares", {
     interval: "expiryIntervalMs",
     dueAtMs: "never",
-    decide: (tables) => decideRemoveOrphans(tables, batchCostMax),
+    decide: (tables) => decideRemoveOrphans(tables, batchCostMax / 10),
   }),
   defineController("carried-shares", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideReviewCarried }),
   defineController("share-history", {

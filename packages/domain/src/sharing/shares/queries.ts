@@ -6,6 +6,7 @@ import {
   ListSharedWithMeResponseSchema,
   ListSharesResponseSchema,
   ReceivedShareSchema,
+  ShareSchema,
   type FindGranteesResponse,
   type ListHeldSharesResponse,
   type ListSharedWithMeResponse,
@@ -32,8 +33,6 @@ import { granteesSet, shareTable } from "../../tree/access/shares.ts";
 import { receivedEntries, shownEntry } from "../../tree/listings/shown.ts";
 
 const suggestionsMax = 10;
-/** A query yields to other work after this many rows. */
-const sliceRows = 500;
 
 interface Asker extends Pick<QueryContext, "derive"> {
   readonly account: AccountPrincipal;
@@ -48,16 +47,18 @@ export function* listShares(
   tables: TableReader,
   { account, view, found }: Asker & { readonly found: LocatedEntry },
 ): Slices<ListSharesResponse> {
-  const shares: PlainOf<Share>[] = [];
+  const shares: Share[] = [];
   const onlyId = isGuestId(tables, account.userId) ? account.userId : undefined;
   for (const sharedId of found.sharedIds) {
+    yield;
     const source = view.find(sharedId);
     const origin = { ...shareOrigin(tables, view, source), isInherited: sharedId !== found.entryId };
     const isManaged = source !== undefined && includesRole(roleOf(account.userId, source), roles.manager);
     for (const share of sharesOn(tables, sharedId)) {
       if (onlyId !== undefined && share.grantee?.id !== onlyId) continue;
       const isSharerGone = isManaged && needsReview(tables, account.userId, source, share.grantee?.id);
-      if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;
+      shares.push(messageOf(ShareSchema, { ...share, ...origin, isSharerGone }));
+      yield;
     }
   }
   const owner = profileOf(tables, found.ownerId);
@@ -65,7 +66,7 @@ export function* listShares(
   const hasCarriedLinks =
     (found.entry.linkCount !== undefined && isSponsor(tables, account.userId, found)) || undefined;
   const mayLink = aliveEntry("link", found.entryId)(tables, account).ok;
-  return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks, mayLink });
+  return { ...messageOf(ListSharesResponseSchema, { owner, role, hasCarriedLinks, mayLink }), shares };
 }
 
 /** Returns the `Share` fields that identify the shared entry. They are empty if the viewer cannot read that entry. */
@@ -99,8 +100,8 @@ export function* listSharedWithMe(tables: TableReader, asker: Asker): Slices<Lis
     const { found, share, isHidden } = received;
     const sharedBy = profileOf(tables, share.grantedById);
     const rest = { owner: profileOf(tables, found.ownerId), sharedBy, sharedAtMs: share.atMs, isHidden };
-    const entry = entryOf(received);
-    if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
+    answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry: entryOf(received) });
+    yield;
   }
   return answer;
 }
@@ -116,8 +117,8 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
   const grantees = [];
   const ids =
     wanted === "" || isGuestId(tables, account.userId) ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
-  for (const [position, id] of ids.entries()) {
-    if (position > 0 && position % sliceRows === 0) yield;
+  for (const id of ids) {
+    yield;
     const profile = id === account.userId ? undefined : profileOf(tables, id);
     if (profile === undefined || profile.isDisabled) continue;
     const isOthersGuest = profile.isGuest === true && personOf(tables, id)?.invitedById !== account.userId;

@@ -14,6 +14,7 @@ import { idsIn, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { entryWithLinks, readLink } from "../../changes/sharing/link-access.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import type { View } from "../../tree/access/access.ts";
 import { holderOf } from "../../tree/access/held-shares.ts";
 import { linkIdsOf } from "../../tree/access/links.ts";
@@ -25,8 +26,6 @@ import { sharesOn } from "./queries.ts";
 
 /** How many of an entry's shares are included in its row. */
 const sharesPreviewed = 5;
-/** The query yields to other work after this many entries. */
-const sliceEntries = 200;
 
 /**
  * Returns a page of the entries that an account shares, oldest first. The list contains the account's own entries that
@@ -46,11 +45,11 @@ export function* listSharedByMe(
   const linkedKeys = [...linkedIds].map(idKey).filter((key) => compareBytes(key, cursor) > 0);
   // While a transfer is in progress, an entry can appear in both lists.
   const pageIds = [...new Set([...ownKeys, ...linkedKeys].sort(compareBytes).map(idAtEnd))].slice(0, limit);
-  const entries = pageIds.flatMap((entryId) => {
+  const entries = yield* mapInSlices(pageIds, (entryId) => {
     const found = view.find(entryId);
     const isListed = found?.ownerId === account.userId || linkedIds.has(entryId);
     const shown = isListed ? entryWithFolderPath(tables, view, entryId) : undefined;
-    if (found === undefined || shown === undefined) return [];
+    if (found === undefined || shown === undefined) return undefined;
     const { shareCount, linkCount } = found.entry;
     const rest = { shares: [...sharesOn(tables, entryId, sharesPreviewed)], shareCount, linkCount };
     return { ...messageOf(SharedEntrySchema, rest), entry: shown.entry, folderPath: shown.folderPath };
@@ -72,10 +71,9 @@ function* linkedInOthersFolders(tables: TableReader, account: AccountPrincipal):
   const editable = received.filter((found) => includesRole(roleOf(userId, found), roles.editor));
   const ownerIds = new Set(editable.map(({ ownerId }) => ownerId));
   const entryIds = new Set<number>();
-  let rowCount = 0;
   for (const ownerId of new Set([...ownerIds].flatMap((id) => [...ownersOf(tables, id)])))
     for (const entryId of idsIn(tables, sharedBySet(ownerId))) {
-      if (++rowCount % sliceEntries === 0) yield;
+      yield;
       const hasOwnLink = linkIdsOf(tables, entryId).some((linkId) => readLink(tables, linkId)?.userId === userId);
       if (hasOwnLink && entryWithLinks(entryId)(tables, account).ok) entryIds.add(entryId);
     }

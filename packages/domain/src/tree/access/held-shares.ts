@@ -3,13 +3,17 @@ import { asAccount, higherRole, includesRole, judgeAccess, roles, type HeldShare
 import { membershipsOf } from "../../kernel/groups.ts";
 import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
-import { idsIn } from "../../store/ordered-index.ts";
+import { idsIn, orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../entries/entries.ts";
 import { locate, type LocatedEntry } from "../places/locate.ts";
 import { originalLocation } from "../places/lookup.ts";
-import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
+import { granteesSet, hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
 import { isTeamFolder, linkFacts } from "../places/team-folders.ts";
+
+const fewGranteesMax = 4;
+/** Reading this many ids from a set costs less than looking up one share. */
+const idsPerLookup = 4;
 
 /**
  * A person, together with every grantee through which the person can receive shares. The person comes first in the
@@ -63,7 +67,7 @@ export function shareOf(
   { includesSuspended = false } = {},
 ): ShareRecord | undefined {
   let held: ShareRecord | undefined;
-  for (const { granteeId, sinceMs } of holder.grantees) {
+  for (const { granteeId, sinceMs } of possibleGrantees(tables, holder, entryId)) {
     const share = tables.get(shareTable, [entryId, granteeId]);
     if (share === undefined || (!includesSuspended && isShareSuspended(tables, entryId, share))) continue;
     const atMs = Math.max(share.atMs, sinceMs);
@@ -71,6 +75,14 @@ export function shareOf(
     held = held === undefined || atMs < held.atMs ? { ...share, atMs, role } : { ...held, role };
   }
   return held;
+}
+
+/** For a person in many groups, reading an entry's list of grantees is cheaper than looking for a share of each group. */
+function possibleGrantees(tables: TableReader, { grantees }: Holder, entryId: number): Holder["grantees"] {
+  if (grantees.length <= fewGranteesMax) return grantees;
+  const limit = grantees.length * idsPerLookup;
+  const ids = orderedIds(tables, granteesSet(entryId), { offset: 0, limit });
+  return ids.length === limit ? grantees : grantees.filter(({ granteeId }) => ids.includes(granteeId));
 }
 
 /**

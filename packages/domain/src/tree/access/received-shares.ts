@@ -10,6 +10,7 @@ import {
 } from "@holdfast/base";
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Slices } from "../../kernel/feature.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { hiddenFor, holderOf, receivedIds, shareOf, sharesReaching, topOf, type Holder } from "./held-shares.ts";
@@ -17,9 +18,6 @@ import { locate, type LocatedEntry } from "../places/locate.ts";
 import { namerOf, receivedNames } from "./share-names.ts";
 import type { ShareRecord } from "./shares.ts";
 import { hasTeamFolders, teamFoldersNameOf } from "../places/team-folders.ts";
-
-/** A query yields to other work after this many shares. */
-const sliceShares = 1500;
 
 /** One of an account's virtual folders. */
 export interface VirtualFolder {
@@ -56,9 +54,8 @@ export interface NamedReceived extends PlacedReceived {
 export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
   const isHidden = hiddenFor(tables, holder.userId);
   const all: Received[] = [];
-  let count = 0;
   for (const entryId of receivedIds(tables, holder)) {
-    if (++count % sliceShares === 0) yield;
+    yield;
     const located = locate(tables, entryId);
     if (located === undefined || located.ownerId === holder.userId) continue;
     const share = shareOf(tables, holder, entryId);
@@ -74,7 +71,7 @@ export function* allPlaced(tables: TableReader, account: AccountPrincipal): Slic
   const holder = holderOf(tables, account.userId);
   const all = yield* allReceived(tables, holder);
   const nameOf = yield* namerOf(tables, holder);
-  return all.map(({ found, share, topId, isHidden }) => {
+  return yield* mapInSlices(all, ({ found, share, topId, isHidden }) => {
     const { entryId, entry } = found;
     const folderId = virtualFolderOf(tables, account, found, topId);
     const name = topId === entryId ? nameOf({ entryId, entry, share }, folderId) : undefined;

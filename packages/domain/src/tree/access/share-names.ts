@@ -12,6 +12,7 @@ import { labelledName, nameCollisionKey, sharedWithMeId, teamFoldersId } from "@
 import type { Slices } from "../../kernel/feature.ts";
 import { peopleOf } from "../../kernel/groups.ts";
 import { idsIn, orderedCount } from "../../store/ordered-index.ts";
+import { sliceCost } from "../../store/step-meter.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../entries/entries.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
@@ -34,10 +35,6 @@ import { teamFolderUntilMs } from "../places/team-folders.ts";
  * entry.
  */
 const lookupsMax = 100;
-/** A query yields to other work after this many entries. */
-const sliceEntries = 50;
-/** A query that only collects names yields after this many entries. */
-const sliceClaims = 1500;
 
 /**
  * Maps each of a person's grantees to the periods in which its shares applied to the person. The grantees are the
@@ -109,10 +106,9 @@ function* soleClaimantIds(tables: TableReader, grantees: GranteePeriods): Slices
     firstIds.set(family, entryId);
     if (isSingle) soleIds.add(entryId);
   };
-  let count = 0;
   for (const [granteeId, periods] of grantees)
     for (const entryId of setsOfGrantee(granteeId).flatMap((set) => idsIn(tables, set))) {
-      if (++count % sliceClaims === 0) yield;
+      yield;
       const entry = tables.get(entryTable, [entryId]);
       if (entry !== undefined) claim(entryId, entry.name, periods.length === 1);
       for (const { name } of tables.get(shareHistoryTable, [entryId])?.names ?? []) claim(entryId, name, false);
@@ -129,11 +125,14 @@ export function aliasFor(tables: TableReader, granteeId: number, entryId: number
   if (relatedIds.every((id) => id === entryId)) return "";
   const taken = new Set<string>();
   // The group itself is included, because it reserves names even while it has no members.
-  for (const id of new Set([granteeId, ...peopleOf(tables, granteeId)]))
+  for (const id of new Set([granteeId, ...peopleOf(tables, granteeId)])) {
+    // The alias only lets all members see the same name. A member for whom it is taken gets a numbered name.
+    if (id !== granteeId && tables.meter.isSliceFull()) break;
     for (const claim of namedClaims(tables, holderOf(tables, id), entry.name, sharedWithMeId)) {
       if (claim.entryId !== entryId) taken.add(nameCollisionKey(claim.given));
       else if (id === granteeId && claim.name === entry.name) return claim.given === entry.name ? "" : claim.given;
     }
+  }
   const isTaken = (name: string) => taken.has(nameCollisionKey(name));
   return isTaken(entry.name) ? numbered(entry, isTaken) : "";
 }
@@ -150,8 +149,8 @@ export function* absentFolderNames(
 ): Slices<string[]> {
   const families = new Set<string>();
   const names = new Set<string>();
-  for (const [position, entryId] of [...heldIds(tables, granteePeriodsOf(tables, holder))].entries()) {
-    if (position % sliceEntries === sliceEntries - 1) yield;
+  for (const entryId of heldIds(tables, granteePeriodsOf(tables, holder))) {
+    yield;
     if (isListed(entryId) || (folderId === teamFoldersId && teamFolderUntilMs(tables, entryId) === undefined)) continue;
     const formerNames = tables.get(shareHistoryTable, [entryId])?.names ?? [];
     for (const named of [...formerNames, tables.get(entryTable, [entryId])]) {
@@ -216,7 +215,7 @@ function newName(tables: TableReader, claim: Claim, folderId: number, isTaken: (
 function claimsIn(tables: TableReader, grantees: GranteePeriods, name: string): Claim[] {
   const namedSinceMs = new Map(familyOf(tables, name).map(({ entryId, sinceMs }) => [entryId, sinceMs]));
   let entryIds = [...new Set([...namedSinceMs.keys(), ...formerIds(tables, name)])];
-  if (entryIds.length > lookupsMax) {
+  if (entryIds.length > lookupsMax || entryIds.length * grantees.size > sliceCost) {
     const held = heldIds(tables, grantees);
     entryIds = entryIds.filter((entryId) => held.has(entryId));
   }

@@ -35,6 +35,7 @@ export interface LifecycleRecord extends Credential {
 export const lifecycleTable = defineTable({
   name: "lifecycle",
   tag: 0x8b,
+  bytesPerCost: 48,
   keyParts: [idPart],
   value: remembered(
     record<LifecycleRecord>({

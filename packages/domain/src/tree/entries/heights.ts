@@ -9,6 +9,7 @@ import { readCounter, setCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { flag, listOf, nested, record, uint } from "../../store/value-codec.ts";
+import { countRuleWeight } from "../buckets/nested-rules.ts";
 import { entryKind, entryTable } from "./entries.ts";
 
 /** Heights are capped at this value to bound the size of a row. Only earlier releases could create deeper trees. */
@@ -51,7 +52,7 @@ export function hasUnmeasuredFolders(tables: TableReader): boolean {
   return readCounter(tables, measuredCounter) < lastEntryIdBeforeLevel10(tables);
 }
 
-/** Counts a stored folder towards the heights of its ancestors, unless the folder has already been counted. */
+/** Counts a stored folder towards the heights and rule weights of its ancestors, unless it has already been counted. */
 export function countFolder(tables: Tables, folderId: number): void {
   const { kind, parentId = 0 } = tables.get(entryTable, [folderId]) ?? {};
   if (kind !== entryKind.folder || parentId === 0) return;
@@ -59,14 +60,16 @@ export function countFolder(tables: Tables, folderId: number): void {
   if (row.isCounted) return;
   tables.set(heightTable, [folderId], { ...row, isCounted: true });
   replaceSubfolder(tables, parentId, { after: heightIn(row) });
+  countRuleWeight(tables, folderId, parentId, 1);
 }
 
-/** Recomputes the heights of a folder's former parent and its ancestors without that folder. */
+/** Recomputes the heights and rule weights of a folder's former parent and its ancestors without that folder. */
 export function uncountFolder(tables: Tables, folderId: number, parentId: number): void {
   const row = readRecord(tables, folderId);
   if (!row.isCounted) return;
   tables.set(heightTable, [folderId], { ...row, isCounted: false });
   replaceSubfolder(tables, parentId, { before: heightIn(row) });
+  countRuleWeight(tables, folderId, parentId, -1);
 }
 
 /** Deletes the row of a folder that no longer exists. */

@@ -1,6 +1,7 @@
 /** Tells the users of shared folders who last changed each file. */
 import { wireInteger, type Principal } from "@holdfast/base";
 import type { Author, Entry } from "@holdfast/proto/model/v1/model";
+import type { Slices } from "../../kernel/feature.ts";
 import { isGuest } from "../../kernel/guests.ts";
 import { personOf } from "../../kernel/users.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
@@ -40,13 +41,16 @@ export function authorSetter(tables: TableReader): (message: Entry) => void {
  * Sets `changedBy` in the messages of shared files, unless the principal is a link's visitor. The messages describe
  * either `found` itself or its children. Private files are skipped, so that listing them costs nothing extra.
  */
-export function showAuthors(
+export function* showAuthors(
   tables: TableReader,
   principal: Principal,
   found: LocatedEntry,
   messages: readonly Entry[],
-): void {
+): Slices<void> {
   if (principal.kind !== "account") return;
   const setAuthor = authorSetter(tables);
-  for (const message of messages) if (found.sharedIds.length > 0 || message.isShared === true) setAuthor(message);
+  for (const message of messages) {
+    yield;
+    if (found.sharedIds.length > 0 || message.isShared === true) setAuthor(message);
+  }
 }

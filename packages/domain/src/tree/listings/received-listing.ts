@@ -6,6 +6,7 @@ import { compareBytes, crc32OfSmall, encodeUtf8, roleOf, type AccountPrincipal }
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { ChangedRow, Derivation } from "../../kernel/derived-value.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { decodingOnce } from "../../store/decoded-rows.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { childSortKey } from "../entries/collation.ts";
@@ -103,7 +104,7 @@ export function virtualEntry(tables: TableReader, folder: VirtualFolder, all: re
 }
 
 function* computeListing(tables: TableReader, account: AccountPrincipal): Slices<Listing> {
-  const all = (yield* allPlaced(tables, account)).map((placed) => {
+  const all = yield* mapInSlices(yield* allPlaced(tables, account), (placed) => {
     const { found, name } = placed;
     const key = name === undefined ? noKey : childSortKey({ kind: found.entry.kind, name, entryId: found.entryId });
     return measure(tables, account.userId, placed, key);

@@ -6,6 +6,7 @@ import { create } from "@bufbuild/protobuf";
 import { includesRole, must, roleOf, roles, type Principal } from "@holdfast/base";
 import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import type { Slices } from "../../kernel/feature.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -127,11 +128,11 @@ export function shownEntry(tables: TableReader, view: View, found: LocatedEntry)
  * Adapts the messages of a folder's children to the principal's view. `inBucket` is the result of `placeInPublicBucket`
  * for the folder.
  */
-export function showChildren(
+export function* showChildren(
   tables: TableReader,
   { found, view, inBucket }: SeenEntry & { readonly inBucket: PlaceInBucket | undefined },
   children: readonly Entry[],
-): void {
+): Slices<void> {
   const { principal } = view;
   if (principal.kind === "link") for (const child of children) hideSharing(child);
   else markPublicChildren(tables, inBucket, children);
@@ -139,6 +140,7 @@ export function showChildren(
   const holder = holderOf(tables, principal.userId);
   const inherited = roleOf(principal.userId, found);
   for (const child of children) {
+    yield;
     const own =
       child.isShared === true && !found.isInTrash ? shareOf(tables, holder, Number(child.entryId)) : undefined;
     const shares = own && [...found.shares, { entryId: Number(child.entryId), role: own.role }];

@@ -9,8 +9,6 @@ import { childNamed } from "../places/children.ts";
 import { pushedOut, recentVersionsMax, type DatedVersion, type Writer } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 import fc from "fast-check";
-import { MemoryView } from "../../testing/memory-view.ts";
-import { tablesOf } from "../../store/tables.ts";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const [userId, rootId] = [1, 1];
@@ -79,7 +77,7 @@ describe("saves", () => {
           for (let save = 0; save < count; save++) {
             const version = { createdAtMs: (createdAtMs += 1000), appPasswordId, isKept: false };
             all.push(version);
-            const gone = pushedOut(tablesOf(new MemoryView()), [...left, version]);
+            const gone = pushedOut([...left, version], () => false);
             expect(gone.filter((one) => one.appPasswordId !== appPasswordId)).toEqual([]);
             left = [...left, version].filter((one) => !gone.includes(one));
           }

@@ -1,8 +1,5 @@
 import { dayMs, hourMs, type AccountPrincipal } from "@holdfast/base";
-import { hasPinnedMoment, pinnedMomentsSet } from "../../kernel/app-passwords.ts";
 import { writerIdOf } from "../../kernel/writer-ids.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
-import type { TableReader } from "../../store/tables.ts";
 import type { Version } from "./versions.ts";
 
 /** The fields of a version that the retention rules depend on. */
@@ -48,11 +45,11 @@ export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
  * password deletes only versions written with the same password. Pinned versions and the last version of each hour are
  * kept, and so are the versions that an app password for a snapshot shows.
  */
-export function pushedOut<V extends DatedVersion>(tables: TableReader, versions: readonly V[]): V[] {
+export function pushedOut<V extends DatedVersion>(
+  versions: readonly V[],
+  isInSnapshot: (version: V, next: V) => boolean,
+): V[] {
   if (versions.length <= recentVersionsMax) return [];
-  const hasSnapshots = orderedCount(tables, pinnedMomentsSet) > 0;
-  const isInSnapshot = (version: V, next: V) =>
-    hasSnapshots && hasPinnedMoment(tables, version.createdAtMs, next.createdAtMs);
   const writerId = versions.at(-1)?.appPasswordId;
   const counted = versions.filter((version, position) => {
     const next = versions[position + 1];

@@ -124,6 +124,7 @@ export function currentVersionOf(tables: TableReader, { versionId }: EntryRecord
 
 /** Yields a file's versions, oldest first. */
 export function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<Version, void, undefined> {
+  tables.meter.allowForFile(entry.versionCount);
   let versionId = entry.oldestVersionId;
   for (let count = 0; count < entry.versionCount; count++) {
     const version = must(readVersionOf(tables, entry, versionId), "a file's versions form a chain");

@@ -3,6 +3,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { request as httpRequest } from "node:http";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { Requester } from "../../fs/requester.ts";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 import { sendRaw } from "../../http/testing/raw-http.ts";
 
@@ -152,6 +153,17 @@ describe("whole files", () => {
     const second = await edge.put("once.txt", Buffer.from("x"), { headers });
     expect(second.status).toBe(201);
     expect(await second.json()).toEqual(first);
+  });
+
+  test.each([1, 50_000, 1_100_000])("a late copy of a refused upload of %i bytes stores nothing", async (sizeBytes) => {
+    const name = `late-${sizeBytes}`;
+    const send = (digit: string) =>
+      edge.put(name, Buffer.alloc(sizeBytes), { headers: { "Idempotency-Key": String(sizeBytes).padEnd(32, digit) } });
+    const { entryId } = (await (await edge.put(name, Buffer.from("taken"))).json()) as { entryId: string };
+    expect((await send("a")).status).toBe(409);
+    await new Requester(edge.masters, edge.caller, edge.scope()).execute("trashEntry", { entryId: BigInt(entryId) });
+    expect(await (await send("a")).json()).toMatchObject({ kind: "precondition", reason: "RefusedEarlier" });
+    expect((await send("b")).status).toBe(201);
   });
 
   test("an interrupted upload stores nothing", async () => {

@@ -1,7 +1,7 @@
 import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifiedAt, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Gateway } from "../../gateway.ts";
-import { parseRequestId } from "../../fs/request-id.ts";
+import { parseRequestId, withClientRequestId } from "../../fs/request-id.ts";
 import type { FileSystem } from "../../fs/file-system.ts";
 import { clusterPartOf, writeConditionOf } from "../../http/headers/conditional.ts";
 import { sendJson } from "../../http/error-response.ts";
@@ -30,7 +30,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
   const name = queryText(url, "name");
   if (name === undefined)
     throw new HoldfastError("invalidArgument", 'The query parameter "name" is required. Nothing was stored.');
-  const requestId = parseRequestId(header(request, "idempotency-key") ?? "") ?? scope.requestId;
+  const requestId = parseRequestId(header(request, "idempotency-key") ?? "");
   const condition = writeConditionOf(header(request, "if-match"), header(request, "if-none-match"));
   const to = { parent: { id: idOf(queryText(url, "parent") ?? "0") }, name };
   const rules = { onConflict: conflictOf(queryText(url, "conflict") ?? "fail"), ...condition };
@@ -41,7 +41,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     clientChecksums: header(request, "x-checksums"),
     source: bodyWhileSignedIn(exchange),
   };
-  const files = gateway.files(caller, { ...scope, requestId });
+  const files = gateway.files(caller, withClientRequestId(scope, requestId));
   await requireOwnEtag(files, header(request, "if-match") ?? "");
   const stored = await files.write(to, body, rules).catch((cause: unknown) => {
     const hasConditionFailed = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");

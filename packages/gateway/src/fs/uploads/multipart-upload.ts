@@ -195,7 +195,8 @@ export class MultipartUpload {
   async complete(completion: Completion): Promise<CompletedObject> {
     const { bucket, key, uploadId } = this.#name;
     const asked = JSON.stringify([bucket, key, uploadId, completion.identity, completion.conditions]);
-    const requester = this.#requester.with({ requestId: derivedRequestId(asked) });
+    // Separate requests share this id, and an upload can still be completed after a refusal.
+    const requester = this.#requester.with({ requestId: derivedRequestId(asked), hasClientId: false });
     for (let attempt = 1; ; attempt++) {
       const fields = { ...(await this.#planCompletion(completion)), uploadId };
       try {

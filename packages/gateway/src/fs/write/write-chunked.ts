@@ -1,5 +1,6 @@
 import { concatBytes, formatBytes, HoldfastError, ignoringKinds, isHoldfastError, phrase, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
+import { retryClassOf } from "@holdfast/rpc";
 import type { FileSystemDeps } from "../deps.ts";
 import { requireConnected, requireSha256, sha256Of } from "../limits/incoming-bytes.ts";
 import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
@@ -86,14 +87,20 @@ export async function requireAcceptable(requester: Requester, plannedFile: Commi
       phrase("The file was not uploaded, because this link accepts only {size} more.", { size: left }),
     );
   }
-  if (parentPath !== undefined && createParents !== true) await query("resolvePath", { path: parentPath });
-  if (parentPath === undefined && plannedFile.object === undefined) await query("getEntry", { entryId: parentId });
-  await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });
+  try {
+    if (parentPath !== undefined && createParents !== true) await query("resolvePath", { path: parentPath });
+    if (parentPath === undefined && plannedFile.object === undefined) await query("getEntry", { entryId: parentId });
+    await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });
+  } catch (error) {
+    const isRefusal = isHoldfastError(error) && retryClassOf(error.kind) === "never";
+    if (!isRefusal || scope.hasClientId !== true || !(await isAlreadyCommitted(requester, plannedFile))) throw error;
+  }
 }
 
 /**
  * Whether an earlier attempt at this request has committed the file. To find out, this function commits an upload that
- * does not exist, which succeeds only if the masters have recorded an outcome for the request id.
+ * does not exist, which succeeds only if the masters have recorded an outcome for the request id. Otherwise, they
+ * record the refusal, so that no other copy of the request can commit the file later.
  */
 async function isAlreadyCommitted({ execute, scope }: Requester, wholeFile: CommitFile): Promise<boolean> {
   const uploadId = derivedRequestId(`absent:${scope.requestId}`);

@@ -1,6 +1,6 @@
 import { chunkTable, corruptTable } from "@holdfast/domain/cluster";
 import { clusterTable } from "@holdfast/domain/kernel";
-import { tableKey, type Table, type TableReader } from "@holdfast/domain/store";
+import { StepMeter, tableKey, type Table, type TableReader } from "@holdfast/domain/store";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submission } from "../../application/submission.ts";
@@ -19,6 +19,7 @@ test("checks all damaged chunks in turn, even if many of them stay damaged", asy
     submit: async (submission: Submission) => {
       const seen: number[] = [];
       const tables: TableReader = {
+        meter: new StepMeter(),
         get: <K extends readonly unknown[], V>(table: Table<K, V>, key: K): V | undefined => {
           if (table.name === chunkTable.name) seen.push(Number(key[0]));
           return table.name === clusterTable.name ? ({ replication: 3 } as V) : undefined;

@@ -47,7 +47,7 @@ export function* judgeHits(
   if (order !== undefined) {
     const current = kept(rows, ({ entryId }) => isCurrent(entryId));
     const page = yield* sortedPage(current, { order, cursor, limit });
-    return { ...answer, ...describePage(tables, asker, page) };
+    return { ...answer, ...(yield* describePage(tables, asker, page)) };
   }
   const visibleIds: number[] = [];
   for (const row of rows) {
@@ -56,6 +56,7 @@ export function* judgeHits(
   }
   const describe = entryDescriber(tables, asker.view);
   for (const entryId of visibleIds.sort((one, other) => positionOf(one) - positionOf(other))) {
+    yield;
     const found = isCurrent(entryId) ? describe(entryId) : undefined;
     if (found !== undefined) answer.entries.push(found);
     if (answer.entries.length === limit) break;

@@ -156,7 +156,7 @@ export class LooseNames {
       if (ownBits !== 0 && this.#scope.seesFolderName(id)) bits |= ownBits;
       this.#pathBits.set(id, bits);
     }
-    this.#scope.slice.reads += unknown.length;
+    this.#scope.tables.meter.charge(unknown.length);
     return bits;
   }
 }

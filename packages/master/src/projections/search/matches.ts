@@ -9,15 +9,10 @@ import type { NameIndex } from "./name-index.ts";
 import type { NameTest } from "./name-tests.ts";
 import type { SearchScope } from "./search-scope.ts";
 
-/**
- * A search yields to other work after this many reads, which take a few milliseconds. Each block, row lookup and match
- * counts as one read.
- */
-export const sliceReadsMax = 1024;
 /** The estimated fixed cost of testing one name, expressed as a number of compared characters. */
 const charactersPerName = 8;
-/** The number of compared characters that count as one read. */
-const charactersPerRead = 255;
+/** The number of compared characters that cost as much as reading a row. */
+const charactersPerRow = 128;
 
 /** The part of the name index that a search examines. */
 interface Candidates {
@@ -37,28 +32,29 @@ export function* matches(
   request: SearchRequest,
   test: NameTest,
 ): Generator<SortedRow | undefined, void, undefined> {
-  const { slice } = scope;
+  const { meter } = scope.tables;
+  const nameCost = (charactersPerName + request.text.length) / charactersPerRow;
   const passesFilter = request.filter === undefined ? () => true : filterTest(request.filter);
   // The request for the first page has the cursor 0, which means that there is no upper limit.
   const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
   const rowAt = rowReader(scope, request);
   for (const [firstId, block] of blocks) {
+    if (meter.isSliceFull()) yield;
     // The block's text and filter do not have the names under which shares are listed.
     const hasAlias = scope.aliasBlockIds.has(firstId);
     if (firstId >= beforeId || !(hasAlias || test.mayMatch(block)) || !scope.mightSeeBlock(firstId, block)) continue;
     const slots = slotsIn?.(block) ?? (hasAlias ? block.slotsWhere(() => true) : test.slotsOf(block));
     for (const slot of slots) {
+      meter.charge(nameCost);
+      if (meter.isSliceFull()) yield;
       const entryId = firstId + slot;
       if (entryId >= beforeId || !test.fits(block, slot, entryId)) continue;
       const row = rowAt(block, slot, entryId);
       if (!passesFilter(row) || !scope.seesEntry(entryId, block.parentIds[slot] ?? 0)) continue;
-      slice.reads++;
+      meter.charge(1);
       yield row;
     }
-    slice.reads += 1 + (slots.length * (charactersPerName + request.text.length)) / charactersPerRead;
-    if (slice.reads < sliceReadsMax) continue;
-    slice.reads = 0;
-    yield;
+    meter.charge(1);
   }
 }
 
@@ -66,7 +62,7 @@ export function* matches(
  * Returns a function that builds the row for a slot of the index. The function reads the tables only if the request
  * needs a date or a folder size that the index does not hold.
  */
-function rowReader({ tables, slice }: SearchScope, { order, newest, filter }: SearchRequest) {
+function rowReader({ tables }: SearchScope, { order, newest, filter }: SearchRequest) {
   const needsFolderSize = order?.by === SortKey.SIZE;
   const needsDate =
     order?.by === SortKey.DATE || (newest ?? filter?.modifiedFromMs ?? filter?.modifiedBeforeMs) !== undefined;
@@ -76,7 +72,6 @@ function rowReader({ tables, slice }: SearchScope, { order, newest, filter }: Se
     const row = { entryId, name: block.nameAt(slot), kind, dateMs, sizeBytes: block.sizesBytes[slot] ?? 0 };
     const lacksValue = (needsDate && dateMs === unknownDateMs) || (needsFolderSize && kind === "folder");
     if (!lacksValue) return row;
-    slice.reads++;
     const { modifiedAtMs = 0n, treeBytes = 0n } = readWireEntry(tables, entryId) ?? {};
     return { ...row, dateMs: Number(modifiedAtMs), sizeBytes: row.sizeBytes + Number(treeBytes) };
   };

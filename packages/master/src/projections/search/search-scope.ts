@@ -17,8 +17,6 @@ export type NamePredicate = (name: string, spacedName: () => string) => boolean;
 export interface SearchScope {
   readonly tables: TableReader;
   readonly names: NameIndex;
-  /** The work that the search has done since it last yielded to other work. */
-  readonly slice: { reads: number };
   /** The first ids of the blocks with an entry that "Shared with me" lists under another name, such as `foo (2).txt`. */
   readonly aliasBlockIds: ReadonlySet<number>;
   /** A quick test that lets a search skip the private blocks of other accounts. Only `seesEntry` grants access. */
@@ -45,11 +43,10 @@ export function* searchScope(
   const aliases = new Map<number, string>();
   for (const { found, name = found.entry.name } of topId === 0 ? received : [])
     if (name !== found.entry.name) aliases.set(found.entryId, name);
-  const slice = { reads: 0 };
   const isEverywhere = belowId === 0;
   const mightSeeFolder = folderFilter(names, topId === 0 ? sharedIds : [topId], (id) => view.find(id) !== undefined);
   const seesFolder = memoised((folderId) => {
-    slice.reads++;
+    tables.meter.charge(1);
     const found = mightSeeFolder(folderId) ? view.find(folderId) : undefined;
     return found !== undefined && (isEverywhere || folderId === belowId || found.ancestorIds.includes(belowId));
   });
@@ -64,7 +61,6 @@ export function* searchScope(
   return {
     tables,
     names,
-    slice,
     aliasBlockIds: blockIdsOf(aliases.keys()),
     mightSeeBlock: (firstId, block) =>
       block.ownerIds.includes(account.userId) || (block.ownerIds.some(mightSeeOwner) && mightBeShared(firstId)),

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { fileKinds, HoldfastError, phrase } from "@holdfast/base";
 import { sortedPage, type SortedPage, type SortedRow } from "@holdfast/domain/files";
-import { pageLimit, requestInteger, type Slices } from "@holdfast/domain/kernel";
+import { mapInSlices, pageLimit, requestInteger, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { entryDescriber } from "@holdfast/domain/tree";
 import {
@@ -13,7 +13,7 @@ import {
 } from "@holdfast/proto/master/v1/search";
 import { LooseNames } from "./loose-names.ts";
 import { looseTerms } from "./loose-terms.ts";
-import { matches, sliceReadsMax } from "./matches.ts";
+import { matches } from "./matches.ts";
 import { unknownDateMs, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 import { exactTest } from "./name-tests.ts";
@@ -45,7 +45,7 @@ export function* search(
   const describe = entryDescriber(tables, asker.view);
   if (request.newest !== undefined) {
     const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
-    return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []) };
+    return { ...answer, entries: yield* mapInSlices(entryIds, describe) };
   }
   const scope = yield* searchScope(tables, names, asker);
   const loose = new LooseNames(scope, looseTerms(request.text, request.loose));
@@ -62,7 +62,7 @@ export function* search(
     }
   } else {
     const page = yield* sortedPage(rows, { order, cursor: request.orderCursor, limit });
-    Object.assign(answer, describePage(tables, asker, page), { orderCursor: page.cursor });
+    Object.assign(answer, yield* describePage(tables, asker, page), { orderCursor: page.cursor });
   }
   return { ...answer, namedTerms: request.loose?.wantsNamedTerms === true ? yield* loose.namedTerms(request) : [] };
 }
@@ -85,14 +85,14 @@ function* exactThenLoose(
 }
 
 /** Describes the entries of a sorted page, leaving out those that the asker can no longer see. */
-export function describePage(
+export function* describePage(
   tables: TableReader,
   { view }: Asker,
   { entryIds, keys, totalCount }: SortedPage,
-): Pick<SearchResponse, "entries" | "sortKeys" | "totalCount"> {
-  const found = entryIds.map(entryDescriber(tables, view));
-  const sortKeys = keys.filter((_key, position) => found[position] !== undefined);
-  return { entries: found.filter((one) => one !== undefined), sortKeys, totalCount };
+): Slices<Pick<SearchResponse, "entries" | "sortKeys" | "totalCount">> {
+  const entries = yield* mapInSlices(entryIds, entryDescriber(tables, view));
+  const foundIds = new Set(entries.map(({ entry }) => Number(entry?.entryId)));
+  return { entries, sortKeys: keys.filter((_key, position) => foundIds.has(entryIds[position] ?? 0)), totalCount };
 }
 
 /**
@@ -124,7 +124,8 @@ function* newestMatches(
   const dated = [];
   for (const placed of names.blocks()) {
     dated.push({ placed, latestMs: placed[1].latestDateBefore(beforeMs) });
-    if (dated.length % sliceReadsMax === 0) yield;
+    tables.meter.charge(1);
+    yield;
   }
   // Subtracting two infinite dates gives NaN, which `|| 0` turns into a tie.
   const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ placed }) => placed);

@@ -102,6 +102,6 @@ it("reads a few rows for each account, even after a recovery has made the ids hu
   world.file(userId, rootId, "a", new Uint8Array(7));
   world.fold([{ kind: "clusterRecovered", idFloor: 1_000_000, grantedChunkIds: [] }]);
   let readCount = 0;
-  const counted: TableReader = { get: (table, key) => (readCount++, world.tables.get(table, key)) };
+  const counted: TableReader = { ...world.tables, get: (table, key) => (readCount++, world.tables.get(table, key)) };
   expect([readStoredBytes(counted).fileBytes, readCount < 20]).toEqual([7, true]);
 });

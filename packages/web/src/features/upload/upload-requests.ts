@@ -133,7 +133,8 @@ export function classifyFailure(effect: ItemEffect, error: HoldfastError): Uploa
   const hasBody = effect.kind === "putWhole" || effect.kind === "putPart";
   if (hasBody && error.kind === "tooLarge") return { kind: "tooLarge", message };
   const isInUpload = effect.kind === "findStoredParts" || effect.kind === "putPart" || effect.kind === "commit";
-  if (isInUpload && isHoldfastError(error, "notFound")) return { kind: "lost", message };
+  if ((isInUpload && isHoldfastError(error, "notFound")) || error.reason === "RefusedEarlier")
+    return { kind: "lost", message };
   return { kind: isRetryable(error) ? "retryable" : "fatal", message };
 }
 
