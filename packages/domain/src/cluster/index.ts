@@ -189,7 +189,7 @@ export {
 } from "./restore/decide.ts";
 export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore/state.ts";
 export { decideInitialise, etagSuffixFor, replicationMax } from "./setup/initialise.ts";
-export { knownVersionCounter, nextIdFloor, recoveryPosition } from "./setup/recovery.ts";
+export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs } from "./setup/recovery.ts";
 export { readRetentionLimitDays } from "./setup/retention-limit.ts";
 export { describeRollback, isCertain, rollbackTable, type Rollback } from "./setup/rollback.ts";
 export { readTrashRetention, trashRetentionTable } from "./setup/trash-retention.ts";

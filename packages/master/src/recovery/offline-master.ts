@@ -1,7 +1,7 @@
 /** The steps that a recovery and a restore share. Both work on the folder of a master that is not running. */
 import { HoldfastError, hourMs, taskActors, type SuspensionReason } from "@holdfast/base";
 import { encodeBatch } from "@holdfast/domain";
-import { recoveryPosition } from "@holdfast/domain/cluster";
+import { recoveryPosition, timeOriginMs } from "@holdfast/domain/cluster";
 import type { DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { LogIndex, PeerId, RaftPorts, Survivor, Term } from "@holdfast/raft";
@@ -50,16 +50,16 @@ export function lastChangeAtMs({ store }: State): number {
 }
 
 /**
- * Returns the current time, from which new ids are derived. Throws `precondition` if the clock is far behind
- * `changedAtMs`.
+ * Returns the current time, from which new ids are derived. Throws `precondition` if the clock has not been set.
+ * A plausible time before `changedAtMs` is accepted, because the cluster's clock may have been ahead at that change.
  */
 export function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
   const nowMs = Math.floor(clock.wallMs());
-  if (nowMs >= changedAtMs - clockBehindMsMax) return nowMs;
+  if (nowMs > timeOriginMs || nowMs >= changedAtMs - clockBehindMsMax) return nowMs;
   const [now, changed] = [nowMs, changedAtMs].map((atMs) => new Date(atMs).toISOString());
   throw new HoldfastError(
     "precondition",
-    `The clock of this machine is behind the last change: it shows ${now}, and the change was at ${changed}. Set the clock and try again. If the clock is right, the cluster's clock was wrong at that time, so restore another backup or snapshot.`,
+    `The clock of this machine is behind the last change: it shows ${now}, and the change was at ${changed}. Set the clock and try again.`,
   );
 }
 

@@ -1,10 +1,11 @@
-import { dayMs } from "@holdfast/base";
+import { dayMs, hourMs } from "@holdfast/base";
 import { endGrant } from "../chunks/evolve.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { idFloorCounter, nextId, noteId, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 
-const timeOriginMs = Date.UTC(2026, 0, 1);
+/** The time from which recoveries count. A clock that shows an earlier time has not been set. */
+export const timeOriginMs = Date.UTC(2026, 0, 1);
 const entriesPerMs = 100;
 const returnWindowMs = 7 * dayMs;
 const skippedIdKinds = ["entry", "version", "user", "chunk", "comment", "rewind"] as const;
@@ -23,6 +24,9 @@ export function recoveryPosition(
   nowMs: number,
 ): { readonly term: number; readonly index: number } {
   const ageMs = Math.floor(nowMs - timeOriginMs);
+  // An earlier recovery ran while the clock was ahead, so the lost masters issued the numbers just above the known ones.
+  if (ageMs > 0 && known.index > (ageMs + hourMs) * entriesPerMs)
+    return { term: known.term + Math.ceil(ageMs / 1000), index: known.index + ageMs * entriesPerMs };
   return {
     term: Math.max(known.term + 1, Math.floor(ageMs / 1000)),
     index: Math.max(known.index + 1, ageMs * entriesPerMs),
