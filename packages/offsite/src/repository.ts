@@ -77,7 +77,9 @@ export type ChunkResult<Chunk> =
   | { readonly chunk: Chunk; readonly bytes: Uint8Array; readonly error?: undefined }
   | { readonly chunk: Chunk; readonly bytes?: undefined; readonly error: HoldfastError };
 
-export interface SnapshotOptions extends Pick<Snapshot, "clusterId" | "writerId" | "createdAtMs"> {
+export interface SnapshotOptions extends Pick<Snapshot, "clusterId" | "writerId" | "runId" | "createdAtMs"> {
+  /** Returns `Snapshot.divergedIds`, given the snapshots that the target has when the run finishes, oldest first. */
+  readonly findDiverged?: (snapshots: readonly Snapshot[]) => readonly string[];
   /** The public half of the cluster's current backup key ("age1..."). The run ensures that this key opens the target. */
   readonly backupRecipient: string;
 }

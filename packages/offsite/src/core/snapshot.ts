@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { counted, HoldfastError, utcMinuteText } from "@holdfast/base";
 
 /** The description of a complete snapshot. */
 export interface Snapshot {
@@ -12,6 +12,10 @@ export interface Snapshot {
    * restored copy, because retention applies only to the snapshots of one writer.
    */
   readonly writerId: string;
+  /** Identifies the job that wrote the snapshot. Earlier builds stored neither this field nor `divergedIds`. */
+  readonly runId?: string | undefined;
+  /** The earlier snapshots on the target that are not part of this snapshot's history, and may have changes it lacks. */
+  readonly divergedIds?: readonly string[] | undefined;
   /** The moment whose state the snapshot contains, according to the writer's clock. */
   readonly createdAtMs: number;
   /** The number and total size of the files, as stated by the writer. */
@@ -38,7 +42,7 @@ export function compareSnapshots(left: SnapshotPosition, right: SnapshotPosition
 
 /**
  * Returns the snapshot whose id starts with `wanted`, or the newest one if `wanted` is "latest" or undefined. Throws
- * `notFound`, or `invalidArgument` if several ids match.
+ * `notFound`, `invalidArgument` if several ids match, or `precondition` if histories have diverged and no id is given.
  */
 export function selectSnapshot(snapshots: readonly Snapshot[], wanted = "latest"): Snapshot {
   const isLatest = wanted === "latest";
@@ -47,11 +51,30 @@ export function selectSnapshot(snapshots: readonly Snapshot[], wanted = "latest"
     : snapshots.filter(({ id }) => id.startsWith(wanted.toLowerCase()));
   if (another !== undefined)
     throw new HoldfastError("invalidArgument", `Several snapshot ids start with "${wanted}". Enter more of the id.`);
+  if (match !== undefined && isLatest) requireOneHistory(snapshots, match);
   if (match !== undefined) return match;
   throw new HoldfastError(
     "notFound",
     isLatest
       ? "This backup location does not contain a complete snapshot."
       : `This backup location has no snapshot "${wanted}". It may have expired.`,
+  );
+}
+
+function requireOneHistory(snapshots: readonly Snapshot[], newest: Snapshot): void {
+  // Two snapshots have the same sequence number if they were finished at the same moment.
+  const rival = snapshots
+    .toSorted(compareSnapshots)
+    .findLast(
+      ({ id, sequence }) => newest.divergedIds?.includes(id) || (sequence === newest.sequence && id !== newest.id),
+    );
+  if (rival === undefined) return;
+  const [first, second] = [newest, rival].map(
+    ({ id, createdAtMs, fileCount }) =>
+      `${id.slice(0, 8)} (${utcMinuteText(createdAtMs)} UTC, ${counted(fileCount, "file")})`,
+  );
+  throw new HoldfastError(
+    "precondition",
+    `The histories in this backup have diverged, because a copied or restored cluster has written to it. The newest snapshot, ${first}, may lack changes that are in ${second}. Choose a snapshot by its id.`,
   );
 }

@@ -112,12 +112,14 @@ class Run implements SnapshotWriter {
     await this.#chunkList.flush();
     await checkRepository(this.#store);
     const { files } = await readSnapshotFiles(this.#store);
-    const { clusterId, writerId, createdAtMs } = this.#options;
+    const { clusterId, writerId, runId, createdAtMs, findDiverged } = this.#options;
     const snapshot: Snapshot = {
       id: this.snapshotId,
       sequence: (files.at(-1)?.snapshot.sequence ?? 0) + 1,
       clusterId,
       writerId,
+      runId,
+      divergedIds: findDiverged?.(files.map((file) => file.snapshot)),
       createdAtMs,
       fileCount,
       fileBytes,

@@ -109,13 +109,23 @@ export const adminOffsiteSnapshots = defineCommand({
     output.document({ snapshots: listed, snapshotCount, unreadableSnapshotIds });
     if (contents === undefined) return output.note("The target has not been read yet. Add --refresh to read it now.");
     const rows = listed.map(
-      ({ snapshotId, createdAt, fileCount, fileBytes, uploadedBytes, isComplete, isDamaged, isForeign }) => [
+      ({
+        snapshotId,
+        createdAt,
+        fileCount,
+        fileBytes,
+        uploadedBytes,
+        isComplete,
+        isDamaged,
+        isDiverged,
+        isForeign,
+      }) => [
         snapshotId.slice(0, shownIdLength),
         formatTime(Date.parse(createdAt)),
         String(fileCount),
         formatBytes(Number(fileBytes)),
         formatBytes(Number(uploadedBytes)),
-        [!isComplete && "incomplete", isDamaged && "damaged", isForeign && "never expires"]
+        [!isComplete && "incomplete", isDamaged && "damaged", isDiverged && "diverged", isForeign && "never expires"]
           .filter((note) => note !== false)
           .join(", "),
       ],

@@ -36,7 +36,17 @@ type Mutable<T> = { -readonly [K in keyof T]?: T[K] };
 export interface JobContext
   extends
     Omit<JobPorts, "openTarget">,
-    Pick<JobOrder, "job" | "settings" | "clusterId" | "recipient" | "isReadOnly" | "damagedSnapshotIds"> {
+    Pick<
+      JobOrder,
+      | "job"
+      | "settings"
+      | "clusterId"
+      | "recipient"
+      | "isReadOnly"
+      | "damagedSnapshotIds"
+      | "knownContents"
+      | "ownRunIds"
+    > {
   readonly repository: Repository;
   /** Identifies this history of the cluster. See `Snapshot.writerId`. */
   readonly writerId: string;

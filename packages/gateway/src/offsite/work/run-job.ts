@@ -3,6 +3,7 @@ import { openRepository, type RepositoryOptions } from "@holdfast/offsite";
 import { JobKind, JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
 import { interrupted, type JobOrder, type JobOutcome, type JobStatus } from "../job-order.ts";
 import { connect, shareKey } from "./connect.ts";
+import { findDiverged, otherWriterSeenAtMs } from "./diverged-snapshots.ts";
 import { ClusterError, type JobContext, type JobPorts } from "./job-context.ts";
 import { findMissingSnapshots, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { browseSnapshot, restoreFolder } from "./restore/tasks.ts";
@@ -96,20 +97,20 @@ function statusReporter(onStatus: (status: JobStatus) => void): Pick<JobContext,
   };
 }
 
-async function contentsOf(
-  { repository, writerId, missingSnapshotIds, found }: JobContext,
-  isOnDataDisk: boolean,
-): Promise<JobOutcome["contents"]> {
+async function contentsOf(context: JobContext, isOnDataDisk: boolean): Promise<JobOutcome["contents"]> {
+  const { repository, writerId, missingSnapshotIds, found } = context;
   const { snapshots, damagedIds } = await repository.listSnapshots();
+  const divergedIds = findDiverged(context, snapshots);
   return {
     snapshots: snapshots
       .slice(-listedSnapshotsMax)
       .toReversed()
-      .map((snapshot) => describeSnapshot(snapshot, writerId)),
+      .map((snapshot) => describeSnapshot(snapshot, writerId, divergedIds.includes(snapshot.id))),
     snapshotCount: snapshots.length,
     unreadableSnapshotIds: damagedIds.slice(0, listedSnapshotsMax),
     missingSnapshotIds,
     writerId,
+    otherWriterSeenAtMs: otherWriterSeenAtMs(context, divergedIds),
     storedBytes: found.storedBytes,
     recipient: found.recipient ?? "",
     isOnDataDisk,

@@ -5,6 +5,7 @@ import type { Snapshot, VerifyReport } from "@holdfast/offsite";
 import { JobProgress_Phase, PruneInputSchema, type Snapshot as WireSnapshot } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { nameAffectedFiles } from "./affected-files.ts";
+import { findDiverged } from "./diverged-snapshots.ts";
 import type { JobContext } from "./job-context.ts";
 import { findExpired, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
@@ -14,7 +15,7 @@ const listedProblemsMax = 10;
 type Depth = "sample" | "full";
 
 /** Converts a snapshot to the form that the masters store. */
-export function describeSnapshot(snapshot: Snapshot, writerId: string): PlainOf<WireSnapshot> {
+export function describeSnapshot(snapshot: Snapshot, writerId: string, isDiverged = false): PlainOf<WireSnapshot> {
   const {
     id: snapshotId,
     createdAtMs,
@@ -30,7 +31,8 @@ export function describeSnapshot(snapshot: Snapshot, writerId: string): PlainOf<
     fileBytes,
     uploadedBytes,
     missingChunkCount,
-    isForeign: snapshot.writerId !== writerId,
+    isForeign: isDiverged || snapshot.writerId !== writerId,
+    isDiverged,
   };
 }
 
@@ -150,7 +152,9 @@ async function pruneSnapshots(context: JobContext, chosenIds: readonly string[])
     return 0;
   }
   reportProgress(JobProgress_Phase.PRUNING);
-  const { snapshots } = await repository.listSnapshots();
+  const listed = (await repository.listSnapshots()).snapshots;
+  const divergedIds = findDiverged(context, listed);
+  const snapshots = listed.filter(({ id }) => !divergedIds.includes(id));
   // A snapshot that is damaged or is about to be deleted must not take the place of an intact one.
   const unusableIds = new Set([
     ...chosenIds,

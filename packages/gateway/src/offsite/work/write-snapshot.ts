@@ -12,6 +12,7 @@ import {
 import { JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { ClusterChunks, locatedChunksMax } from "./cluster-chunks.ts";
+import { findDiverged } from "./diverged-snapshots.ts";
 import { blameCluster, type JobContext } from "./job-context.ts";
 
 const everyChunk = { firstChunkId: 1n, lastChunkId: BigInt(Number.MAX_SAFE_INTEGER) };
@@ -36,7 +37,14 @@ export async function writeSnapshot(context: JobContext): Promise<Snapshot> {
   await using stream = readSnapshot(context);
   const first = await stream.next();
   const summary = plainOf(SnapshotSummarySchema, must(first.value?.summary, "the stream begins with a summary"));
-  await using writer = await repository.beginSnapshot({ ...summary, clusterId, writerId, backupRecipient: recipient });
+  await using writer = await repository.beginSnapshot({
+    ...summary,
+    clusterId,
+    writerId,
+    runId: `${context.job.idFloor}-${context.job.jobId}`,
+    findDiverged: (snapshots) => findDiverged(context, snapshots),
+    backupRecipient: recipient,
+  });
   found.recipient = recipient;
   const list: ChunkList = { pages: [], lastChunkId: 0n, missingBytes: 0 };
   await writer.writeMetadata(splitOffChunks(context, stream, { writer, list }));

@@ -225,8 +225,10 @@ function describeClaim(
   const disks = [...observer.observedNodes().keys()].flatMap(
     (nodeId) => observer.lastReport(nodeId)?.details?.disks ?? [],
   );
+  const { openIds, endedIds } = readJobIds(tables);
   return messageOf(ClaimJobResponseSchema, {
     job,
+    ownRunIds: [...openIds, ...endedIds].map((jobId) => `${findJob(tables, jobId)?.idFloor}-${jobId}`),
     // A job treats a suspended target like a read-only one, unless an administrator is confirming that target.
     target: job.kind === JobKind.CONNECT ? target : { ...target, isReadOnly: !isWritable(tables, target) },
     clusterId: tables.get(clusterTable, [])?.clusterId,

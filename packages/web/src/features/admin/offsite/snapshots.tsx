@@ -136,6 +136,7 @@ function SnapshotTable({ rows, actionsOf }: { rows: readonly Row[]; actionsOf: (
               {row.snapshot && (
                 <small className={styles["note"]}>
                   {row.id}
+                  {row.snapshot.isDiverged && " · Diverged"}
                   {row.snapshot.isForeign && " · From another cluster, or from before a restore. It never expires."}
                 </small>
               )}

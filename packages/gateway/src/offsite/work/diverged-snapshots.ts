@@ -1,0 +1,37 @@
+/** Notices snapshots that another copy of the cluster has written (ADR 123). */
+import type { Snapshot } from "@holdfast/offsite";
+import type { JobContext } from "./job-context.ts";
+
+/**
+ * Returns the ids of the snapshots that are not part of this cluster's history. `snapshots` has the oldest first. The
+ * writer id cannot decide this, because it changes when a cluster moves, and stays the same in a cloned virtual machine.
+ */
+export function findDiverged(
+  { knownContents, ownRunIds, writerId }: Pick<JobContext, "knownContents" | "ownRunIds" | "writerId">,
+  snapshots: readonly Snapshot[],
+): readonly string[] {
+  const known = new Map(knownContents?.snapshots.map(({ snapshotId, isDiverged = false }) => [snapshotId, isDiverged]));
+  const isOwn = ({ id, runId, writerId: writtenBy }: Snapshot): boolean => {
+    if (known.has(id)) return known.get(id) === false;
+    if (runId !== undefined && ownRunIds.includes(runId)) return true;
+    // Only the writer id is left if an earlier build wrote the snapshot, or if the target has just been added again.
+    return (runId === undefined || knownContents === undefined) && writtenBy === writerId;
+  };
+  const newestOwn = snapshots.findLast(isOwn);
+  const isAncestor = ({ id, sequence }: Snapshot): boolean =>
+    newestOwn !== undefined && sequence < newestOwn.sequence && newestOwn.divergedIds?.includes(id) !== true;
+  return snapshots.filter((snapshot) => !isOwn(snapshot) && !isAncestor(snapshot)).map(({ id }) => id);
+}
+
+/** Returns when another cluster was last seen writing to the target, in milliseconds since 1970, or undefined. */
+export function otherWriterSeenAtMs(
+  { knownContents, writerId, clock }: JobContext,
+  divergedIds: readonly string[],
+): number | undefined {
+  // The first job after a restore also finds the snapshots that the original wrote before it was lost.
+  if (knownContents?.writerId !== writerId) return undefined;
+  const newestId = divergedIds.at(-1);
+  if (newestId === undefined) return undefined;
+  const isKnown = knownContents.snapshots.some(({ snapshotId }) => snapshotId === newestId);
+  return isKnown ? knownContents.otherWriterSeenAtMs : Math.floor(clock.wallMs());
+}
