@@ -149,6 +149,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "extraction",
     "offsite",
     "webhooks",
+    "alerts",
     "gateway.ts",
     "webdav",
     "sync",

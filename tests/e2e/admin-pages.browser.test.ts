@@ -98,8 +98,18 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await page.getByText("The mail server was removed").waitFor();
   });
 
+  test("an alert URL can be saved and removed, and only its host is shown again", async () => {
+    await page.getByLabel("Alert URL").fill("https://ntfy.example.org/secret-topic");
+    await press("Save alert URL");
+    await page.getByText("Alerts are also sent to ntfy.example.org.").waitFor();
+    expect(await page.getByLabel("New alert URL").inputValue()).toBe("");
+    await press("Remove alert URL");
+    await page.getByText("The alert URL was removed").waitFor();
+  });
+
   test("the settings keep working, and show current text, after the browser has translated them", async () => {
-    const kept = "No server is set up for this message, so it was placed in the outbox on the People page.";
+    const kept =
+      "No server is set up for this message, or sending is suspended, so it was placed in the outbox on the People page.";
     const status = page.getByRole("status").filter({ hasText: /outbox/i });
     await press("Send a test message");
     await expect.poll(() => status.textContent()).toBe(kept);

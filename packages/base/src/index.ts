@@ -65,6 +65,7 @@ export {
   userIdOfActor,
 } from "./actor.ts";
 export { joinAddress, splitAddress } from "./address.ts";
+export { alertDelayMs, alertsQueueId, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
 export { archiveStem, isExtractable } from "./names/archive-names.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { tagsCrc32Of } from "./s3/object-tags.ts";
@@ -116,6 +117,7 @@ export {
   adviceText,
   describeOneDisk,
   describeOpenKeyFiles,
+  copyAdvice,
   describeSuspension,
   type SuspensionReason,
   type Advice,

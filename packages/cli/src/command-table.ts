@@ -1,6 +1,7 @@
 import { logout, userCreate, whoami } from "./commands/accounts/account.ts";
 import { activity, notifications } from "./commands/activity.ts";
 import { warningsDismiss, warningsLs, warningsRewind } from "./commands/accounts/warnings.ts";
+import { adminAlertUrl, adminConfirmOriginal } from "./commands/admin/alerts.ts";
 import { adminSupportBundle } from "./commands/admin/support-bundle.ts";
 import { adminBackup } from "./commands/admin/backup.ts";
 import { adminBranding } from "./commands/admin/branding.ts";
@@ -340,6 +341,6 @@ export const commandGroups: readonly CommandGroup[] = [
   {
     title: "Messages and keys",
     isForAdministrators: true,
-    commands: [adminOutbox, adminTestMessage, adminNewEncryptionKey],
+    commands: [adminOutbox, adminTestMessage, adminAlertUrl, adminConfirmOriginal, adminNewEncryptionKey],
   },
 ];

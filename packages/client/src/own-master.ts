@@ -20,6 +20,7 @@ const leaderQueries: ReadonlySet<string> = new Set<keyof typeof QueryService.met
   "findDamagedPack",
   "listFileVersions",
   "listDueEmails",
+  "getAlerts",
   "listWebhookDestinations",
   "listWebhookEvents",
   "listAllLinks",

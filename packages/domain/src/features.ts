@@ -1,4 +1,5 @@
 import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
+import { alertsFeature } from "./accounts/alerts/feature.ts";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { brandingFeature } from "./accounts/branding/feature.ts";
 import { firstS3KeyFeature } from "./accounts/first-s3-key/feature.ts";
@@ -147,6 +148,7 @@ const features = [
   ...warningsFeature,
   ...outboxFeature,
   ...mailServerFeature,
+  ...alertsFeature,
   ...brandingFeature,
   ...suspensionFeature,
   ...recordedRowsFeature,

@@ -4,6 +4,7 @@
  * automatically.
  */
 import { must } from "@holdfast/base";
+import { alertUrlTable } from "./accounts/alerts/recipients.ts";
 import { firstS3KeyTable } from "./accounts/first-s3-key/feature.ts";
 import { mailServerTable } from "./accounts/mail-server/feature.ts";
 import { authenticatorTable } from "./accounts/sign-in/authenticator.ts";
@@ -85,6 +86,7 @@ const copiedTables = [
   guestPolicyTable,
   retentionLimitTable,
   mailServerTable,
+  alertUrlTable,
   backupKeyTable,
   encryptionSettingsTable,
   offsiteTargetsTable,

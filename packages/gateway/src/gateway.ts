@@ -8,6 +8,7 @@ import type { StartReplacement } from "./admin/start-replacement.ts";
 import type { StatusFeed } from "./admin/status-feed.ts";
 import type { StoredBranding } from "./admin/stored-branding.ts";
 import type { StoredMailServer } from "./admin/stored-mail-server.ts";
+import type { AlertUrl } from "./alerts/alert-url.ts";
 import type { AccountLinks } from "./auth/account-links.ts";
 import type { AppPasswords } from "./auth/app-passwords.ts";
 import type { Authenticators } from "./auth/authenticators.ts";
@@ -83,6 +84,7 @@ export interface Gateway {
   readonly startReplacement: StartReplacement;
   readonly offsite: Offsite;
   readonly webhooks: Webhooks;
+  readonly alertUrl: AlertUrl;
   readonly readiness: Readiness;
   readonly failures: FailureReporter;
 

@@ -234,7 +234,9 @@ export const program = defineProgram({
     cleanup.defer(() => network.close());
     const plainHttp = httpConfigOf(values);
     let s3Listener: S3Listener | undefined;
-    const tls = await openTls(values, plainHttp, ports);
+    // Renewals begin only after the gateway has been built.
+    const isCopy = (): Promise<boolean> => gateway.storedMailServer.isCopy(AbortSignal.timeout(5 * secondMs));
+    const tls = await openTls(values, plainHttp, { ...ports, isCopy });
     cleanup.defer(() => tls?.stop());
     const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment, logger);

@@ -12,6 +12,8 @@ import { createReplacementStart } from "./admin/start-replacement.ts";
 import { StatusFeed } from "./admin/status-feed.ts";
 import { StoredBranding } from "./admin/stored-branding.ts";
 import { StoredMailServer, type CreateMailTransport } from "./admin/stored-mail-server.ts";
+import { AlertUrl } from "./alerts/alert-url.ts";
+import { Alerts } from "./alerts/alerts.ts";
 import { createAccountLinks } from "./auth/account-links.ts";
 import { createAppPasswords } from "./auth/app-passwords.ts";
 import { createAttempts } from "./auth/limits/attempts.ts";
@@ -147,7 +149,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness, branding });
   const failures = new FailureReporter(deps);
   const parts = { ...files, ...signIn, encryptor, feed, readiness, signal: stopping.signal };
-  const { offsite, webhooks, extractions, stopped } = startBackgroundWork(config, deps, parts);
+  const { extractions, stopped, ...outbound } = startBackgroundWork(config, deps, parts);
   return {
     config,
     masters,
@@ -164,8 +166,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     readiness,
     failures,
     thumbnails,
-    offsite,
-    webhooks,
+    ...outbound,
     endWatches() {
       statusFeed.stop();
       feed.endWatches();
@@ -194,21 +195,31 @@ type BackgroundParts = Omit<ReturnType<typeof assembleFiles>, "isTransferring" |
 function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, parts: BackgroundParts) {
   const { feed, signal, readiness, linkSecrets, s3Keys, storedMailServer } = parts;
   const deps = { ...gatewayDeps, ...parts, config, gatewayName: config.name, pageUrl: config.pageUrl };
-  const emails = new NotificationEmails(deps);
+  const alertUrl = new AlertUrl(deps);
+  const alerts = new Alerts({ ...deps, alertUrl });
+  feed.listen((message) => alerts.onChange(message));
+  const emails = new NotificationEmails({ ...deps, alerts });
   feed.listen((message) => emails.onChange(message));
   feed.start();
   const offsite = new Offsite(deps);
   const extractions = new Extractions(deps);
   const webhooks = new Webhooks(deps);
   const compaction = startCompaction(gatewayDeps, config.compactionIntervalMs, signal);
-  const secrets = [linkSecrets, s3Keys, ...(deps.createMailTransport ? [storedMailServer] : []), offsite, webhooks];
+  const secrets = [
+    linkSecrets,
+    s3Keys,
+    ...(deps.createMailTransport ? [storedMailServer] : []),
+    offsite,
+    webhooks,
+    alertUrl,
+  ];
   const accounts = runFirstAccounts(
     { ...deps, hasher: deps.passwordHasher, secrets },
     { accounts: config.firstAccounts, signal, onSeeded: () => readiness.accountsSeeded() },
   );
   const stopped = () =>
-    Promise.all([accounts, compaction.stop(), emails.stopped(), offsite.stopped(), webhooks.stopped()]);
-  return { offsite, webhooks, extractions, stopped };
+    Promise.all([accounts, compaction.stop(), emails.stopped(), alerts.stop(), offsite.stopped(), webhooks.stopped()]);
+  return { offsite, webhooks, alertUrl, extractions, stopped };
 }
 
 /** Creates the services with which administrators manage nodes and machines. */

@@ -8,6 +8,7 @@ import { FailedRequests } from "./samples/failed-requests.ts";
 import { History } from "./samples/history.ts";
 import { takeSample } from "./samples/take-sample.ts";
 import { masterNames } from "./master-names.ts";
+import { AlertMonitor } from "./services/alerts/alert-monitor.ts";
 import { createClusterStatus } from "./services/cluster-status.ts";
 import { createHistoryService } from "./services/history-service.ts";
 import type { MasterList } from "./services/master-list.ts";
@@ -16,7 +17,7 @@ import { findSinglePointsOfFailure } from "./services/overview/outages.ts";
 
 /**
  * Creates the recorder that samples the cluster's state over time, and the service that returns the samples. Call
- * `history.start` to begin sampling.
+ * `history.start` to begin sampling. Each sample also checks whether an alert is due.
  */
 export function recordHistory(
   core: Core,
@@ -34,6 +35,7 @@ export function recordHistory(
   const failedRequests = new FailedRequests();
   const clusterStatus = createClusterStatus({ ...core, ...deps, repair: () => progress.get() });
   const { peers } = masterNames(config, raft);
+  const alerts = new AlertMonitor({ ...deps, store: core.store, timers: ports.timers });
   const history = new History({
     ...ports,
     data: config.data,
@@ -43,6 +45,7 @@ export function recordHistory(
     isDiskLow: () => guard.isLow(),
     sample: async (signal) => {
       const view = await readOverviewInput({ ...core, ...deps, clusterStatus }, signal);
+      await alerts.observe(view, signal);
       return takeSample({
         status: view.status,
         machineCount: view.machines.length,

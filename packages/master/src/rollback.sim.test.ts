@@ -10,7 +10,7 @@ import { userOf } from "../test/sim-files.ts";
 import { SimMasters } from "../test/sim-masters.ts";
 
 const { FLAG, COPIED_FOLDER, LATER_START } = RollbackEvidence;
-const certain = ["warning rolled_back", "notice access_suspended"];
+const certain = ["warning rolled_back", "notice copy_unconfirmed", "notice access_suspended"];
 const possible = ["notice rolled_back"];
 
 async function readWholeFile(disk: Disk, path: string): Promise<Uint8Array> {
@@ -63,7 +63,7 @@ async function start(seed: number) {
       const asked = cluster.caller.call(OverviewService, (client, options) => client.getOverview(request, options));
       const { problems } = await world.settle(asked, 25_000);
       return problems
-        .filter(({ kind }) => kind === "rolled_back" || kind === "access_suspended")
+        .filter(({ kind }) => ["rolled_back", "access_suspended", "copy_unconfirmed"].includes(kind))
         .map(({ kind, severity }) => `${severity} ${kind}`);
     },
     epochCount: () => cluster.log.records.filter(({ event }) => event === "master.rolled_back").length,
@@ -72,7 +72,7 @@ async function start(seed: number) {
 
 test.for([
   [FLAG, certain],
-  [COPIED_FOLDER, possible],
+  [COPIED_FOLDER, [...possible, "notice copy_unconfirmed"]],
 ] as const)(
   "after a rollback of all masters (%i), one epoch begins before the first change",
   async ([evidence, problems]) => {

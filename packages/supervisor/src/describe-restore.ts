@@ -1,17 +1,33 @@
-import { adviceText, describeSuspension, type RecoveredCounts, type RestoredAccess } from "@holdfast/base";
+import {
+  adviceText,
+  copyAdvice,
+  describeSuspension,
+  hourMs,
+  utcMinuteText,
+  type RecoveredCounts,
+  type RestoredAccess,
+} from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { helpPages } from "./help-pages.ts";
 
 /** The result of `restoreMaster` in packages/master. */
-export type Restored = BackupHeader & RecoveredCounts & RestoredAccess;
+export type Restored = BackupHeader & RecoveredCounts & RestoredAccess & { readonly restoredAtMs: number };
 
 /** Returns the lines that tell the administrator what a restore has recovered, and what it could not recover. */
 export function describeRestore(restored: Restored, hasRecoveryRecords: boolean): readonly string[] {
-  const lines = [describeFiles(restored), describeAccess(restored)];
+  const lines = [describeFiles(restored), describeAccess(restored), ...warnAboutClock(restored)];
   if (hasRecoveryRecords) return lines;
   return [
     ...lines,
     `This machine has no recovery records, so uploads, moves and deletions made after the backup were not restored. Other machines may have these records. See ${helpPages.recovery}.`,
+  ];
+}
+
+/** Returns a warning if the backup is dated in the future. */
+export function warnAboutClock({ madeAtMs, restoredAtMs }: Restored): readonly string[] {
+  if (madeAtMs <= restoredAtMs + hourMs) return [];
+  return [
+    `Warning: This backup is dated ${utcMinuteText(Number(madeAtMs))} UTC, but this machine's clock shows ${utcMinuteText(restoredAtMs)} UTC. If this clock is wrong, correct it and repeat the restore. Otherwise, the cluster's clock was ahead, and a backup with an earlier date may be more recent.`,
   ];
 }
 
@@ -41,5 +57,5 @@ function describeAccess({ suspension, accessThroughMs }: Restored): string {
       : `Changes to accounts, shares, links and keys were reapplied up to ${new Date(accessThroughMs).toISOString()}, the last change that this machine recorded.`;
   const advice = suspension && describeSuspension(suspension);
   const suspended = advice === undefined ? "" : ` ${adviceText(advice)}`;
-  return `${repeated} Unused join tokens were revoked.${suspended}`;
+  return `${repeated} Unused join tokens were revoked. ${copyAdvice}${suspended}`;
 }

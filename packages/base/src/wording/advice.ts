@@ -81,3 +81,7 @@ export function describeSuspension(reason: SuspensionReason): Advice {
     helpPage: "administration/recover-from-a-failure",
   };
 }
+
+/** The sentence that a restored or copied cluster prints when it starts. */
+export const copyAdvice =
+  "Off-site backups, webhooks and messages are suspended until you run `holdfast admin confirm-original`.";

@@ -1,3 +1,6 @@
+export { isOpenProblem, readAlerts, type Alert, type AlertedProblem } from "../activity/notifications/alerts.ts";
+export { alertUrlTable, findAdministrators } from "./alerts/recipients.ts";
+export { listSuspendedOutbound } from "./suspension/copies.ts";
 export {
   ancestryTable,
   compareRecords,

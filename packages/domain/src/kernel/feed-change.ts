@@ -12,7 +12,7 @@ export type FeedChange =
   | {
       readonly kind: "personalList";
       readonly userId: number;
-      readonly list: "starred" | "recent" | "notifications" | "dueEmails" | "appPasswords";
+      readonly list: "starred" | "recent" | "notifications" | "dueEmails" | "alertChannels" | "appPasswords";
     }
   /** The items that are shared with a person or a group have changed. The id 0 stands for everyone. */
   | { readonly kind: "access"; readonly granteeId: number }
@@ -24,3 +24,8 @@ export type FeedChange =
   | { readonly kind: "placement" }
   | { readonly kind: "webhooks" }
   | { readonly kind: "offsiteJobs" };
+
+/** Returns the change that tells gateways that the mail server or the alert URL has changed. */
+export function alertChannelsChanged(): readonly FeedChange[] {
+  return [{ kind: "personalList", userId: 0, list: "alertChannels" }];
+}

@@ -58,7 +58,7 @@ export {
   type ClusterRecord,
   type ProgressRecord,
 } from "./state.ts";
-export { isSuspended, suspensionTable, type Suspension } from "./suspension.ts";
+export { isCopy, isSuspended, suspensionTable, type Suspension } from "./suspension.ts";
 export {
   accountByEmail,
   personOf,

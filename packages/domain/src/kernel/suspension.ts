@@ -23,6 +23,8 @@ export interface Suspension {
   readonly throughUserId: number;
   /** The administrator who can sign in without being confirmed, or 0 if there is none. */
   readonly exemptUserId: number | undefined;
+  /** The epoch that began when the cluster was marked as a copy. Undefined if the cluster counts as the original. */
+  readonly copyEpoch?: number | undefined;
 }
 
 /** The state of the suspension. The table's only row is created by the first suspension. */
@@ -39,6 +41,7 @@ export const suspensionTable = defineTable({
     notificationNumber: uint,
     throughUserId: uint,
     exemptUserId: later(optionalUint),
+    copyEpoch: later(optionalUint),
   }),
 });
 
@@ -61,6 +64,19 @@ export function currentEpoch(tables: TableReader): number | undefined {
 /** Whether a credential is suspended, which means that it does not work until it has been confirmed. */
 export function isSuspended(tables: TableReader, { accessEpoch = 0 }: Credential): boolean {
   return accessEpoch < (tables.get(suspensionTable, [])?.validFromEpoch ?? 0);
+}
+
+/** Whether the cluster was restored or copied, and no administrator has confirmed it as the original (ADR 123). */
+export function isCopy(tables: TableReader): boolean {
+  return tables.get(suspensionTable, [])?.copyEpoch !== undefined;
+}
+
+/**
+ * Whether the cluster must not send anything to an outside service, such as an off-site target or a mail server. A copy
+ * uses only the services that an administrator has set up or resumed on that copy.
+ */
+export function isOutboundSuspended(tables: TableReader, service: Credential): boolean {
+  return isSuspended(tables, service) || (service.accessEpoch ?? 0) < (tables.get(suspensionTable, [])?.copyEpoch ?? 0);
 }
 
 /** Whether this account is the one that the last suspension left out, so that it can confirm the other accounts. */

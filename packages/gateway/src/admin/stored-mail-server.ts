@@ -5,12 +5,13 @@ import {
   GetMailServerRequestSchema,
   MailServerSchema,
   SetMailServerSchema,
+  type GetMailServerResponse,
   type MailServer,
 } from "@holdfast/proto/master/v1/mail";
 import type { Random } from "@holdfast/runtime";
 import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
-import type { MessageTransport } from "../messages/messages.ts";
+import type { MessageTransport, SuspendableTransport } from "../messages/messages.ts";
 import type { SmtpSettings } from "../messages/smtp-transport.ts";
 
 /** Creates the transport for a mail server. */
@@ -40,8 +41,16 @@ export class StoredMailServer {
 
   /** Returns the stored server, or undefined if there is none or a restore has suspended it. */
   async read(signal: AbortSignal): Promise<MailServer | undefined> {
-    const query = this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema), { signal });
-    return (await query).server;
+    return (await this.#ask(signal)).server;
+  }
+
+  /** Returns whether the cluster is an unconfirmed copy, which must not use the outside services in its flags. */
+  async isCopy(signal: AbortSignal): Promise<boolean> {
+    return (await this.#ask(signal)).isCopy;
+  }
+
+  #ask(signal: AbortSignal): Promise<GetMailServerResponse> {
+    return this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema), { signal });
   }
 
   /**
@@ -77,18 +86,19 @@ export class StoredMailServer {
   }
 
   /** Returns a transport for the stored server, or undefined if there is none. Each message uses a new connection. */
-  async findTransport(signal: AbortSignal): Promise<MessageTransport | undefined> {
+  async findTransport(signal: AbortSignal): Promise<SuspendableTransport | undefined> {
     const { createMailTransport } = this.#deps;
-    const server = createMailTransport && (await this.read(signal));
-    if (createMailTransport === undefined || server === undefined) return undefined;
+    if (createMailTransport === undefined) return undefined;
+    const { server, isSuspended } = await this.#ask(signal);
+    if (server === undefined) return undefined;
     return {
+      isSuspended,
       send: async (message) => {
         const { host, port, isImplicitTls, user, sender } = server;
         const login = user === "" ? undefined : { user, password: decodeUtf8(await this.#decrypt(server, signal)) };
         const transport = createMailTransport({ host, port, isImplicitTls, login, from: sender, authority: undefined });
         await transport.send(message).finally(() => transport.close());
       },
-      close: () => undefined,
     };
   }
 

@@ -204,6 +204,7 @@ function sessionsElsewhere(): Sessions {
     messages: {
       send: () => undefined,
       sendNow: async () => "sent",
+      prepare: async () => async () => "sent" as const,
       hasMailFlags: true,
       isSet: async () => true,
       stop: () => undefined,

@@ -135,7 +135,12 @@ async function issueCode(
   const { outcome } = await deps.masters.execute({ case: "issueCode", value }, optionsFor(deps, user, scope));
   const expiresAtMs = deps.clock.wallMs() + codeLifetimeMs;
   const language = languageOfRecipient(user, issue.language);
-  const message = { ...codeMessage(factor.kind, code, language), to: factor.to, expiresAtMs };
+  const message = {
+    ...codeMessage(factor.kind, code, language),
+    to: factor.to,
+    expiresAtMs,
+    isSentByCopy: user.isAdmin,
+  };
   deps.messages.send(message, accountClient(user.userId));
   return Number(outcome?.waitMs ?? 0n);
 }

@@ -26,6 +26,8 @@ export interface Message {
   readonly text: string;
   /** The Unix time after which the message is useless and is no longer retried. */
   readonly expiresAtMs: number;
+  /** Whether even a copy of the cluster sends the message, because an administrator needs it to sign in. */
+  readonly isSentByCopy?: boolean;
   /** The sender's name, the logo and the HTML part of an e-mail. `Messages` adds them, so callers leave this unset. */
   readonly branded?: Branding & { readonly html: string };
 }
@@ -40,6 +42,11 @@ export interface MessageTransport {
   close(): void;
 }
 
+/** A transport that the cluster must not use while it is an unconfirmed copy (ADR 123). */
+export interface SuspendableTransport extends Pick<MessageTransport, "send"> {
+  readonly isSuspended: boolean;
+}
+
 /** Sends messages to people. */
 export interface Messages {
   /**
@@ -51,12 +58,14 @@ export interface Messages {
   send(message: Message, client: ClientId): void;
   /**
    * Sends a message and waits for the result. Returns "kept" if it went to the outbox because its channel is not
-   * configured. Errors: unavailable, precondition.
+   * configured or is suspended. Errors: unavailable, precondition.
    */
   sendNow(message: Message): Promise<"sent" | "kept">;
+  /** Returns a `sendNow` that keeps a channel's present settings, so that it also works without a leader. */
+  prepare(channel: ContactChannel): Promise<Messages["sendNow"]>;
   /** Whether the gateway was started with `--smtp-host`, which takes precedence over the stored mail server. */
   readonly hasMailFlags: boolean;
-  /** Returns whether a channel is configured. If it is not, its messages are kept in the outbox. */
+  /** Returns whether a channel is configured and not suspended. Otherwise, its messages are kept in the outbox. */
   isSet(channel: ContactChannel): Promise<boolean>;
   /** Discards the messages that are still waiting. */
   stop(): void;
@@ -66,7 +75,10 @@ export interface MessagesDeps {
   /** The transports that were configured with startup flags. */
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
   /** Used for e-mail if no startup flags configure a mail server. */
-  readonly storedMailServer?: { findTransport(signal: AbortSignal): Promise<MessageTransport | undefined> };
+  readonly storedMailServer?: {
+    findTransport(signal: AbortSignal): Promise<SuspendableTransport | undefined>;
+    isCopy(signal: AbortSignal): Promise<boolean>;
+  };
   /** Adds the organisation's name and logo to a message. */
   readonly addBranding?: (message: Message) => Promise<Message>;
   /** Receives the messages that have no transport, or that could not be sent. */
@@ -87,20 +99,16 @@ const sendingMax = 5;
 
 /** Implements `Messages` with a bounded queue in memory. */
 export function createMessages(deps: MessagesDeps): Messages {
-  const { transports, storedMailServer, outbox, clock, timers, logger, metrics } = deps;
+  const { transports, outbox, clock, timers, logger, metrics } = deps;
   const stopping = new AbortController();
   const waiting = new FairQueue<LinkedAbort>({ perClientMax: waitingMessagesMax, totalMax: waitingMessagesMax });
   const newTurns = () =>
     new FairSemaphore({ runningMax: sendingMax, waiting: { perClientMax: Infinity, totalMax: Infinity } }, dropped);
   const turns = { email: newTurns(), sms: newTurns() };
 
-  const findTransport = async (channel: ContactChannel): Promise<MessageTransport | undefined> =>
-    transports[channel] ?? (channel === "email" ? storedMailServer?.findTransport(stopping.signal) : undefined);
-  const sendNow: Messages["sendNow"] = async (message) => {
-    const transport = await findTransport(message.channel);
-    await (transport ?? outbox).send((await deps.addBranding?.(message)) ?? message);
-    return transport === undefined ? "kept" : "sent";
-  };
+  const findTransport = (channel: ContactChannel) => transportOf(deps, channel, stopping.signal);
+  const prepare: Messages["prepare"] = async (channel) => sendingThrough(deps, await findTransport(channel));
+  const sendNow: Messages["sendNow"] = async (message) => (await prepare(message.channel))(message);
   const deliver = async (message: Message, client: ClientId, signal: AbortSignal): Promise<void> => {
     const send = () => (signal.aborted ? Promise.reject(dropped()) : sendNow(message));
     for (let failureCount = 1; ; failureCount++) {
@@ -148,13 +156,35 @@ export function createMessages(deps: MessagesDeps): Messages {
     },
 
     sendNow,
+    prepare,
     hasMailFlags: transports.email !== undefined,
-    isSet: async (channel) => (await findTransport(channel)) !== undefined,
+    isSet: async (channel) => (await findTransport(channel))?.isSuspended === false,
 
     stop() {
       stopping.abort();
       for (const transport of [...Object.values(transports), outbox]) transport.close();
     },
+  };
+}
+
+async function transportOf(
+  { transports, storedMailServer }: MessagesDeps,
+  channel: ContactChannel,
+  signal: AbortSignal,
+): Promise<SuspendableTransport | undefined> {
+  const fromFlags = transports[channel];
+  if (fromFlags === undefined) return channel === "email" ? storedMailServer?.findTransport(signal) : undefined;
+  return { send: (message) => fromFlags.send(message), isSuspended: (await storedMailServer?.isCopy(signal)) === true };
+}
+
+function sendingThrough(
+  { outbox, addBranding }: MessagesDeps,
+  transport: SuspendableTransport | undefined,
+): Messages["sendNow"] {
+  return async (message) => {
+    const isSent = transport !== undefined && (!transport.isSuspended || message.isSentByCopy === true);
+    await (isSent ? transport : outbox).send((await addBranding?.(message)) ?? message);
+    return isSent ? "sent" : "kept";
   };
 }
 

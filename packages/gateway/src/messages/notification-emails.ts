@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { dayMs, gatewayActor, ignoringKinds, isHoldfastError, systemClient, toHex } from "@holdfast/base";
+import {
+  alertsQueueId,
+  dayMs,
+  gatewayActor,
+  ignoringKinds,
+  isHoldfastError,
+  systemClient,
+  toHex,
+} from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ClaimEmailsSchema, ListDueEmailsRequestSchema } from "@holdfast/proto/master/v1/activity";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
@@ -18,6 +26,7 @@ const dailyKeptMax = 20;
 export interface NotificationEmailsDeps {
   readonly masters: Masters;
   readonly messages: Messages;
+  readonly alerts: { sendUnsent(): Promise<void> };
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -89,6 +98,7 @@ export class NotificationEmails {
     const value = create(ClaimEmailsSchema, { userIds: emails.map(({ userId }) => userId), throughNumber });
     const options = { requestId: toHex(random.bytes(16)), signal, actor: gatewayActor(gatewayName) };
     const { outcome } = await masters.execute({ case: "claimEmails", value }, options);
+    if (outcome?.claimedUserIds.includes(BigInt(alertsQueueId)) === true) await this.#deps.alerts.sendUnsent();
     let isServerDown = false;
     for (const { userId, address, notifications, ...recipient } of emails) {
       const isClaimed = outcome?.claimedUserIds.includes(userId) === true;

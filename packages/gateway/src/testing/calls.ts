@@ -3,8 +3,10 @@ import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
+import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
@@ -28,6 +30,8 @@ export type Api = Omit<
     ClientOf<typeof ShareService> &
     ClientOf<typeof LifecycleService> &
     ClientOf<typeof AdminService> &
+    ClientOf<typeof ActivityService> &
+    ClientOf<typeof OverviewService> &
     ClientOf<typeof OffsiteService> &
     ClientOf<typeof RewindService> &
     ClientOf<typeof TeamService> &
@@ -41,6 +45,8 @@ const methods = servedMethods.filter(({ method }) =>
     LifecycleService,
     ShareService,
     AdminService,
+    ActivityService,
+    OverviewService,
     OffsiteService,
     RewindService,
     TeamService,

@@ -11,6 +11,8 @@ import type { Endpoint } from "./endpoint.ts";
 const requestTimeoutMs = 10 * secondMs;
 
 export interface Message {
+  /** Additional HTTP headers. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** Stays the same if the message is sent again. */
   readonly id: string;
   readonly body: object;
@@ -64,6 +66,7 @@ function formEncoded(key: string): string {
 function requestOf({ url, token, signingSecret }: Endpoint, message: Message, nowMs: number): WebhookRequest {
   const [body, timestamp] = [JSON.stringify(message.body), String(Math.floor(nowMs / secondMs))];
   const headers: Record<string, string> = {
+    ...message.headers,
     "content-type": "application/json",
     "user-agent": "Holdfast",
     "webhook-id": message.id,

@@ -193,6 +193,15 @@ test("a restore cancels the jobs, and nothing is written to a target until it is
   expect(world.pass(dayMs)).toEqual([JobKind.BACKUP]);
 });
 
+test("a copy neither backs up nor prunes until it is confirmed as the original", () => {
+  const world = new OffsiteWorld();
+  world.fold([{ kind: "markedAsCopy" }]);
+  expect(world.pass(2 * dayMs)).toEqual([]);
+  expect([world.start(JobKind.BACKUP), world.start(JobKind.PRUNE)]).toEqual(["precondition", "precondition"]);
+  world.must({ kind: "confirmOriginal" });
+  expect(world.pass(0)).toEqual([JobKind.BACKUP]);
+});
+
 test("damage is reported until a full verification no longer finds it, or its snapshot is deleted", () => {
   const world = new OffsiteWorld();
   const verify = (snapshotIds: readonly string[], verification: object) => {

@@ -7,7 +7,7 @@ import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "@hol
 import { isCertain, listMachines } from "@holdfast/domain/cluster";
 import type { DomainEvent } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
-import type { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
 import { positionOf } from "../recovery-records/recorded-state.ts";
 import type { RecoveredAccess } from "./recover-files.ts";
 
@@ -29,7 +29,7 @@ export function judgeRestored(tables: TableReader, { position, flaw, machines }:
   const { idFloor, changeNumber } = position;
   // Even intact records can lack the last second of changes to files.
   const noted = { kind: "recoveryNoted", idFloor, changeNumber, witnesses, mayHaveLostChanges: true } as const;
-  return { suspension, events: [...revocations, noted] };
+  return { suspension, events: [...revocations, noted, { kind: "markedAsCopy" }] };
 }
 
 /**
@@ -60,6 +60,8 @@ export function judgeRollback(
   const witnesses = isCertain(evidence) ? [] : witnessesAmong(listMachines(tables));
   const events: DomainEvent[] = [{ kind: "rollbackNoted", evidence }];
   if (beginsEpoch) events.push({ kind: "recoveryNoted", ...positionOf(tables), witnesses });
+  // A node is not trusted enough to stop the backups and the alerts.
+  if (evidence !== RollbackEvidence.NODE_AHEAD) events.push({ kind: "markedAsCopy" });
   return isCertain(evidence) ? [...events, ...suspendAccess(tables, "rolledBack")] : events;
 }
 

@@ -53,12 +53,14 @@ export async function recoverMaster(options: RecoveryOptions, request: RecoveryR
   const logDamage = describeLoss(state, survivor);
   const otherIds = survivor.members.filter((id) => id !== identity.peer);
   const knowsEverything = otherIds.length === 0 && logDamage === "" && discardFrom === Infinity;
+  const isLossless = knowsEverything && recorded === undefined;
   const suspension = isDryRun
     ? undefined
     : await leadAlone(options, state, survivor, {
         members: survivor.members,
-        judge: (tables) =>
-          knowsEverything && recorded === undefined ? judgeLossless(tables) : judgeSurvivor(tables, recorded),
+        // The folder may be a copy even if it has lost nothing.
+        events: isLossless ? [{ kind: "markedAsCopy" }] : [],
+        judge: (tables) => (isLossless ? judgeLossless(tables) : judgeSurvivor(tables, recorded)),
       });
   return {
     id: identity.peer,

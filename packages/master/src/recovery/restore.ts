@@ -50,7 +50,7 @@ export async function restoreMaster(
   options: RecoveryOptions,
   content: AsyncIterable<Uint8Array>,
   { masterCount, records, areRecordsCut = false, offsite }: RestoreSources,
-): Promise<BackupHeader & RecoveredFiles & RestoredAccess> {
+): Promise<BackupHeader & RecoveredFiles & RestoredAccess & { readonly restoredAtMs: number }> {
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
@@ -97,7 +97,7 @@ export async function restoreMaster(
   const judge = (tables: TableReader) => judgeRestored(tables, access);
   const suspension = await leadAlone(options, state, survivor, { members, events, knownVersionId, judge });
   const restored = { ...header, replication: replicationOf(readerOf(state.store)) };
-  return { ...restored, ...recovered, suspension, accessThroughMs: access.position.atMs };
+  return { ...restored, ...recovered, suspension, accessThroughMs: access.position.atMs, restoredAtMs: nowMs };
 }
 
 /** The restored machines keep their roles. Each of them is assigned a new master when it next reports to the leader. */

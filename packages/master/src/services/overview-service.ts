@@ -28,6 +28,7 @@ import { describeCapacity, readStoredBytes, type CapacityInput } from "./overvie
 import { describeFeatureLevel } from "./overview/feature-level.ts";
 import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
 import { viewOffsite } from "./overview/offsite-problems.ts";
+import { checkOutbound } from "./overview/outbound-problems.ts";
 import { findProblems } from "./overview/problems.ts";
 import { findSinglePointsOfFailure } from "./overview/outages.ts";
 import { describeTolerance, outageTexts } from "./overview/tolerance.ts";
@@ -60,9 +61,11 @@ export async function readOverviewInput(
   const { clusterStatus, raft, store, copySets, clusterClock } = options;
   const status = await clusterStatus(signal);
   const rows = listAllMachines(readerOf(store)).filter((row) => !hasLeft(readerOf(store), row));
+  const machines = groupByMachine(status, rows, options.machines).map((each) => withEncryption(readerOf(store), each));
   return {
     status,
-    machines: groupByMachine(status, rows, options.machines).map((each) => withEncryption(readerOf(store), each)),
+    machines,
+    outboundProblems: [...checkOutbound(readerOf(store), machines)],
     encryption: viewEncryption(readerOf(store), options.unlocks),
     voterIds: raft.status().voters,
     sets: await copySets.sets(),

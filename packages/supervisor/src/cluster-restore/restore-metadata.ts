@@ -4,6 +4,7 @@ import { readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
 import {
   adviceText,
+  copyAdvice,
   dataFolderNames,
   describeSuspension,
   HoldfastError,
@@ -16,7 +17,7 @@ import { askScript, syncFolder } from "@holdfast/runtime/node";
 import { createAuthority, retireSecrets } from "@holdfast/trust";
 import { parseBackupKey } from "../encryption/disk-key.ts";
 import { hasIdentity } from "../data-directory.ts";
-import type { Restored } from "../describe-restore.ts";
+import { warnAboutClock, type Restored } from "../describe-restore.ts";
 import { helpPages } from "../help-pages.ts";
 import { recoveryScript, writeClusterFiles } from "../restore.ts";
 import { newSecret } from "../secret-file.ts";
@@ -147,6 +148,7 @@ async function restoreMetadata(
     await writeRestoreRecord(dataPath, { ...record, stage: "chunks" });
     report("The metadata has been restored. The contents of files will be copied back while Holdfast runs.");
     if (restored.suspension !== undefined) report(adviceText(describeSuspension(restored.suspension)));
+    for (const line of [copyAdvice, ...warnAboutClock(restored)]) report(line);
   } catch (error) {
     // A failure to clean up must not hide the reason why the restore failed.
     await rm(unfinished, { recursive: true, force: true }).catch(ignoreSystemError);

@@ -123,6 +123,7 @@ const adminPlaces = [{ to: "/admin", label: t("Admin"), icon: Activity }] as con
 function Sidebar({ rootId }: { readonly rootId: number }): ReactNode {
   const isAdmin = useSession((state) => state.signedIn?.isAdmin === true);
   const currentId = useCurrentFolder();
+  const count = useChrome((chrome) => chrome.openProblemCount);
   const isInShared = useDrive(({ ancestors }) => ancestors.get(currentId ?? rootId)?.[1] === sharedWithMeId);
   return (
     <>
@@ -146,6 +147,15 @@ function Sidebar({ rootId }: { readonly rootId: number }): ReactNode {
             >
               <Icon size={20} strokeWidth={1.5} aria-hidden />
               {label}
+              {to === "/admin" && count > 0 && (
+                <span
+                  className={styles["badge"]}
+                  role="img"
+                  aria-label={t("{count, plural, one {# problem} other {# problems}}", { count })}
+                >
+                  {count}
+                </span>
+              )}
             </Link>
           ))}
       </div>

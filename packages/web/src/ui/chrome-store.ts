@@ -7,6 +7,8 @@ export interface Chrome {
   readonly name: string;
   /** The version of Holdfast, such as "0.1.0". */
   readonly version: string;
+  /** The number of health problems that have had an alert but no all-clear. */
+  readonly openProblemCount: number;
   readonly isDrawerOpen: boolean;
   /**
    * True if the tab was opened on an Admin page and that page is still waiting for its first server response. Less
@@ -22,6 +24,7 @@ export const useChrome = create<Chrome>(() => ({
   email: "",
   name: "",
   version: "",
+  openProblemCount: 0,
   isDrawerOpen: false,
   isAdminStarting: false,
   connection: "connecting",

@@ -105,7 +105,7 @@ export async function loseAllMachines(site: Site): Promise<undefined> {
   await site.signInWhenPossible(cellar);
   for (const host of [attic, slip]) await site.join(host);
   await site.admin("holdfast admin health --wait --timeout 24h");
-  await site.admin("holdfast admin offsite resume usb");
+  await site.admin("holdfast admin confirm-original", { "confirm-original": "confirm-original --yes" });
   await rm(cellar.path("holdfast.key"));
   await site.untilAnyCanFail();
 }

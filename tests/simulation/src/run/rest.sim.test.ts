@@ -87,8 +87,8 @@ test("in a minute at rest only the periodic timers of ADR 56 fire", async () => 
   expect(fired.get("master")).toBeLessThanOrEqual(3 * (60 + 66 + 12 + 12 + 2 + 1) + 30 + 7);
   // Each node does 60 heartbeats, 12 disk checks and 1 trash check.
   expect(fired.get("node")).toBeLessThanOrEqual(4 * (60 + 12 + 1));
-  // There are 6 checks for sparse packs, 6 checks for damaged packs and 4 checks of the change feed.
-  expect(fired.get("gateway")).toBeLessThanOrEqual(6 + 6 + 4);
+  // There are 6 checks for sparse packs, 6 checks for damaged packs, 4 checks of the change feed and 3 of the leader.
+  expect(fired.get("gateway")).toBeLessThanOrEqual(6 + 6 + 4 + 3);
 });
 
 test("a node that falls silent at rest is down after 10 s, and repair begins 5 s later", async () => {

@@ -33,7 +33,7 @@ export const adminTestMessage = defineCommand({
     output.line(
       isKept
         ? withOwnCommands(
-            "Sending is not set up for this kind of message, so it was put in the outbox (holdfast admin outbox). See /help/administration/set-up-email in the web app.",
+            "Sending is not set up for this kind of message, or is suspended, so it was put in the outbox (holdfast admin outbox). See /help/administration/set-up-email in the web app.",
           )
         : `The message to ${address} was accepted for delivery.`,
     );

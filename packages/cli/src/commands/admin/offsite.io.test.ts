@@ -4,13 +4,14 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { inspect } from "node:util";
 import { dayMs, HoldfastError, must } from "@holdfast/base";
-import { createRepository } from "@holdfast/offsite";
+import { createRepository, openRepository, selectSnapshot } from "@holdfast/offsite";
 import { createNodePorts } from "@holdfast/offsite/node";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startHttpGateway } from "../../../../gateway/src/testing/http-gateway.ts";
 import { createBackupKey, SimulatedOffsite } from "../../../../gateway/src/testing/simulated-offsite.ts";
 import { backUp } from "../../../../gateway/src/testing/simulated-restore.ts";
+import { backUp as writeSample } from "../../../../offsite/src/testing/sample-backups.ts";
 import { exitCodeOf } from "../../exit-code.ts";
 import { requireCommand } from "../../find-command.ts";
 import { openSession } from "../../session.ts";
@@ -219,7 +220,7 @@ test("nothing is sent to a repository that somebody else can decrypt, and no sec
 });
 
 test("after a restore, only resume resumes a target, and its newer snapshots are listed", async () => {
-  const { edge } = await start();
+  const { edge, target, backupKey } = await start();
   await offsite(`add usb ${location}`);
   const restore = await backUp(edge);
   await offsite("run usb");
@@ -233,4 +234,34 @@ test("after a restore, only resume resumes a target, and its newer snapshots are
   });
   expect(await offsite("snapshots usb")).toMatchObject({ document: { snapshotCount: 1 } });
   expect(await offsite("resume usb --keep-daily 2")).toMatchObject({ document: { isSuspended: false, keepDaily: 2 } });
+
+  // The restored state is older than the first snapshot, so the next snapshot must not silently take its place.
+  expect(await holdfast("admin confirm-original --yes")).toMatchObject({ document: { isChanged: true } });
+  await offsite("run usb");
+  const repository = await openRepository({ target, ports: createNodePorts() }, { backupKey });
+  const { snapshots } = await repository.listSnapshots();
+  expect(() => selectSnapshot(snapshots)).toThrow("have diverged");
+  expect(selectSnapshot(snapshots, snapshots[0]?.id)).toBe(snapshots[0]);
+});
+
+test("a cluster continues its history after a move, but warns about a clone's snapshot and does not prune it", async () => {
+  const { edge, target, backupKey } = await start();
+  await offsite(`add usb ${location} --keep-daily 1`);
+  await offsite("run usb");
+  await (
+    await backUp(edge)
+  )();
+  await vi.waitFor(async () => expect(await offsite("ls")).toMatchObject({ code: 5 }), { timeout: 30_000 });
+  vi.stubEnv("HOLDFAST_TOKEN", (await edge.signIn()).token);
+  await holdfast("admin confirm-original --yes");
+  expect(await offsite("run usb")).toMatchObject({ code: 0 });
+  const repository = await openRepository({ target, ports: createNodePorts() }, { backupKey });
+  const own = selectSnapshot((await repository.listSnapshots()).snapshots);
+
+  const backupRecipient = await identityToRecipient(backupKey);
+  const cloned = await writeSample(repository, [], { ...own, runId: "a job of the clone", backupRecipient });
+  await offsite("run usb");
+  expect((await offsite("snapshots usb")).text).toMatch(new RegExp(`${cloned.id.slice(0, 8)}.*diverged`));
+  const { problems } = await (await openSession()).overview.getOverview({});
+  expect(problems.find(({ kind }) => kind === "offsite_diverged")?.severity).toBe("warning");
 });

@@ -178,7 +178,7 @@ export const adminOffsiteChange = defineCommand({
     if (current.isSuspended)
       throw new HoldfastError(
         "precondition",
-        `The target ${name} has been suspended since the cluster was restored, and changing it would resume its backups. Nothing was changed. If no other cluster writes to it, pass the same options to \`holdfast admin offsite resume ${name}\`.`,
+        `The target ${name} has been suspended since the cluster was restored or copied, and changing it would resume its backups. Nothing was changed. If no other cluster writes to it, pass the same options to \`holdfast admin offsite resume ${name}\`.`,
       );
     report("Changed", await changeTarget(session, current, given, signal), context);
   },

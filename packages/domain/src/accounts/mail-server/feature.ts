@@ -5,9 +5,17 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { clusterChange, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { alertChannelsChanged } from "../../kernel/feed-change.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { accessEpochField, currentEpoch, isSuspended, type Credential } from "../../kernel/suspension.ts";
+import {
+  accessEpochField,
+  currentEpoch,
+  isCopy,
+  isOutboundSuspended,
+  isSuspended,
+  type Credential,
+} from "../../kernel/suspension.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, flag, later, record, text, uint } from "../../store/value-codec.ts";
 
@@ -40,6 +48,10 @@ function usableMailServer(tables: TableReader): MailServer | undefined {
   return server;
 }
 
+function isServerSuspended(tables: TableReader): boolean {
+  return isOutboundSuspended(tables, tables.get(mailServerTable, []) ?? {});
+}
+
 const portMax = 65_535;
 const textLengthMax = 320;
 const encryptedBytesMax = 4096;
@@ -54,7 +66,8 @@ function decideSetMailServer(tables: TableReader, command: CommandOf<"setMailSer
   if (server === undefined)
     return tables.get(mailServerTable, []) === undefined ? unchanged : decided({ kind: "mailServerRemoved" });
   if (formerSealedPassword !== undefined) {
-    const stored = usableMailServer(tables);
+    // Storing a suspended server again would resume it.
+    const stored = isServerSuspended(tables) ? undefined : usableMailServer(tables);
     // Re-encryption must not undo a change that an administrator has made in the meantime.
     if (stored === undefined || !equalBytes(stored.sealedPassword, formerSealedPassword)) return unchanged;
     return decideStore({ ...stored, sealedPassword: server.sealedPassword });
@@ -95,6 +108,7 @@ export const mailServerFeature = [
     evolve: (tables, { kind: _kind, ...server }) =>
       tables.set(mailServerTable, [], { ...server, accessEpoch: currentEpoch(tables) }),
     describe: ({ host, port, sender }) => `Mail server set to ${host}:${port}, with the sender ${sender}`,
+    changes: alertChannelsChanged,
     timeline: clusterChange,
   }),
   defineEvent("mailServerRemoved", {
@@ -102,12 +116,18 @@ export const mailServerFeature = [
     since: "first",
     evolve: (tables) => tables.delete(mailServerTable, []),
     describe: () => "Mail server removed",
+    changes: alertChannelsChanged,
     timeline: clusterChange,
   }),
 
   defineQuery("getMailServer", {
     access: permittedByGateway,
-    answer: (tables) => messageOf(GetMailServerResponseSchema, { server: usableMailServer(tables) }),
+    answer: (tables) =>
+      messageOf(GetMailServerResponseSchema, {
+        server: usableMailServer(tables),
+        isCopy: isCopy(tables),
+        isSuspended: isServerSuspended(tables),
+      }),
     files: "none",
   }),
 ];

@@ -6,15 +6,17 @@ import {
   defineQuery,
   unannounced,
 } from "../../kernel/feature.ts";
+import { alertChannelsChanged } from "../../kernel/feed-change.ts";
 import { decided } from "../../kernel/refusals.ts";
-import { wholeAccount } from "../../kernel/resources.ts";
+import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { confirmation, evolveCredentialsConfirmed } from "./confirm.ts";
+import { evolveMarkedAsCopy, evolveOriginalConfirmed } from "./copies.ts";
 import { listSuspended } from "./list-suspended.ts";
 import { evolveAccessResumed, evolveAccessSuspended, evolveRecordsCompared, evolveRecoveryNoted } from "./suspend.ts";
 
 const suspensionEvent = { ...unannounced, since: "first" } as const;
-const changesAllShares = () => [{ kind: "access", granteeId: 0 } as const];
+const changesAllShares = () => [{ kind: "access", granteeId: 0 } as const, ...alertChannelsChanged()];
 
 /** Suspension of credentials after a restore that may have lost revocations, and their confirmation (ADR 80). */
 export const suspensionFeature = [
@@ -25,7 +27,28 @@ export const suspensionFeature = [
     access: ({ credentialIds }) => ({ confirmed: confirmation(credentialIds) }),
     decide: (_tables, _command, { confirmed }) => decided({ kind: "credentialsConfirmed", ...confirmed }),
   }),
+  defineCommand("confirmOriginal", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: () => decided({ kind: "originalConfirmed" }),
+  }),
 
+  defineEvent("markedAsCopy", {
+    ...suspensionEvent,
+    evolve: evolveMarkedAsCopy,
+    describe: () => "Off-site backups, webhooks and messages were suspended, because this cluster may be a copy",
+    changes: alertChannelsChanged,
+    timeline: clusterChange,
+  }),
+  defineEvent("originalConfirmed", {
+    ...suspensionEvent,
+    evolve: evolveOriginalConfirmed,
+    describe: () => "This cluster was confirmed as the original",
+    changes: () => [{ kind: "webhooks" }, ...alertChannelsChanged()],
+    timeline: clusterChange,
+  }),
   defineEvent("recoveryNoted", {
     ...suspensionEvent,
     evolve: evolveRecoveryNoted,

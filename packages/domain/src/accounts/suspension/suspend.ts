@@ -154,7 +154,7 @@ export function evolveRecordsCompared(tables: Tables, { secretSha256, areNewer }
 
 /** Begins a new epoch, in which no existing credential is valid. */
 export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSuspended">, context: EvolveContext): void {
-  const { epoch = 0, validFromEpoch = 0 } = tables.get(suspensionTable, []) ?? {};
+  const { epoch = 0, validFromEpoch = 0, copyEpoch } = tables.get(suspensionTable, []) ?? {};
   addToCounter(tables, notificationCounter, 1);
   tables.set(suspensionTable, [], {
     epoch: epoch + 1,
@@ -165,6 +165,7 @@ export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSusp
     notificationNumber: readCounter(tables, notificationCounter),
     throughUserId: readCounter(tables, "id:user"),
     exemptUserId: event.exemptUserId,
+    copyEpoch,
   });
   beginLostSharesPeriod(tables, context);
   markEpochAsLossy(tables);

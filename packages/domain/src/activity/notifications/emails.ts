@@ -1,8 +1,9 @@
 /**
  * Sends notifications by e-mail. Each recipient is queued with the earliest time at which another e-mail may be sent to
  * them. At that time, the leader marks the e-mail as due. The e-mail is sent by whichever gateway claims it first.
+ * Alerts share one place in this queue, under the id `alertsQueueId`.
  */
-import { dayMs, minuteMs, ok } from "@holdfast/base";
+import { alertsQueueId, dayMs, minuteMs, ok } from "@holdfast/base";
 import { ListDueEmailsResponseSchema, type ListDueEmailsResponse } from "@holdfast/proto/master/v1/activity";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -30,6 +31,7 @@ import {
   waitingEmailsSet,
   type StoredNotification,
 } from "../../tree/notifications.ts";
+import { listUnsentAlerts, noteAlertsClaimed } from "./alerts.ts";
 import { notificationsFor, newestNumberOf } from "./inbox.ts";
 
 /** The shortest time between two e-mails to one person. An e-mail reports all new notifications together. */
@@ -109,7 +111,7 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
 
 /**
  * Returns the notifications that a person has not received by e-mail, and that are unread or urgent. The list is empty
- * if the person has turned e-mails off, or if their account is disabled or deleted.
+ * if the person has turned e-mails off, or if their account is disabled or deleted. Alerts have their own e-mails.
  */
 function* unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
@@ -117,9 +119,10 @@ function* unsentFor(tables: TableReader, kinds: NotificationKinds, userId: numbe
   if (refusesEmails || user?.isDisabled !== false) return [];
   // Notifications quote names that users choose. They must not reach an outside address whose owner never signed in.
   if (isGuest(user) && (user.lastSignInAtMs === 0 || areGuestsOff(tables))) return [];
-  return yield* notificationsFor(tables, kinds, userId, ({ number }, kind) => {
+  const unsent = yield* notificationsFor(tables, kinds, userId, ({ number }, kind) => {
     return number > emailedThroughNumber && (number > readThroughNumber || kind?.isUrgent === true);
   });
+  return unsent.filter(({ kind }) => kind !== "alert");
 }
 
 /** Lists the next e-mails that a gateway may claim. */
@@ -150,7 +153,9 @@ export function decideClaimEmails(
   const dueIds = [...new Set(command.userIds)].filter((id) => orderedHas(tables, dueEmailsSet, idKey(id)));
   if (dueIds.length === 0) return unchanged;
   const userIds = dueIds.filter((id) =>
-    inOneStep(unsentFor(tables, kinds, id)).some(({ number }) => number <= throughNumber),
+    id === alertsQueueId
+      ? listUnsentAlerts(tables).length > 0
+      : inOneStep(unsentFor(tables, kinds, id)).some(({ number }) => number <= throughNumber),
   );
   const skippedUserIds = dueIds.filter((id) => !userIds.includes(id));
   const claimed = { kind: "emailsClaimed", userIds, skippedUserIds, throughNumber } as const;
@@ -172,9 +177,10 @@ export function evolveEmailsClaimed(
     const emailedAtMs = [...recipientOf(tables, userId).emailedAtMs, atMs].slice(-dailyEmailsMax);
     changeRecipient(tables, userId, { emailedAtMs, emailedThroughNumber: throughNumber });
   }
+  if (userIds.includes(alertsQueueId)) noteAlertsClaimed(tables, atMs);
   for (const userId of [...userIds, ...skippedUserIds]) {
     orderedRemove(tables, dueEmailsSet, idKey(userId));
-    if (newestNumberOf(tables, kinds, userId) <= throughNumber) continue;
+    if (userId === alertsQueueId || newestNumberOf(tables, kinds, userId) <= throughNumber) continue;
     const inbox = tables.get(inboxTable, [userId])?.notifications ?? [];
     queueEmail(tables, userId, atMs, urgencyOf(tables, kinds, userId, inbox));
   }

@@ -16,6 +16,7 @@ import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { changeRecipient, recipientOf, waitingEmailsSet } from "../../tree/notifications.ts";
+import { isOpenProblem, readAlerts, receivesAlerts } from "./alerts.ts";
 import {
   decideClaimEmails,
   decideDueEmails,
@@ -58,6 +59,7 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
     *answer(tables, _request, { account: { userId } }) {
       return messageOf(ListNotificationsResponseSchema, {
         notifications: yield* notificationsFor(tables, kinds, userId),
+        openProblemCount: receivesAlerts(tables, userId) ? readAlerts(tables).problems.filter(isOpenProblem).length : 0,
         wantsEmails: !recipientOf(tables, userId).refusesEmails,
       });
     },

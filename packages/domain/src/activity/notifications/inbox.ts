@@ -16,6 +16,7 @@ import { holderOf } from "../../tree/access/held-shares.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "../../tree/notifications.ts";
 import { entryWithFolderPath } from "../../tree/listings/shown.ts";
 import { asSession } from "../../tree/places/team-folders.ts";
+import { readAlerts, receivesAlerts } from "./alerts.ts";
 
 /** The maximum number of notifications that an inbox stores, and that a person is shown. */
 export const inboxMax = 100;
@@ -40,7 +41,7 @@ interface Worded extends Header {
 /** Returns the sequence number of the newest notification that a person has received, or 0 if there is none. */
 export function newestNumberOf(tables: TableReader, kinds: NotificationKinds, readerId: number): number {
   const [newest] = receivedBy(tables, kinds, readerId);
-  return Math.max(newest?.number ?? 0, suspensionNotice(tables, readerId)?.number ?? 0);
+  return Math.max(newest?.number ?? 0, ...clusterNotices(tables, readerId).map(({ number }) => number));
 }
 
 /**
@@ -60,8 +61,7 @@ export function* notificationsFor(
     const worded = isWanted(received, received.kind) ? putIntoWords(tables, received) : undefined;
     if (worded !== undefined) all.push(worded);
   }
-  const suspension = suspensionNotice(tables, readerId);
-  if (suspension !== undefined && isWanted(suspension)) all.push(suspension);
+  all.push(...clusterNotices(tables, readerId).filter((notice) => isWanted(notice)));
   return all
     .sort(newestFirst)
     .slice(0, inboxMax)
@@ -85,6 +85,25 @@ function receivedBy(tables: TableReader, kinds: NotificationKinds, readerId: num
 
 function newestFirst(one: Header, other: Header): number {
   return other.number - one.number;
+}
+
+/** Returns the notifications about the cluster, which are not stored in inboxes. */
+function clusterNotices(tables: TableReader, readerId: number): readonly Worded[] {
+  const recent = receivesAlerts(tables, readerId) ? readAlerts(tables).recent : [];
+  const alerts = recent.map(({ number, datedAtMs, alert: { severity, title } }) => ({
+    kindName: "alert",
+    number,
+    datedAtMs,
+    actorId: clusterActorId,
+    sender: "",
+    threadId: 0,
+    sentence:
+      severity === "ok"
+        ? phrase("reports that a problem is resolved: {title}", { title })
+        : phrase("has found a problem: {title}", { title }),
+  }));
+  const suspension = suspensionNotice(tables, readerId);
+  return suspension === undefined ? alerts : [...alerts, suspension];
 }
 
 /**

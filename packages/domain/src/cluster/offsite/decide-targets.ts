@@ -3,7 +3,7 @@ import { counted, equalBytes, listWords, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
-import { currentEpoch, isSuspended } from "../../kernel/suspension.ts";
+import { currentEpoch, isOutboundSuspended } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { listMachines } from "../machines/state.ts";
 import { isRestoring } from "../restore/state.ts";
@@ -101,7 +101,7 @@ function checkSealed(secrets: Pick<TargetRow, "sealedCredentials" | "sealedRepos
 /** Stores a target that an administrator has confirmed. Errors: see `checkCandidate`. */
 export function decideStoreTarget(tables: TableReader, candidate: TargetRow): DecideResult {
   const former = findTarget(tables, candidate.settings.name);
-  const change = former === undefined ? "added" : isSuspended(tables, former) ? "resumed" : "changed";
+  const change = former === undefined ? "added" : isOutboundSuspended(tables, former) ? "resumed" : "changed";
   const target = { ...candidate, accessEpoch: currentEpoch(tables) };
   return checkCandidate(tables, candidate) ?? decided({ kind: "offsiteTargetSet", target, change });
 }

@@ -8,11 +8,12 @@ import {
   type TargetStatus,
 } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import { isSuspended } from "../../kernel/suspension.ts";
+import { isOutboundSuspended } from "../../kernel/suspension.ts";
 import { textPart } from "../../store/key-codec.ts";
 import { message } from "../../store/message-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, record, remembered } from "../../store/value-codec.ts";
+import { isRestoring } from "../restore/state.ts";
 
 export type Settings = PlainOf<TargetSettings>;
 export type Status = PlainOf<TargetStatus>;
@@ -70,9 +71,9 @@ export function changeStatus(tables: Tables, name: string, change: Partial<Statu
   tables.set(offsiteStatusTable, [name], { status: { ...statusOf(tables, name), ...change } });
 }
 
-/** Whether jobs may write to a target. */
+/** Whether jobs may write to a target. During a restore, an incomplete snapshot could displace the good ones. */
 export function isWritable(tables: TableReader, target: TargetRow): boolean {
-  return !target.isReadOnly && !isSuspended(tables, target);
+  return !target.isReadOnly && !isOutboundSuspended(tables, target) && !isRestoring(tables);
 }
 
 const retryBackOff = { minMs: 5 * minuteMs, maxMs: 6 * hourMs };

@@ -10,7 +10,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { decided, invalid, refuse } from "../../kernel/refusals.ts";
-import { isSuspended } from "../../kernel/suspension.ts";
+import { isOutboundSuspended } from "../../kernel/suspension.ts";
 import { idsIn, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
@@ -38,7 +38,7 @@ export function nextStep(tables: TableReader): { readonly event: DomainEvent; re
   const steps = idsIn(tables, queuesSet).flatMap((destinationId) => {
     const [destination, queue] = [findDestination(tables, destinationId), queueOf(tables, destinationId)];
     const isWaiting = queue.sequence < queue.endSequence && !queue.isDue;
-    const fallsDue = destination !== undefined && isWaiting && !isSuspended(tables, destination);
+    const fallsDue = destination !== undefined && isWaiting && !isOutboundSuspended(tables, destination);
     const isUntidy = destination === undefined || queue.storedSequence < queue.sequence;
     return [
       ...(fallsDue ? [{ event: { kind: "webhookQueueFellDue", destinationId } as const, dueAtMs: queue.dueAtMs }] : []),
@@ -54,7 +54,12 @@ export function leasedQueue(
   { destinationId, leaseId }: { readonly destinationId: number; readonly leaseId: string },
 ): Result<{ readonly destination: Destination; readonly queue: Queue }, Refusal> {
   const [destination, queue] = [findDestination(tables, destinationId), queueOf(tables, destinationId)];
-  if (destination === undefined || isSuspended(tables, destination) || leaseId === "" || queue.leaseId !== leaseId)
+  if (
+    destination === undefined ||
+    isOutboundSuspended(tables, destination) ||
+    leaseId === "" ||
+    queue.leaseId !== leaseId
+  )
     return refuse("versionConflict", "The lease on this webhook destination has expired.");
   return ok({ destination, queue });
 }

@@ -6,7 +6,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
-import { currentEpoch, isSuspended } from "../../kernel/suspension.ts";
+import { currentEpoch, isOutboundSuspended } from "../../kernel/suspension.ts";
 import { accountByEmail } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import {
@@ -161,6 +161,6 @@ export function statusOf(tables: TableReader, destination: Destination): PlainOf
     ...queue,
     backlogCount: queue.endSequence - queue.sequence,
     oldestAtMs: tables.get(queuedEventTable, [destination.destinationId, queue.sequence])?.dateMs ?? 0,
-    isSuspended: isSuspended(tables, destination),
+    isSuspended: isOutboundSuspended(tables, destination),
   };
 }

@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../../kernel/events.ts";
+import { alertSampleEvents } from "./sample-alert-events.ts";
 import { stripeSampleEvents } from "./sample-stripe-events.ts";
 import { sampleRewindEvents } from "./sample-rewind-events.ts";
 import { commentSampleEvents, threadRestoredSample } from "./sample-comment-events.ts";
@@ -387,6 +388,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...webhookSampleEvents,
   ...lifecycleSampleEvents,
   ...publicBucketSampleEvents,
+  ...alertSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -15,10 +15,11 @@ export const activityHandlers: Handlers<typeof ActivityService> = {
   listNotifications: {
     requires: "readAll",
     async handle(_request, { query, gateway, language }) {
-      const { notifications, wantsEmails } = await query("listNotifications", {});
+      const { notifications, wantsEmails, openProblemCount } = await query("listNotifications", {});
       return {
         notifications: notifications.map((notification) => translateSentence(notification, language)),
         wantsEmails,
+        openProblemCount,
         canSendEmails: await gateway.messages.isSet("email"),
       };
     },

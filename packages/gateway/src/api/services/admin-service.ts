@@ -102,6 +102,26 @@ export const adminHandlers: Handlers<typeof AdminService> = {
       await execute("setMailServer", server === undefined ? {} : { server });
     },
   },
+  getAlertUrl: {
+    requires: "administrator",
+    async handle(_request, { gateway, scope }) {
+      const { urlHost, isUrlSuspended } = await gateway.alertUrl.read(scope.signal);
+      return { host: urlHost, isSuspended: isUrlSuspended };
+    },
+  },
+  setAlertUrl: {
+    requires: "confirmedAdministrator",
+    handle: async ({ url }, { gateway, scope, execute }) =>
+      execute("setAlertUrl", url === "" ? {} : await gateway.alertUrl.seal(url, scope.signal)),
+  },
+  testAlertUrl: {
+    requires: "administrator",
+    handle: (_request, { gateway, caller, scope }) => gateway.alertUrl.test(caller.email, scope.signal),
+  },
+  confirmOriginal: {
+    requires: "confirmedAdministrator",
+    handle: (_request, { execute }) => execute("confirmOriginal", {}),
+  },
   listOutbox: {
     // Message texts contain password reset links, which would let the reader take over any account.
     requires: ({ withTexts }) => confirmedIf(withTexts),

@@ -1,5 +1,6 @@
+import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
-import { errorCodeOf, errorMessageOf, HoldfastError, hourMs } from "@holdfast/base";
+import { dayMs, errorCodeOf, errorMessageOf, HoldfastError, hourMs } from "@holdfast/base";
 import { saveFile, spareCopies, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
 import {
@@ -34,7 +35,7 @@ acme.axios.defaults.timeout = timeoutMs;
  * can start while the certificate authority is offline. Failures are thrown as `invalidArgument`, so that the
  * supervisor does not restart the gateway. This matters because authorities limit the number of failed orders.
  */
-export function createAcmeSource(options: AcmeOptions, { clock, logger }: CertificatePorts): CertificateSource {
+export function createAcmeSource(options: AcmeOptions, { clock, logger, isCopy }: CertificatePorts): CertificateSource {
   // Each certificate authority has its own folder, so that a certificate from a staging authority is not reused after
   // switching to the production authority.
   const directory = join(options.directory, new URL(options.url).hostname);
@@ -48,6 +49,7 @@ export function createAcmeSource(options: AcmeOptions, { clock, logger }: Certif
         const stored = pairOf(await saveFile(file, obtain));
         if (checkCertificate(stored) === undefined) return stored;
       } else if (!isRenewalDue(current, clock.wallMs())) return current;
+      else if (!expiresSoon(current, clock.wallMs()) && (await isCopy?.()) === true) return current;
       const text = await obtain();
       // If the disk is full and the certificate cannot be saved, it is still served from memory, because ordering
       // another certificate every hour would exhaust the authority's rate limit.
@@ -57,6 +59,14 @@ export function createAcmeSource(options: AcmeOptions, { clock, logger }: Certif
       return pairOf(text);
     },
   };
+}
+
+/**
+ * Whether even a copy of the cluster renews a certificate. The failed orders of a copy count against the original's rate
+ * limit, but an expired certificate would lock out the administrator of a server that has only moved.
+ */
+function expiresSoon({ certificate }: ServerCertificate, nowMs: number): boolean {
+  return new X509Certificate(certificate).validToDate.getTime() - nowMs < 3 * dayMs;
 }
 
 /** Splits the stored text. The key and the chain share one file, so that a power cut cannot leave them mismatched. */

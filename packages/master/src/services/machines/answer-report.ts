@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { describeSuspension } from "@holdfast/base";
+import { copyAdvice, describeSuspension } from "@holdfast/base";
 import {
   backupKeyDutyOf,
   backupKeyTable,
@@ -12,7 +12,7 @@ import {
   rollbackTable,
   type MachineRow,
 } from "@holdfast/domain/cluster";
-import { clusterTable, idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import { clusterTable, idFloorCounter, isCopy, readCounter } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   BackupKeyOrder_Duty,
@@ -93,6 +93,6 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
   const consequence = isCertain(evidence)
     ? describeSuspension("rolledBack").title
     : "If you restored a snapshot, start Holdfast once with --rolled-back";
-  const message = `${title}. ${cause}. ${consequence}. See /help/administration/recover-from-a-failure in the web app.`;
+  const message = `${title}. ${cause}. ${consequence}. ${isCopy(tables) ? `${copyAdvice} ` : ""}See /help/administration/recover-from-a-failure in the web app.`;
   return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
 }

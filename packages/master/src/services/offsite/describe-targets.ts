@@ -1,5 +1,12 @@
-import { isOverdue, listTargets, nextBackupAtMs, statusOf, type Settings, type Status } from "@holdfast/domain/cluster";
-import { isSuspended } from "@holdfast/domain/kernel";
+import {
+  isOverdue,
+  isWritable,
+  listTargets,
+  nextBackupAtMs,
+  statusOf,
+  type Settings,
+  type Status,
+} from "@holdfast/domain/cluster";
 import type { TableReader } from "@holdfast/domain/store";
 import type { Target } from "@holdfast/proto/offsite/v1/offsite";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -15,7 +22,7 @@ export function describeTargets(tables: TableReader, nowMs: number): readonly De
       settings: target.settings,
       status: statusOf(tables, target.settings.name),
       isReadOnly: target.isReadOnly,
-      isSuspended: !target.isReadOnly && isSuspended(tables, target),
+      isSuspended: !target.isReadOnly && !isWritable(tables, target),
       nextBackupAtMs: nextAtMs === Infinity ? 0 : nextAtMs,
       isOverdue: isOverdue(tables, target, nowMs),
     };

@@ -12,6 +12,7 @@ export const recoveryHelpPage = "administration/recover-from-a-failure";
 /** The kinds of problem. Scripts and the Admin pages rely on these names, so they must not change. */
 type FindingKind =
   | "access_suspended"
+  | "alerts_failing"
   | "backup_key"
   | "backup_key_damaged"
   | "backup_key_lost"
@@ -25,6 +26,7 @@ type FindingKind =
   | "conversion_failing"
   | "converting"
   | "copies_short"
+  | "copy_unconfirmed"
   | "core_dumps_allowed"
   | "disk_failed"
   | "disk_filling"
@@ -42,6 +44,7 @@ type FindingKind =
   | "not_encrypted"
   | "old_backup_key_needed"
   | "offsite_damaged"
+  | "offsite_diverged"
   | "offsite_failed"
   | "offsite_incomplete"
   | "offsite_key_old"
@@ -76,4 +79,9 @@ export interface Finding extends Advice {
   /** Absent if the problem concerns the whole cluster. */
   readonly subject?: string;
   readonly sinceMs?: bigint;
+}
+
+/** Whether a problem reports that a node or a machine is offline. */
+export function isOutage({ kind, severity }: { readonly kind: string; readonly severity: string }): boolean {
+  return kind === "node_away" || (kind === "machine_away" && severity === "warning");
 }

@@ -31,6 +31,7 @@ export interface OverviewInput {
   readonly stripingFailure?: string;
   readonly encryption?: EncryptionView;
   readonly offsite?: OffsiteView | undefined;
+  readonly outboundProblems?: readonly Finding[];
   readonly webhookProblems?: readonly Finding[];
   /** The current wall-clock time. */
   readonly nowMs: number;

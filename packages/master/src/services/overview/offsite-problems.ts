@@ -3,7 +3,7 @@ import { backupKeyTable, listOpenJobs } from "@holdfast/domain/cluster";
 import type { TableReader } from "@holdfast/domain/store";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import { describeTargets, type DescribedTarget } from "../offsite/describe-targets.ts";
-import type { Finding } from "./finding.ts";
+import { incidentShownMs, type Finding } from "./finding.ts";
 
 /** The state from which the problems of off-site backups are computed. */
 export interface OffsiteView {
@@ -46,7 +46,12 @@ export function* checkOffsite(view: OffsiteView | undefined): Generator<Finding>
       helpPage,
     };
   for (const target of own)
-    for (const finding of [...checkRuns(target, view), ...checkSnapshots(target), ...checkLocation(target, view)])
+    for (const finding of [
+      ...checkRuns(target, view),
+      ...checkSnapshots(target),
+      ...checkWriters(target, view),
+      ...checkLocation(target, view),
+    ])
       yield { ...finding, subject: target.settings.name, helpPage };
 }
 
@@ -60,8 +65,7 @@ function* checkRuns(
       kind: "offsite_suspended",
       severity: "warning",
       title: `Off-site backups to ${name} are suspended`,
-      cause:
-        "The cluster was restored or rolled back. It writes nothing to this target until you confirm that it should.",
+      cause: "The cluster was restored or copied. It writes nothing to this target until you confirm that it should.",
       action: "If you still trust the target, and the original cluster no longer writes to it, resume the backups:",
       command: `holdfast admin offsite resume ${name}`,
     };
@@ -135,6 +139,23 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       action: "Check the target's disk or service, and then verify all of its data:",
       command: `holdfast admin offsite verify ${name} --full`,
     };
+}
+
+function* checkWriters({ settings: { name }, status }: DescribedTarget, { nowMs }: OffsiteView): Generator<Finding> {
+  const { snapshots = [], otherWriterSeenAtMs = -Infinity } = status.contents ?? {};
+  if (!snapshots.some(({ isDiverged }) => isDiverged)) return;
+  const isRecent = nowMs - otherWriterSeenAtMs < incidentShownMs;
+  yield {
+    kind: "offsite_diverged",
+    severity: isRecent ? "warning" : "notice",
+    title: isRecent
+      ? `Another cluster has written to the off-site target ${name}`
+      : `Some snapshots in ${name} are not part of this cluster's history`,
+    cause: "The histories have diverged, so you must choose a snapshot when you restore or export this backup.",
+    action:
+      "If a copy of this cluster is running, remove the target from that copy. Then delete the diverged snapshots that you do not need. This command marks them:",
+    command: `holdfast admin offsite snapshots ${name}`,
+  };
 }
 
 function* checkLocation(

@@ -6,7 +6,7 @@ import { ProblemSchema, type Problem } from "@holdfast/proto/machines/v1/machine
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { diskOfMasters } from "../cluster-warnings.ts";
 import { checkEncryption } from "./encryption-problems.ts";
-import { incidentShownMs, recoveryHelpPage, severities, type Finding } from "./finding.ts";
+import { incidentShownMs, isOutage, recoveryHelpPage, severities, type Finding } from "./finding.ts";
 import { checkMachines } from "./machine-problems.ts";
 import { isSupervised, type OverviewInput } from "./machines.ts";
 import { checkOffsite } from "./offsite-problems.ts";
@@ -29,6 +29,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkProtection(view),
     ...checkStagedFiles(view),
     ...checkRollback(view),
+    ...(view.outboundProblems ?? []),
     ...singleDisk,
     ...checkBackupsEnabled(view),
     ...checkLostBackupKey(view),
@@ -47,9 +48,8 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
  * Returns a problem's position in the sort order. Offline nodes and machines are listed after critical problems but
  * before warnings, because they cause many of the warnings.
  */
-function rankOf({ kind, severity }: Finding): number {
-  const isOutage = kind === "node_away" || (kind === "machine_away" && severity === "warning");
-  return isOutage ? 0.5 : severities.indexOf(severity);
+function rankOf(finding: Finding): number {
+  return isOutage(finding) ? 0.5 : severities.indexOf(finding.severity);
 }
 
 /**
@@ -119,7 +119,7 @@ function* checkRollback({ rollback, nowMs }: OverviewInput): Generator<Finding> 
       }
     : {
         action:
-          "If you only moved the data, no action is needed. If you restored a snapshot, start Holdfast once with `--rolled-back`.",
+          "If you only moved the data, nothing was lost. If you restored a snapshot, start Holdfast once with `--rolled-back`.",
       };
   yield {
     kind: "rolled_back",

@@ -48,7 +48,7 @@ function* checkDestination(tables: TableReader, destination: Destination, nowMs:
       kind: "webhook_suspended",
       severity: "warning",
       title: `Webhooks to ${name} are suspended`,
-      cause: "The cluster was restored or rolled back. Events are queued until you confirm that they should be sent.",
+      cause: "The cluster was restored or copied. Events are queued until you confirm that they should be sent.",
       action: "If you still trust the destination and the accounts that may use it, resume the delivery:",
       command: `holdfast admin webhook resume ${name}`,
     };

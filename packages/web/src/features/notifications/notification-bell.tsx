@@ -11,6 +11,7 @@ import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/button.tsx";
+import { useChrome } from "../../ui/chrome-store.ts";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { useNow } from "../../ui/hooks/use-now.ts";
 import styles from "./notification-bell.module.css";
@@ -42,6 +43,9 @@ export function NotificationBell(): ReactNode {
   useEffect(() => {
     if (isOpen) panel.current?.focus();
   }, [isOpen]);
+  useEffect(() => {
+    if (loaded !== undefined) useChrome.setState({ openProblemCount: loaded.openProblemCount });
+  }, [loaded]);
   const hasWarned = all?.some(({ kind }) => kind === "massChange");
   const newestRead = all?.find(({ isUnread }) => !isUnread)?.number ?? 0n;
   return (
@@ -129,6 +133,7 @@ interface ItemProps {
 /** Returns the page that a notification opens. */
 function targetOf({ kind, entryId, folderId, threadId }: Notification) {
   if (kind === "accessSuspended") return linkOptions({ to: "/security" });
+  if (kind === "alert") return linkOptions({ to: "/admin" });
   if (kind === "massChange") return linkOptions({ to: "/" });
   if (kind === "accessRequested")
     return linkOptions({ to: "/open/$entryId", params: { entryId: String(entryId) }, search: openShareDialog });

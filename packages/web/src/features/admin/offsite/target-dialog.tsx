@@ -163,7 +163,7 @@ export function ResumeDialog({ settings, onClose }: Omit<EditTargetDialogProps, 
   return (
     <FormDialog
       title={`Resume the backups to ${settings.name}?`}
-      text={`The backups to ${placeText(settings)} were suspended when the cluster was restored. ${resumeWarning}`}
+      text={`The backups to ${placeText(settings)} were suspended when the cluster was restored or copied. ${resumeWarning}`}
       verb="Resume"
       pendingVerb="Resuming…"
       explain={offsiteProblemOf}

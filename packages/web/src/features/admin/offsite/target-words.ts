@@ -91,7 +91,8 @@ export function targetVerdict({ status, isReadOnly, isSuspended, isOverdue }: Ta
       ? "This cluster has not created a snapshot here yet."
       : `Last backup: ${momentText(Number(newest.createdAtMs), nowMs)}.`;
   const warn = (lead: string): Verdict => ({ tone: "warn", text: `${lead} ${last}` });
-  if (isSuspended) return { tone: "warn", text: "Backups have been suspended since the cluster was restored." };
+  if (isSuspended)
+    return { tone: "warn", text: "Backups have been suspended since the cluster was restored or copied." };
   if ((status?.failure ?? "") !== "") return warn("The last attempt failed.");
   if (isOverdue) return warn("The backup is overdue.");
   if (newest === undefined) return { tone: "unknown", text: last };

@@ -12,6 +12,7 @@ import parts from "../parts/parts.module.css";
 import { ProblemDetails } from "../parts/problem-details.tsx";
 import { Shape } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
+import { ConfirmOriginal } from "./confirm-original.tsx";
 import styles from "./overview.module.css";
 
 const problemsAtFirst = 3;
@@ -111,6 +112,8 @@ function ProblemLink({ problem }: { readonly problem: Problem }): ReactNode {
   if (["chunks_missing", "no_redundancy", "copies_short"].includes(kind))
     return <Link to="/admin/data">Show affected files</Link>;
   if (kind.startsWith("offsite_") || kind === "one_disk") return <Link to="/admin/offsite">Open Off-site backup</Link>;
+  if (kind === "copy_unconfirmed") return <ConfirmOriginal cause={problem.cause} />;
+  if (kind === "alerts_failing") return <Link to="/admin/settings">Open Settings</Link>;
   if (kind.startsWith("webhook_")) return <Link to="/admin/webhooks">Open Webhooks</Link>;
   if (["converting", "conversion_failing", "too_few_machines"].includes(kind))
     return <Link to="/admin/storage">Open Storage classes</Link>;

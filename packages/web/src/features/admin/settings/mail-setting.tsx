@@ -141,7 +141,7 @@ function TestMessage(): ReactNode {
       <Problem text={error?.message ?? ""} />
       <p className={pages["small"]} role="status">
         {data?.isKept === true &&
-          "No server is set up for this message, so it was placed in the outbox on the People page."}
+          "No server is set up for this message, or sending is suspended, so it was placed in the outbox on the People page."}
         {data?.isKept === false && "The test message was sent."}
       </p>
     </>

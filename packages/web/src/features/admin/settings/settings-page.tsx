@@ -11,6 +11,7 @@ import { AdminSheet } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties, type Property } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
+import { AlertSetting } from "./alert-setting.tsx";
 import { BrandingSetting } from "./branding-setting.tsx";
 import { StorageSetting, TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
 import { MailSetting } from "./mail-setting.tsx";
@@ -45,6 +46,7 @@ export function SettingsPage(): ReactNode {
       </Setting>
       <BrandingSetting />
       <MailSetting />
+      <AlertSetting />
       <Setting
         title="Gateway startup flags"
         text={

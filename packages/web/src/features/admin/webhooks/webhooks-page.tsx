@@ -99,7 +99,7 @@ function Status({ status }: { readonly status: DeliveryStatus }): ReactNode {
   const { backlogCount, deliveredAtMs, lastError, failingSinceMs, isSuspended, droppedCount, droppedSinceMs } = status;
   const dateOf = (atMs: bigint) => formatExactDate(Number(atMs));
   const sentences = [
-    isSuspended && "Delivery has been suspended since the cluster was restored.",
+    isSuspended && "Delivery has been suspended since the cluster was restored or copied.",
     lastError !== "" && `Delivery has been failing since ${dateOf(failingSinceMs)}. ${lastError}`,
     backlogCount === 0 ? "No events are waiting." : `The backlog has ${formatItems(backlogCount, "event")}.`,
     deliveredAtMs > 0n && `The last delivery was on ${dateOf(deliveredAtMs)}.`,

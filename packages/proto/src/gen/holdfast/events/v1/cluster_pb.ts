@@ -6,6 +6,8 @@
 
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Alert, AlertedProblem, Delivery } from "../../alerts/v1/model_pb.ts";
+import { file_holdfast_alerts_v1_model } from "../../alerts/v1/model_pb.ts";
 import type { Protection, UnattendedUnlock_Mode, UnlockOutcome } from "../../encryption/v1/encryption_pb.ts";
 import { file_holdfast_encryption_v1_encryption } from "../../encryption/v1/encryption_pb.ts";
 import type { ChunkHold, JobKind, JobResult, JobState, StoredTarget, TargetContents } from "../../offsite/v1/model_pb.ts";
@@ -16,7 +18,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/cluster.proto.
  */
 export const file_holdfast_events_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9ldmVudHMvdjEvY2x1c3Rlci5wcm90bxISaG9sZGZhc3QuZXZlbnRzLnYxIkUKDE5vZGVEcmFpbmluZxIPCgdub2RlX2lkGAEgASgNEg4KBnJlYXNvbhgCIAEoCRIUCgxjb3BpZXNfdG90YWwYAyABKAQiHgoLTm9kZURyYWluZWQSDwoHbm9kZV9pZBgBIAEoDSIwCg1Ob2RlQWN0aXZhdGVkEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIkkKEk1haW50ZW5hbmNlU3RhcnRlZBIPCgdub2RlX2lkGAEgASgNEhIKCmVuZHNfYXRfbXMYAiABKAQSDgoGcmVhc29uGAMgASgJIi0KCk5vZGVGYWlsZWQSDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkiMwoLTm9kZVJlbW92ZWQSDwoHbm9kZV9pZBgBIAEoDRITCgtjb3BpZXNfbGVmdBgCIAEoBCJfCgxOb2RlUmVwbGFjZWQSDwoHbm9kZV9pZBgBIAEoDRISCgpieV9ub2RlX2lkGAIgASgNEhQKDHJldGlyZWRfbmFtZRgDIAEoCRIUCgxjb3BpZXNfdG90YWwYBCABKAQiOwoMTm9kZUxhYmVsbGVkEg8KB25vZGVfaWQYASABKA0SDAoEem9uZRgCIAEoCRIMCgRyYWNrGAMgASgJIikKElJlcGxpY2F0aW9uQ2hhbmdlZBITCgtyZXBsaWNhdGlvbhgBIAEoDSJpChNIb3VzZWtlZXBpbmdDaGFuZ2VkEhkKEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgIEhgKEGlzX3JlcGFpcl9wYXVzZWQYAiABKAgSHQoVaXNfbWFzc19sb3NzX2FjY2VwdGVkGAMgASgIImsKDVR1bmluZ0NoYW5nZWQSFwoPcmVwYWlyX2RlbGF5X21zGAEgASgEEh8KF3JlcGFpcl9ieXRlc19wZXJfc2Vjb25kGAIgASgEEiAKGGJhbGFuY2VfYnl0ZXNfcGVyX3NlY29uZBgDIAEoBCKSAQoPSm9pblRva2VuSXNzdWVkEhUKDWpvaW5fdG9rZW5faWQYASABKA0SFAoMdG9rZW5fc2hhMjU2GAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSDQoFbGFiZWwYBCABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgFIAEoDRISCgpnaXZlc19rZXlzGAYgASgIIjkKEEpvaW5Ub2tlblJldm9rZWQSFQoNam9pbl90b2tlbl9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkifQoMRHJpbGxTdGFydGVkEhAKCGRyaWxsX2lkGAEgASgEEg8KB25vZGVfaWQYAiABKA0SEgoKZHJpbGxfa2luZBgDIAEoCRISCgplbmRzX2F0X21zGAQgASgEEhAKCGRlbGF5X21zGAUgASgNEhAKCGNodW5rX2lkGAYgASgEIi4KCkRyaWxsRW5kZWQSEAoIZHJpbGxfaWQYASABKAQSDgoGcmVhc29uGAIgASgJIoIBChJDbHVzdGVySW5pdGlhbGlzZWQSEgoKY2x1c3Rlcl9pZBgBIAEoCRIYChBjaHVua19zaXplX2J5dGVzGAIgASgNEhMKC3JlcGxpY2F0aW9uGAMgASgNEhkKC2V0YWdfc3VmZml4GIIBIAEoCUgAiAEBQg4KDF9ldGFnX3N1ZmZpeCKlAQoLQ2h1bmtQbGFjZWQSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMEhAKCG5vZGVfaWRzGAUgAygNEhoKEmNvbmZpcm1lZF9ub2RlX2lkcxgGIAMoDRISCgVjcmMzMhgHIAEoB0gAiAEBQggKBl9jcmMzMiI3ChVUcmFzaFJldGVudGlvbkNoYW5nZWQSDAoEZGF5cxgBIAEoDRIQCghzaW5jZV9tcxgCIAEoBCIlChVSZXRlbnRpb25MaW1pdENoYW5nZWQSDAoEZGF5cxgBIAEoDSIwCg5UcmFzaFRpbWVOb3RlZBIMCgRkYXlzGAEgASgNEhAKCHNpbmNlX21zGAIgASgEInsKDUNodW5rc0dyYW50ZWQSEAoIZ3JhbnRfaWQYASABKAQSDwoHZ2F0ZXdheRgCIAEoCRIwCgZjaHVua3MYAyADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuR3JhbnRlZENodW5rEhUKDWV4cGlyZXNfYXRfbXMYBCABKAQiMgoMR3JhbnRlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhAKCG5vZGVfaWRzGAIgAygNIrMBCgpOb2RlSm9pbmVkEg8KB25vZGVfaWQYASABKA0SEQoJbm9kZV91dWlkGAIgASgJEgwKBG5hbWUYAyABKAkSDwoHYWRkcmVzcxgEIAEoCRIKCgJpcBgFIAEoCRILCgNtYWMYBiABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYByABKAQSDAoEem9uZRgIIAEoCRIMCgRyYWNrGAkgASgJEhUKDWpvaW5fdG9rZW5faWQYCiABKA0iYQoMTm9kZVJlcG9ydGVkEg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCRIKCgJpcBgDIAEoCRILCgNtYWMYBCABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYBSABKAQiZgoITm9kZURvd24SDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkSEAoIZHJpbGxfaWQYAyABKAQSGAoKaXNfc3RvcHBlZBjsCSABKAhIAIgBAUINCgtfaXNfc3RvcHBlZCIZCgZOb2RlVXASDwoHbm9kZV9pZBgBIAEoDSJDCg1SZXBsaWNhUGxhY2VkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCSI2ChBSZXBsaWNhQ29uZmlybWVkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNIlMKC1JlcGxpY2FMb3N0EhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCRIQCghkcmlsbF9pZBgEIAEoBCIsChNTdG9yYWdlQ2xhc3NDaGFuZ2VkEhUKDXN0b3JhZ2VfY2xhc3MYASABKAkieQoRQ29udmVyc2lvbkNoYW5nZWQSEQoJaXNfcGF1c2VkGAEgASgIEiIKGmltbWVkaWF0ZV90aHJvdWdoX2NodW5rX2lkGAIgASgEEhcKD2ltbWVkaWF0ZV9hdF9tcxgDIAEoBBIUCgxpc19pbW1lZGlhdGUYBCABKAgiQAoMU3RyaXBlU2VhbGVkEhYKDmRhdGFfY2h1bmtfaWRzGAEgAygEEhgKEHBhcml0eV9jaHVua19pZHMYAiADKAQiNwoRU3RyaXBlc0Rpc3NvbHZpbmcSEgoKc3RyaXBlX2lkcxgBIAMoBBIOCgZyZWFzb24YAiABKAkiJgoQU3RyaXBlc0Rpc3NvbHZlZBISCgpzdHJpcGVfaWRzGAEgAygEIn4KC1RyaW1PcmRlcmVkEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SDwoHbm9kZV9pZBgDIAEoDRIMCgR0ZXJtGAQgASgEEg4KBnJlYXNvbhgFIAEoCRIaChJjb25maXJtZWRfbm9kZV9pZHMYBiADKA0iMwoOUmVwbGljYVRyaW1tZWQSEAoIY2h1bmtfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDSJ0ChBDbHVzdGVyUmVjb3ZlcmVkEhAKCGlkX2Zsb29yGAEgASgEEhkKEWdyYW50ZWRfY2h1bmtfaWRzGAIgAygEEh4KEGtub3duX3ZlcnNpb25faWQYjgIgASgESACIAQFCEwoRX2tub3duX3ZlcnNpb25faWQiRwoNUm9sbGJhY2tOb3RlZBI2CghldmlkZW5jZRgBIAEoDjIkLmhvbGRmYXN0LmV2ZW50cy52MS5Sb2xsYmFja0V2aWRlbmNlIiYKElJlcGxpY2FTZWFyY2hFbmRlZBIQCghpZF9mbG9vchgBIAEoBCImChFSZXBsaWNhc0ZvcmdvdHRlbhIRCgljaHVua19pZHMYASADKAQikAEKFUNsdXN0ZXJSZXN0b3JlU3RhcnRlZBITCgtzbmFwc2hvdF9pZBgBIAEoCRIWCg5zbmFwc2hvdF9hdF9tcxgCIAEoBBIYChByZXBsaWNhdGlvbl9nb2FsGAMgASgNEhwKD2hhc19wYXJpdHlfZ29hbBgEIAEoCEgAiAEBQhIKEF9oYXNfcGFyaXR5X2dvYWwiMgoTQ2x1c3RlclJlc3RvcmVFbmRlZBIbChNtaXNzaW5nX2NodW5rX2NvdW50GAEgASgEIrICCg5NYWNoaW5lQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSFQoNc2VjcmV0X3NoYTI1NhgDIAEoDBIVCg1qb2luX3Rva2VuX2lkGAQgASgNEgwKBGhvc3QYBSABKAkSFAoMd2FudHNfbWFzdGVyGAYgASgIEjIKB21hc3RlcnMYByADKAsyIS5ob2xkZmFzdC5ldmVudHMudjEuTWFjaGluZU1hc3RlchITCgtoYXNfZ2F0ZXdheRgIIAEoCBITCgtnYXRld2F5X3VybBgJIAEoCRIQCghub2RlX2lkcxgKIAMoDRISCgppc19yZW1vdmVkGAsgASgIEg4KBmNoYW5nZRgMIAEoCRIYChByZXBsaWNhdGlvbl9nb2FsGA0gASgNIkAKDU1hY2hpbmVNYXN0ZXISCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCRISCgppc19sZWF2aW5nGAMgASgIIiUKEEJhY2t1cEtleUNoYW5nZWQSEQoJcmVjaXBpZW50GAEgASgJIiQKDkJhY2t1cEtleU1vdmVkEhIKCm1hY2hpbmVfaWQYASABKA0ilAEKGE1hY2hpbmVFbmNyeXB0aW9uQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKCnByb3RlY3Rpb24YAiABKA4yIi5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlByb3RlY3Rpb24SFAoMaGFzX2Rpc2tfa2V5GAMgASgIEhYKDmJhY2t1cF9rZXlfaWRzGAQgAygJIlUKElVubG9ja1NlY3JldFN0b3JlZBISCgptYWNoaW5lX2lkGAEgASgNEhQKDHRva2VuX3NoYTI1NhgCIAEoDBIVCg1zZWFsZWRfc2VjcmV0GAMgASgMIikKE1VubG9ja1NlY3JldFJldm9rZWQSEgoKbWFjaGluZV9pZBgBIAEoDSJ6CgtVbmxvY2tOb3RlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKB291dGNvbWUYAiABKA4yJS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlVubG9ja091dGNvbWUSDwoHYWRkcmVzcxgDIAEoCRIOCgZhZ2VfbXMYBCABKAQiaAoXVW5hdHRlbmRlZFVubG9ja0NoYW5nZWQSOwoEbW9kZRgBIAEoDjItLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuVW5hdHRlbmRlZFVubG9jay5Nb2RlEhAKCGxpbWl0X21zGAIgASgEIicKEkJhY2t1cEtleUNvbmZpcm1lZBIRCglyZWNpcGllbnQYASABKAkiIwoSRmVhdHVyZUxldmVsUmFpc2VkEg0KBWxldmVsGAEgASgNIlsKDUxlYWRlckVsZWN0ZWQSEQoJbWFzdGVyX2lkGAEgASgNEgwKBHRlcm0YAiABKAQSGgoScHJldmlvdXNfbGVhZGVyX2lkGAMgASgNEg0KBWNhdXNlGAQgASgJIiIKC1JlcGFpckJlZ2FuEhMKC2NodW5rX2NvdW50GAEgASgEIjkKC1JlcGFpckVuZGVkEhMKC2R1cmF0aW9uX21zGAEgASgEEhUKDW1pc3NpbmdfY291bnQYAiABKAQiiQEKDlByb2Nlc3NDcmFzaGVkEhIKCm1hY2hpbmVfaWQYASABKA0SEAoIY3Jhc2hfaWQYAiABKAQSDAoEbmFtZRgDIAEoCRIOCgZyZWFzb24YBCABKAkSDQoFY291bnQYBSABKA0SFAoMaXNfcmVzdGFydGVkGAYgASgIEg4KBmFnZV9tcxgHIAEoBCI9CgxSb3dzUmVzdG9yZWQSLQoEcm93cxgBIAMoCzIfLmhvbGRmYXN0LmV2ZW50cy52MS5SZXN0b3JlZFJvdyI4CgtSZXN0b3JlZFJvdxILCgNrZXkYASABKAwSEgoFdmFsdWUYAiABKAxIAIgBAUIICgZfdmFsdWUiVQoQT2Zmc2l0ZVRhcmdldFNldBIxCgZ0YXJnZXQYASABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBIOCgZjaGFuZ2UYAiABKAkiJAoUT2Zmc2l0ZVRhcmdldFJlbW92ZWQSDAoEbmFtZRgBIAEoCSK7AQoQT2Zmc2l0ZUpvYlF1ZXVlZBIOCgZqb2JfaWQYASABKAkSEwoLdGFyZ2V0X25hbWUYAiABKAkSLgoIam9iX2tpbmQYAyABKA4yHC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYktpbmQSDQoFYWN0b3IYBCABKAkSNAoJY2FuZGlkYXRlGAUgASgLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQSDQoFaW5wdXQYBiABKAwiYAoRT2Zmc2l0ZUpvYkNsYWltZWQSDgoGam9iX2lkGAEgASgJEg8KB21hY2hpbmUYAiABKAkSEAoIbGVhc2VfaWQYAyABKAkSGAoQbGVhc2VfZW5kc19hdF9tcxgEIAEoBCJnChNPZmZzaXRlTGVhc2VSZW5ld2VkEg4KBmpvYl9pZBgBIAEoCRIYChBsZWFzZV9lbmRzX2F0X21zGAIgASgEEhcKCmNoZWNrcG9pbnQYAyABKAxIAIgBAUINCgtfY2hlY2twb2ludCJRChFPZmZzaXRlQ2h1bmtzSGVsZBIOCgZqb2JfaWQYASABKAkSLAoEaG9sZBgCIAEoCzIeLmhvbGRmYXN0Lm9mZnNpdGUudjEuQ2h1bmtIb2xkIjcKFU9mZnNpdGVKb2JJbnRlcnJ1cHRlZBIOCgZqb2JfaWQYASABKAkSDgoGcmVhc29uGAIgASgJIrYBCg9PZmZzaXRlSm9iRW5kZWQSDgoGam9iX2lkGAEgASgJEiwKBXN0YXRlGAIgASgOMh0uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JTdGF0ZRIuCgZyZXN1bHQYAyABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlJlc3VsdBI1Cghjb250ZW50cxgEIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMq3wEKEFJvbGxiYWNrRXZpZGVuY2USIQodUk9MTEJBQ0tfRVZJREVOQ0VfVU5TUEVDSUZJRUQQABIaChZST0xMQkFDS19FVklERU5DRV9GTEFHEAESIQodUk9MTEJBQ0tfRVZJREVOQ0VfTEFURVJfU1RBUlQQAhIjCh9ST0xMQkFDS19FVklERU5DRV9DT1BJRURfRk9MREVSEAMSIgoeUk9MTEJBQ0tfRVZJREVOQ0VfTUFTVEVSX0FIRUFEEAQSIAocUk9MTEJBQ0tfRVZJREVOQ0VfTk9ERV9BSEVBRBAFYgZwcm90bzM", [file_holdfast_encryption_v1_encryption, file_holdfast_offsite_v1_model]);
+  fileDesc("CiBob2xkZmFzdC9ldmVudHMvdjEvY2x1c3Rlci5wcm90bxISaG9sZGZhc3QuZXZlbnRzLnYxIkUKDE5vZGVEcmFpbmluZxIPCgdub2RlX2lkGAEgASgNEg4KBnJlYXNvbhgCIAEoCRIUCgxjb3BpZXNfdG90YWwYAyABKAQiHgoLTm9kZURyYWluZWQSDwoHbm9kZV9pZBgBIAEoDSIwCg1Ob2RlQWN0aXZhdGVkEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIkkKEk1haW50ZW5hbmNlU3RhcnRlZBIPCgdub2RlX2lkGAEgASgNEhIKCmVuZHNfYXRfbXMYAiABKAQSDgoGcmVhc29uGAMgASgJIoQBCgtBbGVydElzc3VlZBIoCgVhbGVydBgBIAEoCzIZLmhvbGRmYXN0LmFsZXJ0cy52MS5BbGVydBI0Cghwcm9ibGVtcxgCIAMoCzIiLmhvbGRmYXN0LmFsZXJ0cy52MS5BbGVydGVkUHJvYmxlbRIVCg1yZWNpcGllbnRfaWRzGAMgAygEIlwKF0FsZXJ0RGVsaXZlcmllc1JlcG9ydGVkEjAKCmRlbGl2ZXJpZXMYASADKAsyHC5ob2xkZmFzdC5hbGVydHMudjEuRGVsaXZlcnkSDwoHZmFpbHVyZRgCIAEoCSJHCgtBbGVydFVybFNldBISCgpzZWFsZWRfdXJsGAEgASgMEgwKBGhvc3QYAiABKAkSFgoOaXNfcmVlbmNyeXB0ZWQYAyABKAgiDgoMTWFya2VkQXNDb3B5IhMKEU9yaWdpbmFsQ29uZmlybWVkIi0KCk5vZGVGYWlsZWQSDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkiMwoLTm9kZVJlbW92ZWQSDwoHbm9kZV9pZBgBIAEoDRITCgtjb3BpZXNfbGVmdBgCIAEoBCJfCgxOb2RlUmVwbGFjZWQSDwoHbm9kZV9pZBgBIAEoDRISCgpieV9ub2RlX2lkGAIgASgNEhQKDHJldGlyZWRfbmFtZRgDIAEoCRIUCgxjb3BpZXNfdG90YWwYBCABKAQiOwoMTm9kZUxhYmVsbGVkEg8KB25vZGVfaWQYASABKA0SDAoEem9uZRgCIAEoCRIMCgRyYWNrGAMgASgJIikKElJlcGxpY2F0aW9uQ2hhbmdlZBITCgtyZXBsaWNhdGlvbhgBIAEoDSJpChNIb3VzZWtlZXBpbmdDaGFuZ2VkEhkKEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgIEhgKEGlzX3JlcGFpcl9wYXVzZWQYAiABKAgSHQoVaXNfbWFzc19sb3NzX2FjY2VwdGVkGAMgASgIImsKDVR1bmluZ0NoYW5nZWQSFwoPcmVwYWlyX2RlbGF5X21zGAEgASgEEh8KF3JlcGFpcl9ieXRlc19wZXJfc2Vjb25kGAIgASgEEiAKGGJhbGFuY2VfYnl0ZXNfcGVyX3NlY29uZBgDIAEoBCKSAQoPSm9pblRva2VuSXNzdWVkEhUKDWpvaW5fdG9rZW5faWQYASABKA0SFAoMdG9rZW5fc2hhMjU2GAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSDQoFbGFiZWwYBCABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgFIAEoDRISCgpnaXZlc19rZXlzGAYgASgIIjkKEEpvaW5Ub2tlblJldm9rZWQSFQoNam9pbl90b2tlbl9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkifQoMRHJpbGxTdGFydGVkEhAKCGRyaWxsX2lkGAEgASgEEg8KB25vZGVfaWQYAiABKA0SEgoKZHJpbGxfa2luZBgDIAEoCRISCgplbmRzX2F0X21zGAQgASgEEhAKCGRlbGF5X21zGAUgASgNEhAKCGNodW5rX2lkGAYgASgEIi4KCkRyaWxsRW5kZWQSEAoIZHJpbGxfaWQYASABKAQSDgoGcmVhc29uGAIgASgJIoIBChJDbHVzdGVySW5pdGlhbGlzZWQSEgoKY2x1c3Rlcl9pZBgBIAEoCRIYChBjaHVua19zaXplX2J5dGVzGAIgASgNEhMKC3JlcGxpY2F0aW9uGAMgASgNEhkKC2V0YWdfc3VmZml4GIIBIAEoCUgAiAEBQg4KDF9ldGFnX3N1ZmZpeCKlAQoLQ2h1bmtQbGFjZWQSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMEhAKCG5vZGVfaWRzGAUgAygNEhoKEmNvbmZpcm1lZF9ub2RlX2lkcxgGIAMoDRISCgVjcmMzMhgHIAEoB0gAiAEBQggKBl9jcmMzMiI3ChVUcmFzaFJldGVudGlvbkNoYW5nZWQSDAoEZGF5cxgBIAEoDRIQCghzaW5jZV9tcxgCIAEoBCIlChVSZXRlbnRpb25MaW1pdENoYW5nZWQSDAoEZGF5cxgBIAEoDSIwCg5UcmFzaFRpbWVOb3RlZBIMCgRkYXlzGAEgASgNEhAKCHNpbmNlX21zGAIgASgEInsKDUNodW5rc0dyYW50ZWQSEAoIZ3JhbnRfaWQYASABKAQSDwoHZ2F0ZXdheRgCIAEoCRIwCgZjaHVua3MYAyADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuR3JhbnRlZENodW5rEhUKDWV4cGlyZXNfYXRfbXMYBCABKAQiMgoMR3JhbnRlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhAKCG5vZGVfaWRzGAIgAygNIrMBCgpOb2RlSm9pbmVkEg8KB25vZGVfaWQYASABKA0SEQoJbm9kZV91dWlkGAIgASgJEgwKBG5hbWUYAyABKAkSDwoHYWRkcmVzcxgEIAEoCRIKCgJpcBgFIAEoCRILCgNtYWMYBiABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYByABKAQSDAoEem9uZRgIIAEoCRIMCgRyYWNrGAkgASgJEhUKDWpvaW5fdG9rZW5faWQYCiABKA0iYQoMTm9kZVJlcG9ydGVkEg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCRIKCgJpcBgDIAEoCRILCgNtYWMYBCABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYBSABKAQiZgoITm9kZURvd24SDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkSEAoIZHJpbGxfaWQYAyABKAQSGAoKaXNfc3RvcHBlZBjsCSABKAhIAIgBAUINCgtfaXNfc3RvcHBlZCIZCgZOb2RlVXASDwoHbm9kZV9pZBgBIAEoDSJDCg1SZXBsaWNhUGxhY2VkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCSI2ChBSZXBsaWNhQ29uZmlybWVkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNIlMKC1JlcGxpY2FMb3N0EhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCRIQCghkcmlsbF9pZBgEIAEoBCIsChNTdG9yYWdlQ2xhc3NDaGFuZ2VkEhUKDXN0b3JhZ2VfY2xhc3MYASABKAkieQoRQ29udmVyc2lvbkNoYW5nZWQSEQoJaXNfcGF1c2VkGAEgASgIEiIKGmltbWVkaWF0ZV90aHJvdWdoX2NodW5rX2lkGAIgASgEEhcKD2ltbWVkaWF0ZV9hdF9tcxgDIAEoBBIUCgxpc19pbW1lZGlhdGUYBCABKAgiQAoMU3RyaXBlU2VhbGVkEhYKDmRhdGFfY2h1bmtfaWRzGAEgAygEEhgKEHBhcml0eV9jaHVua19pZHMYAiADKAQiNwoRU3RyaXBlc0Rpc3NvbHZpbmcSEgoKc3RyaXBlX2lkcxgBIAMoBBIOCgZyZWFzb24YAiABKAkiJgoQU3RyaXBlc0Rpc3NvbHZlZBISCgpzdHJpcGVfaWRzGAEgAygEIn4KC1RyaW1PcmRlcmVkEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SDwoHbm9kZV9pZBgDIAEoDRIMCgR0ZXJtGAQgASgEEg4KBnJlYXNvbhgFIAEoCRIaChJjb25maXJtZWRfbm9kZV9pZHMYBiADKA0iMwoOUmVwbGljYVRyaW1tZWQSEAoIY2h1bmtfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDSJ0ChBDbHVzdGVyUmVjb3ZlcmVkEhAKCGlkX2Zsb29yGAEgASgEEhkKEWdyYW50ZWRfY2h1bmtfaWRzGAIgAygEEh4KEGtub3duX3ZlcnNpb25faWQYjgIgASgESACIAQFCEwoRX2tub3duX3ZlcnNpb25faWQiRwoNUm9sbGJhY2tOb3RlZBI2CghldmlkZW5jZRgBIAEoDjIkLmhvbGRmYXN0LmV2ZW50cy52MS5Sb2xsYmFja0V2aWRlbmNlIiYKElJlcGxpY2FTZWFyY2hFbmRlZBIQCghpZF9mbG9vchgBIAEoBCImChFSZXBsaWNhc0ZvcmdvdHRlbhIRCgljaHVua19pZHMYASADKAQikAEKFUNsdXN0ZXJSZXN0b3JlU3RhcnRlZBITCgtzbmFwc2hvdF9pZBgBIAEoCRIWCg5zbmFwc2hvdF9hdF9tcxgCIAEoBBIYChByZXBsaWNhdGlvbl9nb2FsGAMgASgNEhwKD2hhc19wYXJpdHlfZ29hbBgEIAEoCEgAiAEBQhIKEF9oYXNfcGFyaXR5X2dvYWwiMgoTQ2x1c3RlclJlc3RvcmVFbmRlZBIbChNtaXNzaW5nX2NodW5rX2NvdW50GAEgASgEIrICCg5NYWNoaW5lQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSFQoNc2VjcmV0X3NoYTI1NhgDIAEoDBIVCg1qb2luX3Rva2VuX2lkGAQgASgNEgwKBGhvc3QYBSABKAkSFAoMd2FudHNfbWFzdGVyGAYgASgIEjIKB21hc3RlcnMYByADKAsyIS5ob2xkZmFzdC5ldmVudHMudjEuTWFjaGluZU1hc3RlchITCgtoYXNfZ2F0ZXdheRgIIAEoCBITCgtnYXRld2F5X3VybBgJIAEoCRIQCghub2RlX2lkcxgKIAMoDRISCgppc19yZW1vdmVkGAsgASgIEg4KBmNoYW5nZRgMIAEoCRIYChByZXBsaWNhdGlvbl9nb2FsGA0gASgNIkAKDU1hY2hpbmVNYXN0ZXISCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCRISCgppc19sZWF2aW5nGAMgASgIIiUKEEJhY2t1cEtleUNoYW5nZWQSEQoJcmVjaXBpZW50GAEgASgJIiQKDkJhY2t1cEtleU1vdmVkEhIKCm1hY2hpbmVfaWQYASABKA0ilAEKGE1hY2hpbmVFbmNyeXB0aW9uQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKCnByb3RlY3Rpb24YAiABKA4yIi5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlByb3RlY3Rpb24SFAoMaGFzX2Rpc2tfa2V5GAMgASgIEhYKDmJhY2t1cF9rZXlfaWRzGAQgAygJIlUKElVubG9ja1NlY3JldFN0b3JlZBISCgptYWNoaW5lX2lkGAEgASgNEhQKDHRva2VuX3NoYTI1NhgCIAEoDBIVCg1zZWFsZWRfc2VjcmV0GAMgASgMIikKE1VubG9ja1NlY3JldFJldm9rZWQSEgoKbWFjaGluZV9pZBgBIAEoDSJ6CgtVbmxvY2tOb3RlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKB291dGNvbWUYAiABKA4yJS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlVubG9ja091dGNvbWUSDwoHYWRkcmVzcxgDIAEoCRIOCgZhZ2VfbXMYBCABKAQiaAoXVW5hdHRlbmRlZFVubG9ja0NoYW5nZWQSOwoEbW9kZRgBIAEoDjItLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuVW5hdHRlbmRlZFVubG9jay5Nb2RlEhAKCGxpbWl0X21zGAIgASgEIicKEkJhY2t1cEtleUNvbmZpcm1lZBIRCglyZWNpcGllbnQYASABKAkiIwoSRmVhdHVyZUxldmVsUmFpc2VkEg0KBWxldmVsGAEgASgNIlsKDUxlYWRlckVsZWN0ZWQSEQoJbWFzdGVyX2lkGAEgASgNEgwKBHRlcm0YAiABKAQSGgoScHJldmlvdXNfbGVhZGVyX2lkGAMgASgNEg0KBWNhdXNlGAQgASgJIiIKC1JlcGFpckJlZ2FuEhMKC2NodW5rX2NvdW50GAEgASgEIjkKC1JlcGFpckVuZGVkEhMKC2R1cmF0aW9uX21zGAEgASgEEhUKDW1pc3NpbmdfY291bnQYAiABKAQiiQEKDlByb2Nlc3NDcmFzaGVkEhIKCm1hY2hpbmVfaWQYASABKA0SEAoIY3Jhc2hfaWQYAiABKAQSDAoEbmFtZRgDIAEoCRIOCgZyZWFzb24YBCABKAkSDQoFY291bnQYBSABKA0SFAoMaXNfcmVzdGFydGVkGAYgASgIEg4KBmFnZV9tcxgHIAEoBCI9CgxSb3dzUmVzdG9yZWQSLQoEcm93cxgBIAMoCzIfLmhvbGRmYXN0LmV2ZW50cy52MS5SZXN0b3JlZFJvdyI4CgtSZXN0b3JlZFJvdxILCgNrZXkYASABKAwSEgoFdmFsdWUYAiABKAxIAIgBAUIICgZfdmFsdWUiVQoQT2Zmc2l0ZVRhcmdldFNldBIxCgZ0YXJnZXQYASABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBIOCgZjaGFuZ2UYAiABKAkiJAoUT2Zmc2l0ZVRhcmdldFJlbW92ZWQSDAoEbmFtZRgBIAEoCSK7AQoQT2Zmc2l0ZUpvYlF1ZXVlZBIOCgZqb2JfaWQYASABKAkSEwoLdGFyZ2V0X25hbWUYAiABKAkSLgoIam9iX2tpbmQYAyABKA4yHC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYktpbmQSDQoFYWN0b3IYBCABKAkSNAoJY2FuZGlkYXRlGAUgASgLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQSDQoFaW5wdXQYBiABKAwiYAoRT2Zmc2l0ZUpvYkNsYWltZWQSDgoGam9iX2lkGAEgASgJEg8KB21hY2hpbmUYAiABKAkSEAoIbGVhc2VfaWQYAyABKAkSGAoQbGVhc2VfZW5kc19hdF9tcxgEIAEoBCJnChNPZmZzaXRlTGVhc2VSZW5ld2VkEg4KBmpvYl9pZBgBIAEoCRIYChBsZWFzZV9lbmRzX2F0X21zGAIgASgEEhcKCmNoZWNrcG9pbnQYAyABKAxIAIgBAUINCgtfY2hlY2twb2ludCJRChFPZmZzaXRlQ2h1bmtzSGVsZBIOCgZqb2JfaWQYASABKAkSLAoEaG9sZBgCIAEoCzIeLmhvbGRmYXN0Lm9mZnNpdGUudjEuQ2h1bmtIb2xkIjcKFU9mZnNpdGVKb2JJbnRlcnJ1cHRlZBIOCgZqb2JfaWQYASABKAkSDgoGcmVhc29uGAIgASgJIrYBCg9PZmZzaXRlSm9iRW5kZWQSDgoGam9iX2lkGAEgASgJEiwKBXN0YXRlGAIgASgOMh0uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JTdGF0ZRIuCgZyZXN1bHQYAyABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlJlc3VsdBI1Cghjb250ZW50cxgEIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMq3wEKEFJvbGxiYWNrRXZpZGVuY2USIQodUk9MTEJBQ0tfRVZJREVOQ0VfVU5TUEVDSUZJRUQQABIaChZST0xMQkFDS19FVklERU5DRV9GTEFHEAESIQodUk9MTEJBQ0tfRVZJREVOQ0VfTEFURVJfU1RBUlQQAhIjCh9ST0xMQkFDS19FVklERU5DRV9DT1BJRURfRk9MREVSEAMSIgoeUk9MTEJBQ0tfRVZJREVOQ0VfTUFTVEVSX0FIRUFEEAQSIAocUk9MTEJBQ0tfRVZJREVOQ0VfTk9ERV9BSEVBRBAFYgZwcm90bzM", [file_holdfast_alerts_v1_model, file_holdfast_encryption_v1_encryption, file_holdfast_offsite_v1_model]);
 
 /**
  * A node started draining: its replicas are moved to other nodes, and it receives no new replicas.
@@ -131,6 +133,124 @@ export const MaintenanceStartedSchema: GenMessage<MaintenanceStarted> = /*@__PUR
   messageDesc(file_holdfast_events_v1_cluster, 3);
 
 /**
+ * The leader issued an alert or an all-clear.
+ *
+ * @generated from message holdfast.events.v1.AlertIssued
+ */
+export type AlertIssued = Message<"holdfast.events.v1.AlertIssued"> & {
+  /**
+   * @generated from field: holdfast.alerts.v1.Alert alert = 1;
+   */
+  alert?: Alert | undefined;
+
+  /**
+   * All open and recently cleared problems. They replace the stored list.
+   *
+   * @generated from field: repeated holdfast.alerts.v1.AlertedProblem problems = 2;
+   */
+  problems: AlertedProblem[];
+
+  /**
+   * See holdfast.alerts.v1.Delivery.
+   *
+   * @generated from field: repeated uint64 recipient_ids = 3;
+   */
+  recipientIds: bigint[];
+};
+
+/**
+ * Describes the message holdfast.events.v1.AlertIssued.
+ * Use `create(AlertIssuedSchema)` to create a new message.
+ */
+export const AlertIssuedSchema: GenMessage<AlertIssued> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_cluster, 4);
+
+/**
+ * See holdfast.master.v1.ReportAlertDeliveries.
+ *
+ * @generated from message holdfast.events.v1.AlertDeliveriesReported
+ */
+export type AlertDeliveriesReported = Message<"holdfast.events.v1.AlertDeliveriesReported"> & {
+  /**
+   * @generated from field: repeated holdfast.alerts.v1.Delivery deliveries = 1;
+   */
+  deliveries: Delivery[];
+
+  /**
+   * @generated from field: string failure = 2;
+   */
+  failure: string;
+};
+
+/**
+ * Describes the message holdfast.events.v1.AlertDeliveriesReported.
+ * Use `create(AlertDeliveriesReportedSchema)` to create a new message.
+ */
+export const AlertDeliveriesReportedSchema: GenMessage<AlertDeliveriesReported> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_cluster, 5);
+
+/**
+ * See holdfast.master.v1.SetAlertUrl.
+ *
+ * @generated from message holdfast.events.v1.AlertUrlSet
+ */
+export type AlertUrlSet = Message<"holdfast.events.v1.AlertUrlSet"> & {
+  /**
+   * @generated from field: bytes sealed_url = 1;
+   */
+  sealedUrl: Uint8Array;
+
+  /**
+   * @generated from field: string host = 2;
+   */
+  host: string;
+
+  /**
+   * Whether the URL was only encrypted with a new key.
+   *
+   * @generated from field: bool is_reencrypted = 3;
+   */
+  isReencrypted: boolean;
+};
+
+/**
+ * Describes the message holdfast.events.v1.AlertUrlSet.
+ * Use `create(AlertUrlSetSchema)` to create a new message.
+ */
+export const AlertUrlSetSchema: GenMessage<AlertUrlSet> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_cluster, 6);
+
+/**
+ * The cluster continues from restored or copied data, so the original may still be running elsewhere.
+ *
+ * @generated from message holdfast.events.v1.MarkedAsCopy
+ */
+export type MarkedAsCopy = Message<"holdfast.events.v1.MarkedAsCopy"> & {
+};
+
+/**
+ * Describes the message holdfast.events.v1.MarkedAsCopy.
+ * Use `create(MarkedAsCopySchema)` to create a new message.
+ */
+export const MarkedAsCopySchema: GenMessage<MarkedAsCopy> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_cluster, 7);
+
+/**
+ * An administrator confirmed that this cluster has taken the original's place.
+ *
+ * @generated from message holdfast.events.v1.OriginalConfirmed
+ */
+export type OriginalConfirmed = Message<"holdfast.events.v1.OriginalConfirmed"> & {
+};
+
+/**
+ * Describes the message holdfast.events.v1.OriginalConfirmed.
+ * Use `create(OriginalConfirmedSchema)` to create a new message.
+ */
+export const OriginalConfirmedSchema: GenMessage<OriginalConfirmed> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_cluster, 8);
+
+/**
  * An administrator marked a node as failed. Its replicas no longer count.
  *
  * @generated from message holdfast.events.v1.NodeFailed
@@ -154,7 +274,7 @@ export type NodeFailed = Message<"holdfast.events.v1.NodeFailed"> & {
  * Use `create(NodeFailedSchema)` to create a new message.
  */
 export const NodeFailedSchema: GenMessage<NodeFailed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 4);
+  messageDesc(file_holdfast_events_v1_cluster, 9);
 
 /**
  * A node was removed from the cluster. It can never come back with the same identity.
@@ -180,7 +300,7 @@ export type NodeRemoved = Message<"holdfast.events.v1.NodeRemoved"> & {
  * Use `create(NodeRemovedSchema)` to create a new message.
  */
 export const NodeRemovedSchema: GenMessage<NodeRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 5);
+  messageDesc(file_holdfast_events_v1_cluster, 10);
 
 /**
  * A node was replaced by a new node. The new node takes over the name and labels immediately, and the replicas
@@ -222,7 +342,7 @@ export type NodeReplaced = Message<"holdfast.events.v1.NodeReplaced"> & {
  * Use `create(NodeReplacedSchema)` to create a new message.
  */
 export const NodeReplacedSchema: GenMessage<NodeReplaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 6);
+  messageDesc(file_holdfast_events_v1_cluster, 11);
 
 /**
  * An administrator changed a node's labels.
@@ -255,7 +375,7 @@ export type NodeLabelled = Message<"holdfast.events.v1.NodeLabelled"> & {
  * Use `create(NodeLabelledSchema)` to create a new message.
  */
 export const NodeLabelledSchema: GenMessage<NodeLabelled> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 7);
+  messageDesc(file_holdfast_events_v1_cluster, 12);
 
 /**
  * The wanted number of replicas of every chunk was changed.
@@ -274,7 +394,7 @@ export type ReplicationChanged = Message<"holdfast.events.v1.ReplicationChanged"
  * Use `create(ReplicationChangedSchema)` to create a new message.
  */
 export const ReplicationChangedSchema: GenMessage<ReplicationChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 8);
+  messageDesc(file_holdfast_events_v1_cluster, 13);
 
 /**
  * Balancing or repair was paused or resumed. The event contains all settings, including the unchanged ones.
@@ -305,7 +425,7 @@ export type HousekeepingChanged = Message<"holdfast.events.v1.HousekeepingChange
  * Use `create(HousekeepingChangedSchema)` to create a new message.
  */
 export const HousekeepingChangedSchema: GenMessage<HousekeepingChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 9);
+  messageDesc(file_holdfast_events_v1_cluster, 14);
 
 /**
  * An administrator changed the repair delay or the copy rates; see holdfast.fleet.v1.Tuning. From feature level 6.
@@ -334,7 +454,7 @@ export type TuningChanged = Message<"holdfast.events.v1.TuningChanged"> & {
  * Use `create(TuningChangedSchema)` to create a new message.
  */
 export const TuningChangedSchema: GenMessage<TuningChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 10);
+  messageDesc(file_holdfast_events_v1_cluster, 15);
 
 /**
  * A join token was issued, with which one new node may join.
@@ -388,7 +508,7 @@ export type JoinTokenIssued = Message<"holdfast.events.v1.JoinTokenIssued"> & {
  * Use `create(JoinTokenIssuedSchema)` to create a new message.
  */
 export const JoinTokenIssuedSchema: GenMessage<JoinTokenIssued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 11);
+  messageDesc(file_holdfast_events_v1_cluster, 16);
 
 /**
  * A join token was revoked or expired.
@@ -414,7 +534,7 @@ export type JoinTokenRevoked = Message<"holdfast.events.v1.JoinTokenRevoked"> & 
  * Use `create(JoinTokenRevokedSchema)` to create a new message.
  */
 export const JoinTokenRevokedSchema: GenMessage<JoinTokenRevoked> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 12);
+  messageDesc(file_holdfast_events_v1_cluster, 17);
 
 /**
  * A drill was started, in which Holdfast makes a node fail for a limited time. Events that the drill causes are marked
@@ -467,7 +587,7 @@ export type DrillStarted = Message<"holdfast.events.v1.DrillStarted"> & {
  * Use `create(DrillStartedSchema)` to create a new message.
  */
 export const DrillStartedSchema: GenMessage<DrillStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 13);
+  messageDesc(file_holdfast_events_v1_cluster, 18);
 
 /**
  * @generated from message holdfast.events.v1.DrillEnded
@@ -491,7 +611,7 @@ export type DrillEnded = Message<"holdfast.events.v1.DrillEnded"> & {
  * Use `create(DrillEndedSchema)` to create a new message.
  */
 export const DrillEndedSchema: GenMessage<DrillEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 14);
+  messageDesc(file_holdfast_events_v1_cluster, 19);
 
 /**
  * The first event of every log.
@@ -535,7 +655,7 @@ export type ClusterInitialised = Message<"holdfast.events.v1.ClusterInitialised"
  * Use `create(ClusterInitialisedSchema)` to create a new message.
  */
 export const ClusterInitialisedSchema: GenMessage<ClusterInitialised> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 15);
+  messageDesc(file_holdfast_events_v1_cluster, 20);
 
 /**
  * A chunk was committed. Lists the nodes that should have a replica; nodes confirm their replicas in their reports.
@@ -592,7 +712,7 @@ export type ChunkPlaced = Message<"holdfast.events.v1.ChunkPlaced"> & {
  * Use `create(ChunkPlacedSchema)` to create a new message.
  */
 export const ChunkPlacedSchema: GenMessage<ChunkPlaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 16);
+  messageDesc(file_holdfast_events_v1_cluster, 21);
 
 /**
  * An administrator changed how long deleted files stay in the trash.
@@ -620,7 +740,7 @@ export type TrashRetentionChanged = Message<"holdfast.events.v1.TrashRetentionCh
  * Use `create(TrashRetentionChangedSchema)` to create a new message.
  */
 export const TrashRetentionChangedSchema: GenMessage<TrashRetentionChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 17);
+  messageDesc(file_holdfast_events_v1_cluster, 22);
 
 /**
  * An administrator has set the longest retention that Object Lock accepts.
@@ -639,7 +759,7 @@ export type RetentionLimitChanged = Message<"holdfast.events.v1.RetentionLimitCh
  * Use `create(RetentionLimitChangedSchema)` to create a new message.
  */
 export const RetentionLimitChangedSchema: GenMessage<RetentionLimitChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 18);
+  messageDesc(file_holdfast_events_v1_cluster, 23);
 
 /**
  * Records that the cluster was running at the time of this batch. If there is a long gap between two of these events,
@@ -666,7 +786,7 @@ export type TrashTimeNoted = Message<"holdfast.events.v1.TrashTimeNoted"> & {
  * Use `create(TrashTimeNotedSchema)` to create a new message.
  */
 export const TrashTimeNotedSchema: GenMessage<TrashTimeNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 19);
+  messageDesc(file_holdfast_events_v1_cluster, 24);
 
 /**
  * Chunk ids were issued to a gateway, together with the nodes to write to. Unused ids expire after some time.
@@ -704,7 +824,7 @@ export type ChunksGranted = Message<"holdfast.events.v1.ChunksGranted"> & {
  * Use `create(ChunksGrantedSchema)` to create a new message.
  */
 export const ChunksGrantedSchema: GenMessage<ChunksGranted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 20);
+  messageDesc(file_holdfast_events_v1_cluster, 25);
 
 /**
  * @generated from message holdfast.events.v1.GrantedChunk
@@ -730,7 +850,7 @@ export type GrantedChunk = Message<"holdfast.events.v1.GrantedChunk"> & {
  * Use `create(GrantedChunkSchema)` to create a new message.
  */
 export const GrantedChunkSchema: GenMessage<GrantedChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 21);
+  messageDesc(file_holdfast_events_v1_cluster, 26);
 
 /**
  * A chunkserver joined the cluster.
@@ -812,7 +932,7 @@ export type NodeJoined = Message<"holdfast.events.v1.NodeJoined"> & {
  * Use `create(NodeJoinedSchema)` to create a new message.
  */
 export const NodeJoinedSchema: GenMessage<NodeJoined> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 22);
+  messageDesc(file_holdfast_events_v1_cluster, 27);
 
 /**
  * A node's address, network interface or capacity changed.
@@ -859,7 +979,7 @@ export type NodeReported = Message<"holdfast.events.v1.NodeReported"> & {
  * Use `create(NodeReportedSchema)` to create a new message.
  */
 export const NodeReportedSchema: GenMessage<NodeReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 23);
+  messageDesc(file_holdfast_events_v1_cluster, 28);
 
 /**
  * A node went offline: it sent no heartbeat for too long. Its replicas no longer count.
@@ -900,7 +1020,7 @@ export type NodeDown = Message<"holdfast.events.v1.NodeDown"> & {
  * Use `create(NodeDownSchema)` to create a new message.
  */
 export const NodeDownSchema: GenMessage<NodeDown> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 24);
+  messageDesc(file_holdfast_events_v1_cluster, 29);
 
 /**
  * A node is back online, and its replicas count again.
@@ -919,7 +1039,7 @@ export type NodeUp = Message<"holdfast.events.v1.NodeUp"> & {
  * Use `create(NodeUpSchema)` to create a new message.
  */
 export const NodeUpSchema: GenMessage<NodeUp> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 25);
+  messageDesc(file_holdfast_events_v1_cluster, 30);
 
 /**
  * Each of these chunks should get a replica on this node. A replica counts once the node has confirmed it.
@@ -950,7 +1070,7 @@ export type ReplicaPlaced = Message<"holdfast.events.v1.ReplicaPlaced"> & {
  * Use `create(ReplicaPlacedSchema)` to create a new message.
  */
 export const ReplicaPlacedSchema: GenMessage<ReplicaPlaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 26);
+  messageDesc(file_holdfast_events_v1_cluster, 31);
 
 /**
  * A node has durable, verified replicas of these chunks.
@@ -974,7 +1094,7 @@ export type ReplicaConfirmed = Message<"holdfast.events.v1.ReplicaConfirmed"> & 
  * Use `create(ReplicaConfirmedSchema)` to create a new message.
  */
 export const ReplicaConfirmedSchema: GenMessage<ReplicaConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 27);
+  messageDesc(file_holdfast_events_v1_cluster, 32);
 
 /**
  * A node's replicas of these chunks are missing or damaged.
@@ -1012,7 +1132,7 @@ export type ReplicaLost = Message<"holdfast.events.v1.ReplicaLost"> & {
  * Use `create(ReplicaLostSchema)` to create a new message.
  */
 export const ReplicaLostSchema: GenMessage<ReplicaLost> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 28);
+  messageDesc(file_holdfast_events_v1_cluster, 33);
 
 /**
  * The storage class of the cluster was changed (ADR 110). This also sets the number of replicas that uploads write.
@@ -1033,7 +1153,7 @@ export type StorageClassChanged = Message<"holdfast.events.v1.StorageClassChange
  * Use `create(StorageClassChangedSchema)` to create a new message.
  */
 export const StorageClassChangedSchema: GenMessage<StorageClassChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 29);
+  messageDesc(file_holdfast_events_v1_cluster, 34);
 
 /**
  * The conversion between replicas and stripes was paused, resumed or told not to wait. The event contains all settings.
@@ -1073,7 +1193,7 @@ export type ConversionChanged = Message<"holdfast.events.v1.ConversionChanged"> 
  * Use `create(ConversionChangedSchema)` to create a new message.
  */
 export const ConversionChangedSchema: GenMessage<ConversionChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 30);
+  messageDesc(file_holdfast_events_v1_cluster, 35);
 
 /**
  * Chunks were joined into a stripe, after another node had decoded them from the parity. The same batch places the parity
@@ -1100,7 +1220,7 @@ export type StripeSealed = Message<"holdfast.events.v1.StripeSealed"> & {
  * Use `create(StripeSealedSchema)` to create a new message.
  */
 export const StripeSealedSchema: GenMessage<StripeSealed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 31);
+  messageDesc(file_holdfast_events_v1_cluster, 36);
 
 /**
  * The chunks of these stripes that files still use get their replicas back. The stripes protect them until then.
@@ -1126,7 +1246,7 @@ export type StripesDissolving = Message<"holdfast.events.v1.StripesDissolving"> 
  * Use `create(StripesDissolvingSchema)` to create a new message.
  */
 export const StripesDissolvingSchema: GenMessage<StripesDissolving> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 32);
+  messageDesc(file_holdfast_events_v1_cluster, 37);
 
 /**
  * These stripes are no longer needed. Their parity chunks and their deleted data chunks become garbage.
@@ -1145,7 +1265,7 @@ export type StripesDissolved = Message<"holdfast.events.v1.StripesDissolved"> & 
  * Use `create(StripesDissolvedSchema)` to create a new message.
  */
 export const StripesDissolvedSchema: GenMessage<StripesDissolved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 33);
+  messageDesc(file_holdfast_events_v1_cluster, 38);
 
 /**
  * A node must delete a replica. Nodes never delete replicas without this command.
@@ -1196,7 +1316,7 @@ export type TrimOrdered = Message<"holdfast.events.v1.TrimOrdered"> & {
  * Use `create(TrimOrderedSchema)` to create a new message.
  */
 export const TrimOrderedSchema: GenMessage<TrimOrdered> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 34);
+  messageDesc(file_holdfast_events_v1_cluster, 39);
 
 /**
  * A node has carried out a trim command.
@@ -1220,7 +1340,7 @@ export type ReplicaTrimmed = Message<"holdfast.events.v1.ReplicaTrimmed"> & {
  * Use `create(ReplicaTrimmedSchema)` to create a new message.
  */
 export const ReplicaTrimmedSchema: GenMessage<ReplicaTrimmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 35);
+  messageDesc(file_holdfast_events_v1_cluster, 40);
 
 /**
  * The cluster was recovered from one surviving master or from a backup. The lost masters may have issued ids that are
@@ -1259,7 +1379,7 @@ export type ClusterRecovered = Message<"holdfast.events.v1.ClusterRecovered"> & 
  * Use `create(ClusterRecoveredSchema)` to create a new message.
  */
 export const ClusterRecoveredSchema: GenMessage<ClusterRecovered> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 36);
+  messageDesc(file_holdfast_events_v1_cluster, 41);
 
 /**
  * The last ClusterRecovered was written because of a rollback. From feature level 10.
@@ -1278,7 +1398,7 @@ export type RollbackNoted = Message<"holdfast.events.v1.RollbackNoted"> & {
  * Use `create(RollbackNotedSchema)` to create a new message.
  */
 export const RollbackNotedSchema: GenMessage<RollbackNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 37);
+  messageDesc(file_holdfast_events_v1_cluster, 42);
 
 /**
  * After the last recovery, all nodes have been searched for missing chunks. Chunks that are still missing are lost.
@@ -1300,7 +1420,7 @@ export type ReplicaSearchEnded = Message<"holdfast.events.v1.ReplicaSearchEnded"
  * Use `create(ReplicaSearchEndedSchema)` to create a new message.
  */
 export const ReplicaSearchEndedSchema: GenMessage<ReplicaSearchEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 38);
+  messageDesc(file_holdfast_events_v1_cluster, 43);
 
 /**
  * The nodes that stored these chunks were lost with their cluster, which is being restored from an off-site snapshot
@@ -1320,7 +1440,7 @@ export type ReplicasForgotten = Message<"holdfast.events.v1.ReplicasForgotten"> 
  * Use `create(ReplicasForgottenSchema)` to create a new message.
  */
 export const ReplicasForgottenSchema: GenMessage<ReplicasForgotten> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 39);
+  messageDesc(file_holdfast_events_v1_cluster, 44);
 
 /**
  * The metadata was restored from an off-site snapshot, and the snapshot's chunks will now be copied back. Until
@@ -1361,7 +1481,7 @@ export type ClusterRestoreStarted = Message<"holdfast.events.v1.ClusterRestoreSt
  * Use `create(ClusterRestoreStartedSchema)` to create a new message.
  */
 export const ClusterRestoreStartedSchema: GenMessage<ClusterRestoreStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 40);
+  messageDesc(file_holdfast_events_v1_cluster, 45);
 
 /**
  * The restore has copied all chunks that the snapshot could supply, or an administrator has abandoned it. From feature
@@ -1383,7 +1503,7 @@ export type ClusterRestoreEnded = Message<"holdfast.events.v1.ClusterRestoreEnde
  * Use `create(ClusterRestoreEndedSchema)` to create a new message.
  */
 export const ClusterRestoreEndedSchema: GenMessage<ClusterRestoreEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 41);
+  messageDesc(file_holdfast_events_v1_cluster, 46);
 
 /**
  * A machine joined or changed. The event contains the machine's complete state.
@@ -1478,7 +1598,7 @@ export type MachineChanged = Message<"holdfast.events.v1.MachineChanged"> & {
  * Use `create(MachineChangedSchema)` to create a new message.
  */
 export const MachineChangedSchema: GenMessage<MachineChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 42);
+  messageDesc(file_holdfast_events_v1_cluster, 47);
 
 /**
  * @generated from message holdfast.events.v1.MachineMaster
@@ -1509,7 +1629,7 @@ export type MachineMaster = Message<"holdfast.events.v1.MachineMaster"> & {
  * Use `create(MachineMasterSchema)` to create a new message.
  */
 export const MachineMasterSchema: GenMessage<MachineMaster> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 43);
+  messageDesc(file_holdfast_events_v1_cluster, 48);
 
 /**
  * The key with which scheduled backups are encrypted was changed.
@@ -1530,7 +1650,7 @@ export type BackupKeyChanged = Message<"holdfast.events.v1.BackupKeyChanged"> & 
  * Use `create(BackupKeyChangedSchema)` to create a new message.
  */
 export const BackupKeyChangedSchema: GenMessage<BackupKeyChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 44);
+  messageDesc(file_holdfast_events_v1_cluster, 49);
 
 /**
  * The machine that stores the backup key for an administrator has changed (ADR 87).
@@ -1551,7 +1671,7 @@ export type BackupKeyMoved = Message<"holdfast.events.v1.BackupKeyMoved"> & {
  * Use `create(BackupKeyMovedSchema)` to create a new message.
  */
 export const BackupKeyMovedSchema: GenMessage<BackupKeyMoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 45);
+  messageDesc(file_holdfast_events_v1_cluster, 50);
 
 /**
  * A machine reported a change in the encryption of its data (ADR 101).
@@ -1589,7 +1709,7 @@ export type MachineEncryptionChanged = Message<"holdfast.events.v1.MachineEncryp
  * Use `create(MachineEncryptionChangedSchema)` to create a new message.
  */
 export const MachineEncryptionChangedSchema: GenMessage<MachineEncryptionChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 46);
+  messageDesc(file_holdfast_events_v1_cluster, 51);
 
 /**
  * A machine registered the secret that decrypts its disk key. It replaces any earlier secret.
@@ -1622,7 +1742,7 @@ export type UnlockSecretStored = Message<"holdfast.events.v1.UnlockSecretStored"
  * Use `create(UnlockSecretStoredSchema)` to create a new message.
  */
 export const UnlockSecretStoredSchema: GenMessage<UnlockSecretStored> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 47);
+  messageDesc(file_holdfast_events_v1_cluster, 52);
 
 /**
  * An administrator deleted a machine's unlock secret.
@@ -1641,7 +1761,7 @@ export type UnlockSecretRevoked = Message<"holdfast.events.v1.UnlockSecretRevoke
  * Use `create(UnlockSecretRevokedSchema)` to create a new message.
  */
 export const UnlockSecretRevokedSchema: GenMessage<UnlockSecretRevoked> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 48);
+  messageDesc(file_holdfast_events_v1_cluster, 53);
 
 /**
  * A locked machine was unlocked or refused.
@@ -1679,7 +1799,7 @@ export type UnlockNoted = Message<"holdfast.events.v1.UnlockNoted"> & {
  * Use `create(UnlockNotedSchema)` to create a new message.
  */
 export const UnlockNotedSchema: GenMessage<UnlockNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 49);
+  messageDesc(file_holdfast_events_v1_cluster, 54);
 
 /**
  * An administrator changed when machines are unlocked without approval. See holdfast.encryption.v1.UnattendedUnlock.
@@ -1703,7 +1823,7 @@ export type UnattendedUnlockChanged = Message<"holdfast.events.v1.UnattendedUnlo
  * Use `create(UnattendedUnlockChangedSchema)` to create a new message.
  */
 export const UnattendedUnlockChangedSchema: GenMessage<UnattendedUnlockChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 50);
+  messageDesc(file_holdfast_events_v1_cluster, 55);
 
 /**
  * An administrator entered the current backup key on an encrypted machine, and thereby proved that they have it.
@@ -1724,7 +1844,7 @@ export type BackupKeyConfirmed = Message<"holdfast.events.v1.BackupKeyConfirmed"
  * Use `create(BackupKeyConfirmedSchema)` to create a new message.
  */
 export const BackupKeyConfirmedSchema: GenMessage<BackupKeyConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 51);
+  messageDesc(file_holdfast_events_v1_cluster, 56);
 
 /**
  * Every member of the cluster supports this feature level, so its events may now be written.
@@ -1743,7 +1863,7 @@ export type FeatureLevelRaised = Message<"holdfast.events.v1.FeatureLevelRaised"
  * Use `create(FeatureLevelRaisedSchema)` to create a new message.
  */
 export const FeatureLevelRaisedSchema: GenMessage<FeatureLevelRaised> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 52);
+  messageDesc(file_holdfast_events_v1_cluster, 57);
 
 /**
  * A master became the leader.
@@ -1779,7 +1899,7 @@ export type LeaderElected = Message<"holdfast.events.v1.LeaderElected"> & {
  * Use `create(LeaderElectedSchema)` to create a new message.
  */
 export const LeaderElectedSchema: GenMessage<LeaderElected> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 53);
+  messageDesc(file_holdfast_events_v1_cluster, 58);
 
 /**
  * The leader has begun to copy chunks that have too few replicas.
@@ -1798,7 +1918,7 @@ export type RepairBegan = Message<"holdfast.events.v1.RepairBegan"> & {
  * Use `create(RepairBeganSchema)` to create a new message.
  */
 export const RepairBeganSchema: GenMessage<RepairBegan> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 54);
+  messageDesc(file_holdfast_events_v1_cluster, 59);
 
 /**
  * Repair has finished: every readable chunk has enough replicas.
@@ -1826,7 +1946,7 @@ export type RepairEnded = Message<"holdfast.events.v1.RepairEnded"> & {
  * Use `create(RepairEndedSchema)` to create a new message.
  */
 export const RepairEndedSchema: GenMessage<RepairEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 55);
+  messageDesc(file_holdfast_events_v1_cluster, 60);
 
 /**
  * A master, node or gateway exited unexpectedly.
@@ -1877,7 +1997,7 @@ export type ProcessCrashed = Message<"holdfast.events.v1.ProcessCrashed"> & {
  * Use `create(ProcessCrashedSchema)` to create a new message.
  */
 export const ProcessCrashedSchema: GenMessage<ProcessCrashed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 56);
+  messageDesc(file_holdfast_events_v1_cluster, 61);
 
 /**
  * A restore replaced rows of the backup with those in the recovery records (ADR 80).
@@ -1896,7 +2016,7 @@ export type RowsRestored = Message<"holdfast.events.v1.RowsRestored"> & {
  * Use `create(RowsRestoredSchema)` to create a new message.
  */
 export const RowsRestoredSchema: GenMessage<RowsRestored> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 57);
+  messageDesc(file_holdfast_events_v1_cluster, 62);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -1922,7 +2042,7 @@ export type RestoredRow = Message<"holdfast.events.v1.RestoredRow"> & {
  * Use `create(RestoredRowSchema)` to create a new message.
  */
 export const RestoredRowSchema: GenMessage<RestoredRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 58);
+  messageDesc(file_holdfast_events_v1_cluster, 63);
 
 /**
  * An off-site target was stored (ADR 98).
@@ -1948,7 +2068,7 @@ export type OffsiteTargetSet = Message<"holdfast.events.v1.OffsiteTargetSet"> & 
  * Use `create(OffsiteTargetSetSchema)` to create a new message.
  */
 export const OffsiteTargetSetSchema: GenMessage<OffsiteTargetSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 59);
+  messageDesc(file_holdfast_events_v1_cluster, 64);
 
 /**
  * An administrator removed an off-site target.
@@ -1967,7 +2087,7 @@ export type OffsiteTargetRemoved = Message<"holdfast.events.v1.OffsiteTargetRemo
  * Use `create(OffsiteTargetRemovedSchema)` to create a new message.
  */
 export const OffsiteTargetRemovedSchema: GenMessage<OffsiteTargetRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 60);
+  messageDesc(file_holdfast_events_v1_cluster, 65);
 
 /**
  * A job for an off-site target was created. For the fields of this event and the next five, see
@@ -2012,7 +2132,7 @@ export type OffsiteJobQueued = Message<"holdfast.events.v1.OffsiteJobQueued"> & 
  * Use `create(OffsiteJobQueuedSchema)` to create a new message.
  */
 export const OffsiteJobQueuedSchema: GenMessage<OffsiteJobQueued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 61);
+  messageDesc(file_holdfast_events_v1_cluster, 66);
 
 /**
  * A machine has started a job.
@@ -2046,7 +2166,7 @@ export type OffsiteJobClaimed = Message<"holdfast.events.v1.OffsiteJobClaimed"> 
  * Use `create(OffsiteJobClaimedSchema)` to create a new message.
  */
 export const OffsiteJobClaimedSchema: GenMessage<OffsiteJobClaimed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 62);
+  messageDesc(file_holdfast_events_v1_cluster, 67);
 
 /**
  * A job is still running.
@@ -2075,7 +2195,7 @@ export type OffsiteLeaseRenewed = Message<"holdfast.events.v1.OffsiteLeaseRenewe
  * Use `create(OffsiteLeaseRenewedSchema)` to create a new message.
  */
 export const OffsiteLeaseRenewedSchema: GenMessage<OffsiteLeaseRenewed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 63);
+  messageDesc(file_holdfast_events_v1_cluster, 68);
 
 /**
  * The range of chunks that a job still has to read has changed.
@@ -2099,7 +2219,7 @@ export type OffsiteChunksHeld = Message<"holdfast.events.v1.OffsiteChunksHeld"> 
  * Use `create(OffsiteChunksHeldSchema)` to create a new message.
  */
 export const OffsiteChunksHeldSchema: GenMessage<OffsiteChunksHeld> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 64);
+  messageDesc(file_holdfast_events_v1_cluster, 69);
 
 /**
  * A job has lost its lease and its hold, and waits for a machine to resume it.
@@ -2123,7 +2243,7 @@ export type OffsiteJobInterrupted = Message<"holdfast.events.v1.OffsiteJobInterr
  * Use `create(OffsiteJobInterruptedSchema)` to create a new message.
  */
 export const OffsiteJobInterruptedSchema: GenMessage<OffsiteJobInterrupted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 65);
+  messageDesc(file_holdfast_events_v1_cluster, 70);
 
 /**
  * A job has succeeded, has failed or was cancelled.
@@ -2157,7 +2277,7 @@ export type OffsiteJobEnded = Message<"holdfast.events.v1.OffsiteJobEnded"> & {
  * Use `create(OffsiteJobEndedSchema)` to create a new message.
  */
 export const OffsiteJobEndedSchema: GenMessage<OffsiteJobEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 66);
+  messageDesc(file_holdfast_events_v1_cluster, 71);
 
 /**
  * How the cluster learned that its masters' data was rolled back, for example to a snapshot.

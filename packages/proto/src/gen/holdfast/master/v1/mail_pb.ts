@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/mail.proto.
  */
 export const file_holdfast_master_v1_mail: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9tYXN0ZXIvdjEvbWFpbC5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIngKCk1haWxTZXJ2ZXISDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhcKD3NlYWxlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgifwoNU2V0TWFpbFNlcnZlchIuCgZzZXJ2ZXIYASABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuTWFpbFNlcnZlchIjChZmb3JtZXJfc2VhbGVkX3Bhc3N3b3JkGAIgASgMSACIAQFCGQoXX2Zvcm1lcl9zZWFsZWRfcGFzc3dvcmQiLgoUR2V0TWFpbFNlcnZlclJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQiRwoVR2V0TWFpbFNlcnZlclJlc3BvbnNlEi4KBnNlcnZlchgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5NYWlsU2VydmVyYgZwcm90bzM");
+  fileDesc("Ch1ob2xkZmFzdC9tYXN0ZXIvdjEvbWFpbC5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIngKCk1haWxTZXJ2ZXISDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhcKD3NlYWxlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgifwoNU2V0TWFpbFNlcnZlchIuCgZzZXJ2ZXIYASABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuTWFpbFNlcnZlchIjChZmb3JtZXJfc2VhbGVkX3Bhc3N3b3JkGAIgASgMSACIAQFCGQoXX2Zvcm1lcl9zZWFsZWRfcGFzc3dvcmQiLgoUR2V0TWFpbFNlcnZlclJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQibgoVR2V0TWFpbFNlcnZlclJlc3BvbnNlEi4KBnNlcnZlchgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5NYWlsU2VydmVyEg8KB2lzX2NvcHkYAiABKAgSFAoMaXNfc3VzcGVuZGVkGAMgASgIYgZwcm90bzM");
 
 /**
  * @generated from message holdfast.master.v1.MailServer
@@ -124,6 +124,20 @@ export type GetMailServerResponse = Message<"holdfast.master.v1.GetMailServerRes
    * @generated from field: holdfast.master.v1.MailServer server = 1;
    */
   server?: MailServer | undefined;
+
+  /**
+   * Whether the cluster was restored or copied, and no administrator has confirmed it as the original (ADR 123).
+   *
+   * @generated from field: bool is_copy = 2;
+   */
+  isCopy: boolean;
+
+  /**
+   * Whether the server is suspended for that reason.
+   *
+   * @generated from field: bool is_suspended = 3;
+   */
+  isSuspended: boolean;
 };
 
 /**

@@ -199,7 +199,7 @@ export type PersonalListChanged = Message<"holdfast.master.v1.PersonalListChange
 
   /**
    * "starred", "recent", "notifications" or "appPasswords" (an app password was used). Gateways also receive
-   * "dueEmails", with the user id 0.
+   * "dueEmails" and "alertChannels", with the user id 0.
    *
    * @generated from field: string list = 2;
    */

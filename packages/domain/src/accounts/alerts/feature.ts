@@ -1,0 +1,91 @@
+import { counted } from "@holdfast/base";
+import {
+  GetAlertsResponseSchema,
+  type GetAlertsRequest,
+  type GetAlertsResponse,
+} from "@holdfast/proto/master/v1/alerts";
+import { messageOf } from "@holdfast/proto/plain";
+import {
+  evolveAlertIssued,
+  evolveDeliveriesReported,
+  listUnsentAlerts,
+  receivesAlerts,
+} from "../../activity/notifications/alerts.ts";
+import { inboxChanged } from "../../activity/notifications/recipients.ts";
+import {
+  clusterChange,
+  defineCommand,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type Slices,
+} from "../../kernel/feature.ts";
+import { alertChannelsChanged } from "../../kernel/feed-change.ts";
+import { decided } from "../../kernel/refusals.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { isOutboundSuspended } from "../../kernel/suspension.ts";
+import { personOf } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { memoised } from "../../tree/entries/ids.ts";
+import { alertUrlTable, decideSetAlertUrl, evolveAlertUrlSet, findAdministrators } from "./recipients.ts";
+
+const command = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
+const event = { ...unannounced, since: "first" } as const;
+const failureLengthMax = 500;
+
+function* getAlerts(tables: TableReader, { withAdministrators }: GetAlertsRequest): Slices<GetAlertsResponse> {
+  const administratorIds = withAdministrators ? yield* findAdministrators(tables) : [];
+  const describeRecipient = memoised((recipientId) => ({
+    recipientId,
+    address: receivesAlerts(tables, recipientId) ? personOf(tables, recipientId)?.email : "",
+  }));
+  const url = tables.get(alertUrlTable, []);
+  return messageOf(GetAlertsResponseSchema, {
+    unsent: listUnsentAlerts(tables).map((stored) => ({
+      ...stored,
+      recipients: stored.unsentIds.map(describeRecipient),
+    })),
+    sealedUrl: url?.sealedUrl,
+    urlHost: url?.host,
+    isUrlSuspended: url !== undefined && isOutboundSuspended(tables, url),
+    administrators: administratorIds.map(describeRecipient),
+  });
+}
+
+/** Alerts for administrators (ADR 122). The master's `services/alerts` decides when to issue one. */
+export const alertsFeature = [
+  defineCommand("setAlertUrl", { ...command, identify: ({ host }) => [host], decide: decideSetAlertUrl }),
+  defineCommand("reportAlertDeliveries", {
+    ...command,
+    identify: ({ deliveries }) => [deliveries],
+    decide: (_tables, { deliveries, failure }) =>
+      decided({
+        kind: "alertDeliveriesReported",
+        deliveries,
+        failure: failure.slice(0, failureLengthMax).toWellFormed(),
+      }),
+  }),
+
+  defineEvent("alertIssued", {
+    ...event,
+    evolve: evolveAlertIssued,
+    describe: ({ alert }) => `${alert?.severity === "ok" ? "All-clear" : "Alert"} issued: ${alert?.title ?? ""}`,
+    changes: ({ recipientIds }) => recipientIds.map(inboxChanged),
+  }),
+  defineEvent("alertDeliveriesReported", {
+    ...event,
+    evolve: evolveDeliveriesReported,
+    describe: ({ deliveries, failure }) =>
+      failure === "" ? `A gateway sent ${counted(deliveries.length, "alert")}` : "A gateway could not send an alert",
+  }),
+  defineEvent("alertUrlSet", {
+    ...event,
+    evolve: evolveAlertUrlSet,
+    describe: ({ host, isReencrypted }) =>
+      host === "" ? "Alert URL removed" : `Alert URL at ${host} ${isReencrypted ? "re-encrypted" : "saved"}`,
+    changes: alertChannelsChanged,
+    timeline: ({ isReencrypted }) => (isReencrypted ? undefined : clusterChange()),
+  }),
+
+  defineQuery("getAlerts", { access: permittedByGateway, answer: getAlerts, files: "none" }),
+];

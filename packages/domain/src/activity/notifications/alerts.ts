@@ -1,0 +1,115 @@
+/** Stores the alerts, which all administrators share, and schedules their delivery in the queue of e-mails (ADR 122). */
+import { alertsQueueId, backOffMs, minuteMs, must } from "@holdfast/base";
+import { AlertedProblemSchema, AlertSchema } from "@holdfast/proto/alerts/v1/model";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { addToCounter, readCounter } from "../../kernel/state.ts";
+import { isAccountSuspended, personOf } from "../../kernel/users.ts";
+import { message } from "../../store/message-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { changeRecipient, notificationCounter, recipientOf } from "../../tree/notifications.ts";
+
+export type Alert = NonNullable<EventOf<"alertIssued">["alert"]>;
+export type AlertedProblem = EventOf<"alertIssued">["problems"][number];
+
+interface StoredAlert {
+  /** The alert's position in the sequence of all notifications. */
+  readonly number: number;
+  readonly datedAtMs: number;
+  readonly alert: Alert;
+  /** The recipients who have not received the alert yet. */
+  readonly unsentIds: readonly number[];
+}
+
+interface Alerts {
+  readonly problems: readonly AlertedProblem[];
+  /** The most recent alerts and all-clears, oldest first. */
+  readonly recent: readonly StoredAlert[];
+  /** Why the last attempt to send alerts failed, or an empty string. */
+  readonly failure: string;
+  /** The number of consecutive attempts that have failed. */
+  readonly failureCount: number;
+}
+
+const alertsTable = defineTable({
+  name: "alerts",
+  tag: 0xab,
+  keyParts: [],
+  value: remembered(
+    record<Alerts>({
+      problems: listOf(message(AlertedProblemSchema)),
+      recent: listOf(
+        nested<StoredAlert>({ number: uint, datedAtMs: uint, alert: message(AlertSchema), unsentIds: listOf(uint) }),
+      ),
+      failure: text,
+      failureCount: uint,
+    }),
+  ),
+});
+
+const recentMax = 30;
+/** A gateway finishes an attempt within `minMs`. See `sendingMsMax` in `packages/gateway/src/alerts/alerts.ts`. */
+const retrying = { minMs: minuteMs, maxMs: 5 * minuteMs };
+
+/** Returns the recent alerts, and the problems that they have reported. */
+export function readAlerts(tables: TableReader): Alerts {
+  return tables.get(alertsTable, []) ?? { problems: [], recent: [], failure: "", failureCount: 0 };
+}
+
+/** Whether an account belongs to an administrator who can sign in. */
+export function receivesAlerts(tables: TableReader, userId: number): boolean {
+  const user = personOf(tables, userId);
+  return user?.isAdmin === true && !user.isDisabled && !isAccountSuspended(tables, userId);
+}
+
+/** Whether a problem has had no all-clear since its alert. */
+export function isOpenProblem({ clearedAtMs }: AlertedProblem): boolean {
+  return clearedAtMs === 0;
+}
+
+/** Returns the alerts that some recipients have not received, oldest first. */
+export function listUnsentAlerts(tables: TableReader): readonly StoredAlert[] {
+  return readAlerts(tables).recent.filter(({ unsentIds }) => unsentIds.length > 0);
+}
+
+/** Stores an alert, and queues it for sending. */
+export function evolveAlertIssued(tables: Tables, event: EventOf<"alertIssued">, context: EvolveContext): void {
+  addToCounter(tables, notificationCounter, 1);
+  const stored = {
+    number: readCounter(tables, notificationCounter),
+    datedAtMs: dateOf(context),
+    alert: must(event.alert, "the event has an alert"),
+    unsentIds: event.recipientIds,
+  };
+  const before = readAlerts(tables);
+  const recent = [...before.recent, stored].slice(-recentMax);
+  tables.set(alertsTable, [], { ...before, problems: event.problems, recent });
+  // If a gateway is still sending earlier alerts, another gateway must not send them too.
+  const [claimedAtMs = -Infinity] = recipientOf(tables, alertsQueueId).emailedAtMs;
+  changeRecipient(tables, alertsQueueId, { dueAtMs: Math.max(context.atMs, claimedAtMs + retrying.minMs) });
+}
+
+/** Queues the alerts again when a gateway claims them, so that they are not lost if that gateway fails. */
+export function noteAlertsClaimed(tables: Tables, atMs: number): void {
+  changeRecipient(tables, alertsQueueId, { emailedAtMs: [atMs], dueAtMs: atMs + retrying.minMs });
+}
+
+/** Records the deliveries, and queues another attempt if any alerts are still unsent. */
+export function evolveDeliveriesReported(
+  tables: Tables,
+  { deliveries, failure }: EventOf<"alertDeliveriesReported">,
+  { atMs }: EvolveContext,
+): void {
+  const before = readAlerts(tables);
+  const sent = new Set(deliveries.map(({ number, recipientId }) => `${number} ${recipientId}`));
+  const recent = before.recent.map((stored) => ({
+    ...stored,
+    unsentIds: stored.unsentIds.filter((id) => !sent.has(`${stored.number} ${id}`)),
+  }));
+  const failureCount = failure === "" ? 0 : before.failureCount + 1;
+  tables.set(alertsTable, [], { ...before, recent, failure, failureCount });
+  const delayMs = failure === "" ? 0 : backOffMs(retrying, before.failureCount);
+  const dueAtMs = listUnsentAlerts(tables).length > 0 ? atMs + delayMs : 0;
+  changeRecipient(tables, alertsQueueId, { emailedAtMs: [], dueAtMs });
+}

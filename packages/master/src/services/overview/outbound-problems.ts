@@ -1,0 +1,35 @@
+import { listWords } from "@holdfast/base";
+import { listSuspendedOutbound, readAlerts } from "@holdfast/domain/accounts";
+import { isCopy } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import type { Finding } from "./finding.ts";
+
+/** Reports a cluster that must not use its outside services, and alerts that could not be delivered. */
+export function* checkOutbound(tables: TableReader, machines: readonly Machine[]): Generator<Finding> {
+  const features = machines.flatMap(({ condition }) => condition?.gatewayFeatures ?? []);
+  const fromFlags = isCopy(tables) ? ["e-mail", "SMS"].filter((channel) => features.includes(channel)) : [];
+  const suspended = [...listSuspendedOutbound(tables), ...fromFlags];
+  if (suspended.length > 0 || isCopy(tables))
+    yield {
+      kind: "copy_unconfirmed",
+      severity: suspended.length > 0 ? "warning" : "notice",
+      title: "This cluster has not been confirmed as the original",
+      cause: `Its data was restored, moved or copied, so it has suspended ${suspended.length > 0 ? listWords(suspended) : "the outside services in its startup flags, such as certificate renewals"}.`,
+      action:
+        "If this is a test copy, do nothing. If the original no longer runs, and you still trust these services, run:",
+      command: "holdfast admin confirm-original",
+      helpPage: "administration/move-or-copy-a-server",
+    };
+  const { failure } = readAlerts(tables);
+  // A warning would cause another alert that cannot be delivered.
+  if (failure !== "")
+    yield {
+      kind: "alerts_failing",
+      severity: "notice",
+      title: "The last alert did not reach all its recipients",
+      cause: failure,
+      action: "Test the mail server and the alert URL on the Settings page.",
+      helpPage: "administration/set-up-alerts",
+    };
+}
