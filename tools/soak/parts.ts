@@ -108,6 +108,7 @@ function fixedParts(settings: SoakSettings): readonly Part[] {
     waiting("rewind", 8, networkTests("conformance/src/rewind/")),
     waiting("encryption", 8, networkTests("src/encryption/")),
     waiting("bit-rot", 12, chaos("--bit-rot", "--seed", seed)),
+    waiting("alerts", 14, chaos("--alerts", "--seed", seed)),
     waiting("month", 10, chaos("--month")),
     waiting("small-month", 4, chaos("--month", "--short")),
     exclusive("memory", 4, networkTests("small-memory.soak")),

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { describeResult, isFailure, runSweep, sweepTable } from "./bit-rot/run-sweep.ts";
 import { driverNames } from "./cluster/checked-cluster.ts";
+import { checkAlerts } from "./figures/alerts.ts";
 import { type FigureReport, figureTable } from "./figures/figure.ts";
 import { measureLeaderKills } from "./figures/leader-kills.ts";
 import { measureRepair } from "./figures/repair.ts";
@@ -29,6 +30,7 @@ npm run chaos -- --month --short         simulates four of those days, on machin
 npm run chaos -- --sync [--minutes 5] [--seed N] [--only kills|rewinds] [--lose-trash]
                two people sync while processes are killed, and then through restores, rollbacks and changing shares,
                with nextcloudcmd and owncloudcmd; --lose-trash must make it fail
+npm run chaos -- --alerts                checks that each lasting fault causes one e-mail and one all-clear
 npm run chaos -- --leader-kills 50 [--silent]
                measures how long writes pause when the leader is killed under load (--silent simulates a power cut)
 npm run chaos -- --rolling-restarts 3    restarts every process in turn under load, this many times
@@ -55,6 +57,7 @@ async function main(): Promise<number> {
       "rolling-restarts": { type: "string" },
       "upgrade-from": { type: "string" },
       repair: { type: "string" },
+      alerts: { type: "boolean", default: false },
       silent: { type: "boolean", default: false },
       declared: { type: "boolean", default: false },
       short: { type: "boolean", default: false },
@@ -74,6 +77,7 @@ async function main(): Promise<number> {
   }
   if (values.month) return runMonth(values.short ? "short" : "whole", report).then(() => 0);
   if (values["bit-rot"]) return sweep(new RegExp(values.cases), seed);
+  if (values.alerts) return finish(await checkAlerts(seed, report));
   const durationMs = Number(values.minutes) * 60_000;
   if (values.sync) {
     report(`seed ${seed}, ${values.minutes} minutes`);
