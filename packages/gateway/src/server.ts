@@ -197,9 +197,10 @@ function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, pa
   const deps = { ...gatewayDeps, ...parts, config, gatewayName: config.name, pageUrl: config.pageUrl };
   const alertUrl = new AlertUrl(deps);
   const alerts = new Alerts({ ...deps, alertUrl });
-  feed.listen((message) => alerts.onChange(message));
   const emails = new NotificationEmails({ ...deps, alerts });
-  feed.listen((message) => emails.onChange(message));
+  feed.listen((message) => {
+    for (const listener of [storedMailServer, alerts, emails]) listener.onChange(message);
+  });
   feed.start();
   const offsite = new Offsite(deps);
   const extractions = new Extractions(deps);

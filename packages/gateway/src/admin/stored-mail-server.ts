@@ -8,6 +8,7 @@ import {
   type GetMailServerResponse,
   type MailServer,
 } from "@holdfast/proto/master/v1/mail";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Random } from "@holdfast/runtime";
 import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
@@ -16,6 +17,13 @@ import type { SmtpSettings } from "../messages/smtp-transport.ts";
 
 /** Creates the transport for a mail server. */
 export type CreateMailTransport = (settings: SmtpSettings) => MessageTransport;
+
+/** Whether the mail server, the alert URL or their suspension may have changed. */
+export function changesChannels({ isReset, changes }: WatchResponse): boolean {
+  return (
+    isReset || changes.some(({ change }) => change.case === "personalList" && change.value.list === "alertChannels")
+  );
+}
 
 interface StoredMailServerDeps {
   readonly masters: Masters;
@@ -34,6 +42,8 @@ interface StoredMailServerDeps {
  */
 export class StoredMailServer {
   readonly #deps: StoredMailServerDeps;
+  /** Remembers that the cluster is the original, so that messages through the flags need no leader. */
+  #known = { isOriginal: false };
 
   constructor(deps: StoredMailServerDeps) {
     this.#deps = deps;
@@ -46,7 +56,14 @@ export class StoredMailServer {
 
   /** Returns whether the cluster is an unconfirmed copy, which must not use the outside services in its flags. */
   async isCopy(signal: AbortSignal): Promise<boolean> {
-    return (await this.#ask(signal)).isCopy;
+    const known = this.#known;
+    known.isOriginal ||= !(await this.#ask(signal)).isCopy;
+    return !known.isOriginal;
+  }
+
+  /** Handles a message from the change feed. */
+  onChange(message: WatchResponse): void {
+    if (changesChannels(message)) this.#known = { isOriginal: false };
   }
 
   #ask(signal: AbortSignal): Promise<GetMailServerResponse> {

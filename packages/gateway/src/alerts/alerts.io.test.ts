@@ -94,6 +94,7 @@ test("a backup from a clock that was ahead is restored as a copy, which sends no
   const edge = await start();
   const { api, world, settle, posts, subjects, problems, advanceDate, gateway, scope } = edge;
   await settle(api().setDestination({ name: "app", url: "https://app.example.org/", isNew: true }));
+  expect(await settle(gateway.messages.isSet("sms"))).toBe(true);
   await advanceDate(400 * dayMs);
   const restore = await backUp(edge);
   await advanceDate(-365 * dayMs);

@@ -23,6 +23,7 @@ import {
 } from "@holdfast/proto/master/v1/alerts";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { OnDemandWork } from "@holdfast/runtime";
+import { changesChannels } from "../admin/stored-mail-server.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
 import { errorKindOf, type Messages } from "../messages/messages.ts";
 import type { WebhookDeps } from "../webhooks/deps.ts";
@@ -74,10 +75,9 @@ export class Alerts {
   }
 
   /** Handles a message from the change feed. A changed account can wait for the next check, unless it is the first. */
-  onChange({ isReset, changes }: WatchResponse): void {
-    const hasNewChannels =
-      isReset || changes.some(({ change }) => change.case === "personalList" && change.value.list === "alertChannels");
-    if (!hasNewChannels && !changes.some(({ change }) => change.case === "account")) return;
+  onChange(message: WatchResponse): void {
+    const hasNewChannels = changesChannels(message);
+    if (!hasNewChannels && !message.changes.some(({ change }) => change.case === "account")) return;
     this.#changeCount++;
     if (hasNewChannels || !this.#channels?.administrators.length) this.#checks.wake();
   }
