@@ -100,7 +100,7 @@ function fixedParts(settings: SoakSettings): readonly Part[] {
     computing("long-forms", 25, longForms("--sim", "--defect")),
     waiting("long-io", 8, longForms("--io")),
     waiting("long-processes", 25, longForms("--process")),
-    waiting("alerts", 14, chaos("--alerts", "--seed", seed)),
+    waiting("alerts", 12, chaos("--alerts", "--seed", seed)),
     waiting("long-browser", 8, longForms("--browser")),
     waiting("clients", 12, networkTests("clients.soak")),
     waiting("s3", 6, networkTests("s3-kills.soak")),

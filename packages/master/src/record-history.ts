@@ -1,3 +1,4 @@
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { ServedService } from "@holdfast/rpc";
 import type { FleetProgress } from "./controllers/fleet-progress.ts";
 import type { RepairProgress } from "./controllers/repair/progress.ts";
@@ -45,7 +46,8 @@ export function recordHistory(
     isDiskLow: () => guard.isLow(),
     sample: async (signal) => {
       const view = await readOverviewInput({ ...core, ...deps, clusterStatus }, signal);
-      await alerts.observe(view, signal);
+      // An alert that could not be committed is planned again with the next sample.
+      await alerts.observe(view, signal).catch(ignoreHoldfastError);
       return takeSample({
         status: view.status,
         machineCount: view.machines.length,

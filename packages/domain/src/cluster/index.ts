@@ -115,7 +115,13 @@ export {
 export { admitByToken, type JoinProof, type NodeIntroduction } from "./nodes/decide-admission.ts";
 export { decideCertificate } from "./nodes/decide-certificate.ts";
 export { decideHousekeeping } from "./nodes/decide-settings.ts";
-export { decideIntroduction, decideNodesDown, decideNodesStopped, decideNodesUp } from "./nodes/decide.ts";
+export {
+  decideIntroduction,
+  decideNodesDown,
+  decideNodesStopped,
+  rebootingNodeIds,
+  decideNodesUp,
+} from "./nodes/decide.ts";
 export { drillsOf, drillTable, listDrills, type DrillRow } from "./nodes/drills.ts";
 export { explainFlapping, type FlapLimits } from "./nodes/flapping.ts";
 export { joinTokenState, listJoinTokens, outJoinTokenIds, type JoinTokenRow } from "./nodes/join-tokens.ts";
@@ -189,7 +195,7 @@ export {
 } from "./restore/decide.ts";
 export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore/state.ts";
 export { decideInitialise, etagSuffixFor, replicationMax } from "./setup/initialise.ts";
-export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs } from "./setup/recovery.ts";
+export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs, lastIssuedId } from "./setup/recovery.ts";
 export { readRetentionLimitDays } from "./setup/retention-limit.ts";
 export { describeRollback, isCertain, rollbackTable, type Rollback } from "./setup/rollback.ts";
 export { readTrashRetention, trashRetentionTable } from "./setup/trash-retention.ts";

@@ -55,7 +55,8 @@ export class StoredMailServer {
   }
 
   /** Returns whether the cluster is an unconfirmed copy, which must not use the outside services in its flags. */
-  async isCopy(signal: AbortSignal): Promise<boolean> {
+  async isCopy(signal: AbortSignal, atLeastIndex = 0n): Promise<boolean> {
+    if (atLeastIndex > 0n) return (await this.#ask(signal, atLeastIndex)).isCopy;
     const known = this.#known;
     known.isOriginal ||= !(await this.#ask(signal)).isCopy;
     return !known.isOriginal;
@@ -66,8 +67,8 @@ export class StoredMailServer {
     if (changesChannels(message)) this.#known = { isOriginal: false };
   }
 
-  #ask(signal: AbortSignal): Promise<GetMailServerResponse> {
-    return this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema), { signal });
+  #ask(signal: AbortSignal, atLeastIndex = 0n): Promise<GetMailServerResponse> {
+    return this.#deps.masters.queries.getMailServer(create(GetMailServerRequestSchema, { atLeastIndex }), { signal });
   }
 
   /**
@@ -103,10 +104,10 @@ export class StoredMailServer {
   }
 
   /** Returns a transport for the stored server, or undefined if there is none. Each message uses a new connection. */
-  async findTransport(signal: AbortSignal): Promise<SuspendableTransport | undefined> {
+  async findTransport(signal: AbortSignal, atLeastIndex = 0n): Promise<SuspendableTransport | undefined> {
     const { createMailTransport } = this.#deps;
     if (createMailTransport === undefined) return undefined;
-    const { server, isSuspended } = await this.#ask(signal);
+    const { server, isSuspended } = await this.#ask(signal, atLeastIndex);
     if (server === undefined) return undefined;
     return {
       isSuspended,

@@ -1,4 +1,6 @@
+import { create } from "@bufbuild/protobuf";
 import { dayMs, HoldfastError, minuteMs, must } from "@holdfast/base";
+import { AnnounceStopRequestSchema, MachineService, ReportRequestSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, test } from "vitest";
 import type { Message } from "../messages/messages.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -77,6 +79,23 @@ test("another gateway sends the alert if the first one dies while it is sending"
   addGateway();
   await world.runFor(1.5 * minuteMs);
   expect(subjects()).toEqual([alert]);
+});
+
+test("a machine that was stopped cleanly has ten minutes to return", async () => {
+  const { world, cluster, process, settle, node, subjects, advanceDate } = await start();
+  const machines = cluster.network.forProcess(process).client(MachineService, "master-1:7000");
+  const secret = "1".repeat(64);
+  const report = { secret, credential: cluster.shape.joinSecret ?? "", name: "attic", host: "node-1" };
+  await settle(
+    machines.report(create(ReportRequestSchema, { ...report, nodeUuids: [node.running?.node().nodeUuid ?? ""] })),
+  );
+  node.kill();
+  await settle(machines.announceStop(create(AnnounceStopRequestSchema, { secret })));
+  await world.runFor(3 * minuteMs);
+  expect(subjects()).toEqual([]);
+  await advanceDate(7 * minuteMs);
+  await world.runFor(0.5 * minuteMs);
+  expect(subjects()).toEqual(["[Holdfast] Warning: attic is offline"]);
 });
 
 test("a gateway without a leader sends its own alert and all-clear", async () => {

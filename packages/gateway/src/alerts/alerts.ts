@@ -60,7 +60,7 @@ export class Alerts {
   readonly #deps: AlertsDeps;
   readonly #checks: OnDemandWork;
   #contact: Contact = { isLost: false, sinceMs: 0, isAlerted: false, returnCount: 0 };
-  /** The channels that the leader last reported. */
+  /** The channels that a master last reported. */
   #channels: Channels | undefined;
   #changeCount = 0;
   /** The value of `#changeCount` when `#channels` was read. */
@@ -103,12 +103,15 @@ export class Alerts {
     }
   }
 
-  async #readChannels(request: { readonly withAdministrators: boolean }): Promise<Channels> {
+  async #readChannels(request: {
+    readonly withAdministrators: boolean;
+    readonly atLeastIndex?: bigint;
+  }): Promise<Channels> {
     const { masters, messages, encryptor, signal } = this.#deps;
     const answer = await masters.queries.getAlerts(create(GetAlertsRequestSchema, request), { signal });
     // This loads the keys that decrypt the URL and the mail server's password.
     await encryptor.isCurrent(answer.sealedUrl, signal).catch(ignoringPrecondition("NoUsableKey"));
-    return { ...answer, sendEmail: await messages.prepare("email") };
+    return { ...answer, sendEmail: await messages.prepare("email", request.atLeastIndex) };
   }
 
   async #check(): Promise<number> {
@@ -116,6 +119,11 @@ export class Alerts {
     const asked = masters.queries.getAlerts(create(GetAlertsRequestSchema), { signal, timeoutMs: checkTimeoutMs });
     const isLost = (await asked.catch(ignoreHoldfastError)) === undefined;
     if (!isLost) await this.#refreshChannels().catch(ignoreHoldfastError);
+    // After a power cut, the only master that has returned may be out of date, but it knows whom to alert.
+    else
+      this.#channels ??= await this.#readChannels({ withAdministrators: true, atLeastIndex: 1n }).catch(
+        ignoreHoldfastError,
+      );
     const channels = this.#channels;
     if (channels === undefined || signal.aborted) return checkIntervalMs;
     const wasAlerted = this.#contact.isAlerted;

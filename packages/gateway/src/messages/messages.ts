@@ -61,8 +61,11 @@ export interface Messages {
    * configured or is suspended. Errors: unavailable, precondition.
    */
   sendNow(message: Message): Promise<"sent" | "kept">;
-  /** Returns a `sendNow` that keeps a channel's present settings, so that it also works without a leader. */
-  prepare(channel: ContactChannel): Promise<Messages["sendNow"]>;
+  /**
+   * Returns a `sendNow` that keeps a channel's present settings, so that it also works without a leader. With
+   * `atLeastIndex`, the settings may come from any master that has applied that log index.
+   */
+  prepare(channel: ContactChannel, atLeastIndex?: bigint): Promise<Messages["sendNow"]>;
   /** Whether the gateway was started with `--smtp-host`, which takes precedence over the stored mail server. */
   readonly hasMailFlags: boolean;
   /** Returns whether a channel is configured and not suspended. Otherwise, its messages are kept in the outbox. */
@@ -76,8 +79,8 @@ export interface MessagesDeps {
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
   /** Used for e-mail if no startup flags configure a mail server. */
   readonly storedMailServer?: {
-    findTransport(signal: AbortSignal): Promise<SuspendableTransport | undefined>;
-    isCopy(signal: AbortSignal): Promise<boolean>;
+    findTransport(signal: AbortSignal, atLeastIndex?: bigint): Promise<SuspendableTransport | undefined>;
+    isCopy(signal: AbortSignal, atLeastIndex?: bigint): Promise<boolean>;
   };
   /** Adds the organisation's name and logo to a message. */
   readonly addBranding?: (message: Message) => Promise<Message>;
@@ -107,7 +110,8 @@ export function createMessages(deps: MessagesDeps): Messages {
   const turns = { email: newTurns(), sms: newTurns() };
 
   const findTransport = (channel: ContactChannel) => transportOf(deps, channel, stopping.signal);
-  const prepare: Messages["prepare"] = async (channel) => sendingThrough(deps, await findTransport(channel));
+  const prepare: Messages["prepare"] = async (channel, atLeastIndex) =>
+    sendingThrough(deps, await transportOf(deps, channel, stopping.signal, atLeastIndex));
   const sendNow: Messages["sendNow"] = async (message) => (await prepare(message.channel))(message);
   const deliver = async (message: Message, client: ClientId, signal: AbortSignal): Promise<void> => {
     const send = () => (signal.aborted ? Promise.reject(dropped()) : sendNow(message));
@@ -171,10 +175,15 @@ async function transportOf(
   { transports, storedMailServer }: MessagesDeps,
   channel: ContactChannel,
   signal: AbortSignal,
+  atLeastIndex?: bigint,
 ): Promise<SuspendableTransport | undefined> {
   const fromFlags = transports[channel];
-  if (fromFlags === undefined) return channel === "email" ? storedMailServer?.findTransport(signal) : undefined;
-  return { send: (message) => fromFlags.send(message), isSuspended: (await storedMailServer?.isCopy(signal)) === true };
+  if (fromFlags === undefined)
+    return channel === "email" ? storedMailServer?.findTransport(signal, atLeastIndex) : undefined;
+  return {
+    send: (message) => fromFlags.send(message),
+    isSuspended: (await storedMailServer?.isCopy(signal, atLeastIndex)) === true,
+  };
 }
 
 function sendingThrough(

@@ -4,14 +4,14 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 
 /** Creates a self-signed certificate with openssl. */
-export async function certificateFor(host: string): Promise<{ key: string; cert: string }> {
+export async function certificateFor(host: string, days = 2): Promise<{ key: string; cert: string }> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-mail-"));
   const [keyFile, certificateFile] = [path.join(folder, "key.pem"), path.join(folder, "cert.pem")];
   const names = ["-subj", `/CN=${host}`, "-addext", `subjectAltName=DNS:${host}`];
   const files = ["-keyout", keyFile, "-out", certificateFile];
   execFileSync(
     "/usr/bin/openssl",
-    ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", ...names, ...files],
+    ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", String(days), ...names, ...files],
     { stdio: "ignore" },
   );
   const [key, cert] = [await readFile(keyFile, "utf8"), await readFile(certificateFile, "utf8")];

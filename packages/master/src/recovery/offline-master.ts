@@ -1,7 +1,7 @@
 /** The steps that a recovery and a restore share. Both work on the folder of a master that is not running. */
 import { HoldfastError, hourMs, taskActors, type SuspensionReason } from "@holdfast/base";
 import { encodeBatch } from "@holdfast/domain";
-import { recoveryPosition, timeOriginMs } from "@holdfast/domain/cluster";
+import { lastIssuedId, recoveryPosition, timeOriginMs } from "@holdfast/domain/cluster";
 import type { DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { LogIndex, PeerId, RaftPorts, Survivor, Term } from "@holdfast/raft";
@@ -85,7 +85,8 @@ export async function leadAlone(
   await survivor.applyAll();
   const verdict = start.judge(readerOf(state.store));
   const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
-  const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
+  const knownIndex = Math.max(appliedIndex, lastIssuedId(readerOf(state.store)));
+  const { index, term } = recoveryPosition({ index: knownIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
   const data = encodeBatch({
     requestId: "",
     actor: taskActors.recovery,

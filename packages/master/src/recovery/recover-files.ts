@@ -1,7 +1,7 @@
 import { taskActors, type RecoveredCounts, type SuspensionReason } from "@holdfast/base";
 import { encodeBatch } from "@holdfast/domain";
 import type { LogPosition } from "@holdfast/domain/accounts";
-import { listMachines, recoveryPosition, type MachineRow } from "@holdfast/domain/cluster";
+import { lastIssuedId, listMachines, recoveryPosition, type MachineRow } from "@holdfast/domain/cluster";
 import { clusterUsageOf, eventsToReach, newestFeatureLevel, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { entryTable } from "@holdfast/domain/tree";
@@ -124,7 +124,8 @@ export async function recoverFiles(
  * has an effect.
  */
 function stepRunner(state: State, nowMs: number) {
-  const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
+  const index = Math.max(state.machine.appliedIndex(), lastIssuedId(readerOf(state.store)));
+  const idFloor = recoveryPosition({ term: 0, index }, nowMs).index;
   // The backup may have been made before an upgrade and the recovery records written after it, so the feature level is
   // raised first.
   const opening: DomainEvent[] = [

@@ -35,8 +35,8 @@ export interface JoinServiceOptions {
 }
 
 /**
- * Creates the service that issues certificates. Only the leader issues certificates, because the leader knows which
- * join tokens are valid and which nodes have been removed.
+ * Creates the service that issues certificates. Only the leader knows which join tokens are valid and which nodes have
+ * been removed. Other masters serve only a gateway with the join secret, so that it can alert if there is no leader.
  */
 export function createJoinService(options: JoinServiceOptions): ServedService {
   const { clusterId, issuer, store, leadership, joinGate, clock, logger } = options;
@@ -44,7 +44,7 @@ export function createJoinService(options: JoinServiceOptions): ServedService {
   return serve(JoinService, {
     issueCertificate: async ({ role, id, publicKey, proof, credential }, { caller }) => {
       if (issuer === undefined) throw new HoldfastError("precondition", noIssuerMessage);
-      requireLeader(leadership);
+      if (role !== "gateway" || !joinGate(credential).isAdmitted) requireLeader(leadership);
       const atMs = Math.floor(clock.wallMs());
       const decided = decideCertificate(readerOf(store), { role, id, caller }, { proof: joinGate(credential), atMs });
       if (!decided.ok) {

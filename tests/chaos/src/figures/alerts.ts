@@ -32,14 +32,16 @@ function lastingFaults(cluster: ChaosCluster, session: EdgeSession): readonly La
       inject: () => cluster.kill("node-1"),
       async meanwhile() {
         await rollingRestart(cluster, [(await leaderOf(session)) ?? "master-1"]);
-        await delay(duplicateMsMax);
       },
     },
     { what: "a clock is wrong", subject: /clock/, inject: () => cluster.setClockOffset("node-2", 10 * minuteMs) },
     {
-      what: "two masters and a gateway die",
+      what: "only one master and one gateway return after a power cut",
       subject: /cannot reach a leader/,
-      inject: () => Promise.all(["master-2", "master-3", "gateway-2"].map((name) => cluster.kill(name))),
+      async inject() {
+        await cluster.killEverything();
+        await Promise.all(["master-1", "gateway-1"].map((name) => cluster.startProcess(name)));
+      },
     },
   ];
 }

@@ -78,6 +78,7 @@ test.for(destinationKinds)(
 
     // The restored cluster takes over the backup, and then needs no further attention.
     const confirmed = commandsOf(await signIn(restoredAda.origin), folder);
+    await confirmed("admin", "confirm-original", "--yes");
     for (const action of ["resume", "run"]) await confirmed("admin", "offsite", action, "away");
     const { problems } = await untilShown(restoredAda, "a healthy cluster", (overview) => isComplete(names, overview));
     expect(

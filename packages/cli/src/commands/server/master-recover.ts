@@ -3,6 +3,7 @@ import { readdir } from "node:fs/promises";
 import path from "node:path";
 import {
   adviceText,
+  copyAdvice,
   describeSuspension,
   HoldfastError,
   masterFolderPattern,
@@ -63,6 +64,7 @@ export const masterRecover = defineCommand({
     );
     const advice = recovered.suspension && describeSuspension(recovered.suspension);
     if (advice !== undefined) output.line(withOwnCommands(adviceText(advice)));
+    output.line(withOwnCommands(copyAdvice));
   },
 });
 

@@ -1,4 +1,4 @@
-import { ok } from "@holdfast/base";
+import { minuteMs, ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { decided, notInitialised, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
@@ -73,11 +73,21 @@ export function decideNodesDown(
     }));
 }
 
+const stoppedReason = "its machine was stopped";
+const rebootMsMax = 10 * minuteMs;
+
+/** Returns the nodes whose machine announced an orderly stop so shortly before the leader time that it may be rebooting. */
+export function rebootingNodeIds(tables: TableReader, atMs: number): readonly number[] {
+  return listNodes(tables)
+    .filter(({ downReason, changedAtMs }) => downReason === stoppedReason && atMs - changedAtMs < rebootMsMax)
+    .map(({ nodeId }) => nodeId);
+}
+
 /** Returns `nodeDown` events for the nodes of a machine that has announced an orderly stop. */
 export function decideNodesStopped(tables: TableReader, nodeIds: readonly number[], atMs: number): DomainEvent[] {
   const stopped = listNodes(tables)
     .filter(({ nodeId }) => nodeIds.includes(nodeId))
-    .map(({ nodeId }) => ({ nodeId, reason: "its machine was stopped" }));
+    .map(({ nodeId }) => ({ nodeId, reason: stoppedReason }));
   return decideNodesDown(tables, stopped, atMs).map((event) => ({ ...event, isStopped: true }));
 }
 

@@ -26,14 +26,14 @@ test("an unknown node is let in by its certificate only in the week after a reco
   expect(introduce(true, nowMs + 8 * dayMs)).toMatchObject(denied);
 });
 
-test("restores skip the ids that were issued after a recovery whose clock was ahead", () => {
-  const ahead = recoveryPosition({ term: 3, index: 50 }, nowMs + 365 * dayMs);
-  const [first, second] = [recoveryPosition(ahead, nowMs), recoveryPosition(ahead, nowMs + dayMs)];
+test.each([120_000, 365 * dayMs])("two restores reuse no ids of a recovery whose clock was %d ms ahead", (aheadMs) => {
+  const ahead = recoveryPosition({ term: 3, index: 50 }, nowMs + aheadMs);
+  const [first, second] = [recoveryPosition(ahead, nowMs), recoveryPosition(ahead, nowMs + 60_000)];
   for (const [earlier, later] of [
     [ahead, first],
     [first, second],
   ] as const) {
-    expect(later.index - earlier.index).toBeGreaterThan(1e9);
-    expect(later.term - earlier.term).toBeGreaterThan(10_000);
+    expect(later.index - earlier.index).toBeGreaterThan(1e6);
+    expect(later.term).toBeGreaterThan(earlier.term);
   }
 });

@@ -1,4 +1,4 @@
-import { dayMs, hourMs } from "@holdfast/base";
+import { dayMs, secondMs } from "@holdfast/base";
 import { endGrant } from "../chunks/evolve.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { idFloorCounter, nextId, noteId, readCounter, setCounter } from "../../kernel/state.ts";
@@ -24,8 +24,8 @@ export function recoveryPosition(
   nowMs: number,
 ): { readonly term: number; readonly index: number } {
   const ageMs = Math.floor(nowMs - timeOriginMs);
-  // An earlier recovery ran while the clock was ahead, so the lost masters issued the numbers just above the known ones.
-  if (ageMs > 0 && known.index > (ageMs + hourMs) * entriesPerMs)
+  // This clock is behind that of an earlier recovery, and the lost masters issued the numbers just above the known ones.
+  if (ageMs > 0 && known.index > (ageMs + secondMs) * entriesPerMs)
     return { term: known.term + Math.ceil(ageMs / 1000), index: known.index + ageMs * entriesPerMs };
   return {
     term: Math.max(known.term + 1, Math.floor(ageMs / 1000)),
@@ -38,8 +38,12 @@ export function recoveryPosition(
  * higher than every entry, version, user and chunk id so far.
  */
 export function nextIdFloor(tables: TableReader, nowMs: number): number {
-  const lastId = Math.max(...skippedIdKinds.map((kind) => nextId(tables, kind) - 1));
-  return recoveryPosition({ term: 0, index: lastId }, nowMs).index;
+  return recoveryPosition({ term: 0, index: lastIssuedId(tables) }, nowMs).index;
+}
+
+/** Returns the highest id that a recovery must skip. After a rollback, it is far higher than the log index. */
+export function lastIssuedId(tables: TableReader): number {
+  return Math.max(...skippedIdKinds.map((kind) => nextId(tables, kind) - 1));
 }
 
 /**

@@ -1,5 +1,6 @@
 import { alertUrlRecipientId, secondMs } from "@holdfast/base";
 import { alertUrlTable, findAdministrators, readAlerts } from "@holdfast/domain/accounts";
+import { rebootingNodeIds } from "@holdfast/domain/cluster";
 import { readerOf } from "@holdfast/domain/store";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
@@ -39,7 +40,7 @@ export class AlertMonitor {
     const tables = readerOf(store);
     const nowMs = clock.monotonicMs();
     const { problems } = readAlerts(tables);
-    const health = healthOf(view, nowMs - this.#startedAtMs);
+    const health = healthOf(view, nowMs - this.#startedAtMs, rebootingNodeIds(tables, clock.wallMs()));
     const elapsedMs = nowMs - this.#observedAtMs;
     this.#observedAtMs = nowMs;
     this.#timings = elapsedMs > gapMsMax ? new Map() : advanceTimings(this.#timings, health, problems, elapsedMs);
@@ -57,13 +58,17 @@ export class AlertMonitor {
   }
 }
 
-function healthOf(view: OverviewInput, uptimeMs: number): Health {
+function healthOf(view: OverviewInput, uptimeMs: number, rebootingIds: readonly number[]): Health {
   const { status, machines, nowMs } = view;
   const deadNodes = status.nodes.filter(({ liveness }) => liveness === Liveness.DEAD);
-  const maintainedNodes = deadNodes.filter(({ intent }) => intent === Intent.MAINTENANCE);
+  const maintainedNodes = deadNodes.filter(
+    ({ intent, nodeId }) => intent === Intent.MAINTENANCE || rebootingIds.includes(nodeId),
+  );
   const maintainedIds = new Set(maintainedNodes.map(({ nodeId }) => nodeId));
   const maintainedMachines = machines.filter(
-    ({ nodeIds }) => nodeIds.length > 0 && nodeIds.every((nodeId) => maintainedIds.has(nodeId)),
+    ({ nodeIds }) =>
+      nodeIds.some((nodeId) => rebootingIds.includes(nodeId)) ||
+      (nodeIds.length > 0 && nodeIds.every((nodeId) => maintainedIds.has(nodeId))),
   );
   const silent = [
     ...machines.filter(isOffline),

@@ -15,7 +15,7 @@ export interface Health {
   readonly problems: readonly HealthProblem[];
   /** The machines, masters and nodes that do not report, so that their other problems are unknown. */
   readonly silentNames: readonly string[];
-  /** The machines and nodes that are offline for planned maintenance. */
+  /** The machines and nodes that are offline for maintenance or a planned reboot. */
   readonly maintainedNames: readonly string[];
 }
 
