@@ -77,6 +77,7 @@ export class ScaleNode {
   #added: Replica[] = [];
   #trimmed: Replica[] = [];
   #corrupt: Replica[] = [];
+  readonly #finishedCheckIds: string[] = [];
   #listed: { readonly bucket: number; readonly chunks: Replica[] }[] = [];
   #sequence = 0;
   /** A counter that increases each time the node starts, so that events from an earlier run can be ignored. */
@@ -154,6 +155,7 @@ export class ScaleNode {
   #obey({ order: command }: HeartbeatResponse): void {
     const { counts, chunkIdsIn } = this.#shared;
     if (command.case === "refused") counts.refused += 1;
+    if (command.case === "checkFiles") this.#finishedCheckIds.push(command.value.checkId);
     if (command.case === "replicate") {
       const chunkId = Number(command.value.chunkId);
       const run = this.#run;
@@ -243,6 +245,7 @@ export class ScaleNode {
       trimmed: this.#trimmed,
       corrupt: this.#corrupt,
       listed: this.#listed,
+      finishedCheckIds: this.#finishedCheckIds.splice(0),
     });
     this.#added = [];
     this.#trimmed = [];

@@ -149,7 +149,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
   const { config, ports, store, copySets, stateMachine, raft } = core;
   const { timers, random, logger } = ports;
   const { clusterClock, clock, preset, leadership, machines, submitter, gate, staging, revocations } = common;
-  const { joinGate, fleet, sendCommand, feed, progress, fleetProgress, clocks, guard, views } = parts;
+  const { joinGate, fleet, sendCommand, feed, progress, fleetProgress, guard, views } = parts;
   const { history, service: historyService } = recordHistory(core, {
     ...common,
     ...views,
@@ -172,10 +172,10 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
   };
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace, leaderTerm }),
-    ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
+    ...createQueryServices(core, { ...common, ...views, ...parts, history, listings }),
     createWatchService(feed),
     createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),
-    createFsckService({ store, copySets, search, machines, submitter, leadership, gate, timers }),
+    createFsckService({ ...common, store, copySets, search, fleet, timers }),
     createBackupService(backups),
     createOffsiteJobService({ ...common, backups, store, timers }),
     createClusterRestoreService({ ...common, store }),

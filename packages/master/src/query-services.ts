@@ -24,6 +24,7 @@ import { masterToWire } from "./wire/master.ts";
 /** Objects that the query services need. */
 interface QueryDeps extends Omit<Common, "submitter"> {
   readonly clocks: ClockComparison;
+  readonly fleet: MasterDeps["fleet"];
   readonly progress: RepairProgress;
   readonly fleetProgress: FleetProgress;
   readonly history: History;
@@ -114,6 +115,8 @@ export function createQueryServices(core: Core, deps: QueryDeps & MasterViews): 
       ...core,
       ...deps,
       progress: deps.fleetProgress,
+      timers: core.ports.timers,
+      random: core.ports.random,
       repair: () => deps.progress.get(),
       copyBytesPerSecond: () => deps.progress.copyRate().expectedBytesPerSecond,
       pause: () => core.ports.timers.sleep(0),

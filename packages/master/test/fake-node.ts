@@ -47,6 +47,7 @@ export class FakeNode {
   address: string;
   clusterId = "";
   readonly #masters: SimMasters;
+  readonly #finishedCheckIds: string[] = [];
   readonly #fetching = new Set<number>();
   #process: SimProcess | undefined;
   #abort = new AbortController();
@@ -114,6 +115,10 @@ export class FakeNode {
       this.listedBucketCount += command.value.buckets.length;
       report(command.value.buckets);
     }
+    if (command.case === "checkFiles") {
+      this.#finishedCheckIds.push(command.value.checkId);
+      report();
+    }
     if (command.case === "drills" && this.obeysDrills) this.drills = command.value.drills;
     if (command.case === "replicate") this.#fetch(command.value);
     if (command.case === "trim" && this.obeysTrims) {
@@ -179,6 +184,7 @@ export class FakeNode {
       chunkCount: BigInt(replicas.length),
       ...capacity,
       added: added.map(wire),
+      finishedCheckIds: this.#finishedCheckIds.splice(0),
       corrupt: corrupt.map(wire),
       trimmed: trimmed.map(wire),
       bucketDigests: options.withDigests

@@ -104,3 +104,12 @@ export function statusOfListing(before: GetFsckStatusResponse, after: GetFsckSta
   const awayById = new Map([...before.awayNodes, ...after.awayNodes].map((node) => [node.nodeId, node]));
   return { ...before, awayNodes: [...awayById.values()], orphansKeptReason: after.orphansKeptReason };
 }
+
+/** Returns sentences about lost replica files and reduced redundancy, or none if there is nothing to report. */
+export function describeRedundancy({ nodesWithLostFiles, reducedChunkCount }: GetFsckStatusResponse): string[] {
+  const chunksHave = reducedChunkCount === 1n ? "1 chunk has" : `${reducedChunkCount} chunks have`;
+  return [
+    ...(nodesWithLostFiles.length > 0 ? [`Replica files have disappeared from ${nodesWithLostFiles.join(", ")}.`] : []),
+    ...(reducedChunkCount > 0n ? [`${chunksHave} reduced redundancy.`] : []),
+  ];
+}

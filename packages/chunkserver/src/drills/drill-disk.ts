@@ -17,6 +17,7 @@ export function createDrillDisk(disk: Disk, timers: Timers, delayMs: () => numbe
     makeDirectory: (path) => delayed(() => disk.makeDirectory(path)),
     list: (path) => delayed(() => disk.list(path)),
     stat: (path) => delayed(() => disk.stat(path)),
+    checkWritable: (path) => delayed(() => disk.checkWritable(path)),
     syncDirectory: (path) => delayed(() => disk.syncDirectory(path)),
     space: (path) => delayed(() => disk.space(path)),
     lockDirectory: (path) => disk.lockDirectory(path),

@@ -30,7 +30,7 @@ describe("DeltaLog", () => {
     log.added(chunk(2));
     log.trimmed(chunk(2));
     log.confirm(1);
-    expect(log.take(2)).toEqual({ added: [], stillHeld: [], trimmed: [chunk(2)], corrupt: [chunk(1)] });
+    expect(log.take(2)).toEqual({ added: [], missing: [], stillHeld: [], trimmed: [chunk(2)], corrupt: [chunk(1)] });
   });
 
   it("reports a replica as added again when it was written or verified anew", () => {

@@ -1,7 +1,7 @@
 import { chunkFileName } from "../store/chunk-paths.ts";
 import type { HeldChunk, InventoryListener } from "../store/chunk-store.ts";
 
-export type DeltaKind = "added" | "trimmed" | "corrupt";
+export type DeltaKind = "added" | "trimmed" | "corrupt" | "missing";
 
 export interface Deltas {
   readonly added: readonly HeldChunk[];
@@ -12,6 +12,7 @@ export interface Deltas {
   readonly stillHeld: readonly HeldChunk[];
   readonly trimmed: readonly HeldChunk[];
   readonly corrupt: readonly HeldChunk[];
+  readonly missing: readonly HeldChunk[];
 }
 
 interface Delta {
@@ -44,6 +45,12 @@ export class DeltaLog implements InventoryListener {
     return this.#deltas.size;
   }
 
+  /** Whether every change has been sent on the current stream. */
+  get isSent(): boolean {
+    for (const { sentSequence } of this.#deltas.values()) if (sentSequence === undefined) return false;
+    return true;
+  }
+
   added(chunk: HeldChunk): void {
     this.#note("added", chunk);
   }
@@ -56,6 +63,10 @@ export class DeltaLog implements InventoryListener {
     this.#note("corrupt", chunk);
   }
 
+  missing(chunk: HeldChunk): void {
+    this.#note("missing", chunk);
+  }
+
   /** Marks all changes as unsent, because a new leader may not have received them. */
   startStream(): void {
     for (const delta of this.#deltas.values()) {
@@ -66,7 +77,13 @@ export class DeltaLog implements InventoryListener {
 
   /** Returns the changes that were not yet sent on this stream and marks them as sent with report `sequence`. */
   take(sequence: number): Deltas {
-    const taken: Record<keyof Deltas, HeldChunk[]> = { added: [], stillHeld: [], trimmed: [], corrupt: [] };
+    const taken: Record<keyof Deltas, HeldChunk[]> = {
+      added: [],
+      stillHeld: [],
+      trimmed: [],
+      corrupt: [],
+      missing: [],
+    };
     let takenCount = 0;
     for (const delta of this.#deltas.values()) {
       if (delta.sentSequence !== undefined) continue;

@@ -1,6 +1,6 @@
 import { errorMessageOf, safeInteger } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/nodes";
+import type { CheckFiles, ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/nodes";
 import { Semaphore } from "@holdfast/runtime";
 import { drillCommandFromWire } from "../drills/drill-command.ts";
 import type { Drills } from "../drills/drills.ts";
@@ -10,6 +10,7 @@ import type { Replicator } from "../replicate/replicator.ts";
 import { replicateCommandFromWire } from "../replicate/replicate-command.ts";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
+import type { ReportStream } from "./report-stream.ts";
 import type { ReportSender } from "./report.ts";
 
 /** The number of trims that run concurrently. */
@@ -78,6 +79,16 @@ export class LeaderCommands {
       else logger.warn("chunkserver.fetch_refused", { nodeId, term: commandTerm, highestTerm: term.term });
     } catch (error) {
       logger.warn("chunkserver.fetch_refused", { reason: errorMessageOf(error) });
+    }
+  }
+
+  /** Checks the files on the disks, and answers on the stream unless the check fails. Never rejects. */
+  async checkFiles({ checkId, isFull }: CheckFiles, stream: Pick<ReportStream, "noteChecked">): Promise<void> {
+    try {
+      await this.#options.store.checkFiles(isFull ? "full" : "quick");
+      stream.noteChecked(checkId);
+    } catch (error) {
+      this.#options.logger.warn("chunkserver.file_check_failed", { reason: errorMessageOf(error) });
     }
   }
 

@@ -54,6 +54,7 @@ export class ReportStream {
   readonly requests = new AsyncQueue<HeartbeatRequest>();
   readonly #options: ReportStreamOptions;
   readonly #bucketsToList = new Set<number>();
+  readonly #finishedCheckIds: string[] = [];
   #reportCount = 0;
   #intervalTimer: Timer | undefined;
   #changeTimer: Timer | undefined;
@@ -100,6 +101,12 @@ export class ReportStream {
     this.reportSoon();
   }
 
+  /** Tells the leader that a file check has finished, as soon as everything that it found has been reported. */
+  noteChecked(checkId: string): void {
+    this.#finishedCheckIds.push(checkId);
+    this.reportSoon();
+  }
+
   /** Sends a report after `changeDelayMs`, so that several changes share it. */
   reportSoon(): void {
     if (this.requests.isClosed) return;
@@ -135,7 +142,8 @@ export class ReportStream {
       wrongSha256: replicator.wrongSha256,
       scrub: this.#options.scrubber.progress(),
     };
-    this.requests.push(reportToWire({ ...info, sequence, digests, listed }));
+    const finishedCheckIds = this.#finishedCheckIds.length > 0 && deltas.isSent ? this.#finishedCheckIds.splice(0) : [];
+    this.requests.push(reportToWire({ ...info, sequence, digests, listed, finishedCheckIds }));
     if (this.#bucketsToList.size > 0) this.reportSoon();
   }
 }

@@ -47,6 +47,7 @@ export interface ReportInfo {
   readonly wrongSha256: WrongSha256 | undefined;
   readonly drillIds: readonly number[];
   readonly scrub: ScrubProgress;
+  readonly finishedCheckIds: readonly string[];
   /** Digests of all 256 buckets, or empty in reports that carry none. */
   readonly digests: readonly number[];
   readonly listed: readonly { readonly bucket: number; readonly chunks: readonly HeldChunk[] }[];
@@ -76,6 +77,8 @@ export function reportToWire(info: ReportInfo): HeartbeatRequest {
     stillHeld: deltas.stillHeld.map(heldChunkToWire),
     trimmed: deltas.trimmed.map(heldChunkToWire),
     corrupt: deltas.corrupt.map(heldChunkToWire),
+    missing: deltas.missing.map(heldChunkToWire),
+    finishedCheckIds: [...info.finishedCheckIds],
     latency: latencyToWire(info.latency),
     activeFetchCount: info.fetches.length,
     fetches: info.fetches.map(({ chunkId, fetchedBytes }) => ({ chunkId: BigInt(chunkId), fetchedBytes })),
@@ -102,6 +105,8 @@ function diskToWire(disk: DiskStatus): Disk {
     usedBytes: BigInt(disk.usedBytes),
     waitingBytes: BigInt(disk.waitingBytes),
     freeBytes: BigInt(disk.freeBytes),
+    lostFileCount: BigInt(disk.lostFileCount),
+    lostFileAtMs: BigInt(disk.lostFileAtMs),
   });
 }
 

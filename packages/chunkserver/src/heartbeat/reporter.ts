@@ -163,6 +163,9 @@ export class Reporter {
       case "scrub":
         this.#options.scrubber.requestPass();
         return undefined;
+      case "checkFiles":
+        void this.#commands.checkFiles(command.value, stream);
+        return undefined;
       case "masters":
         await this.#commands.masters(command.value.addresses);
         return undefined;

@@ -1,5 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 import type {
+  CheckDepth,
   CheckedInfo,
   ChunkKey,
   ChunkRange,
@@ -8,6 +9,7 @@ import type {
   HeldChunk,
   NewChunk,
   LocatedChunk,
+  RecordedChecksums,
   StoreStatus,
 } from "../store/chunk-store.ts";
 import type { LatencyMeter } from "./latency-meter.ts";
@@ -110,8 +112,12 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.has(key);
   }
 
-  verify(key: ChunkKey, crc32?: number): Promise<boolean> {
-    return this.#meter.whileBusy(() => this.#store.verify(key, crc32));
+  verify(key: ChunkKey, recorded?: RecordedChecksums): Promise<boolean> {
+    return this.#meter.whileBusy(() => this.#store.verify(key, recorded));
+  }
+
+  checkFiles(depth: CheckDepth): Promise<void> {
+    return this.#store.checkFiles(depth);
   }
 
   trim(key: ChunkKey, term: number, skipsTrash?: boolean): Promise<void> {

@@ -136,20 +136,23 @@ describe("a command to fetch a replica", () => {
       );
     }));
 
-  test("for a replica that exists with other bytes neither replaces nor confirms it", () =>
-    inFleet(2, async (fleet, nodes) => {
-      const [first, second] = [...nodes] as [NodeInWorld, NodeInWorld];
+  test.each([
+    ["other bytes", { bytes: bytes.map((byte) => byte ^ 1) }],
+    ["a wrong SHA-256 in its footer", { bytes, sha256: sha256Of(bytes.subarray(1)) }],
+  ])("for a replica that exists with %s moves it to quarantine, and fetches the right one", (_, stored) =>
+    inFleet(3, async (fleet, nodes) => {
+      const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first] });
-      await sendChunk(fleet.client, { chunkId: 7, bytes: bytes.map((byte) => byte ^ 1), nodes: [second] });
-      await fleet.sleep(20_000);
-      const before = fleet.leader.reportsOf(second.name).length;
+      await sendChunk(fleet.client, { chunkId: 7, ...stored, nodes: [second] });
+      await fleet.until(() => addedBy(fleet, second).length === 1);
       sendCommand(fleet, second, { sources: [first] });
-      await fleet.sleep(5000);
-      const later = fleet.leader.reportsOf(second.name).slice(before);
-      expect(later.length).toBeGreaterThan(0);
-      expect(later.flatMap(({ added }) => added)).toEqual([]);
+      await fleet.until(() => addedBy(fleet, second).length === 2);
+      expect(await second.process.disk.list("/data/quarantine")).toHaveLength(1);
+      sendCommand(fleet, third, { sources: [second] });
+      await fleet.until(() => addedBy(fleet, third).includes(7));
       expect(fleet.leader.badReplicas).toEqual([]);
-    }));
+    }),
+  );
 
   test("replaces a replica that has the right SHA-256 in its footer, but other data", () =>
     inFleet(2, async (fleet, nodes) => {

@@ -174,22 +174,13 @@ export class Replicator {
   }
 
   /**
-   * If this node already has an intact replica, reports the replica and returns true. Throws `precondition` if the
-   * stored replica has different content.
+   * If this node already has an intact replica, reports the replica and returns true. A replica whose checksums differ
+   * from those in the log is moved to quarantine, because there may be no other node that can replace it.
    */
   async #reportIfPresent({ chunk, crc32 }: ReplicateCommand): Promise<boolean> {
     const { store, listener } = this.#options;
     if (!store.has(chunk)) return false;
-    const info = await store.info(chunk);
-    const isSameChunk = info !== undefined && equalBytes(info.sha256, chunk.sha256);
-    // A reader may have found this replica to be wrong although its blocks match their checksums.
-    if (info === undefined || !(await store.verify(chunk, isSameChunk ? crc32 : undefined))) return false;
-    if (!store.has(chunk)) return false;
-    if (!isSameChunk)
-      throw new HoldfastError(
-        "precondition",
-        "This node already has the replica, but with different content. It was not changed.",
-      );
+    if (!(await store.verify(chunk, { sha256: chunk.sha256, crc32 })) || !store.has(chunk)) return false;
     listener.added(chunk);
     return true;
   }

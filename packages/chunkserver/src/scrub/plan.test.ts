@@ -1,3 +1,4 @@
+import { dayMs } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import { planScrub, scrubProgress, scrubRestMs } from "./plan.ts";
 import type { ScrubPolicy, ScrubView } from "./plan.ts";
@@ -58,4 +59,13 @@ describe("planScrub", () => {
     expect(scrubRestMs(500, 100_000_000, policy)).toBe(5);
     expect(scrubRestMs(500, 100, policy)).toBe(500);
   });
+});
+
+it("a scrub is overdue after two periods, also if its first pass never finishes", () => {
+  const isOverdue = (verifiedAtMs: number, workingMs: number): boolean =>
+    scrubProgress(view({ nowMs: 100 * dayMs, verifiedAtMs: [99 * dayMs, verifiedAtMs], workingMs }), {
+      periodMs: 7 * dayMs,
+    }).isOverdue;
+  expect([isOverdue(87 * dayMs, 50 * dayMs), isOverdue(0, 13 * dayMs)]).toEqual([false, false]);
+  expect([isOverdue(85 * dayMs, 0), isOverdue(0, 15 * dayMs)]).toEqual([true, true]);
 });

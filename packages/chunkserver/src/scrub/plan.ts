@@ -1,4 +1,4 @@
-import { secondMs } from "@holdfast/base";
+import { dayMs, secondMs } from "@holdfast/base";
 
 /**
  * The state from which the next scrub step is planned. Times are wall-clock times, because they must survive restarts.
@@ -15,6 +15,8 @@ export interface ScrubView {
   readonly foregroundCount: number;
   /** When an administrator last requested a pass. Buckets that were verified before then are due immediately. */
   readonly requestedAtMs?: number | undefined;
+  /** How long this process has had replicas to verify. */
+  readonly workingMs?: number;
 }
 
 /** See `holdfast.model.v1.ScrubStatus`. */
@@ -24,6 +26,7 @@ export interface ScrubProgress {
   readonly oldestVerifiedAtMs: number;
   readonly requestedAtMs: number;
   readonly requestedPerMille: number;
+  readonly isOverdue: boolean;
 }
 
 /** When an administrator requests a pass, the scrubber reads at least this fast. */
@@ -67,14 +70,16 @@ export function planScrub(view: ScrubView, policy: ScrubPolicy): ScrubStep {
 
 /** Computes the progress of the regular pass and of a requested one. An empty node has nothing left to verify. */
 export function scrubProgress(
-  { nowMs, verifiedAtMs, usedBytes, requestedAtMs = 0 }: Omit<ScrubView, "foregroundCount">,
+  { nowMs, verifiedAtMs, usedBytes, requestedAtMs = 0, workingMs = 0 }: Omit<ScrubView, "foregroundCount">,
   { periodMs }: Pick<ScrubPolicy, "periodMs">,
 ): ScrubProgress {
   const times = usedBytes === 0 ? [nowMs] : verifiedAtMs.map((atMs) => pastOrNever(atMs, nowMs));
   const perMilleSince = (sinceMs: number): number =>
     Math.floor((1000 * times.filter((atMs) => atMs > 0 && atMs >= sinceMs).length) / times.length);
+  const oldestAgeMs = Math.max(...times.map((atMs) => (atMs === 0 ? workingMs : nowMs - atMs)));
   return {
     periodMs,
+    isOverdue: oldestAgeMs > 2 * Math.max(periodMs, dayMs),
     verifiedPerMille: perMilleSince(nowMs - periodMs),
     oldestVerifiedAtMs: Math.min(...times),
     requestedAtMs,

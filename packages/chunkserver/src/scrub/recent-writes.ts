@@ -42,6 +42,10 @@ export class RecentWrites implements InventoryListener {
     this.#next.trimmed(chunk);
   }
 
+  missing(chunk: HeldChunk): void {
+    this.#next.missing(chunk);
+  }
+
   corrupt(chunk: HeldChunk): void {
     this.#next.corrupt(chunk);
   }

@@ -1,3 +1,4 @@
+import { HoldfastError } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import { sampleBytes } from "../store/chunk-store.contract.ts";
 import { inFleet, sendChunk } from "../testing/fleet-in-world.ts";
@@ -15,5 +16,17 @@ describe("Scrubber", () => {
         verifiedAtMs: number[];
       };
       expect(saved.verifiedAtMs.filter((atMs) => atMs > 0).length).toBeGreaterThan(40);
+    }));
+
+  it("reports a replica that the disk cannot read, and continues with the others", () =>
+    inFleet(1, async (fleet, nodes) => {
+      for (const chunkId of [1, 2, 3]) await sendChunk(fleet.client, { chunkId, bytes: sampleBytes(1_000_000), nodes });
+      const { disk } = fleet.world.machine("node-1");
+      disk.data.file("/data/chunks/00/00/0000000000000002.1").read = () => {
+        throw new HoldfastError("diskFailed", "EIO");
+      };
+      disk.corrupt("/data/chunks/00/00/0000000000000003.1", 0);
+      await fleet.until(() => fleet.leader.reports.some(({ corrupt }) => corrupt[0]?.chunkId === 3n), 60_000);
+      expect(fleet.leader.reports.flatMap(({ missing }) => missing)).toMatchObject([{ chunkId: 2n }]);
     }));
 });

@@ -1,4 +1,4 @@
-import { bucketCount, isHoldfastError, parseObject } from "@holdfast/base";
+import { bucketCount, isHoldfastError, minuteMs, parseObject } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
 import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import type { DataDirectories } from "../identity/data-directories.ts";
@@ -7,6 +7,7 @@ import { planScrub, requestedBytesPerSecondMin, scrubProgress, scrubRestMs } fro
 import type { ScrubPolicy, ScrubProgress, ScrubView } from "./plan.ts";
 
 const fileName = "scrub.json";
+const retryAfterMs = minuteMs;
 
 export interface ScrubberOptions {
   readonly clock: Clock;
@@ -32,6 +33,8 @@ export class Scrubber {
   #isUnsaved = false;
   #savedAtMs = 0;
   #requestedAtMs = 0;
+  /** The monotonic time since which the node has had replicas, or undefined while it has none. */
+  #workingSinceMs: number | undefined;
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
@@ -64,8 +67,11 @@ export class Scrubber {
     // If the clock was set back, move the time of the requested pass back too. Otherwise no verification would count
     // towards that pass.
     this.#requestedAtMs = Math.min(this.#requestedAtMs, nowMs);
+    const monotonicMs = this.#options.clock.monotonicMs();
+    this.#workingSinceMs = usedBytes === 0 ? undefined : (this.#workingSinceMs ?? monotonicMs);
     return {
       nowMs,
+      workingMs: monotonicMs - (this.#workingSinceMs ?? monotonicMs),
       verifiedAtMs: this.#verifiedAtMs,
       usedBytes,
       foregroundCount: activeReadCount + activeWriteCount,
@@ -85,13 +91,7 @@ export class Scrubber {
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#work.stop();
-    if (!this.#isUnsaved) return;
-    try {
-      await this.#saveIfThereIsSpace();
-    } catch (error) {
-      if (!isHoldfastError(error)) throw error;
-      this.#options.logger.warn("chunkserver.scrub_times_not_saved", { reason: error.message });
-    }
+    if (this.#isUnsaved) await this.#save();
   }
 
   /** Verifies the buckets that are due, and returns the delay in milliseconds until there is more to do. */
@@ -105,16 +105,15 @@ export class Scrubber {
         if (step.kind === "verify") await this.#verifyBucket(step.bucket);
         if (this.#isSaveDue()) {
           this.#savedAtMs = clock.monotonicMs();
-          await this.#saveIfThereIsSpace();
+          await this.#save();
         }
         const saveInMs = this.#isUnsaved ? this.#savedAtMs + policy.saveIntervalMs - clock.monotonicMs() : untilWoken;
         if (step.kind === "wait") return Math.min(step.delayMs, saveInMs);
       }
     } catch (error) {
       if (isHoldfastError(error, "cancelled")) return untilWoken;
-      // The node keeps serving. An administrator has to find out why the disk failed.
-      logger.error("chunkserver.scrub_stopped", { reason: String(error) });
-      void this.#work.stop();
+      logger.error("chunkserver.scrub_failed", { reason: String(error) });
+      return retryAfterMs;
     }
     return untilWoken;
   }
@@ -155,6 +154,8 @@ export class Scrubber {
         await store.verify(chunk);
         return;
       } catch (error) {
+        // The store has reported the unreadable replica, and the others still have to be verified.
+        if (isHoldfastError(error, "diskFailed")) return;
         if (!isHoldfastError(error, "tooBusy")) throw error;
         await timers.sleep(policy.idleMs, this.#stopping.signal);
       }
@@ -169,17 +170,14 @@ export class Scrubber {
       this.#verifiedAtMs = times;
   }
 
-  /**
-   * Saves the progress, ignoring a full disk. The progress file is only an optimisation, so scrubbing continues without
-   * it.
-   */
-  async #saveIfThereIsSpace(): Promise<void> {
+  /** Saves the progress. The file is only an optimisation, so scrubbing continues on a full or read-only disk. */
+  async #save(): Promise<void> {
     const content = `${JSON.stringify({ formatVersion: 1, verifiedAtMs: this.#verifiedAtMs })}\n`;
     try {
       await this.#options.directories.write(fileName, content);
       this.#isUnsaved = false;
     } catch (error) {
-      if (!isHoldfastError(error, "noSpace")) throw error;
+      if (!isHoldfastError(error)) throw error;
       this.#options.logger.warn("chunkserver.scrub_times_not_saved", { reason: error.message });
     }
   }

@@ -31,6 +31,11 @@ export class ChunkFolders {
     return made;
   }
 
+  /** Call this when a folder has disappeared, so that it is created again. */
+  forget(): void {
+    this.#ready.clear();
+  }
+
   async #make(chunkId: number): Promise<void> {
     const upper = this.#paths.upperFolder(chunkId);
     await this.#disk.makeDirectory(this.#paths.folder(chunkId));

@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { assert, bucketCount, generationMax } from "@holdfast/base";
+import { folderCycleIds, folderIdOf, idsPerFolder } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 const digestModulus = 2 ** 48;
@@ -33,6 +34,10 @@ export class ChunkIndex {
   #values = new Float64Array(slotsMin);
   readonly #digests = new Float64Array(bucketCount);
   readonly #counts = new Uint32Array(bucketCount);
+  /** The number of replicas in each folder that has any, by folder id. There are at most 65,536 folders. */
+  readonly #folderCounts = new Map<number, number>();
+  /** The values of `chunkId / folderCycleIds`, rounded down, that have occurred. */
+  readonly #cycles = new Set<number>();
   #count = 0;
   #usedBytes = 0;
 
@@ -87,6 +92,25 @@ export class ChunkIndex {
     return chunks;
   }
 
+  /** Returns the ids of the folders that contain replicas, in any order. See `folderIdOf`. */
+  folderIds(): number[] {
+    return [...this.#folderCounts.keys()];
+  }
+
+  /** Returns the replicas in one folder. It looks up the ids that belong there, and does not scan the index. */
+  listFolder(folderId: number): HeldChunk[] {
+    const chunks: HeldChunk[] = [];
+    if (!this.#folderCounts.has(folderId)) return chunks;
+    const mask = this.#ids.length - 1;
+    for (const cycle of this.#cycles) {
+      const firstId = cycle * folderCycleIds + folderId;
+      for (let chunkId = firstId; chunkId < firstId + idsPerFolder; chunkId++)
+        for (let slot = this.#homeOf(chunkId); this.#ids[slot] !== 0; slot = (slot + 1) & mask)
+          if (this.#ids[slot] === chunkId) chunks.push(this.#chunkAt(slot));
+    }
+    return chunks;
+  }
+
   /** Digests of all 256 buckets, in order. */
   digests(): number[] {
     return Array.from(this.#digests);
@@ -100,6 +124,11 @@ export class ChunkIndex {
     this.#counts[bucket] = (this.#counts[bucket] ?? 0) + sign;
     this.#count += sign;
     this.#usedBytes += sign * chunk.lengthBytes;
+    const folderId = folderIdOf(chunk.chunkId);
+    const folderCount = (this.#folderCounts.get(folderId) ?? 0) + sign;
+    if (folderCount === 0) this.#folderCounts.delete(folderId);
+    else this.#folderCounts.set(folderId, folderCount);
+    this.#cycles.add(Math.floor(chunk.chunkId / folderCycleIds));
   }
 
   #valueAt(slot: number): number {

@@ -1,6 +1,16 @@
 import { generationMax } from "@holdfast/base";
 import type { ChunkKey } from "./chunk-store.ts";
 
+/** This many consecutive chunk ids share a folder. */
+export const idsPerFolder = 256;
+/** Chunk ids that differ by a multiple of this number also share a folder. */
+export const folderCycleIds = 2 ** 24;
+
+/** Returns the id of a chunk's folder, which is the lowest chunk id that belongs in that folder. */
+export function folderIdOf(chunkId: number): number {
+  return (chunkId % folderCycleIds) - (chunkId % idsPerFolder);
+}
+
 /** Folders and file names below a data directory (docs/reference/formats/chunk-file.md). */
 export class ChunkPaths {
   readonly chunks: string;
@@ -27,7 +37,7 @@ export class ChunkPaths {
    * after the third-lowest byte.
    */
   folder(chunkId: number): string {
-    return `${this.upperFolder(chunkId)}/${hexByte(Math.floor(chunkId / 256))}`;
+    return `${this.upperFolder(chunkId)}/${hexByte(Math.floor(chunkId / idsPerFolder))}`;
   }
 
   file(key: ChunkKey): string {

@@ -14,6 +14,9 @@ export class RecordingInventory implements InventoryListener {
   trimmed(chunk: HeldChunk): void {
     this.events.push(`trimmed ${chunk.chunkId}.${chunk.generation}`);
   }
+  missing(chunk: HeldChunk): void {
+    this.events.push(`missing ${chunk.chunkId}.${chunk.generation}`);
+  }
   corrupt(chunk: HeldChunk): void {
     this.events.push(`corrupt ${chunk.chunkId}.${chunk.generation}`);
   }

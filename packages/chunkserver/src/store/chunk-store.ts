@@ -69,6 +69,19 @@ export interface DiskStatus {
   /** Size of deleted replicas that are still in the trash. */
   readonly waitingBytes: number;
   readonly freeBytes: number;
+  /** For this field and the next two, see `holdfast.model.v1.Disk`. */
+  readonly isCheckOverdue: boolean;
+  readonly lostFileCount: number;
+  readonly lostFileAtMs: number;
+}
+
+/** A quick check finds every deleted file. A full check also finds every file with a wrong size. */
+export type CheckDepth = "quick" | "full";
+
+/** The checksums that the log records for a chunk. Old chunks have no CRC-32. */
+export interface RecordedChecksums {
+  readonly sha256: Uint8Array;
+  readonly crc32: number | undefined;
 }
 
 /** Totals over all disks of a store. */
@@ -92,6 +105,8 @@ export interface InventoryListener {
   added(chunk: HeldChunk): void;
   trimmed(chunk: HeldChunk): void;
   corrupt(chunk: HeldChunk): void;
+  /** The replica's file has disappeared or cannot be read. If it returns, the replica is reported as added. */
+  missing(chunk: HeldChunk): void;
 }
 
 /** A write in progress. Call `append` in order, then `commit` or `abort`. After an error, only `abort` is allowed. */
@@ -149,10 +164,15 @@ export interface ChunkStore {
   has(key: ChunkKey): boolean;
   /**
    * Reads and verifies a whole replica. Returns false if it was damaged and has been moved to quarantine. Returns true
-   * if it is intact or does not exist. If `crc32` is given, a replica whose data has another CRC-32 is damaged too, even
-   * if it matches the checksums in its own file.
+   * if it is intact or does not exist. If `recorded` is given, a replica with other checksums is damaged too, even if
+   * its file is consistent in itself. Errors: tooBusy, diskFailed (the replica is then reported as missing).
    */
-  verify(key: ChunkKey, crc32?: number): Promise<boolean>;
+  verify(key: ChunkKey, recorded?: RecordedChecksums): Promise<boolean>;
+  /**
+   * Compares the files on the disks with the inventory, and reports the differences to the listener. The store also does
+   * this regularly. Errors: tooBusy (no free file descriptor), cancelled (the store was closed).
+   */
+  checkFiles(depth: CheckDepth): Promise<void>;
   /**
    * Durably moves a replica to the trash. It also succeeds if the replica does not exist. `term` becomes part of the
    * file name. If `skipsTrash` is true, the replica is deleted instead. Errors: diskFailed.

@@ -180,8 +180,8 @@ export class DiskHealth {
 
   /** Updates the disk's state after a failed operation and returns the error for the caller to throw. */
   noteFailure(error: unknown, step: "read" | "write" | "sync"): unknown {
-    // A folder must be opened to be synced. If no file descriptor was free, the sync never reached the disk.
-    if (isHoldfastError(error, "tooBusy")) return error;
+    // A folder must be opened to be synced. If it is gone or no file descriptor was free, the sync never reached the disk.
+    if (isHoldfastError(error, "tooBusy", "notFound")) return error;
     if (isHoldfastError(error, "noSpace")) {
       this.#hasRunOutOfSpace = true;
       this.#options.logger.warn("chunkserver.disk_full", { step });

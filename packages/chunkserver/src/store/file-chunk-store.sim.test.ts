@@ -251,7 +251,7 @@ describe("FileChunkStore", () => {
       const chunk = await writeChunk(store, 1, sampleBytes(10));
       await process.disk.remove(fileOf(1));
       await expect(readAll(store, wholeOf(chunk))).rejects.toMatchObject({ kind: "dataLoss" });
-      expect(inventory.events).toEqual(["added 1.1", "corrupt 1.1"]);
+      expect(inventory.events).toEqual(["added 1.1", "missing 1.1"]);
     }));
 
   it("is the format that docs/reference/formats/chunk-file.md describes", () =>
@@ -306,10 +306,10 @@ describe("the files that small reads keep open", () => {
     await expect(read()).rejects.toMatchObject({ kind: "notFound" });
   });
 
-  it("are reported as damaged if they are gone", async () => {
+  it("are reported as missing if they are gone", async () => {
     const { world, process, inventory, read } = await start();
     await world.settle(process.disk.remove(fileOf(1)), 1000);
     await expect(read()).rejects.toMatchObject({ kind: "dataLoss" });
-    expect(inventory.events).toContain("corrupt 1.1");
+    expect(inventory.events).toContain("missing 1.1");
   });
 });

@@ -1,11 +1,12 @@
 import { Semaphore } from "@holdfast/runtime";
 import { crc32OfTable } from "./block-checksums.ts";
-import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { equalBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { ChunkFolders } from "./chunk-folders.ts";
 import { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, ChunkPaths } from "./chunk-paths.ts";
 import { checkNewChunk } from "./chunk-requests.ts";
 import type {
+  CheckDepth,
   CheckedInfo,
   ChunkKey,
   ChunkRange,
@@ -14,11 +15,13 @@ import type {
   HeldChunk,
   LocatedChunk,
   NewChunk,
+  RecordedChecksums,
   StoreStatus,
 } from "./chunk-store.ts";
 import { ChunkTrash } from "./chunk-trash.ts";
 import { DirectorySyncer } from "./directory-syncer.ts";
 import { DiskHealth } from "./disk-health.ts";
+import { FileCheck } from "./file-check.ts";
 import type { FileChunkStoreOptions } from "./file-chunk-store-options.ts";
 import { FileChunkWrite } from "./file-chunk-write.ts";
 import { RepeatedWrite, storedWithOtherBytes } from "./repeated-write.ts";
@@ -35,8 +38,8 @@ import { WritingReplicas } from "./writing-replicas.ts";
 
 /**
  * The `ChunkStore` of one disk, with one file per replica (docs/reference/formats/chunk-file.md). It admits writes and
- * owns the state that its parts share: `Publisher` adds replicas, `StoredReplicas` reads them, and `Trimmer` removes
- * them. Create it with `openFileChunkStore`.
+ * owns the state that its parts share: `Publisher` adds replicas, `StoredReplicas` reads them, `Trimmer` removes them,
+ * and `FileCheck` notices when their files disappear. Create it with `openFileChunkStore`.
  */
 export class FileChunkStore implements ChunkStore {
   readonly #options: FileChunkStoreOptions;
@@ -62,6 +65,7 @@ export class FileChunkStore implements ChunkStore {
   readonly #trash: ChunkTrash;
   readonly #quarantine: Quarantine;
   readonly #replicas: StoredReplicas;
+  readonly #check: FileCheck;
   #onIdle: (() => void) | undefined;
   #isClosed = false;
 
@@ -80,10 +84,12 @@ export class FileChunkStore implements ChunkStore {
     const usedBytes = (): number => this.#index.usedBytes;
     this.#health = new DiskHealth({ ...options, ...limits, usedBytes, trash: this.#trash });
     const syncFolder = (folder: string): Promise<void> => this.#syncFolder(folder);
-    const shared = { ...options, paths: this.#paths, index: this.#index, serial: this.#serial, syncFolder };
+    const missing = new ChunkIndex();
+    const shared = { ...options, paths: this.#paths, index: this.#index, missing, serial: this.#serial, syncFolder };
     this.#quarantine = new Quarantine({ ...options, folder: this.#paths.quarantine });
     const onLeftover = (key: ChunkKey): void => void this.#leftoverFiles.add(chunkFileName(key));
-    this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onLeftover });
+    const onLoss = (): void => this.#check.wake();
+    this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onLeftover, onLoss });
     this.#prepared = new PreparedFiles({ ...shared, folders: this.#folders, health: this.#health });
     const changing = {
       ...shared,
@@ -94,6 +100,7 @@ export class FileChunkStore implements ChunkStore {
     this.#publisher = new Publisher({ ...changing, folders: this.#folders, info: (key) => this.info(key) });
     const parts = { health: this.#health, trash: this.#trash, quarantine: this.#quarantine, replicas: this.#replicas };
     this.#trimmer = new Trimmer({ ...changing, ...parts });
+    this.#check = new FileCheck({ ...changing, ...parts, folders: this.#folders });
   }
 
   /** Creates the folders, deletes temporary files and reads the inventory. Only `openFileChunkStore` calls this. */
@@ -108,6 +115,7 @@ export class FileChunkStore implements ChunkStore {
     await loadInventory({ ...this.#options, paths: this.#paths, index: this.#index, quarantine: this.#quarantine });
     await this.#trash.start();
     await this.#health.start();
+    this.#check.start();
   }
 
   async beginWrite(chunk: NewChunk): Promise<ChunkWrite> {
@@ -185,20 +193,26 @@ export class FileChunkStore implements ChunkStore {
     return this.#index.lengthOf(key) !== undefined;
   }
 
-  async verify(key: ChunkKey, crc32?: number): Promise<boolean> {
+  async verify(key: ChunkKey, recorded?: RecordedChecksums): Promise<boolean> {
     if (!this.has(key)) return true;
     // Read the footer and the checksum table from disk again: they can be damaged too, and the cache would hide that.
     this.#replicas.dropCached(key);
     try {
       for await (const _piece of this.read({ ...key, offsetBytes: 0, lengthBytes: undefined })) void _piece;
-      const info = crc32 === undefined ? undefined : await this.info(key);
-      if (info === undefined || info.crc32 === crc32) return true;
-      await this.#replicas.handleDamage(info, "its data does not match the checksum in the log");
+      const info = recorded && (await this.info(key));
+      if (recorded === undefined || info === undefined) return true;
+      if (equalBytes(info.sha256, recorded.sha256) && info.crc32 === (recorded.crc32 ?? info.crc32)) return true;
+      await this.#replicas.handleDamage(info, "its checksums differ from those in the log");
       return false;
     } catch (error) {
       if (isHoldfastError(error, "notFound", "dataLoss")) return error.kind === "notFound";
+      if (isHoldfastError(error, "diskFailed")) this.#replicas.handleMissing(key, "unreadable");
       throw error;
     }
+  }
+
+  checkFiles(depth: CheckDepth): Promise<void> {
+    return this.#check.run(depth);
   }
 
   trim(key: ChunkKey, term: number, skipsTrash?: boolean): Promise<void> {
@@ -259,6 +273,7 @@ export class FileChunkStore implements ChunkStore {
     const { sizeBytes, capacityBytes, freeBytes, state, fileSystemId, isLowOnSpace } = this.#health;
     const { waitingBytes } = this.#trash;
     const path = this.#options.dataDirectory;
+    const checked = { ...this.#replicas.losses, isCheckOverdue: this.#check.isOverdue };
     return {
       chunkCount: this.#index.count,
       usedBytes,
@@ -267,7 +282,7 @@ export class FileChunkStore implements ChunkStore {
       freeBytes,
       diskState: state,
       isLowOnSpace,
-      disks: [{ path, fileSystemId, state, sizeBytes, capacityBytes, usedBytes, waitingBytes, freeBytes }],
+      disks: [{ path, fileSystemId, state, sizeBytes, capacityBytes, usedBytes, waitingBytes, freeBytes, ...checked }],
       activeWriteCount: this.#writes.size,
       activeReadCount: this.#replicas.activeReadCount,
     };
@@ -281,6 +296,7 @@ export class FileChunkStore implements ChunkStore {
     await Promise.all([...this.#writes].map((write) => write.abort()));
     // Wait for writes that are committing.
     if (this.#writes.size > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
+    await this.#check.stop();
     await this.#prepared.stop();
   }
 

@@ -1,4 +1,4 @@
-import { equalBytes, ignoringKinds } from "@holdfast/base";
+import { equalBytes, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import type { Disk } from "@holdfast/runtime";
 import type { ChunkFolders } from "./chunk-folders.ts";
 import type { ChunkIndex } from "./chunk-index.ts";
@@ -15,6 +15,8 @@ export interface PublisherOptions {
   readonly folders: ChunkFolders;
   readonly prepared: PreparedFiles;
   readonly index: ChunkIndex;
+  /** The replicas whose files have disappeared, and that have not been written again since. */
+  readonly missing: ChunkIndex;
   readonly listener: InventoryListener;
   /** Serialises operations on the same file name. */
   readonly serial: KeyedMutex;
@@ -91,11 +93,15 @@ export class Publisher {
 
   /** Adds a replica to the inventory once `store` has made it durable. `store` returns false if it wrote nothing. */
   async #add({ chunkId, generation, lengthBytes }: HeldChunk, store: () => Promise<boolean>): Promise<boolean> {
-    const { index, listener, leftoverFiles } = this.#options;
+    const { index, missing, folders, listener, leftoverFiles } = this.#options;
     const chunk = { chunkId, generation, lengthBytes };
     // After an error the file may exist although the replica is not in the inventory.
     leftoverFiles.add(chunkFileName(chunk));
-    const isStored = await store();
+    missing.remove(chunk);
+    const isStored = await store().catch((error: unknown) => {
+      if (isHoldfastError(error, "notFound")) folders.forget();
+      throw error;
+    });
     leftoverFiles.delete(chunkFileName(chunk));
     if (!isStored) return false;
     index.add(chunk);

@@ -1,11 +1,11 @@
 import { type HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { createCache, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
+import { createCache, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
 import type { ChunkTail } from "./chunk-file.ts";
 import type { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
 import { checkRange } from "./chunk-requests.ts";
-import type { ChunkKey, ChunkRange, HeldChunk, InventoryListener } from "./chunk-store.ts";
+import type { ChunkKey, ChunkRange, DiskStatus, HeldChunk, InventoryListener } from "./chunk-store.ts";
 import type { Quarantine } from "./quarantine.ts";
 import type { KeyedMutex } from "./keyed-mutex.ts";
 import { OpenFiles } from "./open-files.ts";
@@ -14,22 +14,29 @@ import { readTail, readVerified } from "./verified-reader.ts";
 
 /** The tail of a 4 MiB chunk takes about 1 KiB, so the cached tails use about 1 MiB. */
 const tailsMax = 1024;
+/** A disk can lose millions of files together, so only this many are logged, and after that one in this many. */
+const loggedLossesMax = 1000;
 
 export interface StoredReplicasOptions {
   readonly disk: Disk;
   readonly timers: Timers;
+  readonly clock: Clock;
   readonly limits: { readonly activeReadsMax: number; readonly keptFilesMax: number };
   readonly quarantine: Quarantine;
   readonly logger: Logger;
   readonly paths: ChunkPaths;
   readonly index: ChunkIndex;
+  /** See `PublisherOptions`. */
+  readonly missing: ChunkIndex;
   /** Serialises operations on the same file name. */
   readonly serial: KeyedMutex;
   readonly listener: InventoryListener;
   readonly clusterId: () => string;
   readonly syncFolder: (folder: string) => Promise<void>;
-  /** Called for a damaged replica that could not be moved to quarantine. */
+  /** Called for a replica that has left the inventory although its file may still exist. */
   readonly onLeftover: (key: ChunkKey) => void;
+  /** Called when a replica turns out to be missing or damaged. */
+  readonly onLoss: () => void;
 }
 
 /** Reads and verifies the files of replicas, and moves damaged replicas to quarantine. */
@@ -39,6 +46,7 @@ export class StoredReplicas {
   readonly #tails = createCache<string, ChunkTail>({ sizeMax: tailsMax });
   readonly #openFiles: OpenFiles;
   #activeReadCount = 0;
+  #losses = { lostFileCount: 0, lostFileAtMs: 0 };
 
   constructor(options: StoredReplicasOptions) {
     this.#options = options;
@@ -49,6 +57,11 @@ export class StoredReplicas {
 
   get activeReadCount(): number {
     return this.#activeReadCount;
+  }
+
+  /** See `DiskStatus`. */
+  get losses(): Pick<DiskStatus, "lostFileCount" | "lostFileAtMs"> {
+    return this.#losses;
   }
 
   /** See `ChunkStore.read`. */
@@ -122,7 +135,7 @@ export class StoredReplicas {
     const { disk, clusterId, logger } = this.#options;
     const { chunkId, lengthBytes } = chunk;
     const reject = (reason: string): false => {
-      logger.warn("chunkserver.trashed_copy_damaged", { chunkId, reason });
+      logger.warn("chunkserver.copy_not_restored", { chunkId, reason });
       return false;
     };
     if ((await disk.stat(path)) === undefined) return reject("the file is gone");
@@ -147,6 +160,7 @@ export class StoredReplicas {
   /** Removes a replica from the inventory and the cache, and closes its file. */
   forget(key: ChunkKey): void {
     this.#options.index.remove(key);
+    this.#options.missing.remove(key);
     this.#tails.delete(chunkFileName(key));
     this.#openFiles.close(key);
   }
@@ -157,16 +171,36 @@ export class StoredReplicas {
   }
 
   async #open(chunk: HeldChunk, mode: "read" | "readCached" = "read"): Promise<DiskFile> {
-    const { disk, paths, index } = this.#options;
+    const { disk, paths, index, serial } = this.#options;
     try {
       return await disk.open(paths.file(chunk), mode);
     } catch (error) {
       if (!isHoldfastError(error, "notFound")) throw error;
       // Either a trim has just removed the replica or somebody has deleted its file. Only the latter counts as data
       // loss.
-      if (index.lengthOf(chunk) === undefined) throw noSuchReplica(chunk);
-      throw await this.handleDamage(chunk, "the file is gone");
+      throw await serial.run(chunkFileName(chunk), async () => {
+        if (index.lengthOf(chunk) === undefined) return noSuchReplica(chunk);
+        this.handleMissing(chunk, "deleted");
+        return replicaSetAside(chunk);
+      });
     }
+  }
+
+  /** Removes a replica from the inventory, and reports it as missing. `FileCheck` notices if its file returns. */
+  handleMissing({ chunkId, generation }: ChunkKey, reason: "deleted" | "unreadable"): void {
+    const { index, missing, listener, logger, clock, onLeftover, onLoss } = this.#options;
+    const lengthBytes = index.lengthOf({ chunkId, generation });
+    if (lengthBytes === undefined) return;
+    const chunk = { chunkId, generation, lengthBytes };
+    this.forget(chunk);
+    missing.add(chunk);
+    if (reason === "unreadable") onLeftover(chunk);
+    const lostFileCount = this.#losses.lostFileCount + 1;
+    this.#losses = { lostFileCount, lostFileAtMs: Math.floor(clock.wallMs()) };
+    if (lostFileCount < loggedLossesMax || lostFileCount % loggedLossesMax === 0)
+      logger.error("chunkserver.copy_missing", { chunkId, generation, reason, lostFileCount });
+    listener.missing(chunk);
+    onLoss();
   }
 
   /** Removes a damaged replica from the inventory, moves its file to quarantine, and returns the error for the caller. */
@@ -177,6 +211,7 @@ export class StoredReplicas {
       this.forget(chunk);
       logger.error("chunkserver.copy_damaged", { chunkId, generation, reason });
       listener.corrupt({ chunkId, generation, lengthBytes });
+      this.#options.onLoss();
       await this.#options.serial.run(chunkFileName(chunk), () => this.#quarantine(chunk));
     }
     return replicaSetAside(chunk);

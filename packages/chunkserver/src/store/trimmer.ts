@@ -1,4 +1,4 @@
-import { isHoldfastError } from "@holdfast/base";
+import { ignoringKinds, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { chunkFileName, trashName } from "./chunk-paths.ts";
@@ -86,7 +86,8 @@ export class Trimmer {
   async #makeRemovalDurable(key: ChunkKey): Promise<void> {
     const { paths, health, prepared, leftoverFiles, syncFolder } = this.#options;
     if (health.state === "failed") throw removalUncertain(key);
-    await Promise.all([syncFolder(paths.folder(key.chunkId)), syncFolder(paths.trash)]);
+    const syncing = syncFolder(paths.folder(key.chunkId)).catch(ignoringKinds("notFound"));
+    await Promise.all([syncing, syncFolder(paths.trash)]);
     await prepared.forget(key);
     leftoverFiles.delete(chunkFileName(key));
   }

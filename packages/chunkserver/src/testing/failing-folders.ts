@@ -32,6 +32,7 @@ export class FailingFolders {
       makeDirectory: (path) => checked(path, () => disk.makeDirectory(path)),
       list: (path) => checked(path, () => disk.list(path)),
       stat: (path) => checked(path, () => disk.stat(path)),
+      checkWritable: (path) => checked(path, () => disk.checkWritable(path)),
       syncDirectory: (path) => checked(path, () => disk.syncDirectory(path), true),
       space: (path) => checked(path, () => disk.space(path)),
       lockDirectory: (path) => checked(path, () => disk.lockDirectory(path)),

@@ -23,6 +23,8 @@ export type FsckReason = Exclude<UnreadableReason, "restoring">;
 export interface FsckRun extends CommandContext {
   readonly session: Session;
   readonly includeAway: boolean;
+  /** See `GetFsckStatusRequest`. */
+  readonly checkId: string;
 }
 
 /** The ids and counts of the problems that `fsck` has listed. `--give-up` deletes exactly these items. */
@@ -40,12 +42,12 @@ export interface Findings {
 
 /** Polls the status until `isFinal` accepts it or the timeout expires, and returns the last status. */
 export async function awaitStatus(
-  { session, signal, output, includeAway }: FsckRun,
+  { session, signal, output, includeAway, checkId }: FsckRun,
   { timeoutMs, isFinal }: { readonly timeoutMs: number; readonly isFinal: (status: GetFsckStatusResponse) => boolean },
 ): Promise<GetFsckStatusResponse> {
   const untilMs = performance.now() + timeoutMs;
   for (let polls = 0; ; polls++) {
-    const status = await withRetries(() => session.fsck.getFsckStatus({ includeAway }, { signal }), signal);
+    const status = await withRetries(() => session.fsck.getFsckStatus({ includeAway, checkId }, { signal }), signal);
     if (isFinal(status) || performance.now() >= untilMs) return status;
     if (polls === pollsBeforeNote && status.checkingNodes.length > 0)
       output.note(`Waiting for the leader to check ${listWords(status.checkingNodes)} ...`);

@@ -23,6 +23,8 @@ export interface NodeReport {
   readonly stillHeld: readonly HeldReplica[];
   readonly trimmed: readonly HeldReplica[];
   readonly corrupt: readonly HeldReplica[];
+  readonly missing: readonly HeldReplica[];
+  readonly finishedCheckIds: readonly string[];
   readonly listed: readonly { readonly bucket: number; readonly replicas: readonly HeldReplica[] }[];
 }
 
@@ -95,6 +97,9 @@ export interface NodeDisk {
   readonly usedBytes: number;
   readonly waitingBytes: number;
   readonly freeBytes: number;
+  readonly isCheckOverdue?: boolean;
+  readonly lostFileCount?: number;
+  readonly lostFileAtMs?: number;
 }
 
 /** The latencies of the last ten seconds. A node reports 0 if there were no requests. */
@@ -156,6 +161,8 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
     stillHeld: request.stillHeld.map(replicaFromWire),
     trimmed: request.trimmed.map(replicaFromWire),
     corrupt: request.corrupt.map(replicaFromWire),
+    missing: request.missing.map(replicaFromWire),
+    finishedCheckIds: request.finishedCheckIds,
     listed: request.listed.map(({ bucket, chunks }) => ({
       bucket: bucketOf(bucket),
       replicas: chunks.map(replicaFromWire),
@@ -173,6 +180,9 @@ function diskFromWire(disk: Disk): NodeDisk {
     usedBytes: numberOf(disk.usedBytes, "used bytes"),
     waitingBytes: numberOf(disk.waitingBytes, "waiting bytes"),
     freeBytes: numberOf(disk.freeBytes, "free bytes"),
+    isCheckOverdue: disk.isCheckOverdue,
+    lostFileCount: numberOf(disk.lostFileCount, "file count"),
+    lostFileAtMs: numberOf(disk.lostFileAtMs, "time"),
   };
 }
 

@@ -3,6 +3,7 @@ import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { leaderTimeMs, readProgress } from "../application/fold-entry.ts";
 import type { ReadGate } from "../application/read-gate.ts";
+import { checkFiles, type FileCheckPorts } from "./fleet-query/check-files.ts";
 import type { FleetQueryOptions, FleetRead } from "./fleet-query/fleet-read.ts";
 import { getChunkLedger } from "./fleet-query/get-chunk-ledger.ts";
 import type { FleetProgress } from "../controllers/fleet-progress.ts";
@@ -15,7 +16,7 @@ import { predict } from "./fleet-query/predict.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import { listFolderClasses } from "./fleet-query/list-folder-classes.ts";
 
-export interface FleetQueryServiceOptions extends FleetQueryOptions {
+export interface FleetQueryServiceOptions extends FleetQueryOptions, FileCheckPorts {
   readonly gate: ReadGate;
   readonly leadership: Leadership;
   readonly progress: FleetProgress;
@@ -37,7 +38,10 @@ export function createFleetQueryService(options: FleetQueryServiceOptions): Serv
   };
   return serve(FleetQueryService, {
     getFleet: async (_request, context) => getFleet(await read(context), progress),
-    predict: async (request, context) => predict(request, await read(context)),
+    predict: async (request, context) => {
+      const warnings = await checkFiles(options, await read(context));
+      return predict(request, await read(context), warnings);
+    },
     getWeakest: async (_request, context) => getWeakest(await read(context)),
     getHistory: async (request, context) => getHistory(request, await read(context)),
     getChunkLedger: async (request, context) => getChunkLedger(request, await read(context)),

@@ -15,7 +15,7 @@ import {
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { Semaphore } from "@holdfast/runtime";
 import type { AppliedBatch } from "../application/submission.ts";
-import { HeartbeatSession, type SessionOptions } from "./fleet/heartbeat-session.ts";
+import { HeartbeatSession, type FileCheck, type SessionOptions } from "./fleet/heartbeat-session.ts";
 import { requireLeader } from "../observed/leadership.ts";
 
 /** Manages the heartbeat streams between this master and the nodes. */
@@ -26,6 +26,11 @@ export interface Fleet {
   onApplied(batch: AppliedBatch): void;
   /** Sends a command to a node. Returns false if the node has no open stream or the stream's queue is full. */
   sendCommand(nodeId: number, command: HeartbeatResponse): boolean;
+  /**
+   * Asks a node to check its files, once for each id. Returns true when the tables contain what the node has found, so
+   * call it repeatedly.
+   */
+  readonly pollFileCheck: (nodeId: number, check: FileCheck) => boolean;
   /** Must be called when a master may have been added or removed, or may have changed its address. */
   onMastersChanged(): void;
   /** Must be called when this master stops leading. Redirects all nodes to the new leader and closes their streams. */
@@ -57,6 +62,7 @@ export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
       for (const session of sessions.all()) session.onTrashRetention(trashRetentionMs);
     },
     sendCommand: (nodeId, command) => sessions.ofNode(nodeId).some((session) => session.sendCommand(command)),
+    pollFileCheck: (nodeId, check) => sessions.ofNode(nodeId).some((session) => session.pollFileCheck(check)),
     onMastersChanged: () => {
       const addresses = [...options.masterAddresses()];
       if (addresses.join() === announcedAddresses) return;

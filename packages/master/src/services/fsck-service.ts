@@ -45,8 +45,11 @@ import type { CopySetSource } from "../indexes/copy-set-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { Submitter } from "../application/submission.ts";
 import type { ReplicaSearch } from "../controllers/replica-search/replica-search.ts";
+import { countChunks } from "../observed/count-chunks.ts";
+import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
+import type { Fleet } from "./fleet-service.ts";
 import { listUnreadable } from "./fsck/list-unreadable.ts";
 import { stillChecking, whyOrphansAreKept } from "./fsck/orphans-kept.ts";
 
@@ -55,6 +58,8 @@ export interface FsckServiceOptions {
   readonly copySets: CopySetSource;
   readonly search: Pick<ReplicaSearch, "pendingNodeNames" | "listReplicas">;
   readonly machines: MachineObserver;
+  readonly observer: FleetObserver;
+  readonly fleet: Pick<Fleet, "pollFileCheck">;
   readonly submitter: Submitter;
   readonly leadership: Leadership;
   readonly gate: ReadGate;
@@ -64,6 +69,7 @@ export interface FsckServiceOptions {
 /** A page of orphans ends after the inventory bucket in which it reaches one of these limits. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;
+const checkIdLengthMax = 64;
 
 /** Serves `holdfast admin fsck`. It keeps no state between calls, so any leader can continue a listing. */
 export function createFsckService(options: FsckServiceOptions): ServedService {
@@ -76,7 +82,7 @@ export function createFsckService(options: FsckServiceOptions): ServedService {
       return answer(request, signal);
     };
   return serve(FsckService, {
-    getFsckStatus: asLeader(({ includeAway }) => getStatus(options, includeAway)),
+    getFsckStatus: asLeader(({ includeAway, checkId }) => getStatus(options, includeAway, checkId)),
     listUnreadable: asLeader(async ({ cursor }, signal) => {
       const setKeys = await unreadableSetKeys(options);
       return listUnreadable({ store, setKeys, pause: () => timers.sleep(0, signal) }, cursor);
@@ -91,14 +97,23 @@ async function unreadableSetKeys({ store, copySets }: FsckServiceOptions): Promi
   return unreadableSets(readerOf(store), await copySets.sets()).map(({ key }) => key);
 }
 
-async function getStatus(options: FsckServiceOptions, includeAway: boolean): Promise<GetFsckStatusResponse> {
+async function getStatus(
+  options: FsckServiceOptions,
+  includeAway: boolean,
+  checkId = "",
+): Promise<GetFsckStatusResponse> {
   const tables = readerOf(options.store);
   if (isRestoring(tables))
     throw new HoldfastError(
       "precondition",
       "Files are still being restored from the off-site backup, so it is too early to check for lost files. To see the progress, run: holdfast admin health",
     );
-  const checkingNodeNames = await options.search.pendingNodeNames();
+  const check = { checkId: checkId.slice(0, checkIdLengthMax), isFull: true };
+  const unchecked = listNodes(tables).filter(
+    (node) => checkId !== "" && replicasCount(node) && !options.fleet.pollFileCheck(node.nodeId, check),
+  );
+  const searchedNames = await options.search.pendingNodeNames();
+  const checkingNodeNames = [...new Set([...unchecked.map(({ name }) => name), ...searchedNames])];
   const hasUnreadableChunks = (await unreadableSetKeys(options)).length > 0;
   const nodes = listNodes(tables);
   const machines = listMachines(tables).map(({ machineId, name }) => {
@@ -118,8 +133,12 @@ async function getStatus(options: FsckServiceOptions, includeAway: boolean): Pro
     knownVersionId: readCounter(tables, knownVersionCounter),
   };
   const named = ({ nodeId, name }: NodeRow) => ({ nodeId, name });
+  const hasLostFiles = ({ nodeId }: NodeRow): boolean =>
+    options.observer.lastReport(nodeId)?.details?.disks.some(({ lostFileCount = 0 }) => lostFileCount > 0) === true;
   return create(GetFsckStatusResponseSchema, {
-    checkingNodes: [...checkingNodeNames],
+    checkingNodes: checkingNodeNames,
+    reducedChunkCount: countChunks(await options.copySets.sets(), tables).under,
+    nodesWithLostFiles: nodes.filter((node) => replicasCount(node) && hasLostFiles(node)).map(({ name }) => name),
     runningNodes: nodes.filter(replicasCount).map(named),
     awayNodes: nodes.filter(isAway).map(named),
     orphansKeptReason: whyOrphansAreKept(view, includeAway),

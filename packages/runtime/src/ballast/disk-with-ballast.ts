@@ -38,6 +38,7 @@ export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "release">): 
     remove: (path) => disk.remove(path),
     list: (path) => disk.list(path),
     stat: (path) => disk.stat(path),
+    checkWritable: (path) => disk.checkWritable(path),
     syncDirectory: (path) => disk.syncDirectory(path),
     space: (path) => disk.space(path),
     lockDirectory: (path) => disk.lockDirectory(path),

@@ -40,6 +40,11 @@ export interface Disk {
   list(path: string): Promise<readonly string[]>;
   /** Returns the kind and size of a file or folder, or undefined if nothing exists at the path. */
   stat(path: string): Promise<DiskStat | undefined>;
+  /**
+   * Throws `diskFailed` if a folder is read-only for this process, and `notFound` if it does not exist. Nothing is
+   * written, so a sleeping disk is not woken up.
+   */
+  checkWritable(path: string): Promise<void>;
   /** Makes created, renamed and removed names in a folder durable. */
   syncDirectory(path: string): Promise<void>;
   /** Returns the total and free space of the file system that contains `path`. */
@@ -60,6 +65,8 @@ export interface DirectoryLock {
 export interface DiskStat {
   readonly kind: "file" | "directory";
   readonly sizeBytes: number;
+  /** For a folder, the wall-clock time at which its names or permissions last changed. Absent if it is unknown. */
+  readonly changedAtMs?: number;
 }
 
 export interface DiskSpace {

@@ -33,6 +33,7 @@ export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
     makeDirectory: (path) => run(`mkdir ${path}`, () => data.makeDirectory(path)),
     list: (path) => run(`list ${path}`, () => data.list(path)),
     stat: (path) => run(`stat ${path}`, () => data.stat(path)),
+    checkWritable: (path) => run(`access ${path}`, () => void data.list(path)),
     syncDirectory: (path) =>
       disk.operate(user, `syncdir ${path}`, { isSync: true }, () => {
         disk.takeSyncFault(undefined);

@@ -85,8 +85,8 @@ test("in a minute at rest only the periodic timers of ADR 56 fire", async () => 
   // Each master does 60 clock checks, 66 log checks, 12 disk checks, 12 samples, 2 clock comparisons and 1 table scrub.
   // The leader adds 30 heartbeat checks and the last 7 steps after the uploads.
   expect(fired.get("master")).toBeLessThanOrEqual(3 * (60 + 66 + 12 + 12 + 2 + 1) + 30 + 7);
-  // Each node does 60 heartbeats, 12 disk checks and 1 trash check.
-  expect(fired.get("node")).toBeLessThanOrEqual(4 * (60 + 12 + 1));
+  // Each node does 60 heartbeats, 12 disk checks, 2 file checks and 1 trash check.
+  expect(fired.get("node")).toBeLessThanOrEqual(4 * (60 + 12 + 2 + 1));
   // There are 6 checks for sparse packs, 6 checks for damaged packs, 4 checks of the change feed and 3 of the leader.
   expect(fired.get("gateway")).toBeLessThanOrEqual(6 + 6 + 4 + 3);
 });

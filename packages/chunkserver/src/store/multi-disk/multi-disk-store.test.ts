@@ -22,7 +22,12 @@ function emptyDisk(path: string, freeBytes: number) {
 
 it("trims a chunk on the disk that receives it while an earlier write is still open on a failed disk", async () => {
   const [first, second] = [emptyDisk("/a", 2000), emptyDisk("/b", 1000)];
-  const listener = { added: () => undefined, trimmed: () => undefined, corrupt: () => undefined };
+  const listener = {
+    added: () => undefined,
+    trimmed: () => undefined,
+    corrupt: () => undefined,
+    missing: () => undefined,
+  };
   const store = new MultiDiskStore({ timers: {} as Timers, logger: silentLogger, listener });
   store.attach([first, second]);
   const chunk = { chunkId: 1, generation: 1, lengthBytes: 1 };

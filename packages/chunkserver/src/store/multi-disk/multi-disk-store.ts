@@ -4,6 +4,7 @@ import type { Timers } from "@holdfast/runtime";
 import { ChunkIndex } from "../chunk-index.ts";
 import { chunkFileName } from "../chunk-paths.ts";
 import type {
+  CheckDepth,
   CheckedInfo,
   ChunkKey,
   ChunkRange,
@@ -14,6 +15,7 @@ import type {
   LocatedChunk,
   NewChunk,
   InventoryListener,
+  RecordedChecksums,
   StoreStatus,
 } from "../chunk-store.ts";
 import { Evacuation } from "./evacuation.ts";
@@ -72,6 +74,11 @@ export class MultiDiskStore implements ChunkStore {
         if (isElsewhere(chunk)) return;
         this.#union.remove(chunk);
         listener.corrupt(chunk);
+      },
+      missing: (chunk) => {
+        if (isElsewhere(chunk)) return;
+        this.#union.remove(chunk);
+        listener.missing(chunk);
       },
     };
   }
@@ -177,17 +184,21 @@ export class MultiDiskStore implements ChunkStore {
     return this.#union.lengthOf(key) !== undefined;
   }
 
-  async verify(key: ChunkKey, crc32?: number): Promise<boolean> {
+  async verify(key: ChunkKey, recorded?: RecordedChecksums): Promise<boolean> {
     const store = this.#holderOf(key);
     if (store === undefined) return true;
     try {
-      return await store.verify(key, crc32);
+      return await store.verify(key, recorded);
     } catch (error) {
       this.#noteReadError(store, error);
       // The evacuation checks each replica of a failed disk anyway.
       if (isHoldfastError(error, "diskFailed")) return true;
       throw error;
     }
+  }
+
+  async checkFiles(depth: CheckDepth): Promise<void> {
+    await Promise.all(this.#stores().map((store) => store.checkFiles(depth)));
   }
 
   async trim(key: ChunkKey, term: number, skipsTrash?: boolean): Promise<void> {
@@ -309,7 +320,15 @@ export class MultiDiskStore implements ChunkStore {
 
 function unopenedDiskStatus(path: string): DiskStatus {
   const sizes = { sizeBytes: 0, capacityBytes: 0, usedBytes: 0, waitingBytes: 0, freeBytes: 0 };
-  return { path, fileSystemId: "", state: "failed", ...sizes };
+  return {
+    path,
+    fileSystemId: "",
+    state: "failed",
+    ...sizes,
+    isCheckOverdue: false,
+    lostFileCount: 0,
+    lostFileAtMs: 0,
+  };
 }
 
 /** Wraps a write so that `onEnd` is called when it ends. */

@@ -7,6 +7,7 @@ import { exitCodeOf } from "../../exit-code.ts";
 import { openSession } from "../../session.ts";
 import { recordedContext } from "../../testing/recorded-context.ts";
 import { adminFsck } from "./fsck.ts";
+import { adminWhatIf } from "./what-if.ts";
 import { rm } from "../change.ts";
 
 async function run(command: Command, words: readonly string[], options: { readonly answer?: string } = {}) {
@@ -36,6 +37,31 @@ test("a node that goes offline during fsck is reported as not checked", async ()
   expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ awayNodes: [] }] });
   edge.cluster.nodes[2]?.remove();
   expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ lost: 0, awayNodes: ["node-3"] }] });
+});
+
+test("fsck and predictions notice the files that a running node has just lost", async () => {
+  const { edge, status } = await startDrive();
+  await edge.store("file", Buffer.alloc(200_000, "file"));
+  await until(async () => expect((await status()).chunks).toMatchObject({ healthy: 4n }));
+  const session = await openSession();
+  const pauseRepair = (isRepairPaused: boolean) =>
+    session.admin.changeFleet({ command: { command: { case: "setHousekeeping", value: { isRepairPaused } } } });
+  const loseFiles = (position: number) =>
+    must(edge.cluster.nodes[position], "it exists").machine.disk.data.rename("/data/chunks", "/elsewhere");
+  await pauseRepair(true);
+  loseFiles(0);
+  expect(await run(adminFsck, [])).toMatchObject({
+    code: 12,
+    documents: [{ lost: 0, reducedChunks: 4, nodesWithLostFiles: ["node-1"] }],
+  });
+  loseFiles(1);
+  expect(await run(adminWhatIf, ["maintenance", "node-3"])).toMatchObject({
+    documents: [{ filesLost: 1, warnings: [] }],
+  });
+  await pauseRepair(false);
+  await until(async () => expect(await run(adminFsck, [])).toMatchObject({ code: 0 }));
+  const { problems } = await session.overview.getOverview({});
+  expect(problems.map(({ title }) => title)).toContain("node-1 lost 4 replicas");
 });
 
 test("after a restore with a lost node, fsck lists and deletes the lost files after confirmation, and the node can be removed", async () => {

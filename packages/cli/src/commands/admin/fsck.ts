@@ -1,5 +1,6 @@
+import { randomUUID } from "node:crypto";
 import { counted, formatBytes, HoldfastError, listWords } from "@holdfast/base";
-import { freeAllOrphans, giveUpAll, statusOfListing } from "@holdfast/proto/fsck-paging";
+import { describeRedundancy, freeAllOrphans, giveUpAll, statusOfListing } from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse } from "@holdfast/proto/fsck/v1/fsck";
 import { awaitStatus, listFindings, type Findings, type FsckReason, type FsckRun } from "../../admin/fsck-findings.ts";
 import { defineCommand } from "../../command.ts";
@@ -16,7 +17,7 @@ export const adminFsck = defineCommand({
   name: "admin fsck",
   summary: "find unreadable files and unused chunks",
   details:
-    "The command exits with code 12 if it finds a problem that needs attention. See /help/administration/recover-from-a-failure in the web app.",
+    "Each node first checks that all its replica files exist. The command exits with code 12 if it finds a problem that needs attention. See /help/administration/recover-from-a-failure in the web app.",
   options: {
     giveUp: { help: "permanently delete lost files and unused chunks" },
     includeOffline: {
@@ -29,7 +30,7 @@ export const adminFsck = defineCommand({
   examples: ["holdfast admin fsck", "holdfast admin fsck --give-up"],
   async run({ giveUp: isGivingUp, includeOffline: includeAway, timeout: timeoutMs, yes }, context) {
     if (includeAway && !isGivingUp) throw new UsageError("--include-offline requires --give-up.");
-    const run: FsckRun = { ...context, session: await openSession(), includeAway };
+    const run: FsckRun = { ...context, session: await openSession(), includeAway, checkId: randomUUID() };
     const before = await awaitStatus(run, { timeoutMs, isFinal: ({ checkingNodes }) => checkingNodes.length === 0 });
     const findings = await listFindings(run, before.runningNodes);
     const status = statusOfListing(before, await awaitStatus(run, { timeoutMs: 0, isFinal: () => true }));
@@ -55,10 +56,13 @@ function summaryDocument(findings: Findings, status: GetFsckStatusResponse): Rec
     unexplainedChunks: findings.unexplainedChunkCount,
     awayNodes: status.awayNodes.map(({ name }) => name),
     checkingNodes: status.checkingNodes,
+    reducedChunks: Number(status.reducedChunkCount),
+    nodesWithLostFiles: status.nodesWithLostFiles,
   };
 }
 
-function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStatusResponse): readonly string[] {
+function summarise(findings: Findings, status: GetFsckStatusResponse): readonly string[] {
+  const { awayNodes, checkingNodes } = status;
   const { orphanChunkCount, orphanBytes, unexplainedChunkCount } = findings;
   const [lost, away] = [countOf(findings, "lost"), countOf(findings, "away")];
   const sentences = [
@@ -68,6 +72,7 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
     orphanChunkCount === 0
       ? "There are no unused chunks."
       : `Found ${counted(orphanChunkCount, "unused chunk")}, taking up ${formatBytes(orphanBytes)} including replicas.`,
+    ...describeRedundancy(status),
   ];
   if (unexplainedChunkCount > 0)
     sentences.push(
@@ -83,7 +88,14 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
 /** Lists what the administrator should do next. The list is empty if nothing is wrong. */
 function nextSteps(findings: Findings, status: GetFsckStatusResponse, cleanUp: readonly string[]): readonly string[] {
   if (status.checkingNodes.length > 0) return ["Run the command again in a moment, or use a longer --timeout."];
-  return findings.unexplainedChunkCount > 0 ? ["Some chunks are unknown to the masters.", ...cleanUp] : cleanUp;
+  const isUnrepaired = status.nodesWithLostFiles.length > 0 && status.reducedChunkCount > 0n;
+  return [
+    ...(isUnrepaired
+      ? ["Do not stop a machine until `holdfast admin health` shows that the repair has finished."]
+      : []),
+    ...(findings.unexplainedChunkCount > 0 ? ["Some chunks are unknown to the masters."] : []),
+    ...cleanUp,
+  ];
 }
 
 /** Lists the steps that deal with unreadable files and unused chunks. */

@@ -34,16 +34,23 @@ interface Question {
 
 /**
  * Predicts what would happen if nodes were lost or a command were run. Throws `notFound` for an unknown node or zone,
- * and `invalidArgument` for an invalid question.
+ * and `invalidArgument` for an invalid question. `checkWarnings` is the result of `checkFiles`.
  */
-export async function predict(request: PredictRequest, read: FleetRead): Promise<PredictResponse> {
+export async function predict(
+  request: PredictRequest,
+  read: FleetRead,
+  checkWarnings: readonly string[],
+): Promise<PredictResponse> {
   const now = await readScenario(read);
   const { subject, scenario, command, refusal = "" } = await ask(request.question, now, read);
   if (command?.case === "setStorageClass") return predictClass(command.value, { now, refusal }, read);
   if (command?.case === "setReplication" && refusal !== "") return predictRefusal(refusal, read);
   if (command?.case === "setFolderClass") return predictFolderClass(command.value, { now, refusal }, read);
   const result = forecast(scenario);
-  const warnings = command?.case === "startMaintenance" ? warnOfOverdueScrub(scenario, read) : [];
+  const warnings = [
+    ...checkWarnings,
+    ...(command?.case === "startMaintenance" ? warnOfOverdueScrub(scenario, read) : []),
+  ];
   const { store, tables, signal, index } = read;
   const files = await countFiles(store, tables, { sets: result.lostSets, signal });
   // Twice as many paths as needed are looked up, because deleted files have no path.
@@ -67,7 +74,7 @@ export async function predict(request: PredictRequest, read: FleetRead): Promise
     isWritable: result.isWritable,
     refusal,
     summary: summarise({ subject, forecast: result, filesLost: files.count, nodes: now.nodes, refusal, warnings }),
-    warnings: [...warnings],
+    warnings,
     index: BigInt(index),
   });
 }

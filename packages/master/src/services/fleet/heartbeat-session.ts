@@ -18,7 +18,7 @@ import {
   type HeartbeatResponse,
 } from "@holdfast/proto/master/v1/nodes";
 import { describeIdentity, errorKindToWire, type PeerIdentity } from "@holdfast/rpc";
-import type { Clock, KeyValueStore, Semaphore, Timers } from "@holdfast/runtime";
+import { createCache, type Clock, type KeyValueStore, type Semaphore, type Timers } from "@holdfast/runtime";
 import type { NodeDigests } from "../../indexes/node-digests.ts";
 import type { Submitter } from "../../application/submission.ts";
 import { ReplicaReportBuffer } from "./replica-report-buffer.ts";
@@ -37,9 +37,17 @@ const waitingCommandsMax = 2000;
  * committed.
  */
 const earlyReplicasMax = 20_000;
+/** The number of file checks whose state is remembered. */
+const fileChecksMax = 64;
 const ownReportsOnlyMessage = "A node may only send its own reports. Nothing was changed.";
 
 type NodeCommand = NonNullable<MessageInitShape<typeof HeartbeatResponseSchema>["order"]>;
+
+/** A request that a node compares its files with its inventory. See `CheckFiles` in nodes.proto. */
+export interface FileCheck {
+  readonly checkId: string;
+  readonly isFull: boolean;
+}
 
 export interface SessionOptions {
   readonly store: KeyValueStore;
@@ -90,6 +98,7 @@ export class HeartbeatSession {
   #isComparing = false;
   /** Replicas that were reported before their chunk was committed, in order of arrival. */
   readonly #early = new Map<number, HeldReplica>();
+  readonly #fileChecks = createCache<string, "running" | "finished">({ sizeMax: fileChecksMax });
 
   constructor(options: SessionOptions, { caller, onJoined }: SessionStart) {
     this.#options = options;
@@ -174,6 +183,15 @@ export class HeartbeatSession {
   onNodesRefused(tables: TableReader): void {
     if (this.#caller === undefined) return;
     this.#push({ case: "refusedNodes", value: { nodeUuids: [...readRefusedNodes(tables).keys()] } });
+  }
+
+  /** Starts a file check unless it has been started before. Returns true once its findings have been committed. */
+  pollFileCheck(check: FileCheck): boolean {
+    const state = this.#fileChecks.get(check.checkId);
+    if (state !== undefined) return state === "finished";
+    const command = create(HeartbeatResponseSchema, { order: { case: "checkFiles", value: check } });
+    if (this.sendCommand(command)) this.#fileChecks.set(check.checkId, "running");
+    return false;
   }
 
   /** Queues a command without retrying it. Returns false if the stream has ended or its queue is full. */
@@ -276,6 +294,10 @@ export class HeartbeatSession {
     for (const replica of report.stillHeld) this.#noteHeld(joined, "listed", replica);
     for (const replica of report.corrupt) joined.replicas.note("corrupt", replica);
     for (const replica of report.trimmed) joined.replicas.note("trimmed", replica);
+    this.onMissing(report.missing.map(({ chunkId }) => chunkId));
+    for (const replica of report.missing) joined.replicas.note("missing", replica);
+    for (const checkId of report.finishedCheckIds)
+      joined.replicas.whenLossesCommitted(() => this.#fileChecks.set(checkId, "finished"));
     for (const { bucket, replicas } of report.listed) await joined.buckets.take(bucket, replicas);
     if (report.digests.length > 0) this.#compare(joined, report.digests);
     return true;

@@ -42,6 +42,8 @@ export class ReplicaReportBuffer {
   #isStopped = false;
   /** The callbacks to run once all waiting reports have been committed. */
   #afterFlush: (() => void)[] = [];
+  /** The callbacks to run once no report of a lost replica is waiting. */
+  #afterLosses: (() => void)[] = [];
 
   constructor(options: ReplicaReportBufferOptions) {
     this.#options = options;
@@ -76,6 +78,18 @@ export class ReplicaReportBuffer {
     else this.#afterFlush.push(callback);
   }
 
+  /** Like `whenCommitted`, but waits only for reports of lost replicas, because a busy node always has other reports. */
+  whenLossesCommitted(callback: () => void): void {
+    this.#afterLosses.push(callback);
+    if (!this.#isCommitting) this.#notifyIfNoLosses();
+  }
+
+  #notifyIfNoLosses(): void {
+    if (this.#afterLosses.length === 0) return;
+    for (const { kind } of this.#waiting.values()) if (kind === "missing" || kind === "corrupt") return;
+    for (const callback of this.#afterLosses.splice(0)) callback();
+  }
+
   /** Discards all waiting reports. The node sends them again to the next leader. */
   stop(): void {
     this.#isStopped = true;
@@ -108,6 +122,7 @@ export class ReplicaReportBuffer {
       this.#schedule(retryDelayMs);
       return;
     }
+    this.#notifyIfNoLosses();
     if (this.#waiting.size > 0) {
       this.#schedule(taken.length === flushReplicasMax ? 0 : flushDelayMs);
       return;

@@ -1,4 +1,4 @@
-import { dayMs, describeOpenKeyFiles, formatBytes, spanText } from "@holdfast/base";
+import { counted, dayMs, describeOpenKeyFiles, formatBytes, spanText } from "@holdfast/base";
 import type { Machine, MachineCondition } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import { clockWarning } from "../../clocks/plan.ts";
@@ -30,6 +30,7 @@ export function* checkMachines(view: OverviewInput): Generator<Finding> {
     for (const master of masters) yield* checkMaster(master, machine, view);
     for (const master of masters) yield* checkMasterMetadata(master, machine, view);
     for (const node of nodes) yield* checkNode(node, machine);
+    for (const node of nodes) yield* checkReplicaFiles(node, view);
     for (const node of nodes) yield* checkRecordedSha256(node, view);
     yield* checkClock([...masters, ...nodes], machine);
     yield* checkSupervisorReport(machine, view);
@@ -126,20 +127,58 @@ function* checkNode(node: Node, machine: Machine): Generator<Finding> {
   }
   // If the supervisor reports a nearly full disk, that problem already covers the disks of the machine's nodes.
   const isCovered = isNearlyFull(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n);
-  for (const { path, state, capacityBytes, sizeBytes, freeBytes } of disks) {
-    const subject = `${name}:${path}`;
+  for (const { path, state, capacityBytes, sizeBytes, freeBytes } of isCovered ? [] : disks)
+    if (!hasDiskFailed(state))
+      yield* checkDiskSpace(`${name}:${path}`, (sizeBytes || capacityBytes) - freeBytes, freeBytes);
+}
+
+/** Finds the problems that put a node's replicas in doubt. They also matter during maintenance or a drain. */
+function* checkReplicaFiles(node: Node, { nowMs }: OverviewInput): Generator<Finding> {
+  const { name, isSilent, intent, disks, diskState, scrub } = node;
+  if (isSilent || intent === Intent.FAILED || intent === Intent.DRAINED) return;
+  for (const { path, state, usedBytes, isCheckOverdue, lostFileCount, lostFileAtMs } of disks) {
+    const common = { severity: "warning", subject: `${name}:${path}`, helpPage: nodesHelpPage } as const;
+    const evacuation =
+      usedBytes > 0n && !hasDiskFailed(diskState)
+        ? ` It still has to copy ${formatBytes(Number(usedBytes))} to its other disks, which need enough free space.`
+        : "";
     if (hasDiskFailed(state))
       yield {
+        ...common,
         kind: "disk_failed",
-        severity: "warning",
-        subject,
         title: `A disk on ${name} has failed`,
-        cause: `The node can't write to ${path}.`,
-        action: "Replace the disk.",
-        helpPage: nodesHelpPage,
+        cause: `The node can't write to ${path}.${evacuation}`,
+        action: "Replace the disk. If it is only unmounted or read-only, fix that and restart the node.",
       };
-    else if (!isCovered) yield* checkDiskSpace(subject, (sizeBytes || capacityBytes) - freeBytes, freeBytes);
+    else if (isCheckOverdue)
+      yield {
+        ...common,
+        kind: "disk_unchecked",
+        title: `The state of a disk on ${name} is unknown`,
+        cause: `The node has not been able to check the files in ${path} for several minutes.`,
+        action: "Check whether the disk or network share still responds, and read the node's log.",
+      };
+    if (lostFileCount > 0n && nowMs - Number(lostFileAtMs) < incidentShownMs)
+      yield {
+        ...common,
+        kind: "replicas_lost",
+        severity: "notice",
+        title: `${name} lost ${counted(Number(lostFileCount), "replica")}`,
+        cause: `Files in ${path} disappeared or became unreadable. Holdfast replaces them from the other nodes if it can.`,
+        action: "Check the disk, and make sure that no other program deletes files there.",
+      };
   }
+  if (scrub?.isOverdue === true)
+    yield {
+      kind: "scrub_overdue",
+      severity: "warning",
+      subject: name,
+      title: `The scrub on ${name} is overdue`,
+      cause: "Some replicas have not been read for two scrub periods, so it is unknown whether they are intact.",
+      action:
+        'Select "Scrub now" in the Admin pages. If it makes no progress, the node is overloaded or its disk is failing.',
+      helpPage: nodesHelpPage,
+    };
 }
 
 function* checkRecordedSha256({ name, wrongSha256 }: Node, { nowMs }: OverviewInput): Generator<Finding> {

@@ -1,5 +1,5 @@
-import { closeSync, fsync, open } from "node:fs";
-import { link, mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
+import { closeSync, constants, fsync, open } from "node:fs";
+import { access, link, mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { ignoringKinds, plainBytes } from "@holdfast/base";
@@ -26,6 +26,7 @@ export function createNodeDisk(): Disk {
     makeDirectory,
     list: async (path) => (await diskCall(`list ${path}`, () => readdir(path))).sort(),
     stat: statOrUndefined,
+    checkWritable: (path) => diskCall(`write to ${path}`, () => access(path, constants.W_OK)),
     syncDirectory,
     space: async (path) => {
       const found = await diskCall(`measure ${path}`, () => statfs(path));
@@ -41,7 +42,8 @@ export function createNodeDisk(): Disk {
 
 async function statOrUndefined(path: string): ReturnType<Disk["stat"]> {
   const found = await diskCall(`look at ${path}`, () => stat(path)).catch(ignoringKinds("notFound"));
-  return found && { kind: found.isDirectory() ? "directory" : "file", sizeBytes: found.size };
+  if (found?.isDirectory() === true) return { kind: "directory", sizeBytes: found.size, changedAtMs: found.ctimeMs };
+  return found && { kind: "file", sizeBytes: found.size };
 }
 
 async function syncDirectory(path: string): Promise<void> {

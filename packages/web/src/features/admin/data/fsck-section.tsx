@@ -1,4 +1,5 @@
 import { formatBytes, listFewWords, unreadableWords } from "@holdfast/base";
+import { describeRedundancy } from "@holdfast/proto/fsck-paging";
 import { useState, type ReactNode } from "react";
 import { formatClock, formatCount, formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
@@ -56,7 +57,7 @@ function Summary({ findings }: { readonly findings: Findings }): ReactNode {
   const lostCount = unreadable.filter(({ reason }) => reason === "lost").length;
   const away = listFewWords(status.awayNodes.map(({ name }) => name));
   const isComplete = away === "" && status.checkingNodes.length === 0;
-  const isClean = orphanChunkCount + unexplainedChunkCount === 0;
+  const isClean = orphanChunkCount + unexplainedChunkCount === 0 && status.reducedChunkCount === 0n;
   return (
     <>
       <p className={pages["verdict"]}>
@@ -69,6 +70,7 @@ function Summary({ findings }: { readonly findings: Findings }): ReactNode {
           : `${formatItems(orphanChunkCount, "unused chunk takes", "unused chunks take")} up ${formatBytes(orphanBytes)}.`}
       </p>
       <p className={pages["small"]}>
+        {describeRedundancy(status).map((sentence) => `${sentence} `)}
         {away !== "" && `These nodes are offline and were not checked: ${away}. `}
         {status.checkingNodes.length > 0 &&
           `The result is incomplete, because Holdfast is still checking ${listFewWords(status.checkingNodes)}. Run the check again later. `}

@@ -8,10 +8,12 @@ import {
   statusOfListing,
 } from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse, Orphan } from "@holdfast/proto/fsck/v1/fsck";
+import { randomHex } from "../../../lib/random.ts";
 import { delay, nowMs } from "../../../lib/time.ts";
 import { fsck } from "../admin-client.ts";
 
-const checkingWaitMs = 2 * minuteMs;
+/** A node with millions of replicas needs several minutes to check its files. */
+const checkingWaitMs = 30 * minuteMs;
 const pollMs = 500;
 
 /** A version of a file, or an unfinished upload, that can't be read. */
@@ -45,11 +47,12 @@ export interface Findings {
 /** Lists the unreadable files and the orphan chunks, without changing anything. Throws the errors of `FsckService`. */
 export async function runFsck(onProgress: (text: string) => void, signal: AbortSignal): Promise<Findings> {
   const untilMs = nowMs() + checkingWaitMs;
-  let status = await fsck.getFsckStatus({}, { signal });
+  const checkId = randomHex();
+  let status = await fsck.getFsckStatus({ checkId }, { signal });
   while (status.checkingNodes.length > 0 && nowMs() < untilMs) {
-    onProgress("Waiting for the leader to compare all nodes with its records…");
+    onProgress("Waiting for the nodes to check their files…");
     await delay(pollMs, signal);
-    status = await fsck.getFsckStatus({}, { signal });
+    status = await fsck.getFsckStatus({ checkId }, { signal });
   }
   onProgress("Looking for files that can’t be read…");
   const unreadable = await listUnreadable(signal);

@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/nodes.proto.
  */
 export const file_holdfast_master_v1_nodes: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbm9kZXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKTCAoQSGVhcnRiZWF0UmVxdWVzdBIRCglub2RlX3V1aWQYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSEAoIc2VxdWVuY2UYAyABKAQSEgoKY2x1c3Rlcl9pZBgEIAEoCRIMCgRuYW1lGAUgASgJEg8KB2FkZHJlc3MYBiABKAkSCgoCaXAYByABKAkSCwoDbWFjGAggASgJEgwKBHpvbmUYCSABKAkSDAoEdGVybRgKIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgLIAEoBBISCgp1c2VkX2J5dGVzGAwgASgEEhIKCmZyZWVfYnl0ZXMYDSABKAQSEwoLY2h1bmtfY291bnQYDiABKAQSEgoKZGlza19zdGF0ZRgPIAEoCRIYCg9pc19sb3dfb25fc3BhY2UYhAIgASgIEjgKB2J1Y2tldHMYECADKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuSW52ZW50b3J5QnVja2V0QgIYARIsCgVhZGRlZBgRIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHdHJpbW1lZBgSIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHY29ycnVwdBgTIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSMAoGbGlzdGVkGBQgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZEJ1Y2tldBIaChJhY3RpdmVfd3JpdGVfY291bnQYFSABKA0SGQoRYWN0aXZlX3JlYWRfY291bnQYFiABKA0SFwoPam9pbl9jcmVkZW50aWFsGBcgASgJEgwKBHJhY2sYGCABKAkSJgoFZGlza3MYGSADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEjIKB2xhdGVuY3kYGiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGF0ZW5jeVJlcG9ydBIRCglkcmlsbF9pZHMYGyADKAQSGgoSYWN0aXZlX2ZldGNoX2NvdW50GBwgASgNEjEKCnN0aWxsX2hlbGQYHSADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rEhYKDmJ1Y2tldF9kaWdlc3RzGB4gASgMEhAKCGNsb2NrX21zGB8gASgEEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEjMKB2ZldGNoZXMY1gMgAygLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkZldGNoUHJvZ3Jlc3MSNQoMd3Jvbmdfc2hhMjU2GIgEIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLldyb25nU2hhMjU2IjgKDUZldGNoUHJvZ3Jlc3MSEAoIY2h1bmtfaWQYASABKAQSFQoNZmV0Y2hlZF9ieXRlcxgCIAEoDSKYAgoNTGF0ZW5jeVJlcG9ydBIaChJ3cml0ZV9wNTBfdGVudGhfbXMYASABKA0SGgoSd3JpdGVfcDk1X3RlbnRoX21zGAIgASgNEhkKEXJlYWRfcDUwX3RlbnRoX21zGAMgASgNEhkKEXJlYWRfcDk1X3RlbnRoX21zGAQgASgNEhsKDWJ1c3lfcGVybWlsbGUYtgIgASgNSACIAQESGgoMcDk5X3RlbnRoX21zGNYDIAEoDUgBiAEBEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYBSABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGAYgASgEQhAKDl9idXN5X3Blcm1pbGxlQg8KDV9wOTlfdGVudGhfbXMiJgoRUG9sbERyaWxsc1JlcXVlc3QSEQoJbm9kZV91dWlkGAEgASgJIicKElBvbGxEcmlsbHNSZXNwb25zZRIRCglkcmlsbF9pZHMYASADKAQiSgoPSW52ZW50b3J5QnVja2V0Eg4KBmJ1Y2tldBgBIAEoDRIOCgZkaWdlc3QYAiABKAQSEwoLY2h1bmtfY291bnQYAyABKA06AhgBIk0KDExpc3RlZEJ1Y2tldBIOCgZidWNrZXQYASABKA0SLQoGY2h1bmtzGAIgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkhlbGRDaHVuayJHCglIZWxkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0i6wQKEUhlYXJ0YmVhdFJlc3BvbnNlEi4KB3dlbGNvbWUYASABKAsyGy5ob2xkZmFzdC5tYXN0ZXIudjEuV2VsY29tZUgAEjgKCHJlZGlyZWN0GAIgASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlJlZGlyZWN0VG9MZWFkZXJIABI3CgxsaXN0X2J1Y2tldHMYAyABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEJ1Y2tldHNIABItCgR0cmltGAQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlRyaW1DaHVua0gAEi4KB3JlZnVzZWQYBSABKAsyGy5ob2xkZmFzdC5tYXN0ZXIudjEuUmVmdXNlZEgAEjcKCXJlcGxpY2F0ZRgGIAEoCzIiLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBsaWNhdGVDaHVua0gAEi8KBmRyaWxscxgHIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5SdW5EcmlsbHNIABI5Cg1yZWZ1c2VkX25vZGVzGAggASgLMiAuaG9sZGZhc3QubWFzdGVyLnYxLlJlZnVzZWROb2Rlc0gAEjYKB21hc3RlcnMYCSABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuTWFzdGVyQWRkcmVzc2VzSAASPgoPdHJhc2hfcmV0ZW50aW9uGIQCIAEoCzIiLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaFJldGVudGlvbkgAEi4KBXNjcnViGMACIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5TY3J1Yk5vd0gAQgcKBW9yZGVyIgoKCFNjcnViTm93IiIKDFJlZnVzZWROb2RlcxISCgpub2RlX3V1aWRzGAEgAygJIloKCVJ1bkRyaWxscxIuCgZkcmlsbHMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRHJpbGxPcmRlchIPCgdub2RlX2lkGAIgASgNEgwKBHRlcm0YAyABKAQioAEKCkRyaWxsT3JkZXISEAoIZHJpbGxfaWQYASABKAQSKgoEa2luZBgCIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBIUCgxyZW1haW5pbmdfbXMYAyABKAQSEAoIZGVsYXlfbXMYBCABKA0SLAoFY2h1bmsYBSABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rImQKB1dlbGNvbWUSDwoHbm9kZV9pZBgBIAEoDRISCgpjbHVzdGVyX2lkGAIgASgJEgwKBHRlcm0YAyABKAQSDAoEbmFtZRgEIAEoCRIYChBtYXN0ZXJfYWRkcmVzc2VzGAUgAygJIiQKD01hc3RlckFkZHJlc3NlcxIRCglhZGRyZXNzZXMYASADKAkiJgoOVHJhc2hSZXRlbnRpb24SFAoMcmV0ZW50aW9uX21zGAEgASgEIioKEFJlZGlyZWN0VG9MZWFkZXISFgoObGVhZGVyX2FkZHJlc3MYASABKAkiHgoLTGlzdEJ1Y2tldHMSDwoHYnVja2V0cxgBIAMoDSKvAgoOUmVwbGljYXRlQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMEgwKBHRlcm0YBSABKAQSMgoHc291cmNlcxgGIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBsaWNhU291cmNlEhwKFGJ5dGVzX3Blcl9zZWNvbmRfbWF4GAcgASgEEg8KB25vZGVfaWQYCCABKA0SEgoFY3JjMzIYCSABKAdIAIgBARIpCgZzdHJpcGUYCiABKAsyGS5ob2xkZmFzdC5jaHVuay52MS5TdHJpcGUSFwoPbWF5X3VzZV9yZXNlcnZlGAsgASgIQggKBl9jcmMzMiIxCg1SZXBsaWNhU291cmNlEg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSJlCglUcmltQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIPCgdub2RlX2lkGAMgASgNEgwKBHRlcm0YBCABKAQSEwoLc2tpcHNfdHJhc2gYBSABKAgiLQoHUmVmdXNlZBIOCgZyZWFzb24YASABKAkSEgoKZXJyb3Jfa2luZBgCIAEoDTLJAQoMRmxlZXRTZXJ2aWNlElwKCUhlYXJ0YmVhdBIkLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWFydGJlYXRSZXF1ZXN0GiUuaG9sZGZhc3QubWFzdGVyLnYxLkhlYXJ0YmVhdFJlc3BvbnNlKAEwARJbCgpQb2xsRHJpbGxzEiUuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXF1ZXN0GiYuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_chunk_v1_stripe, file_holdfast_fleet_v1_fleet, file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbm9kZXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLhCAoQSGVhcnRiZWF0UmVxdWVzdBIRCglub2RlX3V1aWQYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSEAoIc2VxdWVuY2UYAyABKAQSEgoKY2x1c3Rlcl9pZBgEIAEoCRIMCgRuYW1lGAUgASgJEg8KB2FkZHJlc3MYBiABKAkSCgoCaXAYByABKAkSCwoDbWFjGAggASgJEgwKBHpvbmUYCSABKAkSDAoEdGVybRgKIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgLIAEoBBISCgp1c2VkX2J5dGVzGAwgASgEEhIKCmZyZWVfYnl0ZXMYDSABKAQSEwoLY2h1bmtfY291bnQYDiABKAQSEgoKZGlza19zdGF0ZRgPIAEoCRIYCg9pc19sb3dfb25fc3BhY2UYhAIgASgIEjgKB2J1Y2tldHMYECADKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuSW52ZW50b3J5QnVja2V0QgIYARIsCgVhZGRlZBgRIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHdHJpbW1lZBgSIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHY29ycnVwdBgTIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSMAoGbGlzdGVkGBQgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZEJ1Y2tldBIaChJhY3RpdmVfd3JpdGVfY291bnQYFSABKA0SGQoRYWN0aXZlX3JlYWRfY291bnQYFiABKA0SFwoPam9pbl9jcmVkZW50aWFsGBcgASgJEgwKBHJhY2sYGCABKAkSJgoFZGlza3MYGSADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEjIKB2xhdGVuY3kYGiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGF0ZW5jeVJlcG9ydBIRCglkcmlsbF9pZHMYGyADKAQSGgoSYWN0aXZlX2ZldGNoX2NvdW50GBwgASgNEjEKCnN0aWxsX2hlbGQYHSADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rEhYKDmJ1Y2tldF9kaWdlc3RzGB4gASgMEhAKCGNsb2NrX21zGB8gASgEEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEjMKB2ZldGNoZXMY1gMgAygLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkZldGNoUHJvZ3Jlc3MSNQoMd3Jvbmdfc2hhMjU2GIgEIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLldyb25nU2hhMjU2Ei8KB21pc3NpbmcY7BMgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkhlbGRDaHVuaxIbChJmaW5pc2hlZF9jaGVja19pZHMY7RMgAygJIjgKDUZldGNoUHJvZ3Jlc3MSEAoIY2h1bmtfaWQYASABKAQSFQoNZmV0Y2hlZF9ieXRlcxgCIAEoDSKYAgoNTGF0ZW5jeVJlcG9ydBIaChJ3cml0ZV9wNTBfdGVudGhfbXMYASABKA0SGgoSd3JpdGVfcDk1X3RlbnRoX21zGAIgASgNEhkKEXJlYWRfcDUwX3RlbnRoX21zGAMgASgNEhkKEXJlYWRfcDk1X3RlbnRoX21zGAQgASgNEhsKDWJ1c3lfcGVybWlsbGUYtgIgASgNSACIAQESGgoMcDk5X3RlbnRoX21zGNYDIAEoDUgBiAEBEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYBSABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGAYgASgEQhAKDl9idXN5X3Blcm1pbGxlQg8KDV9wOTlfdGVudGhfbXMiJgoRUG9sbERyaWxsc1JlcXVlc3QSEQoJbm9kZV91dWlkGAEgASgJIicKElBvbGxEcmlsbHNSZXNwb25zZRIRCglkcmlsbF9pZHMYASADKAQiSgoPSW52ZW50b3J5QnVja2V0Eg4KBmJ1Y2tldBgBIAEoDRIOCgZkaWdlc3QYAiABKAQSEwoLY2h1bmtfY291bnQYAyABKA06AhgBIk0KDExpc3RlZEJ1Y2tldBIOCgZidWNrZXQYASABKA0SLQoGY2h1bmtzGAIgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkhlbGRDaHVuayJHCglIZWxkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0iowUKEUhlYXJ0YmVhdFJlc3BvbnNlEi4KB3dlbGNvbWUYASABKAsyGy5ob2xkZmFzdC5tYXN0ZXIudjEuV2VsY29tZUgAEjgKCHJlZGlyZWN0GAIgASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlJlZGlyZWN0VG9MZWFkZXJIABI3CgxsaXN0X2J1Y2tldHMYAyABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdEJ1Y2tldHNIABItCgR0cmltGAQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlRyaW1DaHVua0gAEi4KB3JlZnVzZWQYBSABKAsyGy5ob2xkZmFzdC5tYXN0ZXIudjEuUmVmdXNlZEgAEjcKCXJlcGxpY2F0ZRgGIAEoCzIiLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBsaWNhdGVDaHVua0gAEi8KBmRyaWxscxgHIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5SdW5EcmlsbHNIABI5Cg1yZWZ1c2VkX25vZGVzGAggASgLMiAuaG9sZGZhc3QubWFzdGVyLnYxLlJlZnVzZWROb2Rlc0gAEjYKB21hc3RlcnMYCSABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuTWFzdGVyQWRkcmVzc2VzSAASPgoPdHJhc2hfcmV0ZW50aW9uGIQCIAEoCzIiLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaFJldGVudGlvbkgAEi4KBXNjcnViGMACIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5TY3J1Yk5vd0gAEjYKC2NoZWNrX2ZpbGVzGOwTIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5DaGVja0ZpbGVzSABCBwoFb3JkZXIiCgoIU2NydWJOb3ciLwoKQ2hlY2tGaWxlcxIQCghjaGVja19pZBgBIAEoCRIPCgdpc19mdWxsGAIgASgIIiIKDFJlZnVzZWROb2RlcxISCgpub2RlX3V1aWRzGAEgAygJIloKCVJ1bkRyaWxscxIuCgZkcmlsbHMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRHJpbGxPcmRlchIPCgdub2RlX2lkGAIgASgNEgwKBHRlcm0YAyABKAQioAEKCkRyaWxsT3JkZXISEAoIZHJpbGxfaWQYASABKAQSKgoEa2luZBgCIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBIUCgxyZW1haW5pbmdfbXMYAyABKAQSEAoIZGVsYXlfbXMYBCABKA0SLAoFY2h1bmsYBSABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rImQKB1dlbGNvbWUSDwoHbm9kZV9pZBgBIAEoDRISCgpjbHVzdGVyX2lkGAIgASgJEgwKBHRlcm0YAyABKAQSDAoEbmFtZRgEIAEoCRIYChBtYXN0ZXJfYWRkcmVzc2VzGAUgAygJIiQKD01hc3RlckFkZHJlc3NlcxIRCglhZGRyZXNzZXMYASADKAkiJgoOVHJhc2hSZXRlbnRpb24SFAoMcmV0ZW50aW9uX21zGAEgASgEIioKEFJlZGlyZWN0VG9MZWFkZXISFgoObGVhZGVyX2FkZHJlc3MYASABKAkiHgoLTGlzdEJ1Y2tldHMSDwoHYnVja2V0cxgBIAMoDSKvAgoOUmVwbGljYXRlQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMEgwKBHRlcm0YBSABKAQSMgoHc291cmNlcxgGIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBsaWNhU291cmNlEhwKFGJ5dGVzX3Blcl9zZWNvbmRfbWF4GAcgASgEEg8KB25vZGVfaWQYCCABKA0SEgoFY3JjMzIYCSABKAdIAIgBARIpCgZzdHJpcGUYCiABKAsyGS5ob2xkZmFzdC5jaHVuay52MS5TdHJpcGUSFwoPbWF5X3VzZV9yZXNlcnZlGAsgASgIQggKBl9jcmMzMiIxCg1SZXBsaWNhU291cmNlEg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSJlCglUcmltQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIPCgdub2RlX2lkGAMgASgNEgwKBHRlcm0YBCABKAQSEwoLc2tpcHNfdHJhc2gYBSABKAgiLQoHUmVmdXNlZBIOCgZyZWFzb24YASABKAkSEgoKZXJyb3Jfa2luZBgCIAEoDTLJAQoMRmxlZXRTZXJ2aWNlElwKCUhlYXJ0YmVhdBIkLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWFydGJlYXRSZXF1ZXN0GiUuaG9sZGZhc3QubWFzdGVyLnYxLkhlYXJ0YmVhdFJlc3BvbnNlKAEwARJbCgpQb2xsRHJpbGxzEiUuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXF1ZXN0GiYuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_chunk_v1_stripe, file_holdfast_fleet_v1_fleet, file_holdfast_model_v1_model]);
 
 /**
  * A node's report.
@@ -265,6 +265,20 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
    * @generated from field: holdfast.model.v1.WrongSha256 wrong_sha256 = 520;
    */
   wrongSha256?: WrongSha256 | undefined;
+
+  /**
+   * Replicas whose files have disappeared or cannot be read. Unlike damaged replicas, they count again if they return.
+   *
+   * @generated from field: repeated holdfast.master.v1.HeldChunk missing = 2540;
+   */
+  missing: HeldChunk[];
+
+  /**
+   * The CheckFiles commands that have finished. This report and the earlier ones contain everything that they found.
+   *
+   * @generated from field: repeated string finished_check_ids = 2541;
+   */
+  finishedCheckIds: string[];
 };
 
 /**
@@ -574,6 +588,12 @@ export type HeartbeatResponse = Message<"holdfast.master.v1.HeartbeatResponse"> 
      */
     value: ScrubNow;
     case: "scrub";
+  } | {
+    /**
+     * @generated from field: holdfast.master.v1.CheckFiles check_files = 2540;
+     */
+    value: CheckFiles;
+    case: "checkFiles";
   } | { case: undefined; value?: undefined };
 };
 
@@ -600,6 +620,32 @@ export const ScrubNowSchema: GenMessage<ScrubNow> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 9);
 
 /**
+ * Tells a node to compare the files on its disks with its inventory now (ADR 124).
+ *
+ * @generated from message holdfast.master.v1.CheckFiles
+ */
+export type CheckFiles = Message<"holdfast.master.v1.CheckFiles"> & {
+  /**
+   * @generated from field: string check_id = 1;
+   */
+  checkId: string;
+
+  /**
+   * Whether the size of every file is checked too. Otherwise the node may overlook truncated files.
+   *
+   * @generated from field: bool is_full = 2;
+   */
+  isFull: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.CheckFiles.
+ * Use `create(CheckFilesSchema)` to create a new message.
+ */
+export const CheckFilesSchema: GenMessage<CheckFiles> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_nodes, 10);
+
+/**
  * All nodes that were removed from the cluster. Their certificates must be refused.
  *
  * @generated from message holdfast.master.v1.RefusedNodes
@@ -618,7 +664,7 @@ export type RefusedNodes = Message<"holdfast.master.v1.RefusedNodes"> & {
  * Use `create(RefusedNodesSchema)` to create a new message.
  */
 export const RefusedNodesSchema: GenMessage<RefusedNodes> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 10);
+  messageDesc(file_holdfast_master_v1_nodes, 11);
 
 /**
  * All drills that should be running on this node. The node ends any other drills. The command is idempotent.
@@ -651,7 +697,7 @@ export type RunDrills = Message<"holdfast.master.v1.RunDrills"> & {
  * Use `create(RunDrillsSchema)` to create a new message.
  */
 export const RunDrillsSchema: GenMessage<RunDrills> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 11);
+  messageDesc(file_holdfast_master_v1_nodes, 12);
 
 /**
  * @generated from message holdfast.master.v1.DrillOrder
@@ -694,7 +740,7 @@ export type DrillOrder = Message<"holdfast.master.v1.DrillOrder"> & {
  * Use `create(DrillOrderSchema)` to create a new message.
  */
 export const DrillOrderSchema: GenMessage<DrillOrder> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 12);
+  messageDesc(file_holdfast_master_v1_nodes, 13);
 
 /**
  * Tells a node that it has been accepted into the cluster.
@@ -741,7 +787,7 @@ export type Welcome = Message<"holdfast.master.v1.Welcome"> & {
  * Use `create(WelcomeSchema)` to create a new message.
  */
 export const WelcomeSchema: GenMessage<Welcome> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 13);
+  messageDesc(file_holdfast_master_v1_nodes, 14);
 
 /**
  * Sent when a master has been added or removed, or has changed its address.
@@ -762,7 +808,7 @@ export type MasterAddresses = Message<"holdfast.master.v1.MasterAddresses"> & {
  * Use `create(MasterAddressesSchema)` to create a new message.
  */
 export const MasterAddressesSchema: GenMessage<MasterAddresses> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 14);
+  messageDesc(file_holdfast_master_v1_nodes, 15);
 
 /**
  * How long the node must keep trimmed replicas, according to the current preset. Sent after Welcome and whenever the
@@ -782,7 +828,7 @@ export type TrashRetention = Message<"holdfast.master.v1.TrashRetention"> & {
  * Use `create(TrashRetentionSchema)` to create a new message.
  */
 export const TrashRetentionSchema: GenMessage<TrashRetention> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 15);
+  messageDesc(file_holdfast_master_v1_nodes, 16);
 
 /**
  * This master is not the leader.
@@ -803,7 +849,7 @@ export type RedirectToLeader = Message<"holdfast.master.v1.RedirectToLeader"> & 
  * Use `create(RedirectToLeaderSchema)` to create a new message.
  */
 export const RedirectToLeaderSchema: GenMessage<RedirectToLeader> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 16);
+  messageDesc(file_holdfast_master_v1_nodes, 17);
 
 /**
  * The node must list these buckets, because their digests differ from the expected ones.
@@ -824,7 +870,7 @@ export type ListBuckets = Message<"holdfast.master.v1.ListBuckets"> & {
  * Use `create(ListBucketsSchema)` to create a new message.
  */
 export const ListBucketsSchema: GenMessage<ListBuckets> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 17);
+  messageDesc(file_holdfast_master_v1_nodes, 18);
 
 /**
  * Tells a node to fetch a replica of a chunk, verify it and make it durable. The leader repeats the command until the
@@ -911,7 +957,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
  * Use `create(ReplicateChunkSchema)` to create a new message.
  */
 export const ReplicateChunkSchema: GenMessage<ReplicateChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 18);
+  messageDesc(file_holdfast_master_v1_nodes, 19);
 
 /**
  * A node with a replica.
@@ -937,7 +983,7 @@ export type ReplicaSource = Message<"holdfast.master.v1.ReplicaSource"> & {
  * Use `create(ReplicaSourceSchema)` to create a new message.
  */
 export const ReplicaSourceSchema: GenMessage<ReplicaSource> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 19);
+  messageDesc(file_holdfast_master_v1_nodes, 20);
 
 /**
  * The node must delete a replica. The command was committed as TrimOrdered.
@@ -982,7 +1028,7 @@ export type TrimChunk = Message<"holdfast.master.v1.TrimChunk"> & {
  * Use `create(TrimChunkSchema)` to create a new message.
  */
 export const TrimChunkSchema: GenMessage<TrimChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 20);
+  messageDesc(file_holdfast_master_v1_nodes, 21);
 
 /**
  * Tells a node that it is not allowed in this cluster.
@@ -1010,7 +1056,7 @@ export type Refused = Message<"holdfast.master.v1.Refused"> & {
  * Use `create(RefusedSchema)` to create a new message.
  */
 export const RefusedSchema: GenMessage<Refused> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 21);
+  messageDesc(file_holdfast_master_v1_nodes, 22);
 
 /**
  * Connects chunkservers to the leader.
