@@ -1,6 +1,7 @@
 /** The operations on a repository, which is the content of a target (docs/reference/formats/offsite-backup.md). */
 import type { HoldfastError } from "@holdfast/base";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
+import type { Portion } from "./core/coverage.ts";
 import type { Snapshot } from "./core/snapshot.ts";
 import type { Target } from "./target.ts";
 
@@ -130,10 +131,14 @@ export type OnProgress = (progress: { readonly doneBytes: number; readonly total
 
 export interface VerifyOptions {
   /**
-   * "existence" checks that every needed object exists and has the right size. "sample" also reads back 1 % of these
-   * objects (at least 1 and at most 32), and "full" reads all of them and all metadata.
+   * "existence" checks that every needed object exists and has the right size. A portion also reads back a part of
+   * these objects and of the metadata, and "full" reads everything.
    */
-  readonly depth: "existence" | "sample" | "full";
+  readonly depth: "existence" | Portion | "full";
+  /** Snapshots that were damaged before. Their metadata is read completely at every depth. */
+  readonly suspectSnapshotIds?: readonly string[];
+  /** If true, a snapshot is not damaged merely because it lacks the chunks that the cluster could not read. */
+  readonly allowsIncomplete?: boolean;
   /** The snapshots to check. The default is all of them. Throws `notFound` if one does not exist. */
   readonly snapshotIds?: readonly string[] | undefined;
   /**
@@ -150,6 +155,10 @@ export interface VerifyReport {
   readonly objectCount: number;
   readonly readObjectCount: number;
   readonly readBytes: number;
+  /** The number of positions that were read back, for `advanceCoverage`. */
+  readonly coveredLength: number;
+  /** Whether an object was found damaged for the first time, even if all its chunks can still be read. */
+  readonly hasNewDamage: boolean;
   /** The number of needed chunks without an intact copy. The next run uploads those that the cluster still has. */
   readonly lostChunkCount: number;
   /** Returns whether a chunk is one of them, so that the caller can name the affected files. */

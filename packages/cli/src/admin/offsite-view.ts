@@ -11,6 +11,7 @@ import {
   type Snapshot,
   type TargetSettings,
   type TargetStatus,
+  type Verification,
 } from "@holdfast/proto/offsite/v1/model";
 import type { Job, ListTargetsResponse, Target } from "@holdfast/proto/offsite/v1/offsite";
 import { formatDuration, isoTime, isoTimeIfSet } from "../output.ts";
@@ -128,11 +129,17 @@ function datedDocument<T extends { readonly $typeName: string; readonly atMs: bi
   return { at: isoTime(atMs), ...rest };
 }
 
+function verificationDocument(verification: Verification | undefined) {
+  if (verification === undefined) return undefined;
+  const { coverage, ...rest } = verification;
+  return datedDocument({ ...rest, oldestCheckAt: isoTimeIfSet(coverage?.oldestCheckAtMs ?? 0n) });
+}
+
 /** Describes a job's result for `--json`. */
 export function resultDocument({ snapshot, verification, pruning, affectedFiles, affectedFileCount }: JobResult) {
   return {
     snapshot: snapshot && snapshotDocument(snapshot),
-    verification: datedDocument(verification),
+    verification: verificationDocument(verification),
     pruning: datedDocument(pruning),
     affectedFiles: affectedFiles.map(({ $typeName: _type, ...file }) => file),
     affectedFileCount,
@@ -164,12 +171,14 @@ export function targetDocument(target: TargetView) {
     isOnDataDisk: status.contents?.isOnDataDisk,
     nextBackupAt: isoTimeIfSet(target.nextBackupAtMs),
     failure: status.failure || undefined,
+    checkFailure: status.checkFailure || undefined,
+    isVerificationOverdue: target.isVerificationOverdue,
     snapshotCount: status.contents?.snapshotCount,
     storedBytes: status.contents?.storedBytes,
     newestSnapshot: newest && snapshotDocument(newest),
     damagedSnapshotIds: status.damagedSnapshotIds,
-    verification: datedDocument(status.verification),
-    fullVerification: datedDocument(status.fullVerification),
+    verification: verificationDocument(status.verification),
+    fullVerification: verificationDocument(status.fullVerification),
     pruning: datedDocument(status.pruning),
     jobs: jobs.map(jobDocument),
   };

@@ -173,6 +173,8 @@ export {
   defaultSettings,
   findTarget,
   isOverdue,
+  isVerificationOverdue,
+  verificationDaysOf,
   isWritable,
   listTargets,
   nextBackupAtMs,

@@ -184,6 +184,11 @@ function addOffsite(gauge: SetGauge, { targets, jobs }: ListTargetsResponse): vo
       "Time of the last verification.",
       verification && verification.atMs / 1000n,
     );
+    known(
+      "offsite_oldest_check_timestamp_seconds",
+      "Time since which all data has been written or read back.",
+      (verification?.coverage?.oldestCheckAtMs ?? 0n) / 1000n || undefined,
+    );
   }
 }
 

@@ -122,6 +122,31 @@ test("a failed backup is retried with growing delays, and is overdue until one s
   expect(world.problems).toEqual([]);
 });
 
+test("a target is verified on the days between its backups, and a failed verification is a warning", () => {
+  const world = new OffsiteWorld({ intervalMinutes: 7 * 24 * 60 });
+  world.pass((world.untilBackupMinutes + 1) * minuteMs);
+  world.end(world.claim(), written);
+  expect([world.pass(23 * hourMs), world.pass(hourMs)]).toEqual([[], [JobKind.VERIFY]]);
+  world.end(world.claim(), failed);
+  expect([world.pass(hourMs), world.problems, world.pass(dayMs)]).toEqual([
+    [],
+    ["offsite_unverified"],
+    [JobKind.VERIFY],
+  ]);
+  world.end(world.claim());
+  expect(world.problems).toEqual([]);
+});
+
+test("a target without a schedule is left alone, but raises a warning when its oldest check is too old", () => {
+  const world = new OffsiteWorld({ intervalMinutes: 0, verificationDays: 10 });
+  world.start(JobKind.BACKUP);
+  world.end(world.claim(), {
+    result: { ...written.result, verification: { coverage: { marks: [{ atMs: world.atMs }] } } },
+  });
+  expect([world.pass(11 * dayMs), world.problems]).toEqual([[], []]);
+  expect([world.pass(2 * dayMs), world.problems]).toEqual([[], ["offsite_unverified"]]);
+});
+
 test("a lease that is not renewed expires with its hold, and its former owner can no longer change the job", () => {
   const world = new OffsiteWorld();
   const jobId = world.start(JobKind.BACKUP);
@@ -222,6 +247,7 @@ test.each<[Partial<Settings>, string]>([
   [{ name: "twin" }, "nameTaken"],
   [{ name: "../up" }, "invalidArgument"],
   [{ keepDaily: 0, keepWeekly: 0, keepMonthly: 0 }, "invalidArgument"],
+  [{ verificationDays: 0 }, "invalidArgument"],
   [{ intervalMinutes: 1 }, "invalidArgument"],
   [{ bytesPerSecondMax: 1 }, "invalidArgument"],
 ])("a target with %o is refused", (change, kind) => {

@@ -43,8 +43,11 @@ test("after the clock is corrected, snapshots from the future are not the latest
   expect(datesOf(keptAfter(times)).filter((date) => date.startsWith("2036"))).toEqual([]);
 });
 
-test("the three newest snapshots of one day are kept", () => {
-  expect(keptAfter([1, 2, 3, 4, 5].map((hour) => hour * hourMs)).map(({ id }) => id)).toEqual(["2", "3", "4"]);
+test("backups every 15 minutes leave the three newest snapshots, and one for each of 24 hours", () => {
+  const kept = keptAfter(Array.from({ length: 4 * 36 }, (_, run) => (run * hourMs) / 4));
+  const hours = kept.map(({ createdAtMs }) => createdAtMs / hourMs);
+  expect(hours.filter((hour) => Number.isInteger(hour))).toEqual(Array.from({ length: 24 }, (_, hour) => 12 + hour));
+  expect(hours.filter((hour) => !Number.isInteger(hour))).toEqual([23.75, 35.25, 35.5, 35.75]);
 });
 
 test("no policy expires another writer's snapshot, the newest one, or the newest whole one", () => {

@@ -1,4 +1,4 @@
-import { dayMs } from "@holdfast/base";
+import { dayMs, hourMs } from "@holdfast/base";
 import { compareSnapshots, type Snapshot, type SnapshotPosition } from "./snapshot.ts";
 
 /** For how many days, weeks and months the last snapshot is kept. Periods are in UTC, and weeks begin on Monday. */
@@ -13,6 +13,7 @@ export const defaultRetention: RetentionPolicy = { daily: 7, weekly: 5, monthly:
 
 /** Keeping a few of the newest snapshots stops a run just after an accident from replacing the one before it. */
 const newestKeptMax = 3;
+const hourlyKeptMax = 24;
 
 const periodOf: Readonly<Record<keyof RetentionPolicy, (atMs: number) => number>> = {
   daily: (atMs) => Math.floor(atMs / dayMs),
@@ -23,9 +24,9 @@ const periodOf: Readonly<Record<keyof RetentionPolicy, (atMs: number) => number>
 
 /**
  * Returns the snapshots of `writerId` that have expired, oldest first. The three newest snapshots never expire (fewer
- * if `daily` is lower, but always one), and neither does the newest one without unreadable chunks. Only periods that
- * have a snapshot are counted, and the current time is not used, so neither a long pause nor a clock that jumps ahead
- * expires the older snapshots.
+ * if `daily` is lower, but always one), and neither does the newest one without unreadable chunks. Hourly snapshots
+ * are kept too, unless `daily` is below 2. Only periods that have a snapshot are counted, and the current time is not
+ * used, so neither a long pause nor a clock that jumps ahead expires the older snapshots.
  */
 export function planRetention<Candidate extends SnapshotPosition & Pick<Snapshot, "writerId" | "unreadableChunkCount">>(
   snapshots: readonly Candidate[],
@@ -37,6 +38,7 @@ export function planRetention<Candidate extends SnapshotPosition & Pick<Snapshot
   const kept = new Set(newestFirst.slice(0, Math.max(1, Math.min(newestKeptMax, policy.daily))));
   const newestWhole = newestFirst.find(({ unreadableChunkCount }) => unreadableChunkCount === 0);
   if (newestWhole !== undefined) kept.add(newestWhole);
+  if (policy.daily >= 2) for (const snapshot of hourlyAmong(newestFirst)) kept.add(snapshot);
   for (const rule of ["daily", "weekly", "monthly"] as const) {
     const periods = new Set<number>();
     for (const snapshot of newestFirst) {
@@ -47,4 +49,14 @@ export function planRetention<Candidate extends SnapshotPosition & Pick<Snapshot
     }
   }
   return newestFirst.filter((snapshot) => !kept.has(snapshot)).reverse();
+}
+
+/**
+ * Returns the first snapshot of each of the last 24 hours that have one, so that no later run can displace it. Only the
+ * last two days with a snapshot count, because daily backups would otherwise be kept for 24 days.
+ */
+function hourlyAmong<Candidate extends SnapshotPosition>(newestFirst: readonly Candidate[]): readonly Candidate[] {
+  const days = [...Map.groupBy(newestFirst, ({ createdAtMs }) => periodOf.daily(createdAtMs)).values()];
+  const hours = Map.groupBy(days.slice(0, 2).flat(), ({ createdAtMs }) => Math.floor(createdAtMs / hourMs));
+  return [...hours.values()].slice(0, hourlyKeptMax).flatMap((hour) => hour.slice(-1));
 }

@@ -110,14 +110,21 @@ test("damaged key files are reported, and are replaced if the backup key's publi
   expect(await repository.verify({ depth: "existence", backupRecipient })).toMatchObject({ problems: [] });
 });
 
-test("a check of existence reads no intact object, and a sample reads one", async () => {
+test("a check of existence reads no intact object, and portions read every file in turn", async () => {
   const target = copyOf(base);
   const repository = await open(target);
   expect(await repository.verify({ depth: "existence" })).toMatchObject({ objectCount: 3, readBytes: 0, problems: [] });
-  expect(await repository.verify({ depth: "sample" })).toMatchObject({ readObjectCount: 1, problems: [] });
   for (const name of namesIn(target, "objects")) flipBit(target, name, 1500);
-  expect(await repository.verify({ depth: "sample" })).toMatchObject({ lostChunkCount: 1 });
-  await expect(repository.verify({ depth: "sample", snapshotIds: ["0"] })).rejects.toMatchObject({ kind: "notFound" });
+  flipBit(target, `parts/${snapshot.id}-metadata-0`, -1);
+  const reports = [];
+  for (let start = 0; reports.length < 4; start += reports.at(-1)?.coveredLength ?? 0)
+    reports.push(await repository.verify({ depth: { start, length: 0, bytesMin: 1 } }));
+  expect(reports.map(({ readObjectCount }) => readObjectCount).sort((left, right) => left - right)).toEqual([
+    0, 1, 1, 1,
+  ]);
+  expect(reports.at(-1)).toMatchObject({ lostChunkCount: 3 });
+  expect(reports.filter(({ problems }) => problems.join().includes("-metadata-0"))).toHaveLength(1);
+  await expect(repository.verify({ depth: "full", snapshotIds: ["0"] })).rejects.toMatchObject({ kind: "notFound" });
 });
 
 test("a check of existence finds missing and truncated objects", async () => {

@@ -2,6 +2,7 @@ import { counted, isHoldfastError, sumOf } from "@holdfast/base";
 import { mapAhead } from "@holdfast/runtime";
 import { isDamaged, isIntact, type StoredObject } from "../chunk-index/chunk-index.ts";
 import { IdTable } from "../chunk-index/id-table.ts";
+import { passLength, positionOf, selectPortion } from "../core/coverage.ts";
 import { checkRepository } from "../format/config.ts";
 import { ensureKeyFiles, listIntactKeyFiles } from "../format/key-files.ts";
 import { objectName, partName } from "../format/names.ts";
@@ -11,8 +12,6 @@ import { checkObject } from "./check-object.ts";
 import type { RepositoryContext } from "./context.ts";
 import { forEachNeededChunk } from "./needed-chunks.ts";
 
-const sampleFraction = 0.01;
-const sampleObjectsMax = 32;
 const problemsMax = 100;
 
 /** What the snapshots need, according to the index. */
@@ -32,6 +31,7 @@ export class Verification {
   readonly #damagedIds = new Set<string>();
   readonly #read = new Set<StoredObject>();
   #readBytes = 0;
+  #hasNewDamage = false;
 
   constructor(context: RepositoryContext, options: VerifyOptions) {
     this.#context = context;
@@ -45,15 +45,16 @@ export class Verification {
     const files = await this.#chooseSnapshots();
     const snapshotCount = files.length + this.#damagedIds.size;
     await this.#checkKeyFiles(files);
-    await this.#checkMetadata(files);
     await inventory.refresh();
     // A machine that has the index of an unreadable object in its cache would otherwise keep relying on it.
     for (const object of inventory.index.presentObjects())
       if (object.entryCount === 0 && object.damage === undefined) await this.#recordDamage(object, []);
     let needs = await this.#findNeeds(files);
+    const { isDue, coveredLength } = this.#selectFiles(files, needs);
+    await this.#checkMetadata(files, isDue);
     // If an object turns out to be damaged, or a prune has replaced it, its chunks may be intact in another one.
     for (let isFirst = true; ; isFirst = false) {
-      const hasChanged = await this.#checkObjects(this.#chooseObjects(needs, isFirst));
+      const hasChanged = await this.#checkObjects(this.#chooseObjects(needs, isDue));
       if (!hasChanged && !(isFirst && needs.lost.size > 0)) break;
       await inventory.refresh();
       needs = await this.#findNeeds(files);
@@ -65,6 +66,8 @@ export class Verification {
       objectCount: objects.size,
       readObjectCount: this.#read.size,
       readBytes: this.#readBytes,
+      coveredLength,
+      hasNewDamage: this.#hasNewDamage,
       lostChunkCount: lost.size,
       isLost: (chunk) => lost.find(store.key.chunkId(chunk)).length > 0,
       damagedSnapshotIds: [...this.#damagedIds],
@@ -96,17 +99,38 @@ export class Verification {
     }
   }
 
-  /** Reads the parts of the metadata that have a wrong size, and as many others as the depth requires. */
-  async #checkMetadata(files: readonly SnapshotFile[]): Promise<void> {
-    const { store } = this.#context;
+  /** Decides which files the depth requires to be read. `isDue` takes the name of a file. */
+  #selectFiles(files: readonly SnapshotFile[], { objects }: Needs) {
     const { depth } = this.#options;
+    if (typeof depth === "string")
+      return { isDue: () => depth === "full", coveredLength: depth === "full" ? passLength : 0 };
+    const parts = files.flatMap(({ snapshot: { id }, partBytes }) =>
+      partBytes.metadata.map((sizeBytes, number) => ({
+        name: partName(id, "metadata", number),
+        position: positionOf(id, number),
+        sizeBytes,
+      })),
+    );
+    const stored = [...objects].map(({ id, sizeBytes }) => ({
+      name: objectName(id),
+      position: positionOf(id),
+      sizeBytes,
+    }));
+    const portion = selectPortion([...parts, ...stored], depth);
+    const names = new Set(portion.files.map(({ name }) => name));
+    return { isDue: (name: string) => names.has(name), coveredLength: portion.length };
+  }
+
+  /** Reads the parts of the metadata that are due, have a wrong size, or belong to a suspect snapshot. */
+  async #checkMetadata(files: readonly SnapshotFile[], isDue: (name: string) => boolean): Promise<void> {
+    const { store } = this.#context;
     const sizes = new Map((await store.list("parts")).map(({ name, sizeBytes }) => [name, sizeBytes]));
     for (const { snapshot, partBytes } of files) {
-      const sampled = depth === "sample" ? Math.floor(store.ports.random.fraction() * partBytes.metadata.length) : -1;
+      const isSuspect = this.#options.suspectSnapshotIds?.includes(snapshot.id) === true;
       await this.#reportingDamage(snapshot.id, async () => {
         for (const [number, sizeBytes] of partBytes.metadata.entries()) {
-          const isSuspect = sizes.get(partName(snapshot.id, "metadata", number)) !== sizeBytes;
-          if (depth === "full" || number === sampled || isSuspect)
+          const name = partName(snapshot.id, "metadata", number);
+          if (isDue(name) || isSuspect || sizes.get(name) !== sizeBytes)
             await readPart(store, snapshot.id, "metadata", number);
         }
       });
@@ -130,18 +154,12 @@ export class Verification {
     return needs;
   }
 
-  #chooseObjects({ objects }: Needs, isFirstRound: boolean): StoredObject[] {
-    const unread = [...objects].filter((object) => !this.#read.has(object));
-    if (this.#options.depth === "full") return unread;
+  #chooseObjects({ objects }: Needs, isDue: (name: string) => boolean): StoredObject[] {
     // Only reading an object with a wrong size shows which of its chunks are affected.
-    const chosen = new Set(unread.filter((object) => isDamaged(object) && object.damage === undefined));
-    const isSampled = this.#options.depth === "sample" && isFirstRound;
-    const sampleCount = isSampled ? Math.min(sampleObjectsMax, Math.ceil(unread.length * sampleFraction)) : 0;
-    for (let count = 0; count < sampleCount; count++) {
-      const at = Math.floor(this.#context.store.ports.random.fraction() * unread.length);
-      for (const object of unread.splice(at, 1)) chosen.add(object);
-    }
-    return [...chosen];
+    const isSuspect = (object: StoredObject): boolean => isDamaged(object) && object.damage === undefined;
+    return [...objects].filter(
+      (object) => !this.#read.has(object) && (isDue(objectName(object.id)) || isSuspect(object)),
+    );
   }
 
   /** Returns whether any of the objects was not simply intact, as it was known to be. */
@@ -159,6 +177,7 @@ export class Verification {
       this.#options.onProgress?.({ doneBytes: this.#readBytes, totalBytes });
       if (check === "intact" && object.damage === undefined) continue;
       hasChanged = true;
+      this.#hasNewDamage ||= check !== "missing" && object.damage === undefined;
       if (check === "missing") missing.push(object);
       else await this.#recordDamage(object, check === "intact" ? undefined : check);
     }
@@ -181,6 +200,7 @@ export class Verification {
   #describe({ objects, lostCounts }: Needs): void {
     for (const [{ snapshot }, count] of lostCounts) {
       const { id, unreadableChunkCount } = snapshot;
+      if (count <= unreadableChunkCount && this.#options.allowsIncomplete === true) continue;
       const cause =
         count <= unreadableChunkCount
           ? "which the cluster could not read during that backup"

@@ -51,6 +51,12 @@ async function runJob(
       `${counted(damagedCount, "snapshot")} cannot be restored completely. To list them, run: holdfast admin offsite snapshots ${name}`,
       summary,
     );
+  if ((verification?.problems.length ?? 0) > 0)
+    throw new ExitSignal(
+      exitCodes.checksum,
+      `The target had damaged or missing files. Check its disk or service, and then run: holdfast admin offsite verify ${name} --full`,
+      summary,
+    );
   output.record(summary);
 }
 
@@ -66,7 +72,7 @@ function* resultLines({
     yield `Created snapshot ${snapshot.snapshotId} with ${counted(Number(snapshot.fileCount), "file")} (${formatBytes(Number(snapshot.fileBytes))}), and uploaded ${formatBytes(Number(snapshot.uploadedBytes))}.`;
   if (verification !== undefined) {
     const { isFull, readBytes, problems, damagedSnapshotIds } = verification;
-    const checked = `Verified ${isFull ? "all data" : "a sample"} (${formatBytes(Number(readBytes))})`;
+    const checked = `Verified ${isFull ? "all data" : "the next part of the data"} (${formatBytes(Number(readBytes))})`;
     yield problems.length === 0 ? `${checked}, and found no problems.` : `${checked}, and found these problems:`;
     for (const problem of problems) yield `  ${problem}`;
     if (problems.length > 0 && damagedSnapshotIds.length === 0)
@@ -87,7 +93,7 @@ export const adminOffsiteRun = defineCommand({
   name: "admin offsite run",
   summary: "back up the cluster to a target now, and wait until the snapshot is complete",
   details:
-    "The backup uploads only what the target lacks. It then verifies a sample, and deletes expired snapshots. The command exits with code 8 if the cluster could not read some files.",
+    "The backup uploads only what the target lacks. It then verifies the next part of the target, and deletes expired snapshots. The command exits with code 8 if the cluster could not read some files, and with code 9 if it finds damage in the target.",
   arguments: { name: targetArgument },
   options: { noWait },
   examples: ["holdfast admin offsite run usb"],
@@ -98,9 +104,9 @@ export const adminOffsiteVerify = defineCommand({
   name: "admin offsite verify",
   summary: "check a target's snapshots, and repair them from the cluster",
   details:
-    "The check finds every missing or truncated file, and reads a sample of the data. A repair creates a new snapshot. The command exits with code 9 if some damage cannot be repaired.",
+    "The check finds every missing or truncated file, and reads back the data that was verified longest ago. A repair creates a new snapshot. The command exits with code 9 if it finds damage.",
   arguments: { name: targetArgument },
-  options: { full: { help: "read all data instead of a sample" }, noWait },
+  options: { full: { help: "read all data instead of the next part" }, noWait },
   examples: ["holdfast admin offsite verify usb --full"],
   run: (given, context) => runJob({ ...given, kind: given.full ? JobKind.VERIFY_FULL : JobKind.VERIFY }, context),
 });

@@ -34,10 +34,18 @@ function stateText({ status, isReadOnly, isSuspended, isOverdue }: TargetView): 
     isSuspended && "suspended",
     isOverdue && "overdue",
     status.failure !== "" && "the last backup failed",
+    status.checkFailure !== "" && "the last check failed",
+    (status.contents?.missingSnapshotIds.length ?? 0) > 0 && "snapshots have disappeared",
     status.damagedSnapshotIds.length > 0 && counted(status.damagedSnapshotIds.length, "damaged snapshot"),
     status.contents?.isOnDataDisk === true && "on the same disk as the data",
   ].filter((state) => state !== false);
   return states.length === 0 ? "" : ` (${states.join(", ")})`;
+}
+
+function oldestCheckText({ settings, status, isVerificationOverdue }: TargetView): string {
+  const atMs = Number(status.verification?.coverage?.oldestCheckAtMs ?? 0n);
+  const age = atMs === 0 ? "unknown" : `${spanText(Math.max(0, Date.now() - atMs))} ago`;
+  return `${age}${isVerificationOverdue ? ", overdue" : ""} (the period is ${counted(settings.verificationDays ?? 0, "day")})`;
 }
 
 function targetLines(target: TargetView): string {
@@ -55,12 +63,13 @@ function targetLines(target: TargetView): string {
         : "none",
     Stored: contents && !target.isSuspended ? `${counted(contents.snapshotCount, "snapshot")}${stored}` : "unknown",
     Verified: verification
-      ? `${formatTime(verification.atMs)} (${verification.isFull ? "all data" : "a sample"}): ${finding}`
+      ? `${formatTime(verification.atMs)} (${verification.isFull ? "all data" : "a part"}): ${finding}`
       : "never",
+    "Oldest check": oldestCheckText(target),
     Schedule: `${scheduleText(settings)}${nextBackupAtMs === 0n ? "" : `, next at ${formatTime(nextBackupAtMs)}`}`,
     Retention: `${settings.keepDaily} daily, ${settings.keepWeekly} weekly, ${settings.keepMonthly} monthly`,
     "Not pruned": pruning?.obstacle ?? "",
-    Error: status.failure,
+    Error: status.failure || status.checkFailure,
     Now: jobs.map(progressText).join("; "),
   };
   const lines = Object.entries(facts).flatMap(([label, text]) =>

@@ -77,7 +77,7 @@ test("a target is added, backed up, repaired and pruned, and health, metrics and
     for (const [name, { bytes }] of target.files) if (name.startsWith("objects/")) bytes.fill(0, 40_000, 40_100);
   };
   breakObjects();
-  expect(await offsite("verify usb --full")).toMatchObject({ code: 0, text: containing("has been repaired") });
+  expect(await offsite("verify usb --full")).toMatchObject({ code: 9, text: containing("has been repaired") });
   await holdfast("rm --forever /kept");
   breakObjects();
   expect(await offsite("verify usb --full")).toMatchObject({ code: 9, text: containing("ada@example.org: /kept") });
@@ -101,6 +101,26 @@ test("a target is added, backed up, repaired and pruned, and health, metrics and
   expect(inspect((await holdfast("admin events --cluster")).text)).toMatch(/target usb was added.*ada@example/);
 });
 
+test("a backup reports and repairs a damaged or deleted object, and an emptied target raises a warning", async () => {
+  const { edge, targets, target, backupKey, problems } = await start();
+  const content = randomBytes(700_000);
+  await edge.store("file", content);
+  await offsite(`add usb ${location} --verify-days 7`);
+  expect((await offsite("ls")).text).toMatch(/Oldest check: +unknown \(the period is 7 days\)/);
+  await offsite("run usb");
+  expect((await offsite("ls")).text).toMatch(/Oldest check: .* ago/);
+  const [first = "", second = ""] = [...target.files.keys()].filter((name) => name.startsWith("objects/"));
+  for (const harm of [() => target.files.get(first)?.bytes.fill(0, 9000, 9004), () => target.files.delete(second)]) {
+    harm();
+    expect(await offsite("run usb")).toMatchObject({ code: 9, text: containing("has been repaired") });
+    expect((await holdfast("admin health")).text).toMatch(/warning.*found damaged data in usb/i);
+    expect(content.equals(must((await targets.readNewest(location, backupKey)).get("file"), "it exists"))).toBe(true);
+    expect([(await offsite("run usb")).code, await problems()]).toEqual([0, []]);
+  }
+  target.files.clear();
+  expect([(await offsite("verify usb")).code, await problems()]).toEqual([3, ["offsite_unverified"]]);
+});
+
 test("a file that the cluster has lost is named, and all other files are backed up", async () => {
   const { edge, problems } = await start();
   await edge.store("kept", randomBytes(200_000));
@@ -112,6 +132,8 @@ test("a file that the cluster has lost is named, and all other files are backed 
     document: { snapshots: [{ missingChunkCount: 1n, isDamaged: false }] },
   });
   expect(await problems()).toEqual(["offsite_incomplete"]);
+  await holdfast("rm --forever /lost");
+  expect([(await offsite("run usb")).code, await problems()]).toEqual([0, []]);
 });
 
 test("an existing backup needs its key and is never overwritten, and a new backup key reaches it", async () => {

@@ -93,6 +93,7 @@ export function jobEnded(
     kind: "offsiteJobEnded",
     jobId,
     state,
+    recordsCheck: true,
     result: { errorKind, error, affectedFiles: [], affectedFileCount: 0, lockFailure: "", output: new Uint8Array() },
   };
 }
@@ -185,7 +186,7 @@ export function decideEndJob(tables: TableReader, request: PlainOf<EndJobRequest
   if (request.isInterrupted) return decided(interruption(job, result.error));
   const { contents } = request;
   const state = result.errorKind === "" ? JobState.SUCCEEDED : JobState.FAILED;
-  const ended = { kind: "offsiteJobEnded", jobId: job.jobId, state, result } as const;
+  const ended = { kind: "offsiteJobEnded", jobId: job.jobId, state, result, recordsCheck: true } as const;
   const candidate = asTarget(job.candidate);
   if (candidate === undefined) return decided({ ...ended, contents });
   if (state === JobState.FAILED) return decided(ended);

@@ -15,6 +15,7 @@ const sealedBytesMax = 32 * 1024;
 const minutesPerDay = 24 * 60;
 const intervalMinutes = { min: 15, max: 31 * minutesPerDay };
 const keptCountMax = 1000;
+const verificationDaysMax = 365;
 const bytesPerSecondMin = 100_000;
 
 /** Refuses a request that names an unknown target. */
@@ -42,6 +43,9 @@ function checkSettings(settings: Settings): Refused | undefined {
   const kept = [settings.keepDaily, settings.keepWeekly, settings.keepMonthly];
   if (kept.every((count) => count === 0) || kept.some((count) => count > keptCountMax))
     return invalid(`Keep at least one snapshot, and at most ${keptCountMax} daily, weekly and monthly snapshots each.`);
+  const { verificationDays = 1 } = settings;
+  if (verificationDays < 1 || verificationDays > verificationDaysMax)
+    return invalid(`The verification period must be from 1 to ${verificationDaysMax} days.`);
   if (bytesPerSecondMax !== 0 && bytesPerSecondMax < bytesPerSecondMin)
     return invalid("The bandwidth limit must be at least 100 kB per second.");
   return undefined;

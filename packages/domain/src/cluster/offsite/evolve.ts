@@ -88,6 +88,7 @@ export function onJobEnded(tables: Tables, event: EventOf<"offsiteJobEnded">, { 
   for (const oldId of endedIds.splice(endedJobsMax)) tables.delete(offsiteJobTable, [oldId]);
   tables.set(offsiteJobListTable, [], { openIds: ids.openIds.filter((id) => id !== jobId), endedIds });
   changeStatus(tables, job.targetName, statusAfter(tables, job.targetName, event, atMs));
+  if (event.recordsCheck === true) recordCheck(tables, job, event, atMs);
   if (job.kind !== JobKind.BACKUP) return;
   changeStatus(tables, job.targetName, { attemptedAtMs: atMs });
   if (state === JobState.CANCELLED) return;
@@ -95,13 +96,29 @@ export function onJobEnded(tables: Tables, event: EventOf<"offsiteJobEnded">, { 
   changeStatus(tables, job.targetName, { failure: result?.error ?? "", failureCount });
 }
 
+/** Records whether a job could read its target, so that a target that has vanished does not look intact. */
+function recordCheck(
+  tables: Tables,
+  { kind, targetName }: JobRow,
+  { state, result }: EventOf<"offsiteJobEnded">,
+  atMs: number,
+): void {
+  const isVerification = kind === JobKind.VERIFY || kind === JobKind.VERIFY_FULL;
+  if (isVerification) changeStatus(tables, targetName, { verificationAttemptedAtMs: atMs });
+  if (state === JobState.SUCCEEDED) changeStatus(tables, targetName, { checkFailure: "" });
+  if (state === JobState.FAILED && (isVerification || kind === JobKind.REFRESH))
+    changeStatus(tables, targetName, { checkFailure: result?.error ?? "" });
+}
+
 /** Merges what a job has found out into its target's status. */
 function statusAfter(tables: Tables, name: string, event: EventOf<"offsiteJobEnded">, atMs: number): Partial<Status> {
   const before = statusOf(tables, name);
   const { verification, pruning, snapshot, lockFailure = "" } = event.result ?? {};
   const contents = mergeContents(tables, before.contents, event.contents);
-  // A sample can miss known damage, so only a full verification or the snapshot's deletion clears it.
-  const knownIds = verification?.isFull === true ? [] : before.damagedSnapshotIds;
+  // A partial verification finds known damage again only if that was recorded on the target, which must be writable.
+  const isConclusive =
+    verification?.isFull === true || (verification?.coverage !== undefined && snapshot !== undefined);
+  const knownIds = isConclusive ? [] : before.damagedSnapshotIds;
   const damagedIds = new Set([...knownIds, ...(verification?.damagedSnapshotIds ?? [])]);
   return {
     contents,

@@ -6,7 +6,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
 import { findObstacle, interruption, jobEnded, lacksBackupKey, targetOfJob, waitMsMax } from "./decide-jobs.ts";
 import { isBlocked, listOpenJobs, type JobRow } from "./jobs.ts";
-import { isWritable, listTargets, nextBackupAtMs, statusOf, type TargetRow } from "./targets.ts";
+import { isWritable, listTargets, nextBackupAtMs, nextVerificationAtMs, statusOf, type TargetRow } from "./targets.ts";
 
 /** Something that the leader does at a certain leader time, unless the tables change before that. */
 interface Step {
@@ -61,5 +61,9 @@ function stepsOfTarget(
   const recipient = tables.get(backupKeyTable, [])?.recipient ?? "";
   const { contents, attemptedRecipient } = statusOf(tables, targetName);
   const isKeyNew = isWritable(tables, target) && ![contents?.recipient, attemptedRecipient].includes(recipient);
-  return [...queue(JobKind.BACKUP, nextBackupAtMs(tables, target)), ...queue(JobKind.REFRESH, isKeyNew ? 0 : Infinity)];
+  return [
+    ...queue(JobKind.BACKUP, nextBackupAtMs(tables, target)),
+    ...queue(JobKind.VERIFY, nextVerificationAtMs(tables, target)),
+    ...queue(JobKind.REFRESH, isKeyNew ? 0 : Infinity),
+  ];
 }

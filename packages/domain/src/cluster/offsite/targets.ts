@@ -1,5 +1,5 @@
 /** The off-site targets, their status and their schedule (ADR 98). */
-import { backOffMs, hourMs, minuteMs } from "@holdfast/base";
+import { backOffMs, dayMs, hourMs, minuteMs } from "@holdfast/base";
 import {
   StoredTargetSchema,
   TargetStatusSchema,
@@ -26,6 +26,7 @@ export const defaultSettings = {
   keepDaily: 7,
   keepWeekly: 5,
   keepMonthly: 12,
+  verificationDays: 30,
 } as const satisfies Partial<Settings>;
 
 /** All targets, ordered by name and stored in a single row. */
@@ -98,4 +99,27 @@ export function isOverdue(tables: TableReader, target: TargetRow, nowMs: number)
   const { addedAtMs, backedUpAtMs } = statusOf(tables, name);
   const intervalMs = intervalMinutes * minuteMs;
   return nowMs - Math.max(addedAtMs, backedUpAtMs) > intervalMs + Math.max(hourMs, intervalMs / 2);
+}
+
+/** Returns the number of days within which all of a target's data must be read back. */
+export function verificationDaysOf({ settings }: TargetRow): number {
+  return settings.verificationDays ?? defaultSettings.verificationDays;
+}
+
+/**
+ * Returns the leader time of a target's next automatic verification, or Infinity. Every backup verifies the target, so
+ * a separate job is needed only on the days between scheduled backups.
+ */
+export function nextVerificationAtMs(tables: TableReader, target: TargetRow): number {
+  const { backedUpAtMs, attemptedAtMs, verificationAttemptedAtMs } = statusOf(tables, target.settings.name);
+  const dueAtMs = Math.max(attemptedAtMs, verificationAttemptedAtMs) + dayMs;
+  const backupAtMs = nextBackupAtMs(tables, target);
+  return backedUpAtMs > 0 && backupAtMs !== Infinity && dueAtMs < backupAtMs ? dueAtMs : Infinity;
+}
+
+/** Whether some of a target's data should have been read back more than two days ago. */
+export function isVerificationOverdue(tables: TableReader, target: TargetRow, nowMs: number): boolean {
+  const { verification } = statusOf(tables, target.settings.name);
+  const oldestAtMs = verification?.coverage?.marks[0]?.atMs ?? verification?.atMs ?? Infinity;
+  return isWritable(tables, target) && nowMs - oldestAtMs > (verificationDaysOf(target) + 2) * dayMs;
 }

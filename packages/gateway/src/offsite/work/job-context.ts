@@ -43,6 +43,8 @@ export interface JobContext
       | "clusterId"
       | "recipient"
       | "isReadOnly"
+      | "coverage"
+      | "verificationDays"
       | "damagedSnapshotIds"
       | "knownContents"
       | "ownRunIds"

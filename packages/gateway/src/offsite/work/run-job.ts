@@ -22,7 +22,7 @@ const tasks: ReadonlyMap<number, Task> = new Map<number, Task>([
   [JobKind.CONNECT, refresh],
   [JobKind.REFRESH, refresh],
   [JobKind.BACKUP, backUp],
-  [JobKind.VERIFY, (context) => verify(context, "sample")],
+  [JobKind.VERIFY, (context) => verify(context, "portion")],
   [JobKind.VERIFY_FULL, (context) => verify(context, "full")],
   [JobKind.PRUNE, prune],
   [JobKind.RESTORE, restoreFolder],

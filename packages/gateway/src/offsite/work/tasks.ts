@@ -1,8 +1,20 @@
 /** What the jobs that back up, verify and prune do with an open repository. */
 import { fromBinary } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import type { Snapshot, VerifyReport } from "@holdfast/offsite";
-import { JobProgress_Phase, PruneInputSchema, type Snapshot as WireSnapshot } from "@holdfast/proto/offsite/v1/model";
+import { controllerActor, dayMs, HoldfastError, isHoldfastError, mebibyte, minuteMs } from "@holdfast/base";
+import {
+  advanceCoverage,
+  passLength,
+  planPortion,
+  type Snapshot,
+  type VerifyOptions,
+  type VerifyReport,
+} from "@holdfast/offsite";
+import {
+  JobKind,
+  JobProgress_Phase,
+  PruneInputSchema,
+  type Snapshot as WireSnapshot,
+} from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { nameAffectedFiles } from "./affected-files.ts";
 import { findDiverged } from "./diverged-snapshots.ts";
@@ -11,8 +23,8 @@ import { findExpired, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
 
 const listedProblemsMax = 10;
-
-type Depth = "sample" | "full";
+/** Verifications read at least this much a day, so that damage in a small target is found long before it is due. */
+const dailyBytesMin = 128 * mebibyte;
 
 /** Converts a snapshot to the form that the masters store. */
 export function describeSnapshot(snapshot: Snapshot, writerId: string, isDiverged = false): PlainOf<WireSnapshot> {
@@ -36,26 +48,29 @@ export function describeSnapshot(snapshot: Snapshot, writerId: string, isDiverge
   };
 }
 
-/** Writes a snapshot, verifies it, and prunes the target. */
+/** Writes a snapshot, and then verifies and prunes the target. */
 export async function backUp(context: JobContext): Promise<void> {
+  // The new snapshot replaces the files that the target has lost, so afterwards nothing would reveal that loss.
+  const previous = (await context.repository.listSnapshots()).snapshots.at(-1);
+  const before = previous && (await check(context, { depth: "existence", snapshotIds: [previous.id] }));
+  const earlierProblems = context.damagedSnapshotIds.includes(previous?.id ?? "") ? [] : (before?.problems ?? []);
   const snapshot = await addSnapshot(context).catch(async (error: unknown) => {
     // Snapshots that have expired, for example after the retention was lowered, may be what fills the target.
     if (!isHoldfastError(error, "noSpace") || (await pruneSnapshots(context, [])) === 0) throw error;
     return addSnapshot(context);
   });
-  const report = await check(context, "sample", [snapshot.id]);
-  // A snapshot whose only problem is the chunks that the cluster has lost is incomplete, but the target is intact.
-  const isIncomplete = report.lostChunkCount > 0 && report.lostChunkCount <= snapshot.unreadableChunkCount;
-  if (isIncomplete && report.problems.length === 1) {
-    noteVerification(context, "sample", { ...report, problems: [] }, []);
-    await nameAffectedFiles(context, snapshot.id, report);
-  } else await repair(context, "sample", report);
+  const report = await check(context, { depth: nextPortion(context) });
+  const remaining = await repair(context, {
+    ...report,
+    problems: [...new Set([...earlierProblems, ...report.problems])],
+  });
+  if (snapshot.unreadableChunkCount > 0) await nameAffectedFiles(context, snapshot.id, remaining);
   await pruneSnapshots(context, []);
 }
 
 /** Verifies all snapshots, and uploads what is missing or damaged. */
-export async function verify(context: JobContext, depth: Depth): Promise<void> {
-  await repair(context, depth, await check(context, depth, undefined));
+export async function verify(context: JobContext, depth: "portion" | "full"): Promise<void> {
+  await repair(context, await check(context, { depth: depth === "full" ? depth : nextPortion(context) }));
 }
 
 /** Deletes the snapshots that have expired or that the administrator has chosen, and the data that only they need. */
@@ -92,54 +107,75 @@ async function addSnapshot(context: JobContext): Promise<Snapshot> {
   return snapshot;
 }
 
-function check(
-  { repository, recipient, isReadOnly, reportProgress }: JobContext,
-  depth: Depth,
-  snapshotIds: readonly string[] | undefined,
-): Promise<VerifyReport> {
+function isScheduled({ job }: JobContext): boolean {
+  return job.actor === controllerActor("offsite");
+}
+
+/** Returns the part of the target that is due to be read. A target with a schedule is verified at least once a day. */
+function nextPortion(context: JobContext): VerifyOptions["depth"] {
+  const { job, settings, coverage, verificationDays } = context;
+  const intervalMs = Math.min(dayMs, settings.intervalMinutes * minuteMs || dayMs);
+  return {
+    ...planPortion(coverage, { nowMs: job.sinceMs, periodMs: verificationDays * dayMs, intervalMs }),
+    bytesMin: dailyBytesMin * (isScheduled(context) ? intervalMs / dayMs : 1),
+  };
+}
+
+/** Whether an administrator has asked for this verification, as opposed to one that runs routinely. */
+function isRequested(context: JobContext): boolean {
+  return context.job.kind !== JobKind.BACKUP && !isScheduled(context);
+}
+
+function check(context: JobContext, options: VerifyOptions): Promise<VerifyReport> {
+  const { repository, recipient, isReadOnly, damagedSnapshotIds, reportProgress } = context;
   reportProgress(JobProgress_Phase.VERIFYING);
   return repository.verify({
-    depth,
-    snapshotIds,
+    suspectSnapshotIds: damagedSnapshotIds,
+    allowsIncomplete: !isRequested(context),
     backupRecipient: isReadOnly ? undefined : recipient,
     onProgress: ({ doneBytes, totalBytes }) => reportProgress(JobProgress_Phase.VERIFYING, doneBytes, totalBytes),
+    ...options,
   });
 }
 
 /**
  * Repairs the damage that a verification has found, by writing a new snapshot. That uploads every lost chunk which the
- * cluster still has, and so repairs the older snapshots too.
+ * cluster still has, and so repairs the older snapshots too. Returns a report of the damage that remains.
  */
-async function repair(context: JobContext, depth: Depth, report: VerifyReport): Promise<void> {
-  noteVerification(context, depth, report, report.damagedSnapshotIds);
-  if (report.damagedSnapshotIds.length === 0) return;
+async function repair(context: JobContext, report: VerifyReport): Promise<VerifyReport> {
+  // If the repair fails, the coverage does not advance, so the next verification reads the same files again.
+  noteVerification(context, report, report.damagedSnapshotIds, context.coverage);
+  const isWorthTrying = (id: string): boolean => isRequested(context) || !context.damagedSnapshotIds.includes(id);
   let remaining = report;
-  if (!context.isReadOnly) {
+  if (!context.isReadOnly && (report.hasNewDamage || report.damagedSnapshotIds.some(isWorthTrying))) {
     await addSnapshot(context);
-    remaining = await check(context, depth, report.damagedSnapshotIds);
-    noteVerification(context, depth, report, remaining.damagedSnapshotIds);
+    remaining = await check(context, { depth: "existence", suspectSnapshotIds: report.damagedSnapshotIds });
   }
-  if (remaining.lostChunkCount === 0) return;
+  const coverage = advanceCoverage(context.coverage, report.coveredLength, context.job.sinceMs);
+  noteVerification(context, report, remaining.damagedSnapshotIds, coverage);
+  if (remaining.lostChunkCount === 0) return remaining;
   const { snapshots } = await context.repository.listSnapshots();
   const newest = snapshots.findLast(({ id }) => remaining.damagedSnapshotIds.includes(id));
   if (newest !== undefined) await nameAffectedFiles(context, newest.id, remaining);
+  return remaining;
 }
 
 function noteVerification(
   { result, clock, missingSnapshotIds }: JobContext,
-  depth: Depth,
-  { readBytes, problems }: VerifyReport,
+  { readBytes, problems, coveredLength }: VerifyReport,
   damagedIds: readonly string[],
+  coverage: JobContext["coverage"],
 ): void {
   const gone = missingSnapshotIds.map(
     (id) => `Snapshot ${id} has disappeared, although this cluster did not delete it.`,
   );
   result.verification = {
     atMs: Math.floor(clock.wallMs()),
-    isFull: depth === "full",
+    isFull: coveredLength === passLength,
     readBytes,
     problems: [...problems, ...gone].slice(0, listedProblemsMax),
     damagedSnapshotIds: [...missingSnapshotIds, ...damagedIds].slice(-listedSnapshotsMax),
+    coverage,
   };
 }
 

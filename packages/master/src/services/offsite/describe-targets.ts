@@ -1,9 +1,11 @@
 import {
   isOverdue,
+  isVerificationOverdue,
   isWritable,
   listTargets,
   nextBackupAtMs,
   statusOf,
+  verificationDaysOf,
   type Settings,
   type Status,
 } from "@holdfast/domain/cluster";
@@ -19,12 +21,13 @@ export function describeTargets(tables: TableReader, nowMs: number): readonly De
   return listTargets(tables).map((target) => {
     const nextAtMs = nextBackupAtMs(tables, target);
     return {
-      settings: target.settings,
+      settings: { ...target.settings, verificationDays: verificationDaysOf(target) },
       status: statusOf(tables, target.settings.name),
       isReadOnly: target.isReadOnly,
       isSuspended: !target.isReadOnly && !isWritable(tables, target),
       nextBackupAtMs: nextAtMs === Infinity ? 0 : nextAtMs,
       isOverdue: isOverdue(tables, target, nowMs),
+      isVerificationOverdue: isVerificationOverdue(tables, target, nowMs),
     };
   });
 }

@@ -15,6 +15,7 @@ import {
   readJobIds,
   statusOf,
   targetOfJob,
+  verificationDaysOf,
   type JobRow,
 } from "@holdfast/domain/cluster";
 import { clusterTable, queryError, type DecideResult } from "@holdfast/domain/kernel";
@@ -237,6 +238,8 @@ function describeClaim(
     damagedSnapshotIds: statusOf(tables, job.targetName).damagedSnapshotIds,
     knownContents: statusOf(tables, job.targetName).contents,
     dataDisks: disks.map(({ path, fileSystemId }) => ({ path, fileSystemId })),
+    coverage: statusOf(tables, job.targetName).verification?.coverage,
+    verificationDays: verificationDaysOf(target),
     targetNames: listTargets(tables).map(({ settings }) => settings.name),
   });
 }

@@ -56,6 +56,7 @@ type FindingKind =
   | "offsite_overdue"
   | "offsite_same_disk"
   | "offsite_suspended"
+  | "offsite_unverified"
   | "one_disk"
   | "process_failing"
   | "replicas_lost"

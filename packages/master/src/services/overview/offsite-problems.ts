@@ -50,6 +50,7 @@ export function* checkOffsite(view: OffsiteView | undefined): Generator<Finding>
       ...checkRuns(target, view),
       ...checkSnapshots(target),
       ...checkWriters(target, view),
+      ...checkVerification(target),
       ...checkLocation(target, view),
     ])
       yield { ...finding, subject: target.settings.name, helpPage };
@@ -133,7 +134,7 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
   else if (problem !== undefined && goneCount === 0)
     yield {
       kind: "offsite_damaged",
-      severity: "notice",
+      severity: "warning",
       title: `The last verification found damaged data in ${name}`,
       cause: `${problem} The remaining snapshots are intact again.`,
       action: "Check the target's disk or service, and then verify all of its data:",
@@ -155,6 +156,19 @@ function* checkWriters({ settings: { name }, status }: DescribedTarget, { nowMs 
     action:
       "If a copy of this cluster is running, remove the target from that copy. Then delete the diverged snapshots that you do not need. This command marks them:",
     command: `holdfast admin offsite snapshots ${name}`,
+  };
+}
+
+function* checkVerification({ settings, status, isVerificationOverdue }: DescribedTarget): Generator<Finding> {
+  // A failed backup already has a warning, which nearly always has the same cause.
+  if (status.failure !== "" || (status.checkFailure === "" && !isVerificationOverdue)) return;
+  yield {
+    kind: "offsite_unverified",
+    severity: "warning",
+    title: `It is unknown whether the snapshots in ${settings.name} are intact`,
+    cause: status.checkFailure || "Some of their data has not been read back within the verification period.",
+    action: "Check that the target is connected, and verify it:",
+    command: `holdfast admin offsite verify ${settings.name}`,
   };
 }
 

@@ -13,7 +13,7 @@ interface ConfirmProps {
   readonly onClose: () => void;
 }
 
-/** Starts the verification of a sample or of all data. `storedBytes` is the size of the target, if it is known. */
+/** Starts the verification of the next part or of all data. `storedBytes` is the size of the target, if it is known. */
 export function VerifyDialog({
   settings: { name, location },
   storedBytes,
@@ -44,7 +44,7 @@ export function VerifyDialog({
     >
       <fieldset className={form["group"]}>
         <legend>How much to read</legend>
-        {choice(JobKind.VERIFY, "A sample.", "This also checks that nothing is missing.")}
+        {choice(JobKind.VERIFY, "The data that was verified longest ago.", "This also checks that nothing is missing.")}
         {choice(
           JobKind.VERIFY_FULL,
           "All data.",

@@ -114,7 +114,7 @@ function resultSentences({ error, snapshot, verification, pruning }: JobResult):
 
 /** Says what a verification read and what it found. */
 export function verificationText({ isFull, readBytes, problems, damagedSnapshotIds }: Verification): string {
-  const read = `${isFull ? "All data" : "A sample"} (${formatBytes(Number(readBytes))}) was read`;
+  const read = `${isFull ? "All data" : "A part of the data"} (${formatBytes(Number(readBytes))}) was read`;
   if (damagedSnapshotIds.length > 0)
     return [
       `${read}, and ${formatItems(damagedSnapshotIds.length, "snapshot is", "snapshots are")} damaged.`,

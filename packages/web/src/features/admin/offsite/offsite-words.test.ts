@@ -65,6 +65,7 @@ const settings = create(TargetSettingsSchema, {
   startMinute: 65,
   keepDaily: 3,
   keepMonthly: 1,
+  verificationDays: 30,
   bytesPerSecondMax: 1_048_577n,
 });
 

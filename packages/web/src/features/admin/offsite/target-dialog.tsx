@@ -277,6 +277,7 @@ function PlanFields({ draft, bind }: FieldsProps): ReactNode {
         <Field label="Daily snapshots to keep" {...count} {...bind("keepDaily")} />
         <Field label="Weekly snapshots to keep" {...count} {...bind("keepWeekly")} />
         <Field label="Monthly snapshots to keep" {...count} {...bind("keepMonthly")} />
+        <Field label="Verify all data within (days)" {...count} min={1} max={365} {...bind("verificationDays")} />
       </div>
     </>
   );

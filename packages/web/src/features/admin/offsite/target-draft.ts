@@ -32,6 +32,7 @@ export function draftOf(settings: TargetSettings) {
     keepDaily: String(settings.keepDaily),
     keepWeekly: String(settings.keepWeekly),
     keepMonthly: String(settings.keepMonthly),
+    verificationDays: String(settings.verificationDays ?? ""),
     bandwidth: formatAmount(Number(settings.bytesPerSecondMax), bytesPerMegabyte),
   };
 }
@@ -56,6 +57,7 @@ export function settingsOf(draft: Draft): TargetSettings {
     keepDaily: Number(draft.keepDaily),
     keepWeekly: Number(draft.keepWeekly),
     keepMonthly: Number(draft.keepMonthly),
+    verificationDays: Number(draft.verificationDays),
     bytesPerSecondMax: BigInt(bytesPerSecondMax),
   });
 }

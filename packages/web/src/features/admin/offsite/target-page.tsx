@@ -3,7 +3,7 @@ import type { TargetSettings, Verification } from "@holdfast/proto/offsite/v1/mo
 import type { Job, Target } from "@holdfast/proto/offsite/v1/offsite";
 import { Link, useParams } from "@tanstack/react-router";
 import { useState, type ReactNode } from "react";
-import { formatRate } from "../../../lib/format.ts";
+import { formatItems, formatRate } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Problem } from "../actions/problem.tsx";
@@ -102,6 +102,7 @@ function Details({ settings, status }: { settings: TargetSettings; status: Targe
           ["Retention", retentionText(settings)],
           ["Bandwidth limit", bytesPerSecondMax === 0n ? "None" : formatRate(Number(bytesPerSecondMax))],
           ["Size", storedBytes === undefined ? notKnown : formatBytes(Number(storedBytes))],
+          ["Verification period", formatItems(settings.verificationDays ?? 0, "day")],
           ["Last verification", verified(status?.verification)],
           ["Last full verification", verified(status?.fullVerification)],
         ]}

@@ -9,7 +9,7 @@ import pages from "../parts/pages.module.css";
 import { Shape } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { isOpen } from "./job-words.ts";
-import { targetVerdict } from "./target-words.ts";
+import { oldestCheckText, targetVerdict } from "./target-words.ts";
 import { useStartJob } from "./use-offsite.ts";
 
 /** Says whether a target protects the cluster's files, and when the next backup is due. */
@@ -22,6 +22,7 @@ export function TargetVerdict({ target }: { readonly target: Target }): ReactNod
       <Shape tone={isStale ? "unknown" : tone} size={14} />
       {text}
       {nextAtMs > nowMs() && ` Next backup: ${formatDay(nextAtMs)}, ${formatTimeOfDay(nextAtMs)}.`}
+      {(target.status?.contents?.snapshotCount ?? 0) > 0 && ` ${oldestCheckText(target.status, nowMs())}`}
     </p>
   );
 }

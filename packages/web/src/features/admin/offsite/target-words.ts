@@ -79,7 +79,8 @@ export function snapshotListNote(status: TargetStatus | undefined, isSuspended: 
 }
 
 /** Says whether a target protects the cluster's files. The tone is "ok" only if it has a recent, complete snapshot. */
-export function targetVerdict({ status, isReadOnly, isSuspended, isOverdue }: Target, nowMs: number): Verdict {
+export function targetVerdict(target: Target, nowMs: number): Verdict {
+  const { status, isReadOnly, isSuspended, isOverdue } = target;
   if (isReadOnly)
     return {
       tone: "unknown",
@@ -95,10 +96,31 @@ export function targetVerdict({ status, isReadOnly, isSuspended, isOverdue }: Ta
     return { tone: "warn", text: "Backups have been suspended since the cluster was restored or copied." };
   if ((status?.failure ?? "") !== "") return warn("The last attempt failed.");
   if (isOverdue) return warn("The backup is overdue.");
-  if (newest === undefined) return { tone: "unknown", text: last };
+  const doubt = doubtAbout(target);
+  if (newest === undefined)
+    return doubt === undefined ? { tone: "unknown", text: last } : { tone: "warn", text: doubt };
   const { tone, text } = snapshotVerdict(newest, status);
   if (tone !== "ok") return { tone, text: `The newest snapshot is ${text}. ${last}` };
+  if (doubt !== undefined) return warn(doubt);
   return status?.contents?.isOnDataDisk === true
     ? warn("This target is on the same disk as your files.")
     : { tone, text: last };
+}
+
+/** Returns why the snapshots in a target may not be intact, or undefined if the checks have found nothing. */
+function doubtAbout({ status, isVerificationOverdue }: Target): string | undefined {
+  if (status === undefined) return undefined;
+  if (status.checkFailure !== "") return "The target could not be checked.";
+  if ((status.contents?.missingSnapshotIds.length ?? 0) > 0) return "Snapshots have disappeared from the target.";
+  if (status.damagedSnapshotIds.length + (status.verification?.problems.length ?? 0) > 0)
+    return "A verification has found damage.";
+  return isVerificationOverdue ? "The verification is overdue." : undefined;
+}
+
+/** Says how long ago the least recently verified data of a target was read back. */
+export function oldestCheckText(status: TargetStatus | undefined, nowMs: number): string {
+  const atMs = Number(status?.verification?.coverage?.oldestCheckAtMs ?? 0n);
+  return atMs === 0
+    ? "Oldest check: unknown, because some data has not been read back yet."
+    : `Oldest check: ${formatDuration(Math.max(0, nowMs - atMs))} ago.`;
 }

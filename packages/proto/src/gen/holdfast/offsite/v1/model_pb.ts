@@ -13,7 +13,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/offsite/v1/model.proto.
  */
 export const file_holdfast_offsite_v1_model: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9vZmZzaXRlL3YxL21vZGVsLnByb3RvEhNob2xkZmFzdC5vZmZzaXRlLnYxIvABCg5UYXJnZXRTZXR0aW5ncxIMCgRuYW1lGAEgASgJEhAKCGxvY2F0aW9uGAIgASgJEhAKCGVuZHBvaW50GAMgASgJEg4KBnJlZ2lvbhgEIAEoCRIPCgdtYWNoaW5lGAUgASgJEhgKEGludGVydmFsX21pbnV0ZXMYBiABKA0SFAoMc3RhcnRfbWludXRlGAcgASgNEhIKCmtlZXBfZGFpbHkYCCABKA0SEwoLa2VlcF93ZWVrbHkYCSABKA0SFAoMa2VlcF9tb250aGx5GAogASgNEhwKFGJ5dGVzX3Blcl9zZWNvbmRfbWF4GAsgASgEIsIBCgxTdG9yZWRUYXJnZXQSNQoIc2V0dGluZ3MYASABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldFNldHRpbmdzEhoKEnNlYWxlZF9jcmVkZW50aWFscxgCIAEoDBIdChVzZWFsZWRfcmVwb3NpdG9yeV9rZXkYAyABKAwSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhkKDGFjY2Vzc19lcG9jaBgFIAEoBEgAiAEBQg8KDV9hY2Nlc3NfZXBvY2gibwoNUzNDcmVkZW50aWFscxIVCg1hY2Nlc3Nfa2V5X2lkGAEgASgJEhkKEXNlY3JldF9hY2Nlc3Nfa2V5GAIgASgJEhUKDXNlc3Npb25fdG9rZW4YAyABKAkSFQoNYXV0aG9yaXR5X3BlbRgEIAEoCSKrAwoMVGFyZ2V0U3RhdHVzEhMKC2FkZGVkX2F0X21zGAEgASgEEhcKD2F0dGVtcHRlZF9hdF9tcxgCIAEoBBIXCg9iYWNrZWRfdXBfYXRfbXMYAyABKAQSDwoHZmFpbHVyZRgEIAEoCRIVCg1mYWlsdXJlX2NvdW50GAUgASgNEhsKE2F0dGVtcHRlZF9yZWNpcGllbnQYBiABKAkSNQoIY29udGVudHMYByABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldENvbnRlbnRzEjcKDHZlcmlmaWNhdGlvbhgIIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuVmVyaWZpY2F0aW9uEjwKEWZ1bGxfdmVyaWZpY2F0aW9uGAkgASgLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5WZXJpZmljYXRpb24SLQoHcHJ1bmluZxgKIAEoCzIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuUHJ1bmluZxIcChRkYW1hZ2VkX3NuYXBzaG90X2lkcxgLIAMoCRIUCgxsb2NrX2ZhaWx1cmUYDCABKAkixwIKDlRhcmdldENvbnRlbnRzEjAKCXNuYXBzaG90cxgBIAMoCzIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuU25hcHNob3QSFgoOc25hcHNob3RfY291bnQYAiABKA0SGQoMc3RvcmVkX2J5dGVzGAMgASgESACIAQESEQoJcmVjaXBpZW50GAQgASgJEhcKD2lzX29uX2RhdGFfZGlzaxgFIAEoCBIfChd1bnJlYWRhYmxlX3NuYXBzaG90X2lkcxgGIAMoCRIcChRtaXNzaW5nX3NuYXBzaG90X2lkcxgHIAMoCRIRCgl3cml0ZXJfaWQYCCABKAkSJQoXb3RoZXJfd3JpdGVyX3NlZW5fYXRfbXMY2BMgASgESAGIAQFCDwoNX3N0b3JlZF9ieXRlc0IaChhfb3RoZXJfd3JpdGVyX3NlZW5fYXRfbXMi0gEKCFNuYXBzaG90EhMKC3NuYXBzaG90X2lkGAEgASgJEhUKDWNyZWF0ZWRfYXRfbXMYAiABKAQSEgoKZmlsZV9jb3VudBgDIAEoBBISCgpmaWxlX2J5dGVzGAQgASgEEhYKDnVwbG9hZGVkX2J5dGVzGAUgASgEEhsKE21pc3NpbmdfY2h1bmtfY291bnQYBiABKAQSEgoKaXNfZm9yZWlnbhgHIAEoCBIZCgtpc19kaXZlcmdlZBjYEyABKAhIAIgBAUIOCgxfaXNfZGl2ZXJnZWQicgoMVmVyaWZpY2F0aW9uEg0KBWF0X21zGAEgASgEEg8KB2lzX2Z1bGwYAiABKAgSEgoKcmVhZF9ieXRlcxgDIAEoBBIQCghwcm9ibGVtcxgEIAMoCRIcChRkYW1hZ2VkX3NuYXBzaG90X2lkcxgFIAMoCSJZCgxBZmZlY3RlZEZpbGUSEgoKb3duZXJfbmFtZRgBIAEoCRIMCgRwYXRoGAIgASgJEhIKCmlzX2N1cnJlbnQYAyABKAgSEwoLaXNfaW5fdHJhc2gYBCABKAgiOgoMQ29ubmVjdElucHV0EhIKCm1heV9jcmVhdGUYASABKAgSFgoOaGFzX2JhY2t1cF9rZXkYAiABKAgiIgoKUHJ1bmVJbnB1dBIUCgxzbmFwc2hvdF9pZHMYASADKAkiXwoHUHJ1bmluZxINCgVhdF9tcxgBIAEoBBIeChZkZWxldGVkX3NuYXBzaG90X2NvdW50GAIgASgNEhMKC2ZyZWVkX2J5dGVzGAMgASgEEhAKCG9ic3RhY2xlGAQgASgJIsUCCglKb2JSZXN1bHQSEgoKZXJyb3Jfa2luZBgBIAEoCRINCgVlcnJvchgCIAEoCRIvCghzbmFwc2hvdBgDIAEoCzIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuU25hcHNob3QSOQoOYWZmZWN0ZWRfZmlsZXMYBCADKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLkFmZmVjdGVkRmlsZRIbChNhZmZlY3RlZF9maWxlX2NvdW50GAggASgEEjcKDHZlcmlmaWNhdGlvbhgFIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuVmVyaWZpY2F0aW9uEi0KB3BydW5pbmcYBiABKAsyHC5ob2xkZmFzdC5vZmZzaXRlLnYxLlBydW5pbmcSDgoGb3V0cHV0GAcgASgMEhQKDGxvY2tfZmFpbHVyZRgJIAEoCSL7AgoLSm9iUHJvZ3Jlc3MSNQoFcGhhc2UYASABKA4yJi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlByb2dyZXNzLlBoYXNlEhIKCmRvbmVfYnl0ZXMYAiABKAQSGAoLdG90YWxfYnl0ZXMYAyABKARIAIgBARIdChBieXRlc19wZXJfc2Vjb25kGAQgASgESAGIAQESGQoMcmVtYWluaW5nX21zGAUgASgESAKIAQEilgEKBVBoYXNlEhUKEVBIQVNFX1VOU1BFQ0lGSUVEEAASEQoNUEhBU0VfT1BFTklORxABEhIKDlBIQVNFX01FVEFEQVRBEAISEQoNUEhBU0VfQ09QWUlORxADEhMKD1BIQVNFX1ZFUklGWUlORxAEEhEKDVBIQVNFX1BSVU5JTkcQBRIUCg9QSEFTRV9SRVNUT1JJTkcQ/AxCDgoMX3RvdGFsX2J5dGVzQhMKEV9ieXRlc19wZXJfc2Vjb25kQg8KDV9yZW1haW5pbmdfbXMiOgoJQ2h1bmtIb2xkEhYKDmZpcnN0X2NodW5rX2lkGAEgASgEEhUKDWxhc3RfY2h1bmtfaWQYAiABKAQi3wMKCVN0b3JlZEpvYhIOCgZqb2JfaWQYASABKAkSEwoLdGFyZ2V0X25hbWUYAiABKAkSKgoEa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBIsCgVzdGF0ZRgEIAEoDjIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iU3RhdGUSDQoFYWN0b3IYBSABKAkSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIQCghzaW5jZV9tcxgHIAEoBBIPCgdtYWNoaW5lGAggASgJEhAKCGxlYXNlX2lkGAkgASgJEhgKEGxlYXNlX2VuZHNfYXRfbXMYCiABKAQSFQoNYXR0ZW1wdF9jb3VudBgLIAEoDRIsCgRob2xkGAwgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5DaHVua0hvbGQSNAoJY2FuZGlkYXRlGA0gASgLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQSDQoFaW5wdXQYDiABKAwSEgoKY2hlY2twb2ludBgPIAEoDBIuCgZyZXN1bHQYECABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlJlc3VsdBIQCghpZF9mbG9vchgRIAEoBCrUAQoHSm9iS2luZBIYChRKT0JfS0lORF9VTlNQRUNJRklFRBAAEhQKEEpPQl9LSU5EX0NPTk5FQ1QQARIUChBKT0JfS0lORF9SRUZSRVNIEAISEwoPSk9CX0tJTkRfQkFDS1VQEAMSEwoPSk9CX0tJTkRfVkVSSUZZEAQSGAoUSk9CX0tJTkRfVkVSSUZZX0ZVTEwQBRISCg5KT0JfS0lORF9QUlVORRAGEhUKEEpPQl9LSU5EX1JFU1RPUkUQ/AwSFAoPSk9CX0tJTkRfQlJPV1NFEP0MKpsBCghKb2JTdGF0ZRIZChVKT0JfU1RBVEVfVU5TUEVDSUZJRUQQABIVChFKT0JfU1RBVEVfV0FJVElORxABEhUKEUpPQl9TVEFURV9SVU5OSU5HEAISFwoTSk9CX1NUQVRFX1NVQ0NFRURFRBADEhQKEEpPQl9TVEFURV9GQUlMRUQQBBIXChNKT0JfU1RBVEVfQ0FOQ0VMTEVEEAViBnByb3RvMw");
+  fileDesc("Ch9ob2xkZmFzdC9vZmZzaXRlL3YxL21vZGVsLnByb3RvEhNob2xkZmFzdC5vZmZzaXRlLnYxIqcCCg5UYXJnZXRTZXR0aW5ncxIMCgRuYW1lGAEgASgJEhAKCGxvY2F0aW9uGAIgASgJEhAKCGVuZHBvaW50GAMgASgJEg4KBnJlZ2lvbhgEIAEoCRIPCgdtYWNoaW5lGAUgASgJEhgKEGludGVydmFsX21pbnV0ZXMYBiABKA0SFAoMc3RhcnRfbWludXRlGAcgASgNEhIKCmtlZXBfZGFpbHkYCCABKA0SEwoLa2VlcF93ZWVrbHkYCSABKA0SFAoMa2VlcF9tb250aGx5GAogASgNEhwKFGJ5dGVzX3Blcl9zZWNvbmRfbWF4GAsgASgEEh8KEXZlcmlmaWNhdGlvbl9kYXlzGOwTIAEoDUgAiAEBQhQKEl92ZXJpZmljYXRpb25fZGF5cyLCAQoMU3RvcmVkVGFyZ2V0EjUKCHNldHRpbmdzGAEgASgLMiMuaG9sZGZhc3Qub2Zmc2l0ZS52MS5UYXJnZXRTZXR0aW5ncxIaChJzZWFsZWRfY3JlZGVudGlhbHMYAiABKAwSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAMgASgMEhQKDGlzX3JlYWRfb25seRgEIAEoCBIZCgxhY2Nlc3NfZXBvY2gYBSABKARIAIgBAUIPCg1fYWNjZXNzX2Vwb2NoIm8KDVMzQ3JlZGVudGlhbHMSFQoNYWNjZXNzX2tleV9pZBgBIAEoCRIZChFzZWNyZXRfYWNjZXNzX2tleRgCIAEoCRIVCg1zZXNzaW9uX3Rva2VuGAMgASgJEhUKDWF1dGhvcml0eV9wZW0YBCABKAki6gMKDFRhcmdldFN0YXR1cxITCgthZGRlZF9hdF9tcxgBIAEoBBIXCg9hdHRlbXB0ZWRfYXRfbXMYAiABKAQSFwoPYmFja2VkX3VwX2F0X21zGAMgASgEEg8KB2ZhaWx1cmUYBCABKAkSFQoNZmFpbHVyZV9jb3VudBgFIAEoDRIbChNhdHRlbXB0ZWRfcmVjaXBpZW50GAYgASgJEjUKCGNvbnRlbnRzGAcgASgLMiMuaG9sZGZhc3Qub2Zmc2l0ZS52MS5UYXJnZXRDb250ZW50cxI3Cgx2ZXJpZmljYXRpb24YCCABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlZlcmlmaWNhdGlvbhI8ChFmdWxsX3ZlcmlmaWNhdGlvbhgJIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuVmVyaWZpY2F0aW9uEi0KB3BydW5pbmcYCiABKAsyHC5ob2xkZmFzdC5vZmZzaXRlLnYxLlBydW5pbmcSHAoUZGFtYWdlZF9zbmFwc2hvdF9pZHMYCyADKAkSFAoMbG9ja19mYWlsdXJlGAwgASgJEhYKDWNoZWNrX2ZhaWx1cmUY7BMgASgJEiUKHHZlcmlmaWNhdGlvbl9hdHRlbXB0ZWRfYXRfbXMY7RMgASgEIscCCg5UYXJnZXRDb250ZW50cxIwCglzbmFwc2hvdHMYASADKAsyHS5ob2xkZmFzdC5vZmZzaXRlLnYxLlNuYXBzaG90EhYKDnNuYXBzaG90X2NvdW50GAIgASgNEhkKDHN0b3JlZF9ieXRlcxgDIAEoBEgAiAEBEhEKCXJlY2lwaWVudBgEIAEoCRIXCg9pc19vbl9kYXRhX2Rpc2sYBSABKAgSHwoXdW5yZWFkYWJsZV9zbmFwc2hvdF9pZHMYBiADKAkSHAoUbWlzc2luZ19zbmFwc2hvdF9pZHMYByADKAkSEQoJd3JpdGVyX2lkGAggASgJEiUKF290aGVyX3dyaXRlcl9zZWVuX2F0X21zGNgTIAEoBEgBiAEBQg8KDV9zdG9yZWRfYnl0ZXNCGgoYX290aGVyX3dyaXRlcl9zZWVuX2F0X21zItIBCghTbmFwc2hvdBITCgtzbmFwc2hvdF9pZBgBIAEoCRIVCg1jcmVhdGVkX2F0X21zGAIgASgEEhIKCmZpbGVfY291bnQYAyABKAQSEgoKZmlsZV9ieXRlcxgEIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgFIAEoBBIbChNtaXNzaW5nX2NodW5rX2NvdW50GAYgASgEEhIKCmlzX2ZvcmVpZ24YByABKAgSGQoLaXNfZGl2ZXJnZWQY2BMgASgISACIAQFCDgoMX2lzX2RpdmVyZ2VkIqQBCgxWZXJpZmljYXRpb24SDQoFYXRfbXMYASABKAQSDwoHaXNfZnVsbBgCIAEoCBISCgpyZWFkX2J5dGVzGAMgASgEEhAKCHByb2JsZW1zGAQgAygJEhwKFGRhbWFnZWRfc25hcHNob3RfaWRzGAUgAygJEjAKCGNvdmVyYWdlGOwTIAEoCzIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuQ292ZXJhZ2UiggEKCENvdmVyYWdlEjEKBW1hcmtzGAEgAygLMiIuaG9sZGZhc3Qub2Zmc2l0ZS52MS5Db3ZlcmFnZS5NYXJrEhoKEm9sZGVzdF9jaGVja19hdF9tcxgCIAEoBBonCgRNYXJrEhAKCHBvc2l0aW9uGAEgASgEEg0KBWF0X21zGAIgASgEIlkKDEFmZmVjdGVkRmlsZRISCgpvd25lcl9uYW1lGAEgASgJEgwKBHBhdGgYAiABKAkSEgoKaXNfY3VycmVudBgDIAEoCBITCgtpc19pbl90cmFzaBgEIAEoCCI6CgxDb25uZWN0SW5wdXQSEgoKbWF5X2NyZWF0ZRgBIAEoCBIWCg5oYXNfYmFja3VwX2tleRgCIAEoCCIiCgpQcnVuZUlucHV0EhQKDHNuYXBzaG90X2lkcxgBIAMoCSJfCgdQcnVuaW5nEg0KBWF0X21zGAEgASgEEh4KFmRlbGV0ZWRfc25hcHNob3RfY291bnQYAiABKA0SEwoLZnJlZWRfYnl0ZXMYAyABKAQSEAoIb2JzdGFjbGUYBCABKAkixQIKCUpvYlJlc3VsdBISCgplcnJvcl9raW5kGAEgASgJEg0KBWVycm9yGAIgASgJEi8KCHNuYXBzaG90GAMgASgLMh0uaG9sZGZhc3Qub2Zmc2l0ZS52MS5TbmFwc2hvdBI5Cg5hZmZlY3RlZF9maWxlcxgEIAMoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuQWZmZWN0ZWRGaWxlEhsKE2FmZmVjdGVkX2ZpbGVfY291bnQYCCABKAQSNwoMdmVyaWZpY2F0aW9uGAUgASgLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5WZXJpZmljYXRpb24SLQoHcHJ1bmluZxgGIAEoCzIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuUHJ1bmluZxIOCgZvdXRwdXQYByABKAwSFAoMbG9ja19mYWlsdXJlGAkgASgJIvsCCgtKb2JQcm9ncmVzcxI1CgVwaGFzZRgBIAEoDjImLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iUHJvZ3Jlc3MuUGhhc2USEgoKZG9uZV9ieXRlcxgCIAEoBBIYCgt0b3RhbF9ieXRlcxgDIAEoBEgAiAEBEh0KEGJ5dGVzX3Blcl9zZWNvbmQYBCABKARIAYgBARIZCgxyZW1haW5pbmdfbXMYBSABKARIAogBASKWAQoFUGhhc2USFQoRUEhBU0VfVU5TUEVDSUZJRUQQABIRCg1QSEFTRV9PUEVOSU5HEAESEgoOUEhBU0VfTUVUQURBVEEQAhIRCg1QSEFTRV9DT1BZSU5HEAMSEwoPUEhBU0VfVkVSSUZZSU5HEAQSEQoNUEhBU0VfUFJVTklORxAFEhQKD1BIQVNFX1JFU1RPUklORxD8DEIOCgxfdG90YWxfYnl0ZXNCEwoRX2J5dGVzX3Blcl9zZWNvbmRCDwoNX3JlbWFpbmluZ19tcyI6CglDaHVua0hvbGQSFgoOZmlyc3RfY2h1bmtfaWQYASABKAQSFQoNbGFzdF9jaHVua19pZBgCIAEoBCLfAwoJU3RvcmVkSm9iEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIqCgRraW5kGAMgASgOMhwuaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JLaW5kEiwKBXN0YXRlGAQgASgOMh0uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JTdGF0ZRINCgVhY3RvchgFIAEoCRIVCg1jcmVhdGVkX2F0X21zGAYgASgEEhAKCHNpbmNlX21zGAcgASgEEg8KB21hY2hpbmUYCCABKAkSEAoIbGVhc2VfaWQYCSABKAkSGAoQbGVhc2VfZW5kc19hdF9tcxgKIAEoBBIVCg1hdHRlbXB0X2NvdW50GAsgASgNEiwKBGhvbGQYDCABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkNodW5rSG9sZBI0CgljYW5kaWRhdGUYDSABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgOIAEoDBISCgpjaGVja3BvaW50GA8gASgMEi4KBnJlc3VsdBgQIAEoCzIeLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iUmVzdWx0EhAKCGlkX2Zsb29yGBEgASgEKtQBCgdKb2JLaW5kEhgKFEpPQl9LSU5EX1VOU1BFQ0lGSUVEEAASFAoQSk9CX0tJTkRfQ09OTkVDVBABEhQKEEpPQl9LSU5EX1JFRlJFU0gQAhITCg9KT0JfS0lORF9CQUNLVVAQAxITCg9KT0JfS0lORF9WRVJJRlkQBBIYChRKT0JfS0lORF9WRVJJRllfRlVMTBAFEhIKDkpPQl9LSU5EX1BSVU5FEAYSFQoQSk9CX0tJTkRfUkVTVE9SRRD8DBIUCg9KT0JfS0lORF9CUk9XU0UQ/QwqmwEKCEpvYlN0YXRlEhkKFUpPQl9TVEFURV9VTlNQRUNJRklFRBAAEhUKEUpPQl9TVEFURV9XQUlUSU5HEAESFQoRSk9CX1NUQVRFX1JVTk5JTkcQAhIXChNKT0JfU1RBVEVfU1VDQ0VFREVEEAMSFAoQSk9CX1NUQVRFX0ZBSUxFRBAEEhcKE0pPQl9TVEFURV9DQU5DRUxMRUQQBWIGcHJvdG8z");
 
 /**
  * What an administrator chooses for a target, apart from its credentials.
@@ -94,6 +94,13 @@ export type TargetSettings = Message<"holdfast.offsite.v1.TargetSettings"> & {
    * @generated from field: uint64 bytes_per_second_max = 11;
    */
   bytesPerSecondMax: bigint;
+
+  /**
+   * The period within which all data is read back, from 1 to 365 days. Absent means 30.
+   *
+   * @generated from field: optional uint32 verification_days = 2540;
+   */
+  verificationDays?: number | undefined;
 };
 
 /**
@@ -276,6 +283,20 @@ export type TargetStatus = Message<"holdfast.offsite.v1.TargetStatus"> & {
    * @generated from field: string lock_failure = 12;
    */
   lockFailure: string;
+
+  /**
+   * Why the last verification or refresh failed. Empty if a later job has read the target.
+   *
+   * @generated from field: string check_failure = 2540;
+   */
+  checkFailure: string;
+
+  /**
+   * The leader time at which the last verification job ended, whatever its result.
+   *
+   * @generated from field: uint64 verification_attempted_at_ms = 2541;
+   */
+  verificationAttemptedAtMs: bigint;
 };
 
 /**
@@ -434,7 +455,7 @@ export type Verification = Message<"holdfast.offsite.v1.Verification"> & {
   atMs: bigint;
 
   /**
-   * Whether everything was read. Otherwise the objects were checked for existence, and a sample was read.
+   * Whether everything was read. Otherwise the objects were checked for existence, and the next part was read.
    *
    * @generated from field: bool is_full = 2;
    */
@@ -458,6 +479,13 @@ export type Verification = Message<"holdfast.offsite.v1.Verification"> & {
    * @generated from field: repeated string damaged_snapshot_ids = 5;
    */
   damagedSnapshotIds: string[];
+
+  /**
+   * What this verification and the earlier ones have read. Absent if that is unknown.
+   *
+   * @generated from field: holdfast.offsite.v1.Coverage coverage = 2540;
+   */
+  coverage?: Coverage | undefined;
 };
 
 /**
@@ -466,6 +494,58 @@ export type Verification = Message<"holdfast.offsite.v1.Verification"> & {
  */
 export const VerificationSchema: GenMessage<Verification> = /*@__PURE__*/
   messageDesc(file_holdfast_offsite_v1_model, 6);
+
+/**
+ * Verifications read a target's files in the order of their ids, and start again at the end (ADR 124).
+ *
+ * @generated from message holdfast.offsite.v1.Coverage
+ */
+export type Coverage = Message<"holdfast.offsite.v1.Coverage"> & {
+  /**
+   * At most 64 marks, oldest first. The next verification continues at the last one.
+   *
+   * @generated from field: repeated holdfast.offsite.v1.Coverage.Mark marks = 1;
+   */
+  marks: Coverage_Mark[];
+
+  /**
+   * All data has been written or read back since this leader time. It is 0 until the first pass has finished.
+   *
+   * @generated from field: uint64 oldest_check_at_ms = 2;
+   */
+  oldestCheckAtMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.offsite.v1.Coverage.
+ * Use `create(CoverageSchema)` to create a new message.
+ */
+export const CoverageSchema: GenMessage<Coverage> = /*@__PURE__*/
+  messageDesc(file_holdfast_offsite_v1_model, 7);
+
+/**
+ * The files between the previous mark and this position were last read at this leader time.
+ *
+ * @generated from message holdfast.offsite.v1.Coverage.Mark
+ */
+export type Coverage_Mark = Message<"holdfast.offsite.v1.Coverage.Mark"> & {
+  /**
+   * @generated from field: uint64 position = 1;
+   */
+  position: bigint;
+
+  /**
+   * @generated from field: uint64 at_ms = 2;
+   */
+  atMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.offsite.v1.Coverage.Mark.
+ * Use `create(Coverage_MarkSchema)` to create a new message.
+ */
+export const Coverage_MarkSchema: GenMessage<Coverage_Mark> = /*@__PURE__*/
+  messageDesc(file_holdfast_offsite_v1_model, 7, 0);
 
 /**
  * A version of a file that cannot be restored from a snapshot.
@@ -501,7 +581,7 @@ export type AffectedFile = Message<"holdfast.offsite.v1.AffectedFile"> & {
  * Use `create(AffectedFileSchema)` to create a new message.
  */
 export const AffectedFileSchema: GenMessage<AffectedFile> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 7);
+  messageDesc(file_holdfast_offsite_v1_model, 8);
 
 /**
  * The `input` of a CONNECT job.
@@ -529,7 +609,7 @@ export type ConnectInput = Message<"holdfast.offsite.v1.ConnectInput"> & {
  * Use `create(ConnectInputSchema)` to create a new message.
  */
 export const ConnectInputSchema: GenMessage<ConnectInput> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 8);
+  messageDesc(file_holdfast_offsite_v1_model, 9);
 
 /**
  * The `input` of a PRUNE job.
@@ -550,7 +630,7 @@ export type PruneInput = Message<"holdfast.offsite.v1.PruneInput"> & {
  * Use `create(PruneInputSchema)` to create a new message.
  */
 export const PruneInputSchema: GenMessage<PruneInput> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 9);
+  messageDesc(file_holdfast_offsite_v1_model, 10);
 
 /**
  * @generated from message holdfast.offsite.v1.Pruning
@@ -584,7 +664,7 @@ export type Pruning = Message<"holdfast.offsite.v1.Pruning"> & {
  * Use `create(PruningSchema)` to create a new message.
  */
 export const PruningSchema: GenMessage<Pruning> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 10);
+  messageDesc(file_holdfast_offsite_v1_model, 11);
 
 /**
  * What a job has done. A job that failed may have some of the fields that follow `error`.
@@ -653,7 +733,7 @@ export type JobResult = Message<"holdfast.offsite.v1.JobResult"> & {
  * Use `create(JobResultSchema)` to create a new message.
  */
 export const JobResultSchema: GenMessage<JobResult> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 11);
+  messageDesc(file_holdfast_offsite_v1_model, 12);
 
 /**
  * The state of a running job. Only the leader's memory holds it.
@@ -696,7 +776,7 @@ export type JobProgress = Message<"holdfast.offsite.v1.JobProgress"> & {
  * Use `create(JobProgressSchema)` to create a new message.
  */
 export const JobProgressSchema: GenMessage<JobProgress> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 12);
+  messageDesc(file_holdfast_offsite_v1_model, 13);
 
 /**
  * @generated from enum holdfast.offsite.v1.JobProgress.Phase
@@ -749,7 +829,7 @@ export type JobProgress_Phase = (typeof JobProgress_Phase)[keyof typeof JobProgr
  * Describes the enum holdfast.offsite.v1.JobProgress.Phase.
  */
 export const JobProgress_PhaseSchema: GenEnum<JobProgress_Phase> = /*@__PURE__*/
-  enumDesc(file_holdfast_offsite_v1_model, 12, 0);
+  enumDesc(file_holdfast_offsite_v1_model, 13, 0);
 
 /**
  * A range of chunk ids, including both ends. Garbage chunks in the range are not deleted.
@@ -773,7 +853,7 @@ export type ChunkHold = Message<"holdfast.offsite.v1.ChunkHold"> & {
  * Use `create(ChunkHoldSchema)` to create a new message.
  */
 export const ChunkHoldSchema: GenMessage<ChunkHold> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 13);
+  messageDesc(file_holdfast_offsite_v1_model, 14);
 
 /**
  * A job as the masters store it. Its times are leader times.
@@ -890,7 +970,7 @@ export type StoredJob = Message<"holdfast.offsite.v1.StoredJob"> & {
  * Use `create(StoredJobSchema)` to create a new message.
  */
 export const StoredJobSchema: GenMessage<StoredJob> = /*@__PURE__*/
-  messageDesc(file_holdfast_offsite_v1_model, 14);
+  messageDesc(file_holdfast_offsite_v1_model, 15);
 
 /**
  * @generated from enum holdfast.offsite.v1.JobKind
@@ -917,14 +997,14 @@ export const JobKind = {
   REFRESH: 2,
 
   /**
-   * Writes a snapshot, verifies a sample, repairs any damage, and prunes.
+   * Writes a snapshot, verifies the target like JOB_KIND_VERIFY, and prunes.
    *
    * @generated from enum value: JOB_KIND_BACKUP = 3;
    */
   BACKUP: 3,
 
   /**
-   * Checks that all objects exist, reads a sample, and repairs any damage.
+   * Checks that all objects exist, reads the next part of the data, and repairs any damage.
    *
    * @generated from enum value: JOB_KIND_VERIFY = 4;
    */
