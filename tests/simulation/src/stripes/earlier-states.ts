@@ -98,7 +98,8 @@ export function snapshotDisk(scene: StripeScene, host: Node): () => Promise<void
 /** Deletes the files in the nodes' trash, as happens after a day. The nodes must be stopped. */
 export function emptyTrash(scene: StripeScene): void {
   for (const { data } of scene.cluster.nodes.map(({ machine }) => machine.disk))
-    for (const name of data.list("/data/trash")) data.remove(`/data/trash/${name}`);
+    if (data.stat("/data/trash") !== undefined)
+      for (const name of data.list("/data/trash")) data.remove(`/data/trash/${name}`);
 }
 
 /** Waits until the leader has searched all nodes, and returns the status of `fsck`. */

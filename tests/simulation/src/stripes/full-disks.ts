@@ -1,6 +1,7 @@
 /** Scenarios in which the disks are full, or would become full. */
 import { Readable } from "node:stream";
 import { isHoldfastError, sumOf } from "@holdfast/base";
+import { awaitSearch, backUp, emptyTrash } from "./earlier-states.ts";
 import { check, type StripeScenario, type StripeScene } from "./scene.ts";
 
 const chunkSizeBytes = 8192;
@@ -70,6 +71,29 @@ async function untilDissolvingStops(scene: StripeScene): Promise<void> {
   check(await tryStore(scene), `an upload was refused when the disks were ${fill(scene)} full`);
 }
 
+/** The backup knows the files but not their stripes, as after a restore with recovery records. */
+async function restoreWithoutMachine(scene: StripeScene): Promise<void> {
+  const [lost, second, third, spare] = scene.cluster.nodes;
+  await scene.command({ case: "pauseConversion", value: { isPaused: true } });
+  await scene.setClass("parity-1");
+  while (fill(scene) < 0.8) await tryStore(scene);
+  const goBack = await backUp(scene);
+  await scene.command({ case: "pauseConversion", value: { isPaused: false } });
+  await scene.convert("parity-1");
+  await goBack();
+  emptyTrash(scene);
+  lost?.remove();
+  for (const host of [second, third]) host?.start();
+  await awaitSearch(scene);
+  for (let count = -1; count < scene.events("replicaPlaced").length; await scene.sleep(20_000))
+    count = scene.events("replicaPlaced").length;
+  check(fill(scene) > 0.75, `repair stopped when the disks were only ${fill(scene)} full`);
+  check(await tryStore(scene), `an upload was refused when the disks were ${fill(scene)} full`);
+  await scene.command({ case: "pauseConversion", value: { isPaused: false } });
+  spare?.start();
+  await scene.untilProtected(lost?.name);
+}
+
 export const fullDiskScenarios: readonly StripeScenario[] = [
   ...([["parity-1", 3, 0.7] as const, ["parity-2", 6, 0.85] as const].map(([storageClass, nodeCount, leftShare]) => ({
     number: 18,
@@ -123,5 +147,11 @@ export const fullDiskScenarios: readonly StripeScenario[] = [
       spare?.start();
       await scene.untilProtected(first?.name);
     },
+  },
+  {
+    number: 18,
+    name: "repair leaves room for uploads after a restore without one machine",
+    shape: { masterCount: 1, nodeDiskBytes, spareNodeCount: 1 },
+    play: restoreWithoutMachine,
   },
 ];

@@ -34,6 +34,7 @@ export class CopyLoads {
   readonly #chunkSizeBytes: number;
   readonly #taken = new Map<number, number>();
   readonly #given = new Map<number, number>();
+  readonly #comingBytes = new Map<number, number>();
 
   constructor(active: readonly ActiveCopy[], limits: RepairLimits, chunkSizeBytes: number) {
     this.#limits = limits;
@@ -44,6 +45,11 @@ export class CopyLoads {
   /** Returns the load of the commands that have the node as their preferred source. */
   givenBy(nodeId: number): number {
     return this.#given.get(nodeId) ?? 0;
+  }
+
+  /** Returns the total size of the chunks that the node has been told to fetch. */
+  bytesComingTo(nodeId: number): number {
+    return this.#comingBytes.get(nodeId) ?? 0;
   }
 
   /** Whether the node may be the source of another copy. */
@@ -61,5 +67,6 @@ export class CopyLoads {
     const load = Math.max(1 / smallChunksPerPlaceMax, Math.min(1, lengthBytes / this.#chunkSizeBytes));
     this.#given.set(sourceId, this.givenBy(sourceId) + load);
     this.#taken.set(targetId, (this.#taken.get(targetId) ?? 0) + load);
+    this.#comingBytes.set(targetId, this.bytesComingTo(targetId) + lengthBytes);
   }
 }

@@ -42,6 +42,15 @@ describe("planRepair", () => {
     expect([3, 4]).toContain(copies[0]?.targetId);
   });
 
+  test.each([[[1]], [[1, 2]]])("replicas replace a forgotten stripe only up to 85% (placed on %j)", (placedNodeIds) => {
+    const nodes = [node(1), node(2, { freeBytes: 165 })];
+    const copyCount = (mayHaveLostStripe: boolean) => {
+      const chunks = [7, 8].map((chunkId) => chunk(chunkId, [1], { placedNodeIds, mayHaveLostStripe }));
+      return planRepair(view({ nodes, chunks, replication: 2 })).copies.length;
+    };
+    expect([copyCount(false), copyCount(true)]).toEqual([2, 1]);
+  });
+
   test("a short outage causes no copying, unless only one replica is left", () => {
     const young = { shortForMs: 4999 };
     expect(planRepair(view({ chunks: [chunk(7, [1, 2, 5], young)] })).copies).toEqual([]);

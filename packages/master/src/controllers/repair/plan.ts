@@ -30,6 +30,8 @@ export interface ShortChunk extends CopySet {
   readonly stripeId?: number | undefined;
   /** The nodes on which other members of the chunk's stripe are placed but not confirmed yet. */
   readonly reservedNodeIds?: readonly number[];
+  /** True if the chunk may have been in a stripe that the tables forgot in a restore. */
+  readonly mayHaveLostStripe?: boolean;
 }
 
 /** The state of the cluster on which a plan is based. */
@@ -155,7 +157,8 @@ class Planning {
     const [sourceId] = sourceIds;
     if (sourceId === undefined || !this.#loads.mayGive(sourceId)) return undefined;
     const known = chunk.openNodeIds.filter(
-      (nodeId) => !takenIds.includes(nodeId) && this.#isStillUsable(chunk, nodeId),
+      (nodeId) =>
+        !takenIds.includes(nodeId) && this.#isStillUsable(chunk, nodeId) && this.#leavesRoom(chunk, nodeId, purpose),
     );
     // A node on which the replica is already placed is preferred, even if it is busy and repair has to wait.
     const targetId =
@@ -205,6 +208,7 @@ class Planning {
       nodeIds.includes(nodeId) ||
       !this.#loads.mayTake(nodeId) ||
       isAvoided(chunkId, nodeId) ||
+      !this.#leavesRoom(chunk, nodeId, purpose) ||
       !this.#keepsSpread(chunk, nodeId, takenIds);
     const isZoneAllowed = purpose === "drain" ? this.#zones.allowed(holderNodeIds, protectingIds) : undefined;
     const request = { chunkId, holderNodeIds, isExcluded, isZoneAllowed };
@@ -242,6 +246,17 @@ class Planning {
           left.nodeId - right.nodeId,
       )
       .map((node) => node.nodeId);
+  }
+
+  /**
+   * Whether a copy leaves enough room for uploads. Replacing a forgotten stripe with replicas takes more space than the
+   * files had before, so it has the same limit as dissolving a stripe. Ordinary repair has no such limit.
+   */
+  #leavesRoom(chunk: ShortChunk, nodeId: number, purpose: CopyPurpose): boolean {
+    if (chunk.mayHaveLostStripe !== true || purpose === "drain") return true;
+    const node = this.#nodes.get(nodeId);
+    const spareBytes = node === undefined ? 0 : spareBytesOf(node, this.#view.chunkSizeBytes);
+    return spareBytes >= this.#loads.bytesComingTo(nodeId) + chunk.lengthBytes;
   }
 
   /** Whether a node that was already chosen for a replica can take it. A member of a stripe may use the node's reserve. */

@@ -1,6 +1,6 @@
 import { controllerActor } from "@holdfast/base";
-import { decideHousekeeping } from "@holdfast/domain/cluster";
-import { readHousekeeping } from "@holdfast/domain/kernel";
+import { decideHousekeeping, parityWantedFor } from "@holdfast/domain/cluster";
+import { idFloorCounter, readCounter, readHousekeeping } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
@@ -89,9 +89,12 @@ export class Repairer {
     // The repair delay is measured from the NodeDown event, if there is one, so that the delay does not start again
     // under a new leader.
     const downForMs = confirmedNodeIds.map((nodeId) => wallMs - (down.get(nodeId)?.downAtMs ?? wallMs));
-    const openNodeIds = openPlaces(this.#options.tables, chunk);
+    const { tables } = this.#options;
+    const openNodeIds = openPlaces(tables, chunk);
     const shortForMs = Math.max(ageMs, ...downForMs);
-    const inStripe = { stripeId, reservedNodeIds: openPlacesOfOthers(this.#options.tables, chunk) };
+    const isRestored = chunk.chunkId <= readCounter(tables, idFloorCounter);
+    const mayHaveLostStripe = isRestored && parityWantedFor(tables, chunk.row) > 0;
+    const inStripe = { stripeId, mayHaveLostStripe, reservedNodeIds: openPlacesOfOthers(tables, chunk) };
     return { ...chunk.set, ...inStripe, chunkId: chunk.chunkId, lengthBytes, placedNodeIds, openNodeIds, shortForMs };
   }
 
