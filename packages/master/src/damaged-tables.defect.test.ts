@@ -314,3 +314,22 @@ test("a master names the entry that it cannot apply, and continues once that ent
   await scene.addFolders(1);
   await scene.expectAllFolders();
 });
+
+test("a running master whose table files were deleted rebuilds them within a minute", async () => {
+  const scene = await Scene.create(1);
+  scene.tables().missingFile = "000005.ldb";
+  await scene.run(62_000);
+  await scene.expectAllFolders();
+  expect(await scene.repaired()).toEqual(["master-1"]);
+});
+
+test("a running master whose log segments were deleted gets a new log from the others", async () => {
+  const scene = await Scene.create(3);
+  const { data } = scene.disk(2);
+  const segments = () => data.list("/data/raft").filter((name) => /\d{4}/.test(name));
+  expect(segments()).not.toEqual([]);
+  for (const name of segments()) data.remove(`/data/raft/${name}`);
+  await scene.run(10_000);
+  expect(segments()).not.toEqual([]);
+  await scene.expectAllFolders();
+});

@@ -114,6 +114,11 @@ export class CheckedStore implements KeyValueStore {
     }
   }
 
+  async findMissingFile(): Promise<string | undefined> {
+    const path = await this.#store.findMissingFile?.();
+    return this.#isClosed ? undefined : path;
+  }
+
   /** Stops reading in the background and returns the underlying store, which stays open. */
   async release(): Promise<KeyValueStore> {
     this.#isClosed = true;

@@ -197,6 +197,10 @@ export class ProjectionsStore implements KeyValueStore {
     return this.#active.snapshot();
   }
 
+  findMissingFile(): Promise<string | undefined> {
+    return this.#active.findMissingFile();
+  }
+
   async close(): Promise<void> {
     await this.#clearing;
     await this.#active.close();

@@ -26,6 +26,8 @@ export interface StoredTables {
    * next starts.
    */
   readonly damaged: Promise<Damage>;
+  /** Reports damage that reading the rows does not reveal. */
+  readonly onDamage: (reason: string) => void;
   /** Resolves once any damage that has been found is recorded on disk. */
   settled(): Promise<void>;
 }
@@ -62,7 +64,7 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
   if (damage !== undefined) await rebuild(options, snapshotFile, damage);
   projections ??= await ProjectionsStore.open(options, onDamage);
   const repaired = await readDamage(options, repairedName);
-  return { projections, snapshotFile, repaired, damaged, settled: async () => noting };
+  return { projections, snapshotFile, repaired, damaged, onDamage, settled: async () => noting };
 }
 
 /**

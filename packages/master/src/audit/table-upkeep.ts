@@ -13,6 +13,7 @@ import { isSnapshotDue, scrubIntervalMs } from "./plan.ts";
 const pauseMs = 20;
 const scrubStepRows = 2048;
 const snapshotRetryMs = minuteMs;
+const fileCheckMs = minuteMs;
 
 export interface TableUpkeepOptions {
   readonly tables: StoredTables;
@@ -38,6 +39,7 @@ export class TableUpkeep {
   readonly #work: OnDemandWork;
   readonly #scrubs: Counter;
   #scrubbedAtMs: number;
+  #filesCheckedAtMs: number;
   #snapshotFailedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * True if the snapshot file is damaged, or if another master's snapshot has replaced the state that the file holds.
@@ -51,6 +53,7 @@ export class TableUpkeep {
     this.#work = new OnDemandWork({ ...options, intervalMs }, () => this.#step());
     // All rows were read and verified when the tables were opened, so that counts as the first scrub.
     this.#scrubbedAtMs = options.clock.monotonicMs();
+    this.#filesCheckedAtMs = this.#scrubbedAtMs;
     this.#scrubs = options.metrics.counter({
       name: "holdfast_master_table_scrubs_total",
       help: "Number of times that all rows of the tables were read and found intact",
@@ -70,19 +73,30 @@ export class TableUpkeep {
     return this.#work.stop();
   }
 
-  /** Scrubs the tables and renews the snapshot file if either is due. Returns the milliseconds until the next step. */
+  /** Checks the tables and renews the snapshot file if either is due. Returns the milliseconds until the next step. */
   async #step(): Promise<number> {
     const { tables, clock, logger, scrubIntervalMsMin } = this.#options;
     const intervalMs = scrubIntervalMs(tables.projections.digest.rowCount, scrubIntervalMsMin);
     try {
+      if (clock.monotonicMs() - this.#filesCheckedAtMs >= fileCheckMs) await this.#checkFiles();
       if (clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs) await this.#scrub();
       const snapshotInMs = await this.#renewSnapshot();
-      return Math.min(snapshotInMs, this.#scrubbedAtMs + intervalMs - clock.monotonicMs());
+      const checkAtMs = Math.min(this.#scrubbedAtMs + intervalMs, this.#filesCheckedAtMs + fileCheckMs);
+      return Math.min(snapshotInMs, checkAtMs - clock.monotonicMs());
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
       if (!this.#isStopped) logger.warn("master.table_upkeep_failed", { kind: error.kind, message: error.message });
       return 0;
     }
+  }
+
+  async #checkFiles(): Promise<void> {
+    const { tables, clock } = this.#options;
+    this.#filesCheckedAtMs = clock.monotonicMs();
+    const path = await tables.projections.findMissingFile();
+    if (path === undefined) return;
+    // The snapshot file may have been deleted too, so the rows are saved while the open files can still be read.
+    await this.#writeSnapshot().finally(() => tables.onDamage(`${path} is missing`));
   }
 
   async #scrub(): Promise<void> {

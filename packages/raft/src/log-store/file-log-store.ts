@@ -3,12 +3,13 @@ import type { Clock, Disk } from "@holdfast/runtime";
 import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/log/entries.ts";
 import type { ReadRange } from "../core/output.ts";
 import { decodeChange, encodeChange, type RecordedChange } from "./change-codec.ts";
+import { identityName } from "./identity.ts";
 import type { LogMap, LogRun } from "./log-map.ts";
 import type { LogBoot, LogChange, LogStore } from "./log-store.ts";
 import { tipAfter, tipAtBoot, type LogTip } from "./log-tip.ts";
 import { placeOf, readRecordBody, readRecordHeader, recordSalt, recordTypes, sealRecord } from "./record.ts";
 import type { LogEnd, RecoveredLog } from "./recover.ts";
-import { createSegment, SegmentFiles } from "./segment-files.ts";
+import { createSegment, SegmentFiles, segmentPath } from "./segment-files.ts";
 import { segmentHeaderBytes, type LogIdentity } from "./segment-header.ts";
 import { splitChange } from "./split-change.ts";
 
@@ -60,6 +61,7 @@ export class FileLogStore implements LogStore {
    * since.
    */
   #isMarked = false;
+  #fileCheckCount = 0;
   #writeCount = 0;
   #writeCountAtMark = -1;
   /** Writes since the log was last idle. */
@@ -94,6 +96,15 @@ export class FileLogStore implements LogStore {
 
   get sizeBytes(): number {
     return (this.#segments.length - 1) * this.#deps.segmentBytesMax + this.#end.offset;
+  }
+
+  async findMissingFile(): Promise<string | undefined> {
+    const { disk, directory } = this.#deps;
+    const sequence = this.#segments[this.#fileCheckCount++ % (this.#segments.length + 1)];
+    const path = sequence === undefined ? `${directory}/${identityName}` : segmentPath(directory, sequence);
+    if ((await disk.stat(path)) !== undefined) return undefined;
+    // Compaction may have removed the segment in the meantime.
+    return sequence === undefined || this.#segments.includes(sequence) ? path : undefined;
   }
 
   append(change: LogChange): Promise<void> {

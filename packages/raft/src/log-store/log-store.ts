@@ -35,6 +35,8 @@ export interface LogStore {
   readonly promises: Uint8Array | undefined;
   /** The approximate size of the log on disk. */
   readonly sizeBytes: number;
+  /** Looks for one of the log's files, taking them in turn. Returns its path if it is gone. Disk errors are passed on. */
+  findMissingFile(): Promise<string | undefined>;
   /**
    * Writes a change. If `mustSync` is set, the promise resolves when this change and all earlier changes are durable.
    * Otherwise it resolves when the earlier changes are durable. Throws `diskFailed` or `noSpace`, or `precondition` if

@@ -43,8 +43,6 @@ export interface OpenedNode {
   readonly joinState: JoinState;
   /** The start of a founder's log. */
   readonly founding: SnapshotMeta;
-  /** Whether the log's folder still exists. */
-  readonly isDirectoryThere: () => Promise<boolean>;
   /** Makes the next start set the log aside and join the group again. */
   readonly requestRenewal: () => Promise<void>;
 }

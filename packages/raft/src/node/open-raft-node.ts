@@ -4,7 +4,6 @@ import { createRaft } from "../core/create-raft.ts";
 import { productSwitches, type Config } from "../core/config.ts";
 import { emptyMembership, type SnapshotMeta } from "../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
-import { identityName } from "../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { writtenByNewerVersion } from "../log-store/newer-version.ts";
 import { requestRenewal } from "../log-store/set-aside.ts";
@@ -82,7 +81,6 @@ export async function openRaftNode(
     incarnation: toHex(opened.incarnation),
     joinState: opened.joinState,
     founding,
-    isDirectoryThere: async () => (await ports.disk.stat(`${directory}/${identityName}`)) !== undefined,
     requestRenewal: () => requestRenewal(ports.disk, directory),
   });
 }

@@ -212,13 +212,13 @@ export class LocalRaftNode implements RaftNode {
     this.#loop.post({ kind: "compact", throughIndex: Math.min(throughIndex, stateMachine.appliedIndex()) as LogIndex });
   }
 
-  /** Stops the node if the log's folder is gone. A failed check is only logged, because the next write reports disk errors. */
+  /** Stops the node if a log file is gone. A failed check is only logged, because the next write reports disk errors. */
   #checkDirectory(): void {
-    const { isDirectoryThere, ports } = this.#opened;
-    isDirectoryThere().then(
-      (isThere) => {
-        if (!isThere)
-          this.#loop.fail("the log's directory was removed", new Error("restart this master to rejoin the group"));
+    const { store, ports } = this.#opened;
+    store.findMissingFile().then(
+      (path) => {
+        if (path !== undefined)
+          this.#loop.fail(`the log file ${path} was removed`, new Error("restart this master to rejoin the group"));
       },
       (error: unknown) => ports.logger.warn("raft.directory_unknown", { message: String(error) }),
     );

@@ -20,6 +20,11 @@ export interface KeyValueStore {
    * because it uses disk space.
    */
   snapshot(): Promise<KeyValueSnapshot>;
+  /**
+   * Returns the path of a file that has been deleted under the open store, if there is one. Reads do not reveal such a
+   * loss, because the store keeps its files open. A store without files lacks this method.
+   */
+  findMissingFile?(): Promise<string | undefined>;
   /** Closes the store, after which other calls fail. */
   close(): Promise<void>;
 }

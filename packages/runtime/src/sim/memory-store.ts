@@ -21,6 +21,8 @@ type UndoBatch = readonly KeyValueChange[];
  * are not yet durable, as happens with LevelDB's log.
  */
 export class MemoryStoreData {
+  /** Set this to simulate a file that was deleted under the open store. */
+  missingFile: string | undefined;
   readonly #map = new SortedMap();
   /** The batches that are not durable yet, oldest first. `#firstUndo` is the number of the oldest batch. */
   #undo: UndoBatch[] = [];
@@ -119,6 +121,10 @@ export class MemoryStore implements KeyValueStore {
   range(range: KeyValueRange): AsyncIterable<readonly [Uint8Array, Uint8Array]> {
     this.#mustBeOpen();
     return pairsOf(this.#data.map.snapshot(), range);
+  }
+
+  async findMissingFile(): Promise<string | undefined> {
+    return this.#data.missingFile;
   }
 
   async snapshot(): Promise<KeyValueSnapshot> {

@@ -1,4 +1,4 @@
-import { mkdtempDisposable } from "node:fs/promises";
+import { mkdtempDisposable, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -20,4 +20,16 @@ test("reads that are still in progress when the store closes fail with `precondi
   for (const range of ranges) await expect(Readable.from(range).toArray()).rejects.toMatchObject(closed);
   await expect(snapshot.sizeBytesEstimate()).rejects.toMatchObject(closed);
   expect(() => snapshot.get(Uint8Array.of(0, 0))).toThrow(/was closed/);
+});
+
+test.each(["CURRENT", "MANIFEST", ".log", ".ldb"])("an open store notices that %s was deleted", async (part) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-level-"));
+  const first = await openLevelStore(folder.path);
+  await first.write([{ key: new TextEncoder().encode("\n 99:1["), value: Uint8Array.of(1) }]);
+  await first.close();
+  const store = await openLevelStore(folder.path);
+  expect(await store.findMissingFile?.()).toBeUndefined();
+  for (const name of await readdir(folder.path)) if (name.includes(part)) await rm(join(folder.path, name));
+  expect(await store.findMissingFile?.()).toContain(part);
+  await store.close();
 });

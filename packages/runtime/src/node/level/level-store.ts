@@ -189,6 +189,22 @@ class LevelStore implements KeyValueStore {
     }
   }
 
+  async findMissingFile(): Promise<string | undefined> {
+    // LevelDB replaces files in the background, so one listing of the folder can miss a file that is not lost.
+    const suspects = await this.#listMissing();
+    const name = suspects.length === 0 ? undefined : (await this.#listMissing()).find((one) => suspects.includes(one));
+    return name === undefined ? undefined : join(this.#path, name);
+  }
+
+  async #listMissing(): Promise<readonly string[]> {
+    this.#mustBeOpen();
+    const needed = ["CURRENT", "MANIFEST-*", "*.log", ...tableNamesOf(this.#level)];
+    const list = () => readdir(this.#path).catch(ignoringCodes("ENOENT"));
+    const names = (await diskCall(`list the store ${this.#path}`, list)) ?? [];
+    const found = new Set(names.map((name) => (name.endsWith(".ldb") ? name : name.replace(/\d+/, "*"))));
+    return needed.filter((name) => !found.has(name));
+  }
+
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -257,6 +273,13 @@ async function syncJournals(folder: string): Promise<void> {
 async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
   const sized = level as unknown as { readonly approximateSize?: (start: Buffer, end: Buffer) => Promise<number> };
   return (await sized.approximateSize?.(Buffer.alloc(0), Buffer.alloc(64, 0xff))) ?? 0;
+}
+
+/** Returns the names of the table files in use. LevelDB describes each on a line that begins with "number:size[". */
+function tableNamesOf(level: Level<Buffer, Buffer>): readonly string[] {
+  const described = level as unknown as { readonly getProperty: (name: string) => string };
+  const numbers = described.getProperty("leveldb.sstables").match(/(?<=^ )\d+(?=:\d+\[)/gm) ?? [];
+  return numbers.map((number) => `${number.padStart(6, "0")}.ldb`);
 }
 
 /** The maximum number of entries that are read from LevelDB in one call. */
