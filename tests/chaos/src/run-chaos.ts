@@ -109,7 +109,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosReport> {
     await cluster.waitUntilReady();
     report("all faults are over; clients finish");
     await workload.finish(finishTimeoutMs);
-    final = await checkEverything({ cluster, workload, violations, report, healTimeoutMs });
+    final = await checkEverything({ cluster, workload, violations, report, healTimeoutMs, checksHealth: true });
     if (stripes !== undefined) requireStripes(stripes, final, violations);
   } catch (error) {
     violations.add("the run broke off", error instanceof Error ? (error.stack ?? error.message) : String(error));

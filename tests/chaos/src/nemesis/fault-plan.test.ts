@@ -25,7 +25,7 @@ describe("the plan of faults", () => {
     expect(steps(7, 50)).not.toEqual(steps(8, 50));
   });
   it("uses every kind of fault before any is used a third time", () => {
-    const kinds = steps(3, 18).flatMap(({ faults }) => faults.map(({ kind }) => kind));
+    const kinds = steps(3, faultKinds.length).flatMap(({ faults }) => faults.map(({ kind }) => kind));
     expect(new Set(kinds)).toEqual(new Set(faultKinds));
   });
   it("omits faults that are not possible on the machine", () => {

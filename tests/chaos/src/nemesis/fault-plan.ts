@@ -17,6 +17,7 @@ export const faultKinds = [
   "partition",
   "fullDisk",
   "flipBytes",
+  "deleteReplicas",
   "wrongClock",
   "restartEverything",
   "rollingRestart",
@@ -107,7 +108,8 @@ function isPossible(kind: FaultKind, world: FaultWorld): boolean {
  */
 function goesWith(kind: FaultKind, other: FaultKind): boolean {
   if (exclusiveKinds.has(kind) || exclusiveKinds.has(other)) return false;
-  if ([kind, other].some((one) => one === "flipBytes" || one === "changeClass")) return true;
+  if ([kind, other].some((one) => one === "flipBytes" || one === "deleteReplicas" || one === "changeClass"))
+    return true;
   const [left, right] = [partOf(kind), partOf(other)];
   return left !== right && left !== "any" && right !== "any";
 }
@@ -137,6 +139,7 @@ function planFault(kind: FaultKind, chance: SeededChance, world: FaultWorld): Pl
     case "killNode":
     case "pauseNode":
     case "flipBytes":
+    case "deleteReplicas":
       return planned([chance.pick(nodes)]);
     case "killGateway":
     case "pauseGateway":

@@ -6,12 +6,12 @@ import type { MachineCluster } from "../cluster/machine-cluster.ts";
 import { statusOf } from "../leader-of.ts";
 import { Refused } from "../workload/edge-session.ts";
 import type { SeededChance } from "../workload/seeded-chance.ts";
-import { flipBytes } from "./flip-bytes.ts";
+import { damageReplicas } from "./damage-replicas.ts";
 import { FaultLog, type FaultSource } from "./nemesis.ts";
 
 const nodeKinds = ["stopNode", "drillStop", "drillPartition", "drillSlow"] as const;
 const processKinds = ["killProcess", "killWhileStarting", "pauseProcess", "restartProcess"] as const;
-const kinds = [...nodeKinds, ...processKinds, "flipBytes"] as const;
+const kinds = [...nodeKinds, ...processKinds, "flipBytes", "deleteReplicas"] as const;
 type Kind = (typeof kinds)[number];
 
 const drillKinds = { drillStop: DrillKind.STOP, drillPartition: DrillKind.PARTITION, drillSlow: DrillKind.SLOW };
@@ -86,7 +86,8 @@ export class MachineNemesis implements FaultSource {
       case "drillSlow":
         return this.#drill(node, drillKinds[kind], hold);
       case "flipBytes":
-        return flipBytes(cluster, node, chance, this.#damaged);
+      case "deleteReplicas":
+        return damageReplicas(cluster, { kind, node }, chance, this.#damaged);
     }
   }
 

@@ -3,7 +3,7 @@ import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import type { StripeFaults } from "../stripes/stripe-faults.ts";
 import type { SeededChance } from "../workload/seeded-chance.ts";
 import type { FaultStep, PlannedFault } from "./fault-plan.ts";
-import { flipBytes } from "./flip-bytes.ts";
+import { damageReplicas } from "./damage-replicas.ts";
 
 export interface InjectedFault {
   readonly kind: string;
@@ -125,7 +125,11 @@ export class Nemesis implements FaultSource {
         await cluster.freeDisk(first);
         return first;
       case "flipBytes":
-        return stripes?.flipBytes(first) ?? flipBytes(cluster, first, chance, this.#damaged);
+      case "deleteReplicas":
+        return (
+          stripes?.damageFiles(fault.kind, first) ??
+          damageReplicas(cluster, { kind: fault.kind, node: first }, chance, this.#damaged)
+        );
       case "loseChunks":
         return stripes?.loseChunks(targets);
       case "changeClass":

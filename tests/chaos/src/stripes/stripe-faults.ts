@@ -1,13 +1,13 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
-import { flipBit } from "../nemesis/flip-bytes.ts";
+import { damageFile, type FileFault } from "../nemesis/damage-replicas.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
 import type { SeededChance } from "../workload/seeded-chance.ts";
 import { parityCountOf, setStorageClass, type ParityClass } from "./parity-cluster.ts";
 import { StripeWatch, type ChunkFile } from "./stripe-watch.ts";
 
-const flippedFilesMax = 12;
+const damagedFilesMax = 12;
 
 /** The faults that destroy members of stripes, or change the storage class. Each returns its description. */
 export class StripeFaults {
@@ -25,10 +25,10 @@ export class StripeFaults {
     this.#chance = chance;
   }
 
-  /** Flips a bit in several files of a node, which can be replicas, data chunks or parity chunks. */
-  async flipBytes(node: string): Promise<string | undefined> {
-    const choose = (files: readonly ChunkFile[]) => this.#chance.shuffle(files).slice(0, flippedFilesMax);
-    const count = await this.watch.damage(node, choose, (file) => flipBit(file, this.#chance));
+  /** Damages several files of a running node, which can be replicas, data chunks or parity chunks. */
+  async damageFiles(kind: FileFault, node: string): Promise<string | undefined> {
+    const choose = (files: readonly ChunkFile[]) => this.#chance.shuffle(files).slice(0, damagedFilesMax);
+    const count = await this.watch.damage(node, choose, (file) => damageFile(kind, file, this.#chance));
     return count === 0 ? undefined : `${count} files of ${node}`;
   }
 

@@ -7,6 +7,7 @@ import { folderModel } from "../workload/folder-model.ts";
 import type { Violations } from "../workload/violations.ts";
 import type { Workload } from "../workload/workload.ts";
 import { type DiskSurvey, surveyDisks } from "./chunk-walker.ts";
+import { findFalseClaims } from "./health-claims.ts";
 import { findStateDisputes } from "./master-states.ts";
 import { findMissingReplicas, type WantedChunk } from "./replicas-check.ts";
 import { StripeWalker } from "./stripe-walker.ts";
@@ -38,6 +39,8 @@ export interface FinalCheckOptions {
   readonly report: (line: string) => void;
   /** Time limit for restoring all replicas. */
   readonly healTimeoutMs: number;
+  /** Whether to destroy replica files at the end, and to check that health and `fsck` tell the truth about them. */
+  readonly checksHealth?: boolean;
 }
 
 /**
@@ -69,6 +72,7 @@ export async function checkEverything(options: FinalCheckOptions): Promise<Final
   const { operations, steps } = checkHistory(workload, violations);
   report(`history of ${operations} operations checked in ${steps} steps; waiting for all replicas`);
   const { survey, ...protection } = await waitForReplicas(options, wanted);
+  if (options.checksHealth === true && violations.all.length === 0) await checkHealth(options, session, wanted);
   for (const line of await findStateDisputes(options.cluster, session)) violations.add("masters' tables differ", line);
   return {
     files,
@@ -83,6 +87,22 @@ export async function checkEverything(options: FinalCheckOptions): Promise<Final
     quarantined: survey.quarantinedCount,
     ...protection,
   };
+}
+
+async function checkHealth(
+  options: FinalCheckOptions,
+  session: EdgeSession,
+  wanted: readonly WantedChunk[],
+): Promise<void> {
+  const { cluster, violations, report, healTimeoutMs: timeoutMs } = options;
+  const walk = () => walkDisks(options);
+  for (const claim of await findFalseClaims({ session, walk, wanted, shape: cluster.shape, timeoutMs, report }))
+    violations.add("health is wrong", claim);
+}
+
+function walkDisks({ cluster, workload }: FinalCheckOptions): Promise<DiskSurvey> {
+  const nodes = cluster.ofRole("node").map((node) => ({ node, path: cluster.dataPath(node) }));
+  return surveyDisks(nodes, cluster.shape.clusterId, workload.sizesByHead);
 }
 
 async function hashFile(
@@ -123,12 +143,11 @@ async function waitForReplicas(
   wanted: readonly WantedChunk[],
 ): Promise<{ readonly survey: DiskSurvey } & Pick<FinalInfo, "healedMs" | "stripes" | "stripedChunks">> {
   const { cluster, violations, healTimeoutMs } = options;
-  const nodes = cluster.ofRole("node").map((node) => ({ node, path: cluster.dataPath(node) }));
   const { replication } = cluster.shape;
   const walker = new StripeWalker();
   const startedAtMs = performance.now();
   for (;;) {
-    const survey = await surveyDisks(nodes, cluster.shape.clusterId, options.workload.sizesByHead);
+    const survey = await walkDisks(options);
     const { sound, faults } = await walker.walk(survey);
     // A stripe must survive as many failures as the replicas that it replaces.
     const strong = sound.filter(({ parityIds }) => parityIds.length >= replication - 1);

@@ -7,6 +7,7 @@ import { AdminService, DriveService, SessionService } from "@holdfast/proto/driv
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { FleetControlService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
+import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { sha256Of } from "./contents.ts";
 
@@ -37,6 +38,7 @@ interface Gateway {
   readonly admin: Client<typeof AdminService>;
   readonly control: Client<typeof FleetControlService>;
   readonly fsck: Client<typeof FsckService>;
+  readonly overview: Client<typeof OverviewService>;
 }
 
 export interface AttemptContext {
@@ -101,6 +103,7 @@ export class EdgeSession {
         admin: createClient(AdminService, transport),
         control: createClient(FleetControlService, transport),
         fsck: createClient(FsckService, transport),
+        overview: createClient(OverviewService, transport),
       };
     });
   }

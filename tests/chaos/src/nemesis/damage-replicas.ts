@@ -1,4 +1,4 @@
-import { open } from "node:fs/promises";
+import { open, rm } from "node:fs/promises";
 import path from "node:path";
 import type { CheckedCluster } from "../cluster/checked-cluster.ts";
 import { listChunkFiles } from "../verify/chunk-walker.ts";
@@ -6,13 +6,16 @@ import type { SeededChance } from "../workload/seeded-chance.ts";
 
 const replicasMax = 6;
 
+/** The ways in which a chunk file of a running node can be damaged. */
+export type FileFault = "flipBytes" | "deleteReplicas";
+
 /**
- * Flips a bit in several of a node's chunk files. At most one replica of each chunk is damaged, so that the cluster can
+ * Damages several of a node's chunk files. At most one replica of each chunk is damaged, so that the cluster can
  * always repair the chunk. Returns a description of the damage, or undefined if there was nothing to damage.
  */
-export async function flipBytes(
+export async function damageReplicas(
   cluster: CheckedCluster,
-  node: string,
+  { kind, node }: { readonly kind: FileFault; readonly node: string },
   chance: SeededChance,
   damaged: Set<string>,
 ): Promise<string | undefined> {
@@ -22,17 +25,24 @@ export async function flipBytes(
   }
   const own = await listChunkFiles(cluster.dataPath(node));
   const files = own.filter((file) => !damaged.has(file) && (holders.get(file) ?? 0) >= cluster.shape.replication);
-  const flipped: string[] = [];
+  const done: string[] = [];
   for (const file of chance.shuffle(files).slice(0, replicasMax)) {
     damaged.add(file);
-    const at = await flipBit(path.join(cluster.dataPath(node), "chunks", file), chance);
-    if (at !== undefined) flipped.push(`${file} at ${at}`);
+    const how = await damageFile(kind, path.join(cluster.dataPath(node), "chunks", file), chance);
+    if (how !== undefined) done.push(`${file} ${how}`);
   }
-  return flipped.length === 0 ? undefined : `${node} ${flipped.join(", ")}`;
+  return done.length === 0 ? undefined : `${node} ${done.join(", ")}`;
+}
+
+/** Damages a file, and describes how. Returns undefined if there was no file in which to flip a bit. */
+export async function damageFile(kind: FileFault, file: string, chance: SeededChance): Promise<string | undefined> {
+  if (kind === "deleteReplicas") return rm(file, { force: true }).then(() => "deleted");
+  const at = await flipBit(file, chance);
+  return at === undefined ? undefined : `at ${at}`;
 }
 
 /** Flips a random bit, and returns its offset. Returns undefined if the cluster has deleted the file. */
-export async function flipBit(file: string, chance: SeededChance): Promise<number | undefined> {
+async function flipBit(file: string, chance: SeededChance): Promise<number | undefined> {
   const handle = await open(file, "r+").catch(() => undefined);
   if (handle === undefined) return undefined;
   try {
