@@ -87,7 +87,7 @@ export function assemble(core: Core): MasterDeps {
   const { services, history, listings, unlockRecorder } = assembleServices(core, common, parts, search);
   return {
     services,
-    controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search, staging]),
+    controllers: createRunner(core, { ...common, ...parts }, [...controllers, search, staging]),
     staging,
     fleet,
     feed,
@@ -270,11 +270,11 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
 /** Creates the runner and connects it to everything that wakes controllers. `server.ts` adds membership changes. */
 function createRunner(
   { ports, stateMachine }: Core,
-  sources: Common & { readonly progress: RepairProgress; readonly guard: DiskGuard },
+  sources: Common & Pick<Parts, "progress" | "fleetProgress" | "guard">,
   controllers: readonly Controller[],
 ): ControllerRunner {
   const { clusterClock, observer, progress, guard } = sources;
-  const runner = new ControllerRunner({ ...ports, controllers });
+  const runner = new ControllerRunner({ ...ports, controllers, failingTasks: sources.fleetProgress.failingTasks });
   stateMachine.onWritten(() => runner.wakeAll());
   clusterClock.onJump(() => runner.wakeAll());
   guard.onLow(() => runner.wakeAll());

@@ -10,21 +10,29 @@ import { planGarbage } from "./garbage/plan.ts";
 import { createStepController } from "./step-controller.ts";
 
 describe("ControllerRunner", () => {
-  function runnerOf(
-    step: Controller["step"],
-    ...others: Controller[]
-  ): {
-    runner: ControllerRunner;
-    world: ReturnType<typeof createSimWorld>;
-    logger: ReturnType<typeof createRecordingLogger>;
-  } {
+  function runnerOf(step: Controller["step"], ...others: Controller[]) {
     const world = createSimWorld(1);
     const logger = createRecordingLogger();
     const { timers, clock } = world.machine("m").startProcess();
     const controllers = [{ name: "test", intervalMs: 100, step }, ...others];
-    const runner = new ControllerRunner({ controllers, timers, clock, logger });
-    return { runner, world, logger };
+    const failingTasks = new Map<string, string>();
+    const runner = new ControllerRunner({ controllers, timers, clock, logger, failingTasks });
+    return { runner, world, logger, failingTasks };
   }
+
+  test("a controller that has failed for five minutes is reported until a step succeeds", async () => {
+    const { runner, world, failingTasks } = runnerOf(async () => {
+      if (world.nowMs() < 310_000) throw new HoldfastError("unavailable", "no answer");
+      return untilWoken;
+    });
+    runner.start();
+    await world.runFor(295_000);
+    expect(failingTasks.size).toBe(0);
+    await world.runFor(10_000);
+    expect([...failingTasks]).toEqual([["test", "no answer"]]);
+    await world.runFor(10_000);
+    expect(failingTasks.size).toBe(0);
+  });
 
   test("the first step runs at once; steps never overlap and are separated by pauses", async () => {
     let running = 0;

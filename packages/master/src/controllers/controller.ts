@@ -1,4 +1,4 @@
-import { controllerActor, isHoldfastError, minuteMs, ok } from "@holdfast/base";
+import { controllerActor, errorMessageOf, isHoldfastError, minuteMs, ok } from "@holdfast/base";
 import type { DecideContext, DomainEvent } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
@@ -46,12 +46,16 @@ export class StatelessStepError extends Error {}
 
 /** How long a controller waits after a `StatelessStepError`, unless the tables change. */
 const afterBugMs = minuteMs;
+/** A controller is reported as failing if all its steps have failed for this long. */
+const failingAfterMs = 5 * minuteMs;
 
 export interface ControllerRunnerOptions {
   readonly controllers: readonly Controller[];
   readonly timers: Timers;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** The runner fills this map with the latest error of each controller that keeps failing, by name. */
+  readonly failingTasks: Map<string, string>;
 }
 
 /** Runs the controllers while this master is the leader. Steps of the same controller never overlap. */
@@ -60,6 +64,7 @@ export class ControllerRunner {
   /** The running controllers. The list is empty unless this master is the leader. */
   #running: readonly { readonly controller: Controller; readonly work: OnDemandWork }[] = [];
   #stopped: Promise<unknown> = Promise.resolve();
+  readonly #failingSinceMs = new Map<string, number>();
 
   constructor(options: ControllerRunnerOptions) {
     this.#options = options;
@@ -71,7 +76,9 @@ export class ControllerRunner {
    */
   start(): void {
     this.stop();
-    const { controllers, timers, clock } = this.#options;
+    const { controllers, timers, clock, failingTasks } = this.#options;
+    this.#failingSinceMs.clear();
+    failingTasks.clear();
     const isLeading = (): boolean => this.#running === running;
     const running = controllers.map((controller) => {
       const pace = {
@@ -118,9 +125,16 @@ export class ControllerRunner {
    * tables alone and would crash every leader in turn.
    */
   async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
+    const { clock, failingTasks } = this.#options;
     try {
-      return await controller.step(isLeading);
+      const dueInMs = await controller.step(isLeading);
+      this.#failingSinceMs.delete(controller.name);
+      failingTasks.delete(controller.name);
+      return dueInMs;
     } catch (error) {
+      const sinceMs = this.#failingSinceMs.get(controller.name) ?? clock.monotonicMs();
+      this.#failingSinceMs.set(controller.name, sinceMs);
+      if (clock.monotonicMs() - sinceMs >= failingAfterMs) failingTasks.set(controller.name, errorMessageOf(error));
       if (error instanceof StatelessStepError) {
         const stack = error.cause instanceof Error ? error.cause.stack : undefined;
         this.#options.logger.error("controller.step_crashed", {

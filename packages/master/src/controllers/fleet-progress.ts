@@ -1,4 +1,5 @@
 import type { BalanceStatus } from "@holdfast/proto/fleet/v1/fleet";
+import type { SentCopy } from "./replication/memory.ts";
 
 /** Explains to administrators why a paused conversion makes no progress. */
 export const conversionPausedReason = "An administrator paused the conversion.";
@@ -61,6 +62,10 @@ const noBalancing: BalanceNumbers = {
 export class FleetProgress {
   /** True while stripes should be turned back into replicas, but the disks are too full for that. */
   isShortOfRoomToDissolve = false;
+  /** See `CopyMemory.failing`. */
+  failingCopies: readonly SentCopy[] = [];
+  /** See `ControllerRunnerOptions.failingTasks`. */
+  readonly failingTasks = new Map<string, string>();
   #balance = noBalancing;
   #striping = noStriping;
   #formerReplication = Infinity;
@@ -111,5 +116,6 @@ export class FleetProgress {
     this.#formerReplication = Infinity;
     this.#drains = new Map();
     this.isShortOfRoomToDissolve = false;
+    this.failingCopies = [];
   }
 }

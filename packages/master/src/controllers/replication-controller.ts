@@ -166,6 +166,7 @@ class Replication {
     const givenUp = this.#memory.review(judge, { nowMs, giveUpAfterMs: preset.repair.giveUpAfterMs });
     for (const { chunkId, targetId, purpose } of givenUp)
       logger.warn("repair.given_up", { chunkId, targetId, purpose });
+    this.#options.fleetProgress.failingCopies = this.#memory.failing();
     return givenUp;
   }
 

@@ -74,6 +74,7 @@ export async function readOverviewInput(
     nowMs: clusterClock.wallMs(),
     backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
     stripingFailure: options.fleetProgress.striping().failureReason,
+    work: options.fleetProgress,
     offsite: viewOffsite(readerOf(store), options.clock.wallMs()),
     webhookProblems: findWebhookProblems(readerOf(store), clusterClock.wallMs()),
   };

@@ -4,11 +4,12 @@ import { errorMessageOf, ignoreSystemError, isSystemError, metadataBackupName, m
 import type { BackupKeyOrder } from "@holdfast/proto/machines/v1/machines";
 import { syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
-import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
+import { BackupChecks } from "./backup-checks.ts";
+import { writeBackupChecksum } from "./backup-checksum.ts";
 import { BackupKeyFile, type StoredKeys } from "./backup-key-file.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
-/** The delay before the first backup attempt, and between failed attempts. */
+/** The delay before the first backup attempt, between failed attempts, and between checks of the backups. */
 const pauseMs = minuteMs;
 
 export interface BackupsOptions {
@@ -31,17 +32,19 @@ export class Backups {
   readonly #options: BackupsOptions;
   readonly #folder: string;
   readonly #keyFile: BackupKeyFile;
+  readonly #checks: BackupChecks;
   #isKeyNew: boolean;
   /** The public key that the leader currently encrypts backups for; empty if the cluster has no backup key. */
   #recipient = "";
   /** Whether the newest backup is damaged or was encrypted for a previous key. */
   #isNewestUnusable = false;
   #triedAtMs = performance.now();
-  /** The running task: either the initial check of the newest backup, or the download of a new one. */
+  #checkedAtMs = performance.now();
+  /** The running task: either the check of a backup, or the download of a new one. */
   #working: Promise<void> | undefined;
   #failure = "";
   #hasKeyFailed = false;
-  /** The creation time of the newest backup, as of the last time that the folder was read. */
+  /** The creation time of the newest intact backup, as of the last time that the folder was read. */
   #newestSeenMs = 0;
 
   constructor(options: BackupsOptions) {
@@ -49,10 +52,11 @@ export class Backups {
     this.#folder = path.join(options.dataPath, "backups");
     this.#keyFile = new BackupKeyFile(options.dataPath);
     this.#isKeyNew = options.isKeyNew;
-    this.#working = this.#checkNewest().finally(() => (this.#working = undefined));
+    this.#checks = new BackupChecks(this.#folder);
+    if (options.intervalMs > 0) this.#working = this.#check().finally(() => (this.#working = undefined));
   }
 
-  /** The reason why the last attempt failed; empty if it succeeded. */
+  /** Why the last attempt failed, or why its backup is unusable; empty if it succeeded. */
   get failure(): string {
     return this.#failure;
   }
@@ -60,10 +64,12 @@ export class Backups {
   /** Returns the backup fields of `MachineCondition`. */
   async condition() {
     const { file } = await this.#keyFile.read();
+    const damagedMs = (await this.#readTimesMs()).filter((atMs) => this.#checks.isDamaged(atMs));
     return {
       backupAtMs: BigInt(await this.#readNewestMs()),
       backupIntervalMs: BigInt(this.#options.intervalMs),
       backupFailure: this.#failure,
+      damagedBackups: damagedMs.map((atMs) => this.#pathOf(atMs)),
       backupKeyFile: file === "missing" ? "" : this.#keyFile.path,
       isBackupKeyDamaged: file === "damaged",
     };
@@ -94,7 +100,7 @@ export class Backups {
 
   /**
    * Handles a response from the leader. It creates the backup key if the cluster has none and needs one, and starts a
-   * backup if one is due.
+   * check or a backup if one is due.
    */
   async onAnswer(
     {
@@ -111,7 +117,16 @@ export class Backups {
     if (this.newRecipient !== "" || this.#working !== undefined) return;
     const lacksKey = recipient === "" && (intervalMs > 0 || needsKey === true);
     if (mayMakeKey && (lacksKey || this.#isKeyNew)) return this.#makeKey();
-    if (intervalMs === 0 || performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
+    if (intervalMs > 0) await this.#startDueWork(signal);
+  }
+
+  async #startDueWork(signal: AbortSignal): Promise<void> {
+    const { intervalMs } = this.#options;
+    if (performance.now() - this.#checkedAtMs >= pauseMs) {
+      this.#working = this.#check().finally(() => (this.#working = undefined));
+      return;
+    }
+    if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
     const isRecent = (atMs: number): boolean => atMs <= Date.now() && Date.now() - atMs < intervalMs;
     // The cached time is checked first, so that the folder is only read when a backup may be due.
     if (!this.#isNewestUnusable && (isRecent(this.#newestSeenMs) || isRecent(await this.#readNewestMs()))) return;
@@ -123,13 +138,14 @@ export class Backups {
     await this.#working;
   }
 
-  async #checkNewest(): Promise<void> {
+  async #check(): Promise<void> {
     const newestMs = await this.#readNewestMs();
-    const folder = path.join(this.#folder, backupName(newestMs));
-    if (this.#options.intervalMs === 0 || newestMs === 0 || !(await isBackupDamaged(folder))) return;
-    this.#options.report(
-      `The backup ${folder} is damaged, so a new backup will be created. Check this disk for errors.`,
-    );
+    const damagedMs = await this.#checks.checkNext(await this.#readTimesMs());
+    this.#checkedAtMs = performance.now();
+    if (damagedMs !== newestMs) return;
+    const damage = `The backup ${this.#pathOf(newestMs)} is damaged`;
+    this.#options.report(`${damage}, so a new backup will be created. Check this disk for errors.`);
+    this.#failure = `${damage}.`;
     this.#isNewestUnusable = true;
     this.#triedAtMs = -Infinity;
   }
@@ -157,8 +173,7 @@ export class Backups {
       await syncFolder(unfinished);
       await rename(unfinished, path.join(this.#folder, name));
       await syncFolder(this.#folder);
-      for (const atMs of planPruning(await this.#readTimesMs()))
-        await rm(path.join(this.#folder, backupName(atMs)), { recursive: true });
+      await this.#prune();
       this.#failure = "";
       this.#isNewestUnusable = false;
     } catch (error) {
@@ -168,8 +183,20 @@ export class Backups {
     this.#triedAtMs = performance.now();
   }
 
+  /** Deletes old backups. A damaged backup is kept for the usual time, but never in place of an intact one. */
+  async #prune(): Promise<void> {
+    const timesMs = await this.#readTimesMs();
+    const intactMs = planPruning(timesMs.filter((atMs) => !this.#checks.isDamaged(atMs)));
+    const damagedMs = planPruning(timesMs).filter((atMs) => this.#checks.isDamaged(atMs));
+    for (const atMs of [...intactMs, ...damagedMs]) await rm(this.#pathOf(atMs), { recursive: true });
+  }
+
+  #pathOf(atMs: number): string {
+    return path.join(this.#folder, backupName(atMs));
+  }
+
   async #readNewestMs(): Promise<number> {
-    this.#newestSeenMs = Math.max(0, ...(await this.#readTimesMs()));
+    this.#newestSeenMs = Math.max(0, ...(await this.#readTimesMs()).filter((atMs) => !this.#checks.isDamaged(atMs)));
     return this.#newestSeenMs;
   }
 

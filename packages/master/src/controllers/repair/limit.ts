@@ -13,6 +13,9 @@ export interface RepairMoment {
   readonly yielding: string | undefined;
 }
 
+/** The status text while chunks are due for repair, but no node can take them. */
+export const noTargetLimit = "Repair is waiting for a node that can store the replicas.";
+
 /** Repair is reported as running at its rate limit once it reaches this fraction of the limit. */
 const atLimitShare = 0.8;
 
@@ -28,7 +31,7 @@ export function isDelayed(copyCount: number, dueInMs: number): boolean {
 export function explainLimit({ targets, dueInMs, bytesPerSecond, bytesPerSecondMax, yielding }: RepairMoment): string {
   if (isDelayed(targets.length, dueInMs))
     return `Repair starts in ${spanText(dueInMs)}, unless the replicas come back.`;
-  if (targets.length === 0) return "Repair is waiting for a node that can store the replicas.";
+  if (targets.length === 0) return noTargetLimit;
   if (yielding !== undefined) return `Repair is throttled to keep reads on ${yielding} fast.`;
   if (bytesPerSecond === 0) return "";
   const byTarget = Map.groupBy(targets, (name) => name);

@@ -44,3 +44,17 @@ it("the bytes of a failed copy do not count as repaired", () => {
   pass(5, "failed");
   expect(memory.takeRepairedBytes()).toBe(0);
 });
+
+it.each([
+  ["it succeeds", 1, "confirmed"],
+  ["nothing has retried it for a while", 360, undefined],
+] as const)("a copy that fails again after a retry is reported until %s", (_, seconds, end) => {
+  const { memory, pass } = copying(["drain"]);
+  pass(300);
+  expect(memory.failing()).toEqual([]);
+  memory.noteSent({ chunkId: 0, targetId: 1, sourceId: 2, lengthBytes: 4000, purpose: "drain" }, 300_000);
+  pass(60);
+  expect(memory.failing()).toMatchObject([{ chunkId: 0, targetId: 1 }]);
+  pass(seconds, end);
+  expect(memory.failing()).toEqual([]);
+});

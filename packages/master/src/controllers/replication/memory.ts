@@ -51,6 +51,15 @@ export interface CopyRate {
   readonly expectedBytesPerSecond: number;
 }
 
+/** The failed attempts to copy one chunk. */
+interface Failures {
+  readonly latest: SentCopy;
+  readonly firstMs: number;
+  readonly isRepeated: boolean;
+  /** The failures are forgotten at this time, unless another attempt has failed by then. */
+  readonly untilMs: number;
+}
+
 /** How a copy command ended. */
 export type CopyEnd = "confirmed" | "obsolete" | "failed";
 
@@ -62,6 +71,7 @@ export type CopyEnd = "confirmed" | "obsolete" | "failed";
 export class CopyMemory {
   readonly #active = new Map<string, Sent>();
   readonly #avoidedUntilMs = new Map<string, number>();
+  readonly #failures = new Map<number | "balance", Failures>();
   readonly #fetchedBytesOf: FetchedBytesOf;
   #periods: Period[] = [];
   #sinceMs = new Map<number | string, number>();
@@ -79,11 +89,16 @@ export class CopyMemory {
   }
 
   /**
-   * True if there is no command in progress, no avoided node and no rate measurement, so that nothing here changes as
+   * True if there is no command in progress, no recent failure and no rate measurement, so that nothing here changes as
    * time passes.
    */
   get isEmpty(): boolean {
-    return this.#active.size === 0 && this.#avoidedUntilMs.size === 0 && this.#periods.length === 0;
+    return this.#active.size + this.#avoidedUntilMs.size + this.#failures.size + this.#periods.length === 0;
+  }
+
+  /** Returns the latest attempt for each chunk whose copy has failed again after a retry. */
+  failing(): readonly SentCopy[] {
+    return [...this.#failures.values()].filter(({ isRepeated }) => isRepeated).map(({ latest }) => latest);
   }
 
   /** The number of balancing moves that have succeeded under this leader. */
@@ -129,11 +144,15 @@ export class CopyMemory {
       if (end === undefined) continue;
       this.#active.delete(key);
       if (end === "confirmed" && sent.purpose === "balance") this.#doneMoves += 1;
+      if (end === "confirmed") this.#failures.delete(failureKeyOf(sent));
       if (end !== "failed") continue;
+      this.#noteFailure(sent, nowMs, giveUpAfterMs);
       this.#avoidedUntilMs.set(key, nowMs + giveUpAfterMs * avoidFactor);
       givenUp.push(sent);
     }
     for (const [key, untilMs] of this.#avoidedUntilMs) if (untilMs <= nowMs) this.#avoidedUntilMs.delete(key);
+    for (const [key, { latest, untilMs }] of this.#failures)
+      if (untilMs <= nowMs || (judge(latest) ?? "failed") !== "failed") this.#failures.delete(key);
     const fromMs = Math.max(beganMs, this.#periods.at(-1)?.toMs ?? beganMs);
     this.#periods = this.#periods.filter(({ toMs }) => toMs > nowMs - periodsKeptMs);
     if (bytesByPurpose.size > 0) this.#periods.push({ fromMs, toMs: nowMs, bytesByPurpose });
@@ -175,6 +194,14 @@ export class CopyMemory {
     };
   }
 
+  #noteFailure(latest: SentCopy, nowMs: number, giveUpAfterMs: number): void {
+    const key = failureKeyOf(latest);
+    const firstMs = this.#failures.get(key)?.firstMs ?? nowMs;
+    // The record must last until the same node has been asked again, and has had time to fail.
+    const untilMs = nowMs + giveUpAfterMs * (avoidFactor + 2);
+    this.#failures.set(key, { latest, firstMs, untilMs, isRepeated: nowMs - firstMs >= giveUpAfterMs });
+  }
+
   /**
    * Records a copy's progress, and returns the number of bytes fetched since the last review. A failed copy does not
    * count towards the repaired bytes.
@@ -194,6 +221,11 @@ export class CopyMemory {
 /** Estimates how long copying `leftBytes` will take. As in the status message, 0 means that the time is unknown. */
 export function remainingMsAt({ expectedBytesPerSecond }: CopyRate, leftBytes: number): number {
   return expectedBytesPerSecond === 0 ? 0 : Math.round((leftBytes * secondMs) / expectedBytesPerSecond);
+}
+
+/** Balancing tries another chunk after a failure, so all of its failures count together. */
+function failureKeyOf({ chunkId, purpose }: SentCopy): number | "balance" {
+  return purpose === "balance" ? purpose : chunkId;
 }
 
 function keyOf(chunkId: number, nodeId: number): string {

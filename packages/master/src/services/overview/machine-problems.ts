@@ -1,4 +1,4 @@
-import { counted, dayMs, describeOpenKeyFiles, formatBytes, spanText } from "@holdfast/base";
+import { counted, dayMs, describeOpenKeyFiles, formatBytes, listFewWords, spanText } from "@holdfast/base";
 import type { Machine, MachineCondition } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import { clockWarning } from "../../clocks/plan.ts";
@@ -276,7 +276,17 @@ function* checkCertificate(subject: string, condition: MachineCondition, nowMs: 
 }
 
 function* checkBackupAge(subject: string, condition: MachineCondition, nowMs: number): Generator<Finding> {
-  const { backupAtMs, backupIntervalMs, backupFailure } = condition;
+  const { backupAtMs, backupIntervalMs, backupFailure, damagedBackups } = condition;
+  if (damagedBackups.length > 0)
+    yield {
+      kind: "backup_damaged",
+      severity: "notice",
+      subject,
+      title: `${subject} has ${counted(damagedBackups.length, "damaged backup")}`,
+      cause: `The checksum does not match in ${listFewWords(damagedBackups)}.`,
+      action: "Check the machine's disk for errors, and delete the damaged backups.",
+      helpPage: backupHelpPage,
+    };
   const ageMs = backupAtMs === 0n ? undefined : nowMs - Number(backupAtMs);
   const isOverdue = ageMs !== undefined && backupIntervalMs > 0n && ageMs > 2 * Number(backupIntervalMs);
   if (!isOverdue && backupFailure === "") return;

@@ -13,6 +13,7 @@ import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model
 import type { ClusterRestoreProgress } from "@holdfast/proto/recovery/v1/cluster_restore";
 import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
 import type { EncryptionView } from "../encryption/describe-encryption.ts";
+import type { FleetProgress } from "../../controllers/fleet-progress.ts";
 import type { Finding } from "./finding.ts";
 import type { OffsiteView } from "./offsite-problems.ts";
 import { isResponding, type MasterRole } from "./states.ts";
@@ -29,6 +30,8 @@ export interface OverviewInput {
   readonly backupKeyLostWith?: string | undefined;
   /** The latest error of a node if stripes repeatedly fail to be built. */
   readonly stripingFailure?: string;
+  /** What keeps the leader's background work from finishing. */
+  readonly work?: Pick<FleetProgress, "drain" | "failingCopies" | "failingTasks" | "isShortOfRoomToDissolve">;
   readonly encryption?: EncryptionView;
   readonly offsite?: OffsiteView | undefined;
   readonly outboundProblems?: readonly Finding[];

@@ -12,6 +12,7 @@ import { isSupervised, type OverviewInput } from "./machines.ts";
 import { checkOffsite } from "./offsite-problems.ts";
 import { checkProtection } from "./protection-problems.ts";
 import { checkRestore } from "./restore-problems.ts";
+import { checkWork } from "./work-problems.ts";
 
 /**
  * Returns the problems that need an administrator's attention, the most urgent first.
@@ -27,6 +28,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkPendingReports(view),
     ...checkRestore(view),
     ...checkProtection(view),
+    ...checkWork(view),
     ...checkStagedFiles(view),
     ...checkRollback(view),
     ...(view.outboundProblems ?? []),

@@ -2,6 +2,7 @@
 import { counted, listFewWords, machinesMinOf, parityCountOf, parseStorageClass, sumOf } from "@holdfast/base";
 import { addsSpread, failuresLeft, failuresWanted, machineFailuresLeft, nodesOf } from "@holdfast/domain/cluster";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
+import { noTargetLimit } from "../../controllers/repair/limit.ts";
 import { recoveryHelpPage, type Finding } from "./finding.ts";
 import { machineOfNodes, type OverviewInput } from "./machines.ts";
 import { hasDiskFailed, isDiskFull } from "./states.ts";
@@ -112,11 +113,21 @@ function nodesWantedFor(sets: OverviewInput["sets"], { nodes, replication }: Ove
   return nodesWanted;
 }
 
-function describeShort({ status, sets }: OverviewInput, under: bigint, converting: bigint): Finding {
-  const { nodes, replication, repair, protection } = status;
+/** Returns why chunks are not getting the protection that they lack, or undefined if they are. */
+function findObstacle({ status: { repair }, work }: OverviewInput): string | undefined {
+  if (repair?.stoppedReason) return repair.stoppedReason;
+  if (repair?.limit === noTargetLimit) return `${noTargetLimit} Check that the nodes have enough free space.`;
+  if (work?.isShortOfRoomToDissolve !== true || repair?.limit) return undefined;
+  return "The disks are too full for more replicas. Delete files, or add disk space or a machine.";
+}
+
+function describeShort(view: OverviewInput, under: bigint, converting: bigint): Finding {
+  const { status, sets } = view;
+  const { nodes, replication, protection } = status;
+  const obstacle = findObstacle(view);
   const hasOnlyReplicas = protection?.hasStripes !== true && protection?.hasFolderClasses !== true;
   const needsNodes = nodes.filter(isUsable).length < (hasOnlyReplicas ? replication : nodesWantedFor(sets, status));
-  if (converting === under && !needsNodes && !repair?.stoppedReason)
+  if (converting === under && !needsNodes && obstacle === undefined)
     return {
       kind: "converting",
       severity: "notice",
@@ -135,7 +146,7 @@ function describeShort({ status, sets }: OverviewInput, under: bigint, convertin
     severity: "warning",
     title: hasOnlyReplicas ? "Some files have too few replicas" : "Some files have reduced redundancy",
     cause: `${chunksHave(under)} ${hasOnlyReplicas ? `fewer than ${replication} replicas` : "less redundancy than the storage class promises"}.`,
-    action: needsNodes ? howToGetNodes : repair?.stoppedReason || "Holdfast repairs them automatically.",
+    action: needsNodes ? howToGetNodes : (obstacle ?? "Holdfast repairs them automatically."),
     helpPage: needsNodes ? "administration/add-machines" : "administration/read-the-overview",
   };
 }

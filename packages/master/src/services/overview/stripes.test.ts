@@ -3,10 +3,13 @@ import { MachineSchema } from "@holdfast/proto/machines/v1/machines";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
+import { FleetProgress } from "../../controllers/fleet-progress.ts";
+import { noTargetLimit } from "../../controllers/repair/limit.ts";
 import { stripeSets } from "../../controllers/testing/stripe-sets.ts";
 import { describeCapacity } from "./capacity.ts";
 import { findSinglePointsOfFailure } from "./outages.ts";
 import { checkProtection } from "./protection-problems.ts";
+import { checkWork } from "./work-problems.ts";
 
 /** Returns machines with one node each. The first three store a 2+1 stripe, and `first` overrides the first node. */
 function viewOf(machineCount: number, first: object = {}, status: object = {}) {
@@ -28,13 +31,14 @@ function viewOf(machineCount: number, first: object = {}, status: object = {}) {
     voterIds: [],
     sets: stripeSets([[1], [2], [3]]),
     nowMs: 0,
+    work: new FleetProgress(),
   };
 }
 
 const offline = { liveness: Liveness.DEAD, isSilent: true };
 const short = { chunks: { under: 20n } };
 const problemsOf = (view: ReturnType<typeof viewOf>) =>
-  [...checkProtection(view)].map(({ kind, severity }) => `${severity} ${kind}`);
+  [...checkProtection(view), ...checkWork(view)].map(({ kind, severity }) => `${severity} ${kind}`);
 
 it("is critical only if a stripe has no redundancy, no machine is free, and nobody planned it", () => {
   expect(problemsOf(viewOf(3))).toEqual([]);
@@ -52,6 +56,20 @@ it("does not warn about a conversion that an administrator has chosen, unless it
   expect(problemsOf(viewOf(3, {}, raised))).toEqual(["notice converting"]);
   const paused = { ...raised, repair: { stoppedReason: "Repair is paused." } };
   expect(problemsOf(viewOf(3, {}, paused))).toEqual(["warning copies_short"]);
+  expect(problemsOf(viewOf(3, {}, { ...raised, repair: { limit: noTargetLimit } }))).toEqual(["warning copies_short"]);
+  const full = viewOf(3, {}, raised);
+  full.work.isShortOfRoomToDissolve = true;
+  expect(problemsOf(full)).toEqual(["warning copies_short"]);
+});
+
+it("warns about work that cannot finish, even if all files are protected", () => {
+  const view = viewOf(4, { intent: Intent.DRAINING });
+  view.work.setDrains(new Map([[1, { remainingMs: 0, blockedReasons: [] }]]));
+  expect(problemsOf(view)).toEqual([]);
+  view.work.setDrains(new Map([[1, { remainingMs: 0, blockedReasons: ["2 chunks need another node."] }]]));
+  view.work.failingCopies = [{ chunkId: 7, sourceId: 1, targetId: 4, lengthBytes: 1, purpose: "drain" }];
+  view.work.failingTasks.set("garbage", "no answer");
+  expect(problemsOf(view)).toEqual(["warning replication_failing", "warning drain_blocked", "warning task_failing"]);
 });
 
 it("calls the holder of a member a single point of failure only if the stripe has no redundancy", () => {

@@ -1,0 +1,47 @@
+import { stat } from "node:fs/promises";
+import path from "node:path";
+import { dayMs, ignoreSystemError, metadataBackupName } from "@holdfast/base";
+import { isBackupDamaged } from "./backup-checksum.ts";
+import { backupName } from "./plan.ts";
+
+interface Check {
+  /** The size and change time that the backup's file had. */
+  readonly fileState: string;
+  /** The monotonic time of the check. */
+  readonly atMs: number;
+  readonly isDamaged: boolean;
+}
+
+/** Verifies the backups in a folder in turn. A backup is identified by its creation time. */
+export class BackupChecks {
+  readonly #folder: string;
+  readonly #checks = new Map<number, Check>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Whether the last check of a backup found damage. */
+  isDamaged(backupMs: number): boolean {
+    return this.#checks.get(backupMs)?.isDamaged === true;
+  }
+
+  /**
+   * Verifies the newest of these backups that has changed or has not been verified for a day. Returns that backup if it
+   * is newly found to be damaged.
+   */
+  async checkNext(backupsMs: readonly number[]): Promise<number | undefined> {
+    for (const backupMs of this.#checks.keys()) if (!backupsMs.includes(backupMs)) this.#checks.delete(backupMs);
+    for (const backupMs of backupsMs.toSorted((left, right) => right - left)) {
+      const folder = path.join(this.#folder, backupName(backupMs));
+      const file = await stat(path.join(folder, metadataBackupName)).catch(ignoreSystemError);
+      const fileState = `${file?.size} ${file?.ctimeMs}`;
+      const last = this.#checks.get(backupMs);
+      if (last?.fileState === fileState && performance.now() - last.atMs < dayMs) continue;
+      const isDamaged = await isBackupDamaged(folder);
+      this.#checks.set(backupMs, { fileState, atMs: performance.now(), isDamaged });
+      return isDamaged && last?.isDamaged !== true ? backupMs : undefined;
+    }
+    return undefined;
+  }
+}
