@@ -14,7 +14,7 @@ import { ancestryTable } from "./accounts/suspension/suspend.ts";
 import { identitiesOfUserTable, identityTable } from "./accounts/users/identities.ts";
 import { accountLinkTable, linkOfUserTable } from "./accounts/users/links.ts";
 import { providerSessionTable } from "./accounts/users/provider-sessions.ts";
-import { sessionTable, setupTable } from "./accounts/users/state.ts";
+import { setupTable } from "./accounts/users/state.ts";
 import { encryptionSettingsTable } from "./cluster/encryption/state.ts";
 import { backupKeyTable, machinesTable } from "./cluster/machines/state.ts";
 import { nodeIntent, nodeTable } from "./cluster/nodes/tables.ts";
@@ -22,6 +22,7 @@ import { offsiteTargetsTable } from "./cluster/offsite/targets.ts";
 import { retentionLimitTable } from "./cluster/setup/retention-limit.ts";
 import { trashRetentionTable } from "./cluster/setup/trash-retention.ts";
 import { carriedAccessTable } from "./changes/sharing/carried-shares.ts";
+import { sessionTable } from "./kernel/sessions.ts";
 import { offerTable } from "./sharing/transfers/offers.ts";
 import { versioningTable } from "./tree/buckets/bucket-versioning.ts";
 import { bucketSettingsTable } from "./tree/buckets/buckets.ts";
@@ -29,7 +30,7 @@ import { journalChange, journalRow } from "./tree/entries/change-journal.ts";
 import { versionTable } from "./tree/entries/entries.ts";
 import type { VersionRecord } from "./tree/entries/entry-record.ts";
 import { folderClassTable, formerClassTable } from "./tree/storage-classes/folder-classes.ts";
-import { lifecycleTable } from "./tree/buckets/lifecycles.ts";
+import { lifecycleTable, pausedDeviceTable } from "./tree/buckets/lifecycles.ts";
 import { linkPolicyTable, linkTable } from "./tree/access/links.ts";
 import { lostSharesTable } from "./tree/access/lost-shares.ts";
 import { newOwnerTable } from "./tree/entries/new-owners.ts";
@@ -72,6 +73,7 @@ const copiedTables = [
   appPasswordTable,
   s3KeyTable,
   firstS3KeyTable,
+  pausedDeviceTable,
   groupTable,
   membershipsTable,
   formerMembershipsTable,

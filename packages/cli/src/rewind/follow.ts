@@ -42,6 +42,7 @@ const earlyEndings: Readonly<Partial<Record<RewindState, string>>> = {
   [RewindState.FOLDER_GONE]:
     "The rewind stopped early, because the folder was deleted or transferred, or you lost access to it.",
   [RewindState.EXPIRED]: "The rewind stopped early, because its time is no longer within the history.",
+  [RewindState.SIGNED_OUT]: "The rewind stopped early, because the session that started it was signed out.",
 };
 
 /**

@@ -13,6 +13,7 @@ export const stateNames: Readonly<Record<RewindState, string>> = {
   [RewindState.CANCELLED]: "cancelled",
   [RewindState.FOLDER_GONE]: "stopped",
   [RewindState.EXPIRED]: "expired",
+  [RewindState.SIGNED_OUT]: "stopped",
 };
 
 const actionNames: Readonly<Partial<Record<RewindAction, string>>> = {
@@ -81,6 +82,7 @@ export function previewLines(preview: PreviewRewindResponse, changesMax = Infini
     ...(unlistedCount > 0 ? [`... and ${unlistedCount} more`] : []),
     `Preview: ${isPartial ? "at least " : ""}${countsText(counts)}.`,
     ...inexactWarning(counts),
+    ...(preview.pausesRules ? ["The lifecycle rules that deleted these files will be paused."] : []),
     ...accessChanges.map(({ name, isGained, entryCount }) => {
       const items = entryCount === 1 ? "1 item" : `${entryCount} items`;
       return `${printable(name) || "A public link"} ${isGained ? "gains" : "loses"} access to ${items}.`;
@@ -89,11 +91,18 @@ export function previewLines(preview: PreviewRewindResponse, changesMax = Infini
 }
 
 /** Returns the `--json` form of a preview. */
-export function previewDocument({ counts, changes, accessChanges, isPartial }: PreviewRewindResponse): object {
+export function previewDocument({
+  counts,
+  changes,
+  accessChanges,
+  isPartial,
+  pausesRules,
+}: PreviewRewindResponse): object {
   return {
     isDryRun: true,
     counts: countsDocument(counts),
     isPartial,
+    ...(pausesRules && { pausesRules }),
     changes: changes.map(changeDocument),
     accessChanges: accessChanges.map(({ name, isGained, entryCount }) => ({ name, isGained, entryCount })),
   };

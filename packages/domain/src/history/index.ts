@@ -1,1 +1,2 @@
 export { confirmedDateMs } from "./expiry/expiry.ts";
+export { isBeingRewound } from "./rewind/decide.ts";

@@ -1,4 +1,5 @@
 import { linkIdOfActor, userIdOfActor } from "@holdfast/base";
+import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 
 /** The person and the device that made a change. A rewind can undo the changes of one person or of one device. */
 export interface Changer {
@@ -13,9 +14,11 @@ export interface Changer {
 /** A changer as a batch records it. See `AccountPrincipal.actionId`. */
 export interface BatchChanger extends Omit<Changer, "actionTag"> {
   readonly actionId?: number | undefined;
+  /** Set by a controller whose changes count towards a warning about mass changes. */
+  readonly isCounted?: boolean | undefined;
 }
 
-/** The name of the controller that applies lifecycle rules. Its deletions are attributed to a rule, not to a person. */
+/** The name of the controller that applies lifecycle rules. Its batches have the rules' folder as their action id. */
 export const lifecycleControllerName = "lifecycle";
 
 /** Every change stores its action's tag, so tags are limited to three bytes. */
@@ -40,4 +43,9 @@ export function changerOf({
   if (changer !== undefined)
     return { userId: changer.userId, deviceId: changer.deviceId, actionTag: actionTagOf(changer.actionId) };
   return { userId: userIdOfActor(actor) ?? linkIdOfActor(actor) ?? 0, deviceId: 0 };
+}
+
+/** The open warnings about mass changes of a person, a group or a team folder; keys by `idKey`. */
+export function openWarningsSet(recipientId: number): OrderedSet {
+  return { family: orderedFamily.warnings, group: recipientId };
 }

@@ -114,6 +114,7 @@ export const orderedFamily = {
   departuresByKey: 0xee,
   pinnedMoments: 0xef,
   folderClasses: 0x85,
+  lifecyclesOfDevice: 0xca,
   webhookQueues: 0x99,
   largeFiles: firstDerivedTag,
   uploadsOfUser: firstDerivedTag + 1,

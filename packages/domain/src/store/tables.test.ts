@@ -1,7 +1,7 @@
 import { compareBytes } from "@holdfast/base";
 import { describe, expect, it, test } from "vitest";
+import { sessionTable } from "../kernel/sessions.ts";
 import { MemoryView } from "../testing/memory-view.ts";
-import { sessionTable } from "../accounts/users/state.ts";
 import { childTable, entryTable } from "../tree/entries/entries.ts";
 import { uploadPartTable } from "../tree/usage/upload-tables.ts";
 import { dedupTable } from "../kernel/dedup.ts";

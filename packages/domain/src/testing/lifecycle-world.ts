@@ -2,6 +2,7 @@
 import { asAccount, controllerActor, dayMs, hourMs } from "@holdfast/base";
 import { evolve, judgeDecision } from "../features.ts";
 import { encodeMetadata } from "../changes/objects/object-metadata.ts";
+import type { Decision } from "../kernel/decision.ts";
 import { firstCursor } from "../s3/lifecycle/find-expired.ts";
 import { bucketStep, uploadsStep, type Step } from "../s3/lifecycle/step.ts";
 import type { ObjectLock } from "../tree/entries/entry-record.ts";
@@ -73,7 +74,7 @@ export class LifecycleWorld extends DomainWorld {
   passDays(dayCount: number): void {
     for (let step = 1; step <= 12 * dayCount; step++) {
       this.atMs += 2 * hourMs;
-      this.#commit([{ kind: "lifecycleTimeNoted" }]);
+      commit(this, [{ kind: "lifecycleTimeNoted" }]);
       if ((this.atMs - this.behindMs) % dayMs < 2 * hourMs) this.applyRules();
     }
   }
@@ -82,36 +83,37 @@ export class LifecycleWorld extends DomainWorld {
   jump(byMs: number): void {
     this.atMs += byMs;
     this.applyRules();
-    this.#commit([{ kind: "lifecycleTimeNoted" }]);
+    commit(this, [{ kind: "lifecycleTimeNoted" }]);
     this.applyRules();
   }
 
-  /** Runs one pass through every bucket and through the uploads. `between` is called after each step. */
+  /** See `applyRules`. */
   applyRules(between?: () => void): void {
-    for (const folderId of idsIn(this.tables, lifecyclesSet))
-      this.#pass(firstCursor, (cursor) => bucketStep(this.tables, folderId, cursor), between);
-    this.#pass<Uint8Array>(new Uint8Array(0), (key) => uploadsStep(this.tables, key));
+    applyRules(this, between);
   }
+}
 
-  #pass<C>(first: C, find: (cursor: C) => Step<C>, between?: () => void): void {
-    for (let cursor: C | undefined = first, count = 0; cursor !== undefined; count++) {
-      if (count > 10_000) throw new Error("The pass does not end.");
-      const { events, next }: ReturnType<Step<C>["decide"]> = find(cursor).decide({
-        evolve,
-        foldersInUse,
-        judgeDecision,
-        atMs: this.atMs,
-      });
-      if (events.length > 0) this.#commit(events);
-      cursor = next;
-      between?.();
-    }
-  }
+/** Runs one pass through every bucket and through the uploads. `between` is called after each step. */
+export function applyRules(world: DomainWorld, between?: () => void): void {
+  for (const folderId of idsIn(world.tables, lifecyclesSet))
+    pass(world, firstCursor, (cursor) => bucketStep(world.tables, folderId, cursor), between);
+  pass<Uint8Array>(world, new Uint8Array(0), (key) => uploadsStep(world.tables, key));
+}
 
-  #commit(events: readonly DomainEvent[]): void {
-    const { actor } = this;
-    this.actor = controllerActor(lifecycleControllerName);
-    this.fold(events);
-    this.actor = actor;
+function pass<C>(world: DomainWorld, first: C, find: (cursor: C) => Step<C>, between?: () => void): void {
+  for (let cursor: C | undefined = first, count = 0; cursor !== undefined; count++) {
+    if (count > 10_000) throw new Error("The pass does not end.");
+    const context = { evolve, foldersInUse, judgeDecision, atMs: world.atMs };
+    const { events, changer, next }: ReturnType<Step<C>["decide"]> = find(cursor).decide(context);
+    if (events.length > 0) commit(world, events, changer);
+    cursor = next;
+    between?.();
   }
+}
+
+function commit(world: DomainWorld, events: readonly DomainEvent[], changer?: Decision["changer"]): void {
+  const { actor } = world;
+  world.actor = controllerActor(lifecycleControllerName);
+  world.fold(events, "", changer);
+  world.actor = actor;
 }

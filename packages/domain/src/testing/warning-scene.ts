@@ -90,14 +90,10 @@ export class Client {
 
   /** Runs a rewind to its end. By default, it is the rewind that the newest open warning offers. */
   rewind({ entryId, fromMs, changer } = this.terms()): void {
-    const { world } = this.#scene;
     const selected = { userId: Number(changer?.userId), deviceId: Number(changer?.deviceId) };
     const terms = { entryId, fromMs, toMs: 0, keepsNew: false, changer: selected };
     this.must({ kind: "startRewind", terms });
-    const rules = must(controllerRules.get("rewind"), "the controller is declared");
-    world.actor = controllerActor("rewind");
-    while (world.apply(decideStep(world.tables, rules, { atMs: world.atMs, isDiskLow: false })) > 0);
-    this.#scene.wait(0);
+    this.#scene.finish("rewind");
   }
 
   dismiss({ mutes = false, warningId = this.warningId() } = {}): CommandOutcome | string {
@@ -143,6 +139,15 @@ export class WarningScene {
     world.atMs += durationMs;
     world.actor = controllerActor("warnings");
     while (checkDeadline("warnings", world.tables) <= world.atMs) world.apply(decideWarnings(world.tables, world.atMs));
+  }
+
+  /** Runs a controller until it has no more work. */
+  finish(name: string): void {
+    const { world } = this;
+    const rules = must(controllerRules.get(name), "the controller is declared");
+    world.actor = controllerActor(name);
+    while (world.apply(decideStep(world.tables, rules, { atMs: world.atMs, isDiskLow: false })) > 0);
+    this.wait(0);
   }
 
   /** Sends the e-mails that are due. Returns the address of each e-mail that contains a warning. */

@@ -95,7 +95,7 @@ async function endEverywhere(): Promise<void> {
   const { sessions, appPasswords } = edge.gateway;
   const caller = await sessions.authenticate(ended.session, edge.scope());
   const [own] = await appPasswords.list(caller, edge.scope());
-  await appPasswords.end(caller, must(own, "the app password exists").appPasswordId, edge.scope());
+  await appPasswords.end(caller, must(own, "the app password exists"), edge.scope());
   await sessions.signOut(caller, edge.scope());
   while ((await served()) > 0) await edge.process.timers.sleep(5);
 }

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, phrase, toHex } from "@holdfast/base";
+import type { EndAppPasswordRequest } from "@holdfast/proto/drive/v1/drive";
 import {
   EndAppPasswordSchema,
   ListAppPasswordsRequestSchema,
@@ -65,7 +66,11 @@ export interface AppPasswords {
    */
   readPinnedAtMs(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<bigint | undefined>;
   /** Revokes an app password or S3 key at all gateways. Errors: notFound. */
-  end(caller: Caller, appPasswordId: string, scope: RequestScope): Promise<void>;
+  end(
+    caller: Caller,
+    request: Pick<EndAppPasswordRequest, "appPasswordId" | "pausesRules">,
+    scope: RequestScope,
+  ): Promise<void>;
   /** Revokes the app password that the caller signed in with, even if it is restricted. Errors: notFound. */
   endOwn(caller: Caller, scope: RequestScope): Promise<void>;
 }
@@ -125,7 +130,7 @@ export function createAppPasswords(deps: {
       cache.drop(tokenSha256);
     },
 
-    async end(caller, appPasswordId, scope) {
+    async end(caller, { appPasswordId, pausesRules }, scope) {
       const found = (await list(caller, scope)).find((own) => own.appPasswordId === appPasswordId);
       if (found === undefined)
         throw new HoldfastError(
@@ -133,7 +138,7 @@ export function createAppPasswords(deps: {
           phrase("This app password or S3 key does not exist. It may already have been revoked."),
         );
       const { tokenSha256 } = found.appPassword;
-      await new Requester(masters, caller, scope).execute("endAppPassword", { tokenSha256 });
+      await new Requester(masters, caller, scope).execute("endAppPassword", { tokenSha256, pausesRules });
       cache.drop(tokenSha256);
     },
   };

@@ -116,6 +116,7 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
     ifTag: rules.ifEtag,
     modifiedAtMs: rules.modifiedAtMs,
     birthAtMs: rules.birthAtMs,
+    credentialSha256: caller.tokenSha256,
     clientId: clientIdOf(caller, rules),
   };
 }

@@ -172,7 +172,7 @@ test.each(["S3", "WebDAV", "HTTP"])("%s stores nothing if its secret is ended be
   });
   await once(sent, "continue");
   const own = (await gateway.appPasswords.list(caller, scope())).find((one) => one.appPassword.name === name);
-  await gateway.appPasswords.end(caller, own?.appPasswordId ?? "", scope());
+  await gateway.appPasswords.end(caller, { appPasswordId: own?.appPasswordId ?? "" }, scope());
   const [answer] = (await once(sent.end("x"), "response")) as [IncomingMessage];
   expect(answer.resume().statusCode).toBe(isS3 ? 403 : 401);
   await expectUnchanged();

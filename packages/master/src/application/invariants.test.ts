@@ -28,7 +28,9 @@ function play(operations: readonly Operation[], world = startedWorld()): DomainW
     if (command !== undefined) world.run(command);
     else if (world.apply(decideContinuePurge(world.tables, 2)) === 0) world.apply(decideAdoptTrash(world.tables, 1));
   }
-  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  while (
+    world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+  );
   return world;
 }
 

@@ -1,5 +1,6 @@
-import { dayMs, isHoldfastError, secondMs } from "@holdfast/base";
+import { controllerActor, dayMs, isHoldfastError, ok, secondMs } from "@holdfast/base";
 import { evolve, foldersInUse, judgeDecision } from "@holdfast/domain";
+import { isBeingRewound } from "@holdfast/domain/history";
 import { lifecycleControllerName } from "@holdfast/domain/kernel";
 import { bucketStep, firstCursor, hasCrowdedBacklog, uploadsStep, type Cursor, type Step } from "@holdfast/domain/s3";
 import { idAtEnd, orderedPageAfter, readerOf, stepReader, type TableReader } from "@holdfast/domain/store";
@@ -73,9 +74,14 @@ export class LifecycleController implements Controller {
     }
   }
 
-  /** Returns the passes that are not waiting for webhook events to be sent. Each report of a sender wakes the controller. */
+  /**
+   * Returns the passes that are waiting neither for webhook events to be sent, nor for a rewind that may pause their
+   * rules. The end of either wakes the controller.
+   */
   #readyPasses(): readonly (readonly [number, Cursor])[] {
-    return [...this.#cursors].filter(([folderId]) => !hasCrowdedBacklog(this.#applied, folderId));
+    return [...this.#cursors].filter(
+      ([folderId]) => !hasCrowdedBacklog(this.#applied, folderId) && !isBeingRewound(this.#applied, folderId),
+    );
   }
 
   /** Runs one step of each pass that is ready. */
@@ -104,10 +110,13 @@ export class LifecycleController implements Controller {
     const trial = find(stepReader(this.#options.store));
     let next: C | undefined;
     if (trial.hasWork)
-      await submitEvents(submitter, this.name, (tables, { atMs, datedAtMs }) => {
-        const decided = find(tables).decide({ ...context, atMs, datedAtMs });
-        next = decided.next;
-        return decided.events;
+      await submitter.submit({
+        actor: controllerActor(this.name),
+        decide(tables, { atMs, datedAtMs }) {
+          const { next: position, ...decided } = find(tables).decide({ ...context, atMs, datedAtMs });
+          next = position;
+          return ok({ ...decided, outcome: {} });
+        },
       });
     else next = trial.decide({ ...context, atMs: clock.wallMs() }).next;
     await timers.sleep(pauseMs);

@@ -38,9 +38,12 @@ export async function* replayBucketSettings(store: KeyValueStore, recorded: Reco
       yield [{ kind: "bucketSettingsSet", entryId, settings }];
   for await (const [[entryId], { userId, idFloor }] of unrecorded(store, recorded, lifecycleTable))
     yield [{ kind: "lifecycleSet", entryId, configuration: noBytes, userId, idFloor }];
-  for (const [[entryId], { configuration, userId, idFloor, accessEpoch }, row] of recorded.rowsOf(lifecycleTable))
-    if (lineageOf(tables, entryId).length > 0 && restoreRow(store, row).length > 0)
-      yield [{ kind: "lifecycleSet", entryId, configuration, userId, idFloor, accessEpoch }];
+  for (const [[entryId], lifecycle, row] of recorded.rowsOf(lifecycleTable)) {
+    if (lineageOf(tables, entryId).length === 0 || restoreRow(store, row).length === 0) continue;
+    const { configuration, userId, deviceId, idFloor, accessEpoch } = lifecycle;
+    yield [{ kind: "lifecycleSet", entryId, configuration, userId, deviceId, idFloor, accessEpoch }];
+    if (lifecycle.isPaused === true) yield [{ kind: "lifecyclePaused", entryId }];
+  }
 }
 
 /**

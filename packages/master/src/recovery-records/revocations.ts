@@ -29,6 +29,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "changeTeamFolder",
   "changeUser",
   "disableUser",
+  "disconnectDevice",
   "disconnectIdentity",
   "endAccountShares",
   "endAppPassword",

@@ -1,8 +1,8 @@
-import { HoldfastError, s3Region } from "@holdfast/base";
+import { counted, HoldfastError, s3Region } from "@holdfast/base";
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
-import { formatTable, formatTime, type Output } from "../../output.ts";
+import { formatTable, formatTime, printable, type Output } from "../../output.ts";
 import { folderAt, remoteFolderPath } from "../../remote-path.ts";
 import { openSession, type Session } from "../../session.ts";
 import { pastTime, timeHelp } from "../../time-value.ts";
@@ -26,6 +26,10 @@ const limitOptions = {
   expires: { value: duration, help: "expire after this time, such as 90d" },
   at: { value: pinnedTime, help: 'show the files as they were at this time, or "now"; implies --read-only' },
 } as const;
+
+const revokeOptions = {
+  pauseRules: { help: "also pause the lifecycle rules that it has set; use this if it was stolen" },
+};
 
 export const appPasswordCreate = defineCommand({
   name: "app-password create",
@@ -79,14 +83,16 @@ export const appPasswordRevoke = defineCommand({
   summary: "revoke an app password",
   details: "Public links that were created with this app password stop working until you take them over.",
   arguments: { name: { value: anyText("NAME", "appPassword"), help: "the name of the app password" } },
+  options: revokeOptions,
   examples: ['holdfast app-password revoke "Photo frame"'],
-  async run({ name }, { output }) {
+  async run({ name, pauseRules }, { output }) {
     const session = await openSession();
     const found = (await listOwn(session)).appPasswords.find((appPassword) => appPassword.name === name);
     if (found === undefined) throw new HoldfastError("notFound", `There is no app password named "${name}".`);
-    await session.security.endAppPassword({ appPasswordId: found.appPasswordId });
-    output.document({ name, ended: true });
+    await session.security.endAppPassword({ appPasswordId: found.appPasswordId, pausesRules: pauseRules });
+    output.document({ name, ended: true, ...rulesDocument(found, pauseRules) });
     output.line(`The app password "${name}" was revoked.`);
+    listRules(output, found, pauseRules);
   },
 });
 
@@ -159,15 +165,22 @@ export const s3KeyRevoke = defineCommand({
   aliases: ["s3-key rm"],
   summary: "revoke an S3 key",
   arguments: { name: { value: anyText("NAME", "s3Key"), help: "the key's name, or its access key id" } },
+  options: revokeOptions,
   examples: ["holdfast s3-key revoke restic"],
-  async run({ name }, { output }) {
+  async run({ name, pauseRules }, { output }) {
     const session = await openSession();
     const { s3Keys } = await listOwn(session);
     const found = s3Keys.find((key) => key.accessKeyId === name) ?? s3Keys.find((key) => key.name === name);
     if (found === undefined) throw new HoldfastError("notFound", `There is no S3 key named "${name}".`);
-    await session.security.endAppPassword({ appPasswordId: found.appPasswordId });
-    output.document({ name: found.name, accessKeyId: found.accessKeyId, ended: true });
+    await session.security.endAppPassword({ appPasswordId: found.appPasswordId, pausesRules: pauseRules });
+    output.document({
+      name: found.name,
+      accessKeyId: found.accessKeyId,
+      ended: true,
+      ...rulesDocument(found, pauseRules),
+    });
     output.line(`The S3 key "${found.name}" was revoked.`);
+    listRules(output, found, pauseRules);
   },
 });
 
@@ -194,6 +207,24 @@ async function prepareCreation(given: {
   const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
   const times = { lifetimeMs: BigInt(expires), ...(at !== undefined && { pinnedAtMs: BigInt(at) }) };
   return { session, request: { name, isReadOnly, mayDeletePermanently, folderId, ...times } };
+}
+
+function rulesDocument({ ruleFolderCount, ruleFolderPaths }: AppPasswordInfo, isPaused: boolean): object {
+  return ruleFolderCount === 0
+    ? {}
+    : { lifecycleRules: { folderCount: ruleFolderCount, folders: ruleFolderPaths, isPaused } };
+}
+
+/** Lists the folders whose lifecycle rules a revoked credential has set. */
+function listRules(output: Output, { ruleFolderCount, ruleFolderPaths }: AppPasswordInfo, isPaused: boolean): void {
+  if (ruleFolderCount === 0) return;
+  output.line(`It has set the lifecycle rules of ${counted(ruleFolderCount, "folder")}:`);
+  for (const path of ruleFolderPaths) output.line(`  ${printable(path)}`);
+  output.line(
+    isPaused
+      ? "These rules are now paused."
+      : "Revoking it does not stop these rules from deleting files. To remove them, open each folder's details in the web app.",
+  );
 }
 
 function notePinned(output: Output, pinnedAtMs: bigint | undefined): void {

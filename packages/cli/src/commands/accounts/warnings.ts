@@ -54,7 +54,7 @@ export const warningsLs = defineCommand({
 });
 
 function adviceFor({ warningId, isOwn, canDisconnect, changer }: Warning): readonly string[] {
-  const isOwnSession = isOwn && changer?.changer?.deviceId === 0n;
+  const isOwnSession = isOwn && (changer?.changer?.deviceId === 0n || changer?.isRewind === true);
   return [
     ...(isOwn ? [] : ["If you did not expect this, remove their access first: holdfast share rm PATH PERSON"]),
     ...(isOwnSession ? ["If this was not you, first change your password on the Security page of the web app."] : []),
@@ -71,7 +71,9 @@ export const warningsRewind = defineCommand({
   details: 'The command runs "holdfast rewind" with the folder, the device and the time of the warning.',
   arguments: idArgument,
   options: {
-    disconnect: { help: "first revoke the device's app password or S3 key, even with --dry-run" },
+    disconnect: {
+      help: "first revoke the device's app password or S3 key and pause its lifecycle rules, even with --dry-run",
+    },
     dryRun: { help: "show what the rewind would change, without changing any files" },
     yes: yesOption,
   },

@@ -1,4 +1,4 @@
-import { dayMs, equalBytes, ok, phrase, utf8Length, type Phrase, type Result } from "@holdfast/base";
+import { dayMs, deviceIdOf, equalBytes, ok, phrase, utf8Length, type Phrase, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -8,6 +8,7 @@ import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
+import { pausingRulesOf } from "../../tree/buckets/lifecycles.ts";
 import { checkToken, isShowable } from "../users/checks.ts";
 import { appPasswordsSet, appPasswordTable, s3KeyTable } from "../../kernel/app-passwords.ts";
 import { decidePinnedDate } from "./pinned-moments.ts";
@@ -136,7 +137,9 @@ export function decideEndAppPassword(tables: TableReader, command: CommandOf<"en
   if (problem !== undefined) return invalid(problem);
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present?.userId !== userId) return notFound("appPassword");
-  return ok({ events: revocationOf(tables, tokenSha256), outcome: {} });
+  const pause =
+    command.pausesRules === true ? pausingRulesOf(tables, { userId, deviceId: deviceIdOf(tokenSha256) }) : [];
+  return ok({ events: [...revocationOf(tables, tokenSha256), ...pause], outcome: {} });
 }
 
 /** Returns the events that revoke every app password and S3 key of an account. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { deviceIdOf, HoldfastError } from "@holdfast/base";
 import {
   AppPasswordSchema,
   GetAppPasswordResponseSchema,
@@ -16,6 +16,8 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import { viewOf } from "../../tree/access/access.ts";
 import { ownerOfSuspendedShare } from "../../tree/access/held-shares.ts";
+import { lifecyclesOfDeviceSet } from "../../tree/buckets/lifecycles.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
 import { shownFormerPath } from "../../tree/listings/shown.ts";
 import { asSession } from "../../tree/places/team-folders.ts";
 import {
@@ -25,14 +27,14 @@ import {
   s3KeyTable,
   type AppPasswordRecord,
 } from "../../kernel/app-passwords.ts";
-import type { QueryContext } from "../../kernel/feature.ts";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/profiles.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
-import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf } from "./decide.ts";
 import { isFirstSyncFinal, isSyncPaused, needsJournalCheck } from "./first-sync.ts";
@@ -40,6 +42,7 @@ import { userToWire } from "../users/queries.ts";
 import { isMomentExpired, momentExpired } from "./pinned-moments.ts";
 
 const listedS3KeysMax = 500;
+const listedRuleFoldersMax = 20;
 
 /** Returns a valid app password with its account. Errors: `notFound`, `denied` (suspended). */
 export function getAppPassword(
@@ -84,11 +87,11 @@ function requireNoSuspendedShare(tables: TableReader, userId: number): void {
 }
 
 /** Lists an account's app passwords, newest first. */
-export function listAppPasswords(
+export function* listAppPasswords(
   tables: TableReader,
   request: ListAppPasswordsRequest,
   read: QueryContext,
-): ListAppPasswordsResponse {
+): Slices<ListAppPasswordsResponse> {
   const appPasswords: AppPassword[] = [];
   const userId = requestInteger(request.userId, "user_id");
   const view = viewOf(tables, asSession(userId));
@@ -97,7 +100,19 @@ export function listAppPasswords(
     if (found === undefined) continue;
     const folderPath = found.folderId === 0 ? "" : shownFormerPath(tables, view, found.folderId);
     const isExpired = isMomentExpired(tables, found, read.nowMs);
-    appPasswords.push({ ...appPasswordToWire(tables, tokenSha256, found), folderPath, isMomentExpired: isExpired });
+    const ruleFolders = lifecyclesOfDeviceSet(deviceIdOf(tokenSha256));
+    const ruleFolderPaths: string[] = [];
+    for (const folderId of firstIds(tables, ruleFolders, listedRuleFoldersMax)) {
+      if (view.find(folderId) !== undefined) ruleFolderPaths.push(shownFormerPath(tables, view, folderId));
+      yield;
+    }
+    appPasswords.push({
+      ...appPasswordToWire(tables, tokenSha256, found),
+      folderPath,
+      isMomentExpired: isExpired,
+      ruleFolderCount: orderedCount(tables, ruleFolders),
+      ruleFolderPaths,
+    });
   }
   return create(ListAppPasswordsResponseSchema, { appPasswords, index: read.index });
 }

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
+import { sessionTable } from "../../kernel/sessions.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
-import { sessionTable } from "../users/state.ts";
 import type { CommandOutcome } from "../../kernel/commands.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { authenticatorTable } from "./authenticator.ts";

@@ -12,6 +12,7 @@ import {
   refuseVerbatim,
   unchanged,
 } from "../../kernel/refusals.ts";
+import { sessionTable, type SessionRecord } from "../../kernel/sessions.ts";
 import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -21,7 +22,7 @@ import { usePasskey } from "../sign-in/passkeys.ts";
 import { signInExpirySet, signInTable } from "../sign-in/state.ts";
 import { countFailed, forgetAttempts } from "./attempts.ts";
 import { checkToken, cutText } from "./checks.ts";
-import { sessionExpirySet, sessionsSet, sessionTable, type SessionRecord } from "./state.ts";
+import { sessionExpirySet, sessionsSet } from "./state.ts";
 
 /** The maximum number of sessions per account. When a user starts another session, their oldest session ends. */
 export const sessionsOfUserMax = 1000;

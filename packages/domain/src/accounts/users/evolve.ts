@@ -1,4 +1,5 @@
 import { must } from "@holdfast/base";
+import { sessionTable, type SessionRecord } from "../../kernel/sessions.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import { newRecord } from "../../tree/evolve-entries.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -10,7 +11,7 @@ import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
 import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
-import { sessionExpirySet, sessionsSet, sessionTable, setupLinks, setupTable, type SessionRecord } from "./state.ts";
+import { sessionExpirySet, sessionsSet, setupLinks, setupTable } from "./state.ts";
 
 /** Stores an account with its root folder, and invalidates the setup link. */
 export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {

@@ -26,6 +26,7 @@ import {
 } from "@holdfast/proto/master/v1/users";
 import { messageOf } from "@holdfast/proto/plain";
 import { usedBytes } from "../../changes/checks/quota.ts";
+import { sessionTable, type SessionRecord } from "../../kernel/sessions.ts";
 import { limitsOf } from "../../tree/usage/account-limits.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { isGuest, isLockedOutGuest } from "../../kernel/guests.ts";
@@ -49,7 +50,7 @@ import { isInUse } from "./decide-people.ts";
 import { sessionsOf } from "./decide-sessions.ts";
 import { identitiesOf, userOfIdentity } from "./identities.ts";
 import { linkOfUser, userOfLink } from "./links.ts";
-import { sessionTable, setupTable, type SessionRecord } from "./state.ts";
+import { setupTable } from "./state.ts";
 import { isSetUp } from "./unclaimed.ts";
 
 const listedUsersMax = 10_000;

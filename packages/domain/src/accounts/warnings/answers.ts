@@ -4,7 +4,9 @@ import { GetWarningTermsResponseSchema, type GetWarningTermsResponse } from "@ho
 import { messageOf } from "@holdfast/proto/plain";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
 import { readRewind, type Rewind } from "../../history/rewind/state.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { viewOf } from "../../tree/access/access.ts";
+import { pausingRulesOf } from "../../tree/buckets/lifecycles.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import { pastStartMs } from "../../tree/past/past.ts";
 import { entryWithFolderPath } from "../../tree/listings/shown.ts";
@@ -17,7 +19,7 @@ import { decided, queryError, refuse, unchanged } from "../../kernel/refusals.ts
 import { wholeAccount } from "../../kernel/resources.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { decideEndAppPassword } from "../app-passwords/decide.ts";
+import { revocationOf } from "../app-passwords/decide.ts";
 import { findBurstStart } from "./burst-start.ts";
 import { isSameChanger } from "./old-files.ts";
 import {
@@ -59,15 +61,15 @@ export const ownSession: Resource<AccountPrincipal> = (tables, principal) =>
     ? refuse("denied", "App passwords cannot answer warnings. Sign in with your account password.")
     : wholeAccount(tables, principal);
 
-/** Revokes the app password or S3 key in a warning. Errors: `denied`. */
+/** Revokes the app password or S3 key in a warning, and pauses its lifecycle rules. Errors: `denied`. */
 export function decideDisconnectDevice(tables: TableReader, { warning, readerId }: Addressed): DecideResult {
   if (warning.userId !== readerId)
     return refuse("denied", phrase("Only its owner can disconnect this device. You can remove their access instead."));
-  if (warning.deviceId === 0)
+  if (warning.deviceId === 0 || writerKindOf(warning.deviceId) === "rewind")
     return refuse("denied", phrase("These changes came from a session. Sign it out on the Security page."));
   const tokenSha256 = credentialOf(tables, warning);
-  if (tokenSha256 === undefined) return unchanged;
-  return decideEndAppPassword(tables, { kind: "endAppPassword", userId: readerId, tokenSha256 });
+  const revocation = tokenSha256 === undefined ? [] : revocationOf(tables, tokenSha256);
+  return ok({ events: [...revocation, ...pausingRulesOf(tables, warning)], outcome: {} });
 }
 
 /** Closes a warning. A collaborator closes and mutes it only for themselves, and the owner's warning stays open. */

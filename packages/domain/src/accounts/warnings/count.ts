@@ -1,15 +1,16 @@
 /** Counts the old files that each changer replaces, renames or deletes. It never refuses a change. */
-import { compareBytes, dayMs, hourMs, userIdOfActor } from "@holdfast/base";
+import { compareBytes, controllerNameOfActor, dayMs, hourMs, userIdOfActor } from "@holdfast/base";
+import { lifecycleTable } from "../../tree/buckets/lifecycles.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { locate } from "../../tree/places/locate.ts";
-import { changerOf } from "../../kernel/changer.ts";
+import { changerOf, lifecycleControllerName } from "../../kernel/changer.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { usageTable } from "../../kernel/state.ts";
-import { writerKindOf } from "../../kernel/writer-ids.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { isRecentImport, oldFilesIn } from "./old-files.ts";
+import { versionWithId } from "../../tree/versions/versions.ts";
+import { isRecentImport, noOldFiles, oldFilesIn, type OldFiles } from "./old-files.ts";
 import { actsForOwner } from "./readers.ts";
 import { changeTally, tallyOf, warningTable, writeWarning, type Period, type Source, type Tally } from "./state.ts";
 import { addDamage, countedForMs, findMassChange, withChange } from "./thresholds.ts";
@@ -20,6 +21,8 @@ const ownFolderWeightMax = 5;
 const folderDepthMax = 8;
 /** An open warning includes further changes until they pause for this long, and for at most a day. */
 const incidentPauseMs = hourMs;
+/** Lifecycle rules count as new for this long. */
+const newRulesMs = 30 * dayMs;
 
 /** The events that can change old files. */
 export const countedKinds = ["versionCommitted", "versionPurged", "entryMoved", "entryTrashed", "fileHidden"] as const;
@@ -27,19 +30,15 @@ type CountedEvent = EventOf<(typeof countedKinds)[number]>;
 
 /** Counts an event if it changes old files. Call it before the event is applied. A new file costs one read. */
 export function countChange(tables: Tables, event: CountedEvent, context: EvolveContext): void {
-  // Drafts, restores and background work have no user as their actor.
-  if (userIdOfActor(context.actor) === undefined) return;
+  // Drafts, restores and the cluster's own work are not counted.
+  if (userIdOfActor(context.actor) === undefined && context.changer?.isCounted !== true) return;
   const entry = tables.get(entryTable, [event.entryId]);
-  if (entry === undefined || !isHarmful(event, entry)) return;
-  const changer = changerOf(context);
-  const { userId, deviceId } = changer;
-  if (writerKindOf(deviceId) === "rewind") return;
-  const dateMs = dateOf(context);
-  const isImport = "originalAtMs" in event && event.originalAtMs !== undefined;
-  if (isImport && isRecentImport(tables, entry, { ...changer, dateMs })) return;
-  const { fileCount, storedDateMs } = oldFilesIn(tables, event.entryId, entry, { ...changer, dateMs });
+  if (entry === undefined) return;
+  const { fileCount, storedDateMs } = harmedFiles(tables, event, entry, context);
   const found = fileCount === 0 ? undefined : locate(tables, event.entryId);
   if (found === undefined || found.isInTrash) return;
+  const { userId, deviceId } = changerOf(context);
+  const dateMs = dateOf(context);
   const source = { ownerId: found.ownerId, userId, deviceId };
   const isByHand = fileCount > ownFolderWeightMax && deviceId === 0 && actsForOwner(tables, userId, found.ownerId);
   addChange(tables, source, {
@@ -52,6 +51,30 @@ export function countChange(tables: Tables, event: CountedEvent, context: Evolve
     folderIds: found.ancestorIds.slice(-folderDepthMax).reverse(),
     sharedIds: found.sharedIds.slice(-folderDepthMax).reverse(),
   });
+}
+
+function harmedFiles(tables: TableReader, event: CountedEvent, entry: EntryRecord, context: EvolveContext): OldFiles {
+  if (controllerNameOfActor(context.actor) === lifecycleControllerName) {
+    const setAtMs = tables.get(lifecycleTable, [context.changer?.actionId ?? 0])?.setAtMs ?? Infinity;
+    if (isRoutineExpiry(entry, setAtMs, dateOf(context))) return noOldFiles;
+    // A rule deletes the oldest version last, so a file that loses its history is counted once.
+    if (event.kind === "versionPurged" && event.versionId === entry.oldestVersionId)
+      return { fileCount: versionWithId(tables, event.versionId).createdAtMs <= setAtMs ? 1 : 0, storedDateMs: 0 };
+  }
+  if (!isHarmful(event, entry)) return noOldFiles;
+  const change = { ...changerOf(context), dateMs: dateOf(context) };
+  const isImport = "originalAtMs" in event && event.originalAtMs !== undefined;
+  return isImport && isRecentImport(tables, entry, change)
+    ? noOldFiles
+    : oldFilesIn(tables, event.entryId, entry, change);
+}
+
+/**
+ * Returns whether a file was uploaded to a place where it was known to expire. S3 tells the uploader about the expiry.
+ * Other protocols do not, so their files count for as long as the rules are new.
+ */
+function isRoutineExpiry({ createdAtMs, placeId, isFromS3 }: EntryRecord, setAtMs: number, dateMs: number): boolean {
+  return createdAtMs > setAtMs && placeId === undefined && (isFromS3 === true || dateMs - setAtMs > newRulesMs);
 }
 
 /**

@@ -28,7 +28,8 @@ export interface OldFiles {
   readonly storedDateMs: number;
 }
 
-const none: OldFiles = { fileCount: 0, storedDateMs: 0 };
+/** The result for a change that affects no old files. */
+export const noOldFiles: OldFiles = { fileCount: 0, storedDateMs: 0 };
 
 /** Counts the old files that a change to a file, or the deletion of a folder, affects. */
 export function oldFilesIn(tables: TableReader, entryId: number, entry: EntryRecord, change: Change): OldFiles {
@@ -44,14 +45,17 @@ export function oldFilesIn(tables: TableReader, entryId: number, entry: EntryRec
 function oldFile(tables: TableReader, entry: EntryRecord, change: Change): OldFiles {
   const isOld = (dateMs: number) => change.dateMs - dateMs >= oldAfterMs;
   const hasOldTime = entry.modifiedAtMs !== 0 && isOld(entry.modifiedAtMs);
-  if (entry.versionId === 0 || entry.isTransient === true || !(hasOldTime || isOld(entry.createdAtMs))) return none;
+  if (entry.versionId === 0 || entry.isTransient === true || !(hasOldTime || isOld(entry.createdAtMs)))
+    return noOldFiles;
   const version = currentVersionOf(tables, entry);
   const isOwn = isSameChanger(changerOfVersion(version, entry.ownerId), change);
   // An S3 write may have deleted the version that it replaced.
   const isReplaced = entry.versionCount > 1 || (version.isFromS3 === true && version.createdAtMs > entry.createdAtMs);
   const isSameAction = change.actionTag !== undefined && version.actionTag === change.actionTag;
-  if (!isOld(version.createdAtMs) && (!hasOldTime || (isOwn && (isReplaced || isSameAction)))) return none;
-  return wasJustCounted(tables, entry, change) ? none : { fileCount: 1, storedDateMs: isOwn ? version.createdAtMs : 0 };
+  if (!isOld(version.createdAtMs) && (!hasOldTime || (isOwn && (isReplaced || isSameAction)))) return noOldFiles;
+  return wasJustCounted(tables, entry, change)
+    ? noOldFiles
+    : { fileCount: 1, storedDateMs: isOwn ? version.createdAtMs : 0 };
 }
 
 /**

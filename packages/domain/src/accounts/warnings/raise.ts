@@ -6,6 +6,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { orderedIds, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
@@ -69,10 +70,17 @@ function reviewTally(tables: TableReader, source: Source, atMs: number): DomainE
 
 function mayWarn(tables: TableReader, { ownerId, userId, deviceId }: Source, atMs: number): boolean {
   const similar = openWarningsOf(tables, ownerId).filter(
-    (one) => one.ownerId === ownerId && one.userId === userId && (userId !== ownerId || one.deviceId === deviceId),
+    (one) =>
+      one.ownerId === ownerId &&
+      one.userId === userId &&
+      (userId !== ownerId || one.deviceId === deviceId || areRewinds(one.deviceId, deviceId)),
   );
   const todayCount = similar.filter((one) => atMs - one.atMs < dayMs).length;
   return todayCount < dailyWarningsMax && tables.get(usersTable, [ownerId]) !== undefined;
+}
+
+function areRewinds(...deviceIds: readonly number[]): boolean {
+  return deviceIds.every((id) => writerKindOf(id) === "rewind");
 }
 
 function neededUntil(tables: TableReader, { periods, warningId, mutedUntilMs, changerMutedUntilMs }: Tally): number {

@@ -3,11 +3,13 @@ import { asAccount, deviceIdOf, includesRole, phrase, roleOf, roles, type Phrase
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { Warning } from "@holdfast/proto/rewind/v1/warnings";
 import { clusterActorId, sentenceFields } from "../../activity/log/actors.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { findFor, viewOf } from "../../tree/access/access.ts";
 import { holderOf } from "../../tree/access/held-shares.ts";
+import { pausingRulesOf } from "../../tree/buckets/lifecycles.ts";
 import { namedChanger } from "../../tree/listings/named-changer.ts";
 import { quoted } from "../../kernel/activity.ts";
-import type { Changer } from "../../kernel/changer.ts";
+import { openWarningsSet, type Changer } from "../../kernel/changer.ts";
 import { deviceNameOf } from "../../kernel/device-names.ts";
 import type { NotificationKind } from "../../kernel/notifications.ts";
 import { profileOf, shownName } from "../../kernel/profiles.ts";
@@ -15,7 +17,7 @@ import { teamOf } from "../../kernel/users.ts";
 import { orderedCount, orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
-import { openWarningsSet, warningTable, type WarningRecord } from "./state.ts";
+import { warningTable, type WarningRecord } from "./state.ts";
 
 const listedMax = 100;
 
@@ -84,7 +86,7 @@ export function warningMessage(tables: TableReader, warning: IdentifiedWarning, 
     firstAtMs: warning.firstDateMs,
     lastAtMs: warning.lastDateMs,
     isOwn,
-    canDisconnect: isOwn && credentialOf(tables, warning) !== undefined,
+    canDisconnect: isOwn && (credentialOf(tables, warning) !== undefined || pausingRulesOf(tables, warning).length > 0),
     sharedEntryId: isOwn ? 0 : (sharedItemOf(tables, warning) ?? 0),
     ...sentenceFields(tables, { actorId: clusterActorId, sender: "" }, { readerId, english }),
   };
@@ -126,13 +128,16 @@ function sentenceOf(tables: TableReader, warning: WarningRecord, readerId: numbe
 }
 
 function changerPhrase(tables: TableReader, changer: Changer, readerId: number): Phrase {
+  const isRewind = writerKindOf(changer.deviceId) === "rewind";
   if (changer.userId === readerId) {
+    if (isRewind) return phrase("a rewind that was started from your account");
     if (changer.deviceId === 0) return phrase("somebody who is signed in to your account");
     const name = deviceNameOf(tables, changer);
     return name === "" ? phrase("one of your devices") : phrase("your device “{name}”", { name });
   }
   const profile = profileOf(tables, changer.userId);
   if (profile === undefined) return phrase("a deleted account");
+  if (isRewind) return phrase("a rewind that {name} started", { name: shownName(profile) });
   return changer.deviceId === 0 ? shownName(profile) : phrase("a device of {name}", { name: shownName(profile) });
 }
 

@@ -1,6 +1,6 @@
 /** The tables of the warning about mass changes (ADR 108). Their rows hold only ids and numbers, and all of them expire. */
 import { concatBytes, dayMs } from "@holdfast/base";
-import type { Changer } from "../../kernel/changer.ts";
+import { openWarningsSet, type Changer } from "../../kernel/changer.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -108,11 +108,6 @@ export const talliesSet: OrderedSet = { family: orderedFamily.changeTallies, gro
 
 /** All warnings; keys by `oldestFirstKey` of the time at which they expire. */
 export const warningExpirySet: OrderedSet = { family: orderedFamily.warnings, group: 0 };
-
-/** The open warnings of a person, a group or a team folder; keys by `idKey`. */
-export function openWarningsSet(recipientId: number): OrderedSet {
-  return { family: orderedFamily.warnings, group: recipientId };
-}
 
 const emptyTally: Tally = { periods: [], warningId: 0, mutedUntilMs: 0, changerMutedUntilMs: 0, dueAtMs: 0 };
 

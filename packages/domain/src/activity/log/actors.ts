@@ -19,7 +19,7 @@ type SentenceFields = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "tex
 
 interface Actor {
   readonly actorId: number;
-  /** The name that a link's visitor entered, or an empty string. */
+  /** The name that a link's visitor entered, the name of the key or person that set a rule, or an empty string. */
   readonly sender: string;
 }
 
@@ -49,7 +49,8 @@ export function sentenceFields(
 /** Returns an actor's name. A visitor can enter any name, so "(visitor)" is appended to prevent impersonation. */
 function subjectOf(tables: TableReader, { actorId, sender }: Actor): Phrase {
   if (actorId === clusterActorId) return phrase("Holdfast");
-  if (actorId === lifecycleActorId) return phrase("A lifecycle rule");
+  if (actorId === lifecycleActorId)
+    return sender === "" ? phrase("A lifecycle rule") : phrase("A lifecycle rule set by {name}", { name: sender });
   if (actorId === visitorActorId)
     return sender === "" ? phrase("Somebody") : phrase("{name} (visitor)", { name: sender });
   const profile = profileOf(tables, actorId);

@@ -7,8 +7,9 @@ import { quoted, type ActivityKind, type SentenceParts } from "../../kernel/acti
 import { profileOf, shownName } from "../../kernel/profiles.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
+import { namedChanger } from "../../tree/listings/named-changer.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { sentenceFields, visitorActorId } from "./actors.ts";
+import { lifecycleActorId, sentenceFields, visitorActorId } from "./actors.ts";
 import { isCounter, type ActivityItem, type ActivityRow } from "./state.ts";
 
 /** An activity item, reduced to the details that a particular reader may see. */
@@ -66,7 +67,11 @@ export function lineOf(
   return {
     kind: kind.name,
     atMs: Math.max(...items.map(({ datedAtMs }) => datedAtMs)),
-    ...sentenceFields(tables, { actorId, sender: isThroughLink ? row.sender : "" }, wording),
+    ...sentenceFields(
+      tables,
+      { actorId, sender: isThroughLink ? row.sender : ruleAuthorOf(tables, group, reader.userId) },
+      wording,
+    ),
     actorEmail: profileOf(tables, actorId)?.email ?? "",
     count: sumOf(items, (item) => item.count),
     entryId: isOneEntry && first.isReadable ? first.entryId : 0,
@@ -144,4 +149,11 @@ function granteeName(tables: TableReader, granteeId: number): Phrase | string {
   if (profile === undefined) return phrase("a deleted account or group");
   if (profile.kind === ProfileKind.GROUP) return phrase("the group {name}", { name: profile.name });
   return shownName(profile);
+}
+
+/** Returns the name of the key or the person whose lifecycle rule caused a line. It is empty for any other line. */
+function ruleAuthorOf(tables: TableReader, { actorId, row }: ItemGroup, readerId: number): string {
+  if (actorId !== lifecycleActorId || row.changerId === undefined) return "";
+  const { device, person } = namedChanger(tables, { userId: row.changerId, deviceId: row.deviceId }, readerId);
+  return device || person;
 }

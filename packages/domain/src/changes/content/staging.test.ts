@@ -104,7 +104,9 @@ it("explains why a folder copy stops when the backlog is full", () => {
   for (let count = 0; count < 2.2 * stepEntriesMax; count++) copy(fileId, folderId, `${count}`);
   for (const name of ["a", "b", "c", "d"]) {
     copy(folderId, rootId, name);
-    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+    while (
+      world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+    );
   }
   expect(world.history.at(-1)).toMatchObject({ kind: "copyEnded", failure: "too many new files wait for the nodes" });
 });

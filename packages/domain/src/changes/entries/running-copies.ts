@@ -9,6 +9,7 @@ import {
   later,
   listOf,
   nested,
+  optionalBlob,
   optionalFlag,
   optionalUint,
   record,
@@ -50,6 +51,7 @@ export const folderCopyTable = defineTable({
     startIndex: later(optionalUint),
     deviceId: later(optionalUint),
     actionId: later(optionalUint),
+    credentialSha256: later(optionalBlob),
   }),
 });
 

@@ -8,7 +8,13 @@ import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { endAfterGaps, readLifecycleClock, type LifecycleClock } from "../../tree/buckets/lifecycle-clock.ts";
-import { configurationCodec, lifecycleTable, type LifecycleRecord, type Rule } from "../../tree/buckets/lifecycles.ts";
+import {
+  configurationCodec,
+  isPausedByUser,
+  lifecycleTable,
+  type LifecycleRecord,
+  type Rule,
+} from "../../tree/buckets/lifecycles.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { placement, readPlace } from "../../tree/places/places.ts";
 import type { StoredItem } from "./object-history.ts";
@@ -21,7 +27,7 @@ const holdMs = 7 * dayMs;
 type Tags = Rule["tags"];
 
 /** The enabled rules of a folder, with everything that is needed to apply them. */
-export interface ActiveLifecycle extends Pick<LifecycleRecord, "userId" | "setAtMs"> {
+export interface ActiveLifecycle extends Pick<LifecycleRecord, "userId" | "deviceId" | "setAtMs"> {
   /** The folder, as the person who set the rules sees it. */
   readonly bucket: LocatedEntry;
   readonly rules: readonly Rule[];
@@ -32,11 +38,11 @@ export interface ActiveLifecycle extends Pick<LifecycleRecord, "userId" | "setAt
 
 /**
  * Returns the rules that are in force for a folder. Returns undefined if it has none, if it is in the trash, or if the
- * rules are paused because a restore has suspended them or the person who set them is no longer an active owner.
+ * rules are paused by a user, by a restore, or because the person who set them is no longer an active owner.
  */
 export function activeLifecycle(tables: TableReader, folderId: number): ActiveLifecycle | undefined {
   const row = tables.get(lifecycleTable, [folderId]);
-  if (row === undefined || isSuspended(tables, row)) return undefined;
+  if (row === undefined || isSuspended(tables, row) || isPausedByUser(tables, row)) return undefined;
   if (!isEnabledPerson(tables, row.userId) || isAccountSuspended(tables, row.userId)) return undefined;
   const author = asAccount(row.userId);
   const bucket = findFor(tables, author, "read", folderId);
@@ -45,7 +51,7 @@ export function activeLifecycle(tables: TableReader, folderId: number): ActiveLi
   const rules = configurationCodec.decode(row.configuration).rules.filter(({ isEnabled }) => isEnabled);
   const restoredAtMs = Math.max(clusterRestoredAtMs(tables, row, clock), folderRestoredAtMs(tables, bucket, row));
   const heldUntilMs = restoredAtMs === 0 ? 0 : endAfterGaps(clock, restoredAtMs, restoredAtMs + holdMs);
-  return { userId: row.userId, setAtMs: row.setAtMs, bucket, rules, clock, heldUntilMs };
+  return { userId: row.userId, deviceId: row.deviceId, setAtMs: row.setAtMs, bucket, rules, clock, heldUntilMs };
 }
 
 /** Returns the date at which the cluster was last restored, or 0 if that was before the rules were set. */

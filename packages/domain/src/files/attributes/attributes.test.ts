@@ -100,7 +100,9 @@ describe("dead properties", () => {
     drive.set("/a", colour("blue"));
     drive.set("/a/f", colour("red"));
     expect(drive.copy("/a", "/b")).toMatchObject({ isCopying: true });
-    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+    while (
+      world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+    );
     expect([drive.properties("/b"), drive.properties("/b/f")]).toEqual([["colour=blue"], ["colour=red"]]);
   });
 

@@ -5,6 +5,7 @@ import { createDraft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
 import { invalid, refuse } from "../../kernel/refusals.ts";
+import { hasCredentialEnded } from "../../kernel/sessions.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { decideContent, type Content, type ContentContext } from "../../changes/saving/commit.ts";
@@ -14,7 +15,7 @@ import { judgeMetadata } from "../../changes/checks/judge-metadata.ts";
 import { checkNotLost } from "../../changes/content/lost-content.ts";
 import { checkMovable } from "../../changes/moving/move.ts";
 import { checkQuota } from "../../changes/checks/quota.ts";
-import { runningCopies } from "../../changes/entries/running-copies.ts";
+import { runningCopies, type RunningCopy } from "../../changes/entries/running-copies.ts";
 import type { SaveContext } from "../../changes/saving/save-space.ts";
 import { starHandedOver } from "../../changes/entries/stars.ts";
 import { trashing } from "../../changes/deletion/trashing.ts";
@@ -44,7 +45,7 @@ export function decideCopyEntry(
   { source, parent, trashesSource }: Copy,
   context: ContentContext & MayDraft,
 ): DecideResult {
-  const { targetName, conflict, ifTag, ifVersionId, clientId } = command;
+  const { targetName, conflict, ifTag, ifVersionId, clientId, credentialSha256 } = command;
   const { entryId, entry } = source;
   const isShallow = command.kind === "copyEntry" && command.isShallow === true;
   if (entry.name === "") return invalid(phrase("The root folder can't be copied."));
@@ -61,7 +62,7 @@ export function decideCopyEntry(
   if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(top.value, entry)) : top;
   if (isShallow) return top;
   const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
-  return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource }, top.value, context);
+  return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource, credentialSha256 }, top.value, context);
 }
 
 /**
@@ -118,7 +119,7 @@ function checkFolder(tables: TableReader, { source, parent }: Copy, userId: numb
 
 function decideFirstStep(
   tables: TableReader,
-  { sourceId, trashesSource }: { readonly sourceId: number; readonly trashesSource: true | undefined },
+  { sourceId, ...options }: { readonly sourceId: number } & Pick<RunningCopy, "trashesSource" | "credentialSha256">,
   top: Decision,
   context: SaveContext & MayDraft,
 ): DecideResult {
@@ -130,7 +131,7 @@ function decideFirstStep(
     userId: context.writer.userId,
     deviceId: context.writer.deviceId,
     cursors: [firstCursor(sourceId, entryId)],
-    trashesSource,
+    ...options,
   });
   if (refusal !== undefined) return refused(refusal);
   const isCopying = draft.events.at(-1)?.kind === "copyAdvanced";
@@ -138,7 +139,7 @@ function decideFirstStep(
 }
 
 /** Decides the controller's next step for one running copy. The decision has no events if no copy is running. */
-export function decideContinueCopy(tables: TableReader, context: Omit<ControllerContext, "atMs">): Decision {
+export function decideContinueCopy(tables: TableReader, context: ControllerContext): Decision {
   const [copy] = runningCopies(tables);
   if (copy === undefined) return { events: [], outcome: {} };
   const stopped = (failure: CopyFailure): Decision => ({ events: [copyEnded(copy, failure)], outcome: {} });
@@ -146,6 +147,7 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
   // source folder while the copy is running.
   if (context.isDiskLow) return stopped("diskFull");
   if (!isEnabledPerson(tables, copy.userId)) return stopped("accountDisabled");
+  if (hasCredentialEnded(tables, copy.credentialSha256, context.atMs)) return stopped("signedOut");
   if (findFor(tables, asAccount(copy.userId), "read", sourceIdOf(copy)) === undefined) return stopped("sourceUnshared");
   if (!mayFill(tables, copy, copy.entryId)) return stopped("copyDeleted");
   const draft = createDraft(tables, context);
@@ -153,7 +155,7 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
   if (judgeMetadata(tables, draft.events, context) !== undefined) return stopped("metadataLimit");
   if (refusal !== undefined) draft.add([copyEnded(copy, failureOf(refusal))]);
   const { userId, deviceId = 0, actionId } = copy;
-  return { events: draft.events, outcome: {}, changer: { userId, deviceId, actionId } };
+  return { events: draft.events, outcome: {}, changer: { userId, deviceId, actionId, isCounted: true } };
 }
 
 /**

@@ -16,6 +16,10 @@ const failures = {
     stored: "the account that started it was disabled or removed",
     explanation: phrase("The account that started the copy was disabled or deleted."),
   },
+  signedOut: {
+    stored: "the session or app password that started it has ended",
+    explanation: phrase("The device that started the copy was signed out or disconnected."),
+  },
   sourceUnshared: {
     stored: "the original is no longer shared with you",
     explanation: phrase("The original is no longer shared with you."),

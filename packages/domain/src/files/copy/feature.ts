@@ -34,7 +34,7 @@ export const copyFeature = [
   defineEvent("copyAdvanced", {
     ...unannounced,
     since: "first",
-    evolve: (tables, { entryId, userId, deviceId, cursors, trashesSource }, { index, changer }) => {
+    evolve: (tables, { entryId, userId, deviceId, cursors, trashesSource, credentialSha256 }, { index, changer }) => {
       const before = tables.get(folderCopyTable, [entryId]);
       const stepCount = (before?.stepCount ?? 0) + 1;
       const startIndex = trashesSource === true ? (before?.startIndex ?? index) : undefined;
@@ -47,6 +47,7 @@ export const copyFeature = [
         startIndex,
         deviceId,
         actionId: changer?.actionId,
+        credentialSha256,
       });
       orderedInsert(tables, runningSet, idKey(entryId));
     },

@@ -43,7 +43,9 @@ const trash = (entryId: number) => world.run({ kind: "trashEntry", userId, entry
 const failureOf = (entryId: number) => world.tables.get(folderCopyTable, [entryId])?.failure;
 
 function finish(): void {
-  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  while (
+    world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+  );
 }
 
 function purge(entryId: number): void {
@@ -120,7 +122,7 @@ test("the quota can refuse a copy at the start, or stop it if the space is used 
 
 test("a nearly full disk stops a copy, so that its source can be deleted", () => {
   const { entryId } = world.must(copy);
-  world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: true }));
+  world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: true }));
   expect([failureOf(entryId), trash(sourceId)]).toEqual([expect.stringContaining("disk"), { entryId: sourceId }]);
 });
 

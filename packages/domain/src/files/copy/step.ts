@@ -86,7 +86,7 @@ export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: 
  */
 export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
-  const { entryId, userId, deviceId, trashesSource } = copy;
+  const { entryId, userId, deviceId, trashesSource, credentialSha256 } = copy;
   // If one of the copy's new folders has been deleted in the meantime, nothing more is copied into it.
   const cursors = copy.cursors.filter(({ targetId }) => mayFill(tables, copy, targetId));
   const storeFile = (file: Content) => decideFileOfFolderCopy(tables, file, asAccount(userId));
@@ -114,7 +114,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   }
   draft.add(
     cursors.length > 0
-      ? [{ kind: "copyAdvanced", entryId, userId, deviceId, cursors, trashesSource }]
+      ? [{ kind: "copyAdvanced", entryId, userId, deviceId, cursors, trashesSource, credentialSha256 }]
       : ending(tables, copy),
   );
   return undefined;

@@ -197,7 +197,9 @@ describe("a locked file", () => {
     const token = lock(bob, lastId);
     expect([run(bob, move), run(bob, move, token)]).toEqual(["locked", "done"]);
     const second = lock(cy, lastId);
-    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+    while (
+      world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+    );
     expect(tokensOn(lastId)).toEqual([second]);
     expect(world.history.at(-1)).toMatchObject({ kind: "copyEnded", failure: expect.stringContaining("locked") });
   });

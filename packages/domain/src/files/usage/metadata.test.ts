@@ -106,7 +106,9 @@ test("a folder copy that multiplies properties stops at the limit", () => {
   for (let number = 0; number < 150; number++)
     world.must(setProperty(world.folder(userId, entryId, `f${number}`), 3800));
   world.must({ kind: "copyEntry", userId, entryId, targetParentId: rootId, targetName: "copy", conflict: 1 });
-  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  while (
+    world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+  );
   expect(world.history.at(-1)).toMatchObject({ failure: "the account has reached its limit of metadata" });
   expect(usedBytes()).toBeLessThanOrEqual(1_000_000);
 });

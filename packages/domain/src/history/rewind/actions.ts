@@ -1,6 +1,7 @@
 /** The changes that a rewind makes to one entry. Each function returns the reason if it can't make its change. */
 import { checkKey, must, ok, refused, type Result } from "@holdfast/base";
 import { RewindAction, SkipReason } from "@holdfast/proto/rewind/v1/model";
+import { actionTagOf } from "../../kernel/changer.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkSubtreeFits } from "../../changes/checks/depth.ts";
 import { isLost } from "../../changes/content/lost-content.ts";
@@ -11,12 +12,13 @@ import { contentOf } from "../../changes/content/version-content.ts";
 import { fileVersionsMax } from "../../changes/checks/version-limit.ts";
 import { isReserved } from "../../changes/entries/new-entries.ts";
 import { isVersioningEnabled, versioningIn } from "../../tree/buckets/bucket-versioning.ts";
+import { isPausedByUser, lifecycleTable } from "../../tree/buckets/lifecycles.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { keepBothName } from "../../tree/entries/keep-both.ts";
 import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
 import type { IdentifiedEntry } from "../../tree/past/past.ts";
-import { placement, presentPlace, type Place } from "../../tree/places/places.ts";
+import { placement, presentPlace, readPlace, type Place } from "../../tree/places/places.ts";
 import { currentVersionOf, modificationTimeOf, type Version } from "../../tree/versions/versions.ts";
 import { fateOf, type Fate } from "./fate.ts";
 import { rewindTask } from "./state.ts";
@@ -62,9 +64,23 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const isSame = isFree && step.draft.events.length === eventCount;
   const failure = commit(step, source, isSame ? judged : step.draft.judge(movingEvents(step, source, target)), outcome);
   if (failure !== undefined) return failure;
+  if (action === RewindAction.RESTORE) pauseDeletingRules(step, entry, folder);
   abandonChecks(step, (id) => id === folder.entryId || folder.ancestorIds.includes(id));
   if (isHidden && fate.content?.isOutdated !== true) supersedeMarker(step, entryId);
   return undefined;
+}
+
+/** Pauses the lifecycle rules that deleted an entry which has returned to `folder`, or they would delete it again. */
+function pauseDeletingRules(step: Step, { placeId = 0 }: EntryRecord, folder: LocatedEntry): void {
+  const { tables } = step.draft;
+  const deletion = readPlace(tables, placeId);
+  // In earlier builds, the deletions of rules had no changer.
+  const isDeleter = (id: number) => deletion?.userId === 0 || deletion?.actionTag === actionTagOf(id);
+  for (const entryId of [folder.entryId, ...folder.ancestorIds].filter(isDeleter)) {
+    const rules = tables.get(lifecycleTable, [entryId]);
+    if (rules !== undefined && !isPausedByUser(tables, rules))
+      step.draft.add([{ kind: "lifecyclePaused", entryId }], { isFolder: true });
+  }
 }
 
 /** Returns the folder to which an entry goes back, or the reason why it cannot go there. */

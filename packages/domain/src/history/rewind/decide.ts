@@ -1,10 +1,13 @@
 /** Starts, continues, cancels and forgets rewinds. */
 import { dayMs, must, ok, phrase, type AccountPrincipal, type Result } from "@holdfast/base";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
+import { openWarningsSet } from "../../kernel/changer.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { ControllerContext } from "../../kernel/feature.ts";
 import { decided, invalid, notFound, refusalFor, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { hasCredentialEnded } from "../../kernel/sessions.ts";
 import { nextId } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { writerIdOf } from "../../kernel/writer-ids.ts";
@@ -16,9 +19,9 @@ import { checkPlaceLimit, placesMaxOf } from "../../tree/usage/account-limits.ts
 import { PastView } from "../../tree/past/past-view.ts";
 import { placeCountOf } from "../../tree/places/places.ts";
 import { findMoment } from "../../tree/past/past.ts";
-import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { isValidFilter, type Filter } from "./filter.ts";
-import { governingFolderId, ownsFolder, rewoundFolder, scopeOf, visibleRewind } from "./rights.ts";
+import { governingFolderId, isOwnUndo, ownsFolder, rewoundFolder, scopeOf, visibleRewind } from "./rights.ts";
 import {
   allRewindsSet,
   ownedBySet,
@@ -45,7 +48,7 @@ const activeRewindsMax = 32;
 const placeFactorsMax = { owner: 3, collaborator: 0.5 } as const;
 
 /** Who wants to start a rewind, and when. */
-export interface Starter {
+export interface Starter extends Omit<CommandOf<"startRewind">, "kind" | "terms"> {
   readonly account: AccountPrincipal;
   readonly atMs: number;
 }
@@ -125,12 +128,15 @@ export function decideStartRewind(
   const planned = planRewind(tables, terms, starter, undoesRewindId);
   if (!planned.ok) return planned;
   const { rewindId, ownerId, userId } = planned.value;
-  if (newestRewinds(tables, ownedBySet(ownerId), 1)[0]?.state === RewindState.RUNNING)
+  if (hasRunningRewind(tables, ownerId))
     return refuse(
       "precondition",
       phrase("Another rewind of these files is running. Wait until it ends, or cancel it."),
     );
-  const events: DomainEvent[] = [planned.value];
+  const { credentialSha256, atMs } = starter;
+  const events: DomainEvent[] = [
+    { ...planned.value, credentialSha256, isCounted: !isRepair(tables, planned.value, atMs) },
+  ];
   if (orderedCount(tables, startedBySet(userId)) >= rewindsOfAccountMax) {
     const own = newestRewinds(tables, startedBySet(userId), rewindsOfAccountMax);
     const oldest = own.findLast((one) => one.state !== RewindState.RUNNING && one.rewindId !== undoesRewindId);
@@ -139,6 +145,25 @@ export function decideStartRewind(
     events.push({ kind: "rewindForgotten", rewindId: oldest.rewindId });
   }
   return ok({ events, outcome: { rewindId } });
+}
+
+/**
+ * Returns whether a rewind should raise no warning about mass changes, because the owner already has one, or because it
+ * undoes another rewind or one of the starter's own actions of the last day.
+ */
+function isRepair(tables: TableReader, started: EventOf<"rewindStarted">, atMs: number): boolean {
+  const { userId, ownerId, terms, undoesRewindId } = started;
+  if (undoesRewindId !== 0 || orderedCount(tables, openWarningsSet(ownerId)) > 0) return true;
+  return terms !== undefined && isOwnUndo(userId, terms) && atMs - terms.fromMs < dayMs;
+}
+
+function hasRunningRewind(tables: TableReader, ownerId: number): boolean {
+  return newestRewinds(tables, ownedBySet(ownerId), 1)[0]?.state === RewindState.RUNNING;
+}
+
+/** Returns whether a rewind is running in the files of an entry's owner. */
+export function isBeingRewound(tables: TableReader, entryId: number): boolean {
+  return orderedCount(tables, runningRewindsSet) > 0 && hasRunningRewind(tables, locate(tables, entryId)?.ownerId ?? 0);
 }
 
 /** Returns the terms that undo a rewind. */
@@ -194,7 +219,9 @@ export function decideContinueRewind(tables: TableReader, context: ControllerCon
   const rewind = rewindsWithIds(tables, firstIds(tables, runningRewindsSet, activeRewindsMax)).reduce((next, one) =>
     one.stepIndex < next.stepIndex ? one : next,
   );
-  const { rewindId, userId } = rewind;
+  const { rewindId, userId, isCounted } = rewind;
+  if (hasCredentialEnded(tables, rewind.credentialSha256, context.atMs))
+    return decided({ kind: "rewindEnded", rewindId, state: RewindState.SIGNED_OUT }).value;
   const opened = openStep(tables, rewind, context);
   if (!opened.ok) return decided({ kind: "rewindEnded", rewindId, state: opened.error }).value;
   const step = { ...opened.value, costMax };
@@ -203,7 +230,7 @@ export function decideContinueRewind(tables: TableReader, context: ControllerCon
   const progress = { cursors, bookmark, counts, visitedCount, skipped, progressPermille: progressOf(step) };
   const events: DomainEvent[] = [...step.draft.events, { kind: "rewindAdvanced", rewindId, ...progress }];
   if (cursors.length === 0) events.push({ kind: "rewindEnded", rewindId, state: RewindState.DONE });
-  return { events, outcome: {}, changer: { userId, deviceId: writerIdOf("rewind", rewindId) } };
+  return { events, outcome: {}, changer: { userId, deviceId: writerIdOf("rewind", rewindId), isCounted } };
 }
 
 /** Returns the time at which the oldest rewind is forgotten, or Infinity. */

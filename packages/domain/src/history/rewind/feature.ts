@@ -81,14 +81,15 @@ export const rewindFeature = [
       JSON.stringify(terms?.filter),
     ],
     access: () => ({ account: rewinder }),
-    decide: (tables, { terms }, context) => decideStartRewind(tables, terms, context),
+    decide: (tables, { terms, ...options }, context) => decideStartRewind(tables, terms, { ...options, ...context }),
   }),
   defineCommand("undoRewind", {
     since: "first",
     onFullDisk: "refuse",
     identify: ({ rewindId }) => [rewindId],
     access: () => ({ account: rewinder }),
-    decide: (tables, { rewindId }, context) => decideUndoRewind(tables, rewindId, context),
+    decide: (tables, { rewindId, ...options }, context) =>
+      decideUndoRewind(tables, rewindId, { ...options, ...context }),
   }),
   defineCommand("cancelRewind", {
     since: "first",

@@ -74,6 +74,7 @@ export function* previewRewind(
     counts: step.counts,
     changes,
     accessChanges: access.list(),
+    pausesRules: step.draft.events.some(({ kind }) => kind === "lifecyclePaused"),
     isPartial,
   });
 }

@@ -204,7 +204,9 @@ test("a folder copy belongs to the device that started it, and its source is not
   world.send({ kind: "copyEntry", entryId: source, targetParentId: topId, targetName: "copy", conflict: 1 });
   expect(world.as(annId).preview({ changer: laptop }).counts).toMatchObject({ moved: 0, skipped: 1 });
   world.actor = "controller:folder-copy";
-  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  while (
+    world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+  );
   expect(world.as(annId).rewind({ changer: laptop }).counts).toMatchObject({ moved: 1, trashed: 1 });
 });
 

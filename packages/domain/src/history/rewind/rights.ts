@@ -72,7 +72,8 @@ export function scopeOf(
   return startsAtRoot ? locateFolder(tables, folder.ancestorIds.at(-1) ?? folder.entryId) : folder;
 }
 
-function isOwnUndo(userId: number, { changer, filter }: Pick<Terms, "changer" | "filter">): boolean {
+/** Returns whether terms undo one of the account's own actions. */
+export function isOwnUndo(userId: number, { changer, filter }: Pick<Terms, "changer" | "filter">): boolean {
   return filter !== undefined && changer?.userId === userId;
 }
 

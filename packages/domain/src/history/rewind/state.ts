@@ -9,7 +9,19 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { blob, enumeration, flag, listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  enumeration,
+  flag,
+  later,
+  listOf,
+  nested,
+  optionalBlob,
+  optionalFlag,
+  optionalUint,
+  record,
+  uint,
+} from "../../store/value-codec.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { countersAt, type Counters } from "../../tree/places/moments.ts";
 import type { Filter } from "./filter.ts";
@@ -43,7 +55,8 @@ export const rewindTask = {
 export type RewindTask = (typeof rewindTask)[keyof typeof rewindTask];
 
 /** A running or recent rewind. Use `termsOf` to read its terms. */
-export interface RewindRecord extends Omit<Terms, "changer" | "filter"> {
+export interface RewindRecord
+  extends Omit<Terms, "changer" | "filter">, Pick<EventOf<"rewindStarted">, "credentialSha256" | "isCounted"> {
   /** The account that started the rewind. */
   readonly userId: number;
   readonly ownerId: number;
@@ -120,6 +133,8 @@ export const rewindTable = defineTable({
     bookmark: nested<Bookmark>({ newestId: uint, oldestId: uint, homeId: uint }),
     checkedRevision: uint,
     stepIndex: uint,
+    credentialSha256: later(optionalBlob),
+    isCounted: later(optionalFlag),
   }),
 });
 
@@ -212,6 +227,8 @@ export function evolveRewindStarted(tables: Tables, event: EventOf<"rewindStarte
     bookmark: noBookmark,
     checkedRevision: 0,
     stepIndex: context.index,
+    credentialSha256: event.credentialSha256,
+    isCounted: event.isCounted,
   });
   for (const set of [allRewindsSet, runningRewindsSet, startedBySet(userId), ownedBySet(ownerId)])
     orderedInsert(tables, set, idKey(rewindId));

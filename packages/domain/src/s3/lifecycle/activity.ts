@@ -5,6 +5,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
 import { actionOn } from "../../activity/log/actions.ts";
 import { ownersOfEntry } from "../../activity/notifications/recipients.ts";
+import { namedChanger } from "../../tree/listings/named-changer.ts";
 
 type SetEvent = EventOf<"lifecycleSet">;
 
@@ -39,16 +40,37 @@ export const oldVersionsActivity: ActivityRule<EventOf<"oldVersionsExpired">> = 
 };
 
 /**
- * Owners are notified even if the rules came from their own account. Somebody else may have their S3 key, and the rules
- * stay in force when that key is revoked.
+ * Owners are notified even if the rules came from their own account, because somebody else may have their S3 key. The
+ * notification's `sender` holds the device id of that key.
  */
 export const ruleNotification: NotificationRule<SetEvent> = {
   kind: {
     name: "lifecycleSet",
     roleMin: roles.owner,
     notifiesActor: true,
-    sentence: ({ item }) => phrase("set lifecycle rules that delete files in {item} automatically", { item }),
+    sentence({ item, sender, actorId: userId, readerId }, tables) {
+      const name = sender === "" ? "" : namedChanger(tables, { userId, deviceId: Number(sender) }, readerId).device;
+      return name === ""
+        ? phrase("set lifecycle rules that delete files in {item} automatically", { item })
+        : phrase("used the key “{name}” to set lifecycle rules that delete files in {item} automatically", {
+            name,
+            item,
+          });
+    },
   },
-  notice: ({ entryId, configuration }, tables) =>
-    configuration.length > 0 ? { recipientIds: ownersOfEntry(tables, entryId), entryId } : undefined,
+  notice: ({ entryId, configuration, deviceId }, tables) =>
+    configuration.length > 0
+      ? { recipientIds: ownersOfEntry(tables, entryId), entryId, sender: String(deviceId ?? "") }
+      : undefined,
+};
+
+/** Tells the owners that a rewind has paused the rules of a folder. */
+export const pauseNotification: NotificationRule<EventOf<"lifecyclePaused">> = {
+  kind: {
+    name: "lifecyclePaused",
+    roleMin: roles.owner,
+    sentence: ({ item }) =>
+      phrase("paused the lifecycle rules of {item}, because a rewind restored files that they had deleted", { item }),
+  },
+  notice: ({ entryId }, tables) => ({ recipientIds: ownersOfEntry(tables, entryId), entryId }),
 };

@@ -54,16 +54,17 @@ export function decideSetLifecycle(
   if (tooMany !== undefined) return tooMany;
   // Resuming the same rules does not end the week after a restore in which they delete nothing.
   const resumed = isSame && { idFloor: present.idFloor };
-  return decided({ ...event, ...resumed, configuration, weight, accessEpoch: currentEpoch(tables) });
+  const { deviceId } = writer;
+  return decided({ ...event, ...resumed, configuration, weight, deviceId, accessEpoch: currentEpoch(tables) });
 }
 
 /** Stores or removes the rules of a folder. New rules also record the date, so that they can be applied immediately. */
 export function evolveLifecycleSet(tables: Tables, event: EventOf<"lifecycleSet">, context: EvolveContext): void {
-  const { entryId, configuration, userId, idFloor, accessEpoch } = event;
+  const { entryId, configuration, userId, deviceId, idFloor, accessEpoch } = event;
   const hasLifecycle = configuration.length > 0 || undefined;
   const formerBytes = lifecycleBytes(tables, entryId);
   const row = { configuration, userId, setAtMs: dateOf(context), revision: context.index, idFloor, accessEpoch };
-  writeLifecycle(tables, entryId, hasLifecycle && row);
+  writeLifecycle(tables, entryId, hasLifecycle && { ...row, deviceId });
   setRuleWeight(tables, entryId, event.weight ?? 0);
   if (hasLifecycle) noteDate(tables, context);
   addMetadata(tables, entryId, lifecycleBytes(tables, entryId) - formerBytes);

@@ -33,7 +33,9 @@ test("an object expires at the midnight that its header announces, and takes its
   expect(world.keys()).toEqual(["tmp-not"]);
   expect(trashCount(world.tables, annId)).toBe(0);
   const { lines } = world.ask(ann, "listActivity", { entryId: BigInt(world.bucketId), limit: 10 });
-  expect(`${lines[0]?.who} ${lines[0]?.text}`).toMatch(/^A lifecycle rule deleted .* permanently$/);
+  expect(`${lines[0]?.who} ${lines[0]?.text}`).toMatch(
+    /^A lifecycle rule set by ann@example.org deleted .* permanently$/,
+  );
   checkAgreement(world);
 });
 

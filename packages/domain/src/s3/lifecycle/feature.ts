@@ -4,10 +4,12 @@ import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kern
 import { ownAccount } from "../../kernel/resources.ts";
 import { bucketNamed } from "../../changes/objects/object-access.ts";
 import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
+import { userName } from "../../kernel/users.ts";
 import { aliveEntry, idOrPath } from "../../tree/access/access.ts";
+import { lifecycleTable, pausedDeviceTable } from "../../tree/buckets/lifecycles.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { noteDate, noteDueAtMs } from "../../tree/buckets/lifecycle-clock.ts";
-import { oldVersionsActivity, ruleActivity, ruleNotification } from "./activity.ts";
+import { oldVersionsActivity, pauseNotification, ruleActivity, ruleNotification } from "./activity.ts";
 import { decideSetLifecycle, evolveLifecycleSet } from "./decide.ts";
 import { describeLifecycles, reportedConfiguration } from "./queries.ts";
 
@@ -35,6 +37,23 @@ export const lifecycleFeature = [
     addsMetadata: true,
     activity: ruleActivity,
     notifications: [ruleNotification],
+  }),
+  defineEvent("lifecyclePaused", {
+    ...unannounced,
+    since: "first",
+    evolve(tables, { entryId }) {
+      const row = tables.get(lifecycleTable, [entryId]);
+      if (row !== undefined) tables.set(lifecycleTable, [entryId], { ...row, isPaused: true });
+    },
+    describe: ({ entryId }, tables) => `Lifecycle rules of ${entryName(tables, entryId)} paused by a rewind`,
+    changes: ({ entryId }, tables) => ownersOfEntry(tables, entryId).map(inboxChanged),
+    notifications: [pauseNotification],
+  }),
+  defineEvent("deviceLifecyclesPaused", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId, deviceId }) => tables.set(pausedDeviceTable, [deviceId], { userId }),
+    describe: ({ userId }, tables) => `Lifecycle rules of a revoked key of ${userName(tables, userId)} paused`,
   }),
   defineEvent("lifecycleTimeNoted", {
     ...unannounced,

@@ -13,7 +13,13 @@ import { viewOf } from "../../tree/access/access.ts";
 import { keyPartOf } from "../../tree/buckets/buckets.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { entryKind } from "../../tree/entries/entry-record.ts";
-import { configurationCodec, lifecycleTable, type Configuration, type Rule } from "../../tree/buckets/lifecycles.ts";
+import {
+  configurationCodec,
+  isPausedByUser,
+  lifecycleTable,
+  type Configuration,
+  type Rule,
+} from "../../tree/buckets/lifecycles.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { currentVersionOf } from "../../tree/versions/versions.ts";
 
@@ -74,6 +80,7 @@ function describeSource(
     // The root of a team folder has no name of its own.
     folderName: folder === undefined ? "" : folder.entry.name || userName(tables, folder.ownerId),
     isPaused: active === undefined,
+    isPausedByUser: isPausedByUser(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
     isSuspended: isSuspended(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
     heldUntilMs: active !== undefined && active.heldUntilMs > active.clock.dateMs ? active.heldUntilMs : undefined,
     mayChange: folder !== undefined && isOwnerOf(folder, account),

@@ -35,7 +35,7 @@ export interface Step<C> {
   /** Whether `decide` may return events. If not, the step needs no log entry. */
   readonly hasWork: boolean;
   /** Returns the events, and the position after them. The position is undefined at the end of the pass. */
-  decide(context: StepContext): { readonly events: readonly DomainEvent[]; readonly next: C | undefined };
+  decide(context: StepContext): Pick<Decision, "events" | "changer"> & { readonly next: C | undefined };
 }
 
 /** Finds the next step of the pass through a bucket. The pass ends early if the bucket's rules are no longer in force. */
@@ -62,7 +62,9 @@ function expire(tables: TableReader, lifecycle: ActiveLifecycle, { expired, next
   const cursor = expired[isRefused.length]?.cursor ?? next;
   // The pass would find a refused version again and again, so it skips the rest of that key.
   const isStuck = expired.some(({ key, versionId }, at) => isRefused[at] && versionId && key === cursor?.after);
-  return { events, next: cursor && isStuck ? { ...cursor, within: undefined } : cursor };
+  const { userId, deviceId = 0, bucket } = lifecycle;
+  const changer = { userId, deviceId, actionId: bucket.entryId, isCounted: true };
+  return { events, changer, next: cursor && isStuck ? { ...cursor, within: undefined } : cursor };
 }
 
 /**

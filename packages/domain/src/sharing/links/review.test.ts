@@ -223,9 +223,9 @@ test("a running copy ends when its account is disabled", () => {
     run(commitFile({ userId: ann.userId, parentId: entryId, name: `${count}` }));
   run({ kind: "copyEntry", userId: bob.userId, entryId, targetParentId: bob.rootId, targetName: "", conflict: 1 });
   run({ kind: "changeUser", userId: bob.userId, isDisabled: true });
-  expect(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false }).events).toMatchObject([
-    { kind: "copyEnded", failure: expect.stringContaining("disabled") },
-  ]);
+  expect(
+    decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false }).events,
+  ).toMatchObject([{ kind: "copyEnded", failure: expect.stringContaining("disabled") }]);
 });
 
 test("the review lists neither a manager whom an administrator appointed nor the reviewer's own share", () => {

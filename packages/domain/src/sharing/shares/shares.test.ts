@@ -59,7 +59,9 @@ const trashOf = (userId: number) => {
   ]);
 };
 const finishCopies = () => {
-  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  while (
+    world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+  );
 };
 const fillBeyondOneStep = () => {
   for (let number = 0; number < stepEntriesMax; number++) world.file(ann, innerId, `file ${number}`);

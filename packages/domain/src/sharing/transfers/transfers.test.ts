@@ -106,7 +106,9 @@ test("a transfer waits for the owner's running copy, and a running upload ends u
   world.must(startUpload({ ...upload, parentId: innerId, name: "late" }));
   world.must({ kind: "copyEntry", userId: ann, entryId: tripsId, targetParentId: ann, targetName: "", conflict: 1 });
   expect(giveTrips(roles.editor)).toEqual([{}, "precondition"]);
-  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  while (
+    world.apply(decideContinueCopy(world.tables, { atMs: world.atMs, evolve, rulesOfEvent, isDiskLow: false })) > 0
+  );
   accept(bob);
   world.must({ kind: "commitUpload", ...upload, sizeBytes: 0, sha256: new Uint8Array(), partSha256s: [] });
   expect(stat(bob, "/Trips/Inner/late")).toMatchObject({ ownerId: BigInt(bob) });

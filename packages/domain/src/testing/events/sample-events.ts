@@ -389,6 +389,8 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...lifecycleSampleEvents,
   ...publicBucketSampleEvents,
   ...alertSampleEvents,
+  { kind: "lifecyclePaused", entryId: 1760 },
+  { kind: "deviceLifecyclesPaused", userId: 1, deviceId: 3 },
 ];
 
 /** Name of the file with the encoded event. */

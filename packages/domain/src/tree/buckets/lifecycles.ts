@@ -2,6 +2,8 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { LifecycleConfigurationSchema, type LifecycleConfiguration } from "@holdfast/proto/model/v1/lifecycle";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import type { Changer } from "../../kernel/changer.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
@@ -12,8 +14,8 @@ import {
   type OrderedSet,
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { oldestFirstKey } from "../../store/time-key.ts";
-import { blob, record, remembered, uint } from "../../store/value-codec.ts";
+import { idKey, oldestFirstKey } from "../../store/time-key.ts";
+import { blob, later, optionalFlag, optionalUint, record, remembered, uint } from "../../store/value-codec.ts";
 import { guardsVersions, lifecycleClockTable } from "./lifecycle-clock.ts";
 
 export type Configuration = PlainOf<LifecycleConfiguration>;
@@ -29,6 +31,10 @@ export interface LifecycleRecord extends Credential {
   readonly revision: number;
   /** The `idFloorCounter` when the rules were set. It shows whether the cluster has been restored since. */
   readonly idFloor: number;
+  /** The S3 key or app password that set the rules. It is undefined for a session. */
+  readonly deviceId?: number | undefined;
+  /** Set if a rewind has paused the rules. Use `isPausedByUser`, which also covers disconnected keys. */
+  readonly isPaused?: boolean | undefined;
 }
 
 /** The rules of folders with `hasLifecycle`; key: entry id. Every read of an object in the folder needs the row. */
@@ -45,12 +51,40 @@ export const lifecycleTable = defineTable({
       revision: uint,
       idFloor: uint,
       accessEpoch: accessEpochField,
+      deviceId: later(optionalUint),
+      isPaused: later(optionalFlag),
     }),
   ),
 });
 
 /** The folders in `lifecycleTable`, in the order in which their rules were set; keys: revision, folder id. */
 export const lifecyclesSet: OrderedSet = { family: orderedFamily.lifecycles, group: 0 };
+
+/** The folders whose rules an S3 key or app password has set; keys by `idKey`. */
+export function lifecyclesOfDeviceSet(deviceId: number): OrderedSet {
+  return { family: orderedFamily.lifecyclesOfDevice, group: deviceId };
+}
+
+/** The revoked keys whose rules are paused; key: device id. One row pauses the rules of any number of folders. */
+export const pausedDeviceTable = defineTable({
+  name: "pausedDevice",
+  tag: 0xca,
+  keyParts: [idPart],
+  value: record<{ readonly userId: number }>({ userId: uint }),
+});
+
+/** Returns whether somebody has paused rules by disconnecting their key, or by undoing their deletions. */
+export function isPausedByUser(tables: TableReader, { isPaused, deviceId }: Partial<LifecycleRecord>): boolean {
+  return isPaused === true || (deviceId !== undefined && tables.get(pausedDeviceTable, [deviceId]) !== undefined);
+}
+
+/** Returns the event that pauses all rules of a key. The list is empty if it has none, or if they are already paused. */
+export function pausingRulesOf(tables: TableReader, { userId, deviceId }: Changer): readonly DomainEvent[] {
+  const hasRules = orderedCount(tables, lifecyclesOfDeviceSet(deviceId)) > 0;
+  return hasRules && !isPausedByUser(tables, { deviceId })
+    ? [{ kind: "deviceLifecyclesPaused", userId, deviceId }]
+    : [];
+}
 
 /** Encodes and decodes `LifecycleRecord.configuration`. */
 export const configurationCodec = remembered<Configuration>({
@@ -70,6 +104,7 @@ export function lifecycleBytes(tables: TableReader, folderId: number): number {
 /** Replaces or removes the rules of a folder. The clock stops when nothing needs it any more. */
 export function writeLifecycle(tables: Tables, folderId: number, row: LifecycleRecord | undefined): void {
   const before = tables.get(lifecycleTable, [folderId]);
+  if (before?.deviceId !== row?.deviceId) changeDevice(tables, folderId, before?.deviceId, row?.deviceId);
   if (before !== undefined) orderedRemove(tables, lifecyclesSet, oldestFirstKey(before.revision, folderId));
   if (row === undefined) {
     tables.delete(lifecycleTable, [folderId]);
@@ -78,4 +113,11 @@ export function writeLifecycle(tables: Tables, folderId: number, row: LifecycleR
     tables.set(lifecycleTable, [folderId], row);
     orderedInsert(tables, lifecyclesSet, oldestFirstKey(row.revision, folderId));
   }
+}
+
+function changeDevice(tables: Tables, folderId: number, fromId: number | undefined, toId: number | undefined): void {
+  if (toId !== undefined) orderedInsert(tables, lifecyclesOfDeviceSet(toId), idKey(folderId));
+  if (fromId === undefined) return;
+  orderedRemove(tables, lifecyclesOfDeviceSet(fromId), idKey(folderId));
+  if (orderedCount(tables, lifecyclesOfDeviceSet(fromId)) === 0) tables.delete(pausedDeviceTable, [fromId]);
 }

@@ -7,15 +7,15 @@ export const rewindHandlers: Handlers<typeof RewindService> = {
   previewRewind: { requires: "person", handle: (request, { query }) => query("previewRewind", request) },
   startRewind: {
     requires: "person",
-    async handle(request, { execute }) {
-      const { outcome } = await execute("startRewind", request);
+    async handle(request, { execute, caller }) {
+      const { outcome } = await execute("startRewind", { ...request, credentialSha256: caller.tokenSha256 });
       return { rewindId: must(outcome?.rewindId, "a started rewind has an id") };
     },
   },
   undoRewind: {
     requires: "person",
-    async handle(request, { execute }) {
-      const { outcome } = await execute("undoRewind", request);
+    async handle(request, { execute, caller }) {
+      const { outcome } = await execute("undoRewind", { ...request, credentialSha256: caller.tokenSha256 });
       return { rewindId: must(outcome?.rewindId, "a started rewind has an id") };
     },
   },

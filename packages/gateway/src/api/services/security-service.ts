@@ -46,7 +46,7 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   },
   endAppPassword: {
     requires: "person",
-    handle: ({ appPasswordId }, { gateway, caller, scope }) => gateway.appPasswords.end(caller, appPasswordId, scope),
+    handle: (request, { gateway, caller, scope }) => gateway.appPasswords.end(caller, request, scope),
   },
   listSuspended: {
     requires: "person",

@@ -76,7 +76,8 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
   const dismiss = (mutes: boolean) =>
     answer(async () => {
       await warningClient.dismissWarning({ requestId: randomHex(), warningId, mutes });
-      if (mutes) showToast(t("You won’t be warned about this device for 30 days."));
+      if (mutes && warning.changer?.isRewind !== true)
+        showToast(t("You won’t be warned about this device for 30 days."));
       document.querySelector<HTMLElement>("#view")?.focus();
     });
   return (
@@ -96,9 +97,7 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
             {canDisconnect ? t("Disconnect and rewind") : t("Review and rewind")}
           </Button>
           <Button onClick={dismiss(true)}>{isOwn ? t("That was me") : t("That was expected")}</Button>
-          {isOwn && warning.changer?.changer?.deviceId === 0n && (
-            <Link to="/security">{t("Review your sessions")}</Link>
-          )}
+          {isOwn && isFromSession(warning) && <Link to="/security">{t("Review your sessions")}</Link>}
           {sharedEntryId !== 0n && (
             <Link to="/open/$entryId" params={{ entryId: String(sharedEntryId) }} search={openShareDialog}>
               {t("Change their access")}
@@ -113,8 +112,12 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
   );
 }
 
-function isDisconnected({ isOwn, canDisconnect, changer }: Warning): boolean {
-  return isOwn && !canDisconnect && changer?.changer?.deviceId !== 0n;
+function isFromSession({ changer }: Warning): boolean {
+  return changer?.changer?.deviceId === 0n || changer?.isRewind === true;
+}
+
+function isDisconnected(warning: Warning): boolean {
+  return warning.isOwn && !warning.canDisconnect && !isFromSession(warning);
 }
 
 function adviceFor(warning: Warning): string {

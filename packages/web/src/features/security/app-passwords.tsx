@@ -9,6 +9,8 @@ import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
+import { Modal } from "../../ui/modal.tsx";
+import { formatShortList } from "../files/model/item-text.ts";
 import { NewAppPasswordDialog, type AppPasswordKind } from "./new-app-password-dialog.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
@@ -42,8 +44,7 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
   const { data, error } = useAppPasswords();
   const listed = data?.appPasswords.filter(({ accessKeyId }) => kind === (accessKeyId === "" ? "password" : "s3Key"));
   const [isOpen, setOpen] = useState(false);
-  const revoke = ({ appPasswordId, name }: AppPasswordInfo) =>
-    followChange(security.endAppPassword({ appPasswordId }), t("“{name}” was revoked", { name }));
+  const [withRules, setWithRules] = useState<AppPasswordInfo>();
   return (
     <SecuritySection
       title={words[kind].title}
@@ -65,7 +66,10 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
             tags={tagsOf(appPassword)}
             detail={[appPassword.accessKeyId, describeUse(appPassword)].filter(Boolean).join(" · ")}
             action={
-              <Button onClick={() => revoke(appPassword)} aria-label={t("Revoke {name}", { name: appPassword.name })}>
+              <Button
+                onClick={() => (appPassword.ruleFolderCount > 0 ? setWithRules(appPassword) : revoke(appPassword))}
+                aria-label={t("Revoke {name}", { name: appPassword.name })}
+              >
                 {t("Revoke")}
               </Button>
             }
@@ -73,7 +77,41 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
         ))}
       </ul>
       {isOpen && <NewAppPasswordDialog kind={kind} onClose={() => setOpen(false)} />}
+      {withRules !== undefined && <RevokeDialog info={withRules} onClose={() => setWithRules(undefined)} />}
     </SecuritySection>
+  );
+}
+
+function revoke({ appPasswordId, name }: AppPasswordInfo, pausesRules = false): void {
+  followChange(security.endAppPassword({ appPasswordId, pausesRules }), t("“{name}” was revoked", { name }));
+}
+
+/** Lists the folders whose lifecycle rules a key has set, and asks whether these rules should outlast the key. */
+function RevokeDialog({ info, onClose }: { readonly info: AppPasswordInfo; readonly onClose: () => void }): ReactNode {
+  const folders = formatShortList(info.ruleFolderPaths, info.ruleFolderCount);
+  const answer = (pausesRules: boolean) => () => {
+    onClose();
+    revoke(info, pausesRules);
+  };
+  return (
+    <Modal
+      isWide
+      title={t("Revoke {name}", { name: info.name })}
+      text={t(
+        "This key has set lifecycle rules that delete files in {folders}. Pause the rules if the key may have been stolen.",
+        { folders },
+      )}
+      onClose={onClose}
+      footer={
+        <>
+          <Button onClick={onClose}>{t("Cancel")}</Button>
+          <Button onClick={answer(false)}>{t("Revoke only")}</Button>
+          <Button look="primary" onClick={answer(true)}>
+            {t("Revoke and pause")}
+          </Button>
+        </>
+      }
+    />
   );
 }
 

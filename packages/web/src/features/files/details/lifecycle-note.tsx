@@ -35,7 +35,7 @@ export function LifecycleNote({ entry }: { readonly entry: DriveEntry }): ReactN
           key={position}
           lifecycle={lifecycle}
           isOwn={Number(lifecycle.folderId) === entry.id}
-          onRemoved={query.refetch}
+          onChanged={query.refetch}
         />
       ))}
     </section>
@@ -52,10 +52,10 @@ interface FolderRulesProps {
   readonly lifecycle: AppliedLifecycle;
   /** Whether the rules are set on the entry that the panel shows, rather than on a folder above it. */
   readonly isOwn: boolean;
-  readonly onRemoved: () => unknown;
+  readonly onChanged: () => unknown;
 }
 
-function FolderRules({ lifecycle, isOwn, onRemoved }: FolderRulesProps): ReactNode {
+function FolderRules({ lifecycle, isOwn, onChanged }: FolderRulesProps): ReactNode {
   const { folderName: name, descriptions, isPaused, isSuspended, heldUntilMs, mayChange } = lifecycle;
   const source = name === "" ? t("From a parent folder:") : t("From the folder {name}:", { name });
   return (
@@ -68,21 +68,28 @@ function FolderRules({ lifecycle, isOwn, onRemoved }: FolderRulesProps): ReactNo
         <p>{t("A restore has suspended these rules. An owner can confirm them on the Security page.")}</p>
       )}
       {isPaused && !isSuspended && (
-        <p>{t("These rules are paused, because the person who set them is no longer an active owner.")}</p>
+        <p>
+          {lifecycle.isPausedByUser
+            ? t("These rules are paused, because their key was disconnected or their deletions were undone.")
+            : t("These rules are paused, because the person who set them is no longer an active owner.")}
+        </p>
       )}
       {heldUntilMs !== undefined && (
         <p>{t("After a restore, nothing is deleted before {date}.", { date: formatDate(Number(heldUntilMs)) })}</p>
       )}
-      {mayChange && <Button onClick={() => askToRemove(lifecycle, onRemoved)}>{t("Remove rules…")}</Button>}
+      {mayChange && isOwn && isPaused && !isSuspended && (
+        <Button onClick={() => askToResume(lifecycle, onChanged)}>{t("Resume rules…")}</Button>
+      )}
+      {mayChange && <Button onClick={() => askToRemove(lifecycle, onChanged)}>{t("Remove rules…")}</Button>}
     </>
   );
 }
 
-function askToRemove({ folderId, folderName: name }: AppliedLifecycle, onRemoved: () => unknown): void {
+function askToRemove({ folderId, folderName: name }: AppliedLifecycle, onChanged: () => unknown): void {
   const remove = async () => {
     await lifecycleClient.setLifecycle({ requestId: randomHex(), entryId: folderId });
     showToast(t("{name} no longer has lifecycle rules", { name }));
-    onRemoved();
+    onChanged();
   };
   openDialog({
     kind: "confirm",
@@ -92,5 +99,16 @@ function askToRemove({ folderId, folderName: name }: AppliedLifecycle, onRemoved
     ),
     verb: t("Remove rules"),
     onConfirm: () => void remove().catch(showFailure),
+  });
+}
+
+function askToResume({ folderId, folderName: name, rules }: AppliedLifecycle, onChanged: () => unknown): void {
+  const request = { requestId: randomHex(), entryId: folderId, configuration: { rules } };
+  openDialog({
+    kind: "confirm",
+    title: t("Resume the lifecycle rules of {name}?", { name }),
+    text: t("Files that have expired will be deleted immediately, including files that you have restored."),
+    verb: t("Resume rules"),
+    onConfirm: () => void lifecycleClient.setLifecycle(request).then(onChanged, showFailure),
   });
 }

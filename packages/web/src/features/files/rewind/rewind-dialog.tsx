@@ -18,7 +18,7 @@ import {
 import { rewinds } from "../history/rewind-client.ts";
 import { useChanges } from "../history/use-changes.ts";
 import { useEntry } from "../preview/use-entry.ts";
-import { AccessChanges, Caution, ChangeList, CountTiles, InexactNote } from "./rewind-effect.tsx";
+import { AccessChanges, Caution, ChangeList, CountTiles, InexactNote, PausedRulesNote } from "./rewind-effect.tsx";
 import { RewindProgress } from "./rewind-progress.tsx";
 import { changedCountOf } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
@@ -223,6 +223,7 @@ function Preview({ preview }: { readonly preview: PreviewRewindResponse | undefi
         </Caution>
       )}
       <InexactNote count={counts?.inexact ?? 0} />
+      <PausedRulesNote preview={preview} />
       <AccessChanges changes={accessChanges} />
       <CountTiles counts={counts} isPartial={isPartial} />
       {changes.length > 0 && (

@@ -1,5 +1,6 @@
 /** The parts that show what a rewind changes, in its preview and in its result. */
 import { RewindAction, type AccessChange, type RewindChange, type RewindCounts } from "@holdfast/proto/rewind/v1/model";
+import type { PreviewRewindResponse } from "@holdfast/proto/rewind/v1/rewind";
 import { ArchiveRestore, FileClock, FolderInput, Trash2, TriangleAlert, Users } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount, formatFolderPath } from "../../../lib/format.ts";
@@ -57,6 +58,15 @@ export function InexactNote({ count }: { readonly count: number }): ReactNode {
         { count },
       )}
     </Caution>
+  );
+}
+
+/** Says that a rewind pauses lifecycle rules, if it does. */
+export function PausedRulesNote({ preview }: { readonly preview: PreviewRewindResponse | undefined }): ReactNode {
+  return (
+    preview?.pausesRules === true && (
+      <Caution>{t("The lifecycle rules that deleted these files will be paused.")}</Caution>
+    )
   );
 }
 

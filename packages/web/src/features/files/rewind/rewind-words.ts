@@ -39,6 +39,7 @@ export function stopText({ state }: Rewind): string | undefined {
     return t("The changes that were already made have been kept. You can undo them.");
   if (state === RewindState.FOLDER_GONE)
     return t("The folder was deleted or transferred, or you no longer have access to it.");
+  if (state === RewindState.SIGNED_OUT) return t("The device that started the rewind was signed out.");
   return state === RewindState.EXPIRED ? t("The history no longer goes back to the selected time.") : undefined;
 }
 

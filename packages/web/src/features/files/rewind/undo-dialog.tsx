@@ -6,7 +6,7 @@ import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog } from "../../../ui/overlay-store.ts";
 import { rewinds } from "../history/rewind-client.ts";
-import { AccessChanges, ChangeList, CountTiles, InexactNote } from "./rewind-effect.tsx";
+import { AccessChanges, ChangeList, CountTiles, InexactNote, PausedRulesNote } from "./rewind-effect.tsx";
 import { changedCountOf } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
 import { useStart } from "./use-rewinds.ts";
@@ -59,6 +59,7 @@ export function UndoDialog({ line, onStarted }: UndoDialogProps): ReactNode {
         </p>
         {preview.isSuccess && hasWork && <CountTiles counts={counts} isPartial={isPartial} />}
         <InexactNote count={counts?.inexact ?? 0} />
+        <PausedRulesNote preview={preview.data} />
         <AccessChanges changes={accessChanges} />
         {changes.length > 0 && <ChangeList changes={changes} label={t("List of changes")} />}
         {problem !== "" && (

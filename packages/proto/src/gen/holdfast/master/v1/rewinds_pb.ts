@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/rewinds.proto.
  */
 export const file_holdfast_master_v1_rewinds: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvcmV3aW5kcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIj0KC1N0YXJ0UmV3aW5kEi4KBXRlcm1zGAEgASgLMh8uaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZFRlcm1zIh8KClVuZG9SZXdpbmQSEQoJcmV3aW5kX2lkGAEgASgEIiEKDENhbmNlbFJld2luZBIRCglyZXdpbmRfaWQYASABKAQikAEKFFByZXZpZXdSZXdpbmRSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEi4KBXRlcm1zGAIgASgLMh8uaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZFRlcm1zEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiygEKFVByZXZpZXdSZXdpbmRSZXNwb25zZRIwCgZjb3VudHMYASABKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kQ291bnRzEjEKB2NoYW5nZXMYAiADKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kQ2hhbmdlEjgKDmFjY2Vzc19jaGFuZ2VzGAMgAygLMiAuaG9sZGZhc3QucmV3aW5kLnYxLkFjY2Vzc0NoYW5nZRISCgppc19wYXJ0aWFsGAQgASgIIocBChBHZXRSZXdpbmRSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhEKCXJld2luZF9pZBgCIAEoBBIWCg5za2lwcGVkX29mZnNldBgDIAEoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIo8BChFHZXRSZXdpbmRSZXNwb25zZRIqCgZyZXdpbmQYASABKAsyGi5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kEjEKB3NraXBwZWQYAiADKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kQ2hhbmdlEhsKE25leHRfc2tpcHBlZF9vZmZzZXQYAyABKA0iXgoSTGlzdFJld2luZHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiQgoTTGlzdFJld2luZHNSZXNwb25zZRIrCgdyZXdpbmRzGAEgAygLMhouaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZGIGcHJvdG8z", [file_holdfast_master_v1_principal, file_holdfast_rewind_v1_model]);
+  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvcmV3aW5kcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxInQKC1N0YXJ0UmV3aW5kEi4KBXRlcm1zGAEgASgLMh8uaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZFRlcm1zEh8KEWNyZWRlbnRpYWxfc2hhMjU2GIAUIAEoDEgAiAEBQhQKEl9jcmVkZW50aWFsX3NoYTI1NiJWCgpVbmRvUmV3aW5kEhEKCXJld2luZF9pZBgBIAEoBBIfChFjcmVkZW50aWFsX3NoYTI1NhiAFCABKAxIAIgBAUIUChJfY3JlZGVudGlhbF9zaGEyNTYiIQoMQ2FuY2VsUmV3aW5kEhEKCXJld2luZF9pZBgBIAEoBCKQAQoUUHJldmlld1Jld2luZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSLgoFdGVybXMYAiABKAsyHy5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kVGVybXMSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCLhAQoVUHJldmlld1Jld2luZFJlc3BvbnNlEjAKBmNvdW50cxgBIAEoCzIgLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRDb3VudHMSMQoHY2hhbmdlcxgCIAMoCzIgLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRDaGFuZ2USOAoOYWNjZXNzX2NoYW5nZXMYAyADKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuQWNjZXNzQ2hhbmdlEhIKCmlzX3BhcnRpYWwYBCABKAgSFQoMcGF1c2VzX3J1bGVzGIAUIAEoCCKHAQoQR2V0UmV3aW5kUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIRCglyZXdpbmRfaWQYAiABKAQSFgoOc2tpcHBlZF9vZmZzZXQYAyABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCKPAQoRR2V0UmV3aW5kUmVzcG9uc2USKgoGcmV3aW5kGAEgASgLMhouaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZBIxCgdza2lwcGVkGAIgAygLMiAuaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZENoYW5nZRIbChNuZXh0X3NraXBwZWRfb2Zmc2V0GAMgASgNIl4KEkxpc3RSZXdpbmRzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkIKE0xpc3RSZXdpbmRzUmVzcG9uc2USKwoHcmV3aW5kcxgBIAMoCzIaLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRiBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_rewind_v1_model]);
 
 /**
  * Starts a rewind (ADR 109). See holdfast.rewind.v1.RewindService for this message and the others in this file.
@@ -26,6 +26,13 @@ export type StartRewind = Message<"holdfast.master.v1.StartRewind"> & {
    * @generated from field: holdfast.rewind.v1.RewindTerms terms = 1;
    */
   terms?: RewindTerms | undefined;
+
+  /**
+   * The hash of the caller's session or app password. Work in the background stops when that credential ends.
+   *
+   * @generated from field: optional bytes credential_sha256 = 2560;
+   */
+  credentialSha256?: Uint8Array | undefined;
 };
 
 /**
@@ -43,6 +50,13 @@ export type UndoRewind = Message<"holdfast.master.v1.UndoRewind"> & {
    * @generated from field: uint64 rewind_id = 1;
    */
   rewindId: bigint;
+
+  /**
+   * The hash of the caller's session or app password. Work in the background stops when that credential ends.
+   *
+   * @generated from field: optional bytes credential_sha256 = 2560;
+   */
+  credentialSha256?: Uint8Array | undefined;
 };
 
 /**
@@ -123,6 +137,11 @@ export type PreviewRewindResponse = Message<"holdfast.master.v1.PreviewRewindRes
    * @generated from field: bool is_partial = 4;
    */
   isPartial: boolean;
+
+  /**
+   * @generated from field: bool pauses_rules = 2560;
+   */
+  pausesRules: boolean;
 };
 
 /**
