@@ -64,8 +64,8 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     await page.getByRole("button", { name: "Cancel" }).click();
 
     for (const [oldName, name, warning, status] of [
-      ["pages", "drafts", "The public S3 URLs of the renamed files will stop working", 403],
-      ["drafts", "pages", "The new name makes files public.", 200],
+      ["pages", "drafts", "The public S3 URLs of “pages” will stop working", 403],
+      ["drafts", "pages", "This makes “drafts” public through S3.", 200],
     ] as const) {
       await rowOf(page, oldName).click();
       await page.keyboard.press("F2");
@@ -73,9 +73,12 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
       await page.keyboard.press("Enter");
       await page.getByText(warning).waitFor();
       expect(await shown.find(`/website/${name}`)).toBeUndefined();
-      await page.getByRole("dialog").getByRole("button", { name: "Rename" }).click();
+      await page
+        .getByRole("dialog")
+        .getByRole("button", { name: status === 200 ? "Make public" : "Continue" })
+        .click();
       await page.getByText(`Renamed to ${name}`).waitFor();
-      expect(await statusOf(`${name}/index.html`)).toBe(status);
+      await expect.poll(() => statusOf(`${name}/index.html`)).toBe(status);
     }
 
     for (const [name, key] of [

@@ -61,11 +61,10 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     await rowOf(page, "plan.txt")
       .getByRole("link")
       .dragTo(page.getByRole("treeitem", { name: "My files" }));
-    const question = page.getByRole("dialog", { name: "Move “plan.txt” to My files?" });
-    await question.getByText(`The originals go to ${seedAccount.email}’s trash`).waitFor();
-    await question.getByText(`This move removes access for ${seedAccount.email}.`).waitFor();
-    await question.getByRole("button", { name: "Move" }).click();
-    await rowOf(page, "plan.txt").waitFor({ state: "detached" });
+    const question = page.getByRole("dialog", { name: "Ask a manager to move this?" });
+    await question.getByText("Moving “plan.txt” to another owner would lose older versions").waitFor();
+    await question.getByRole("button", { name: "Send request" }).click();
+    await page.getByText("Your request has been sent").waitFor();
     await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
 
     await choose("menuitemradio", "Can manage");

@@ -78,8 +78,14 @@ const preconditionReasons = [
   "WorkerUnavailable",
 ] as const;
 
-/** The reasons that the web app receives, so that it never has to inspect the wording of a translated message. */
+/** The reasons that the web app and the CLI receive, so that they never have to inspect the wording of a message. */
 const webReasons = [
+  /** The request would change who has access, and needs the user's confirmation. */
+  "AccessChange",
+  /** The request would make files public, and needs the user's confirmation. */
+  "Publishing",
+  /** Only the owner or a manager can make this move without losing the item's history. */
+  "NeedsManager",
   /** A public link was suspended after the cluster was restored. */
   "LinkSuspended",
   /** Object Lock protects a version that the request would delete or change. */

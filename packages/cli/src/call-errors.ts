@@ -3,6 +3,7 @@ import {
   errorCodeOf,
   errorKindOfStatusCode,
   errorKinds,
+  errorReasonOf,
   errorMessageOf,
   HoldfastError,
   isSystemError,
@@ -29,7 +30,11 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   if (detail !== undefined) {
     // The protocol's enum lists the kinds in the same order, after its unspecified value 0.
     const kind = errorKinds[detail.kind - 1] ?? "internal";
-    return new HoldfastError(kind, detail.message, { requestId: detail.requestId, cause: thrown });
+    return new HoldfastError(kind, detail.message, {
+      reason: errorReasonOf(detail.reason),
+      requestId: detail.requestId,
+      cause: thrown,
+    });
   }
   const cause = error.cause;
   const code = errorCodeOf(cause) ?? "";

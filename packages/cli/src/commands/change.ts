@@ -1,15 +1,23 @@
-import { HoldfastError, must, isVirtualFolder, sharedWithMeName, teamFoldersName } from "@holdfast/base";
-import { toHoldfastError } from "../call-errors.ts";
+import {
+  HoldfastError,
+  isHoldfastError,
+  isVirtualFolder,
+  must,
+  sharedWithMeName,
+  teamFoldersName,
+} from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
-import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
+import { UsageError } from "../exit-code.ts";
 import { entryAt, findEntry, folderAt, isFolder, remoteFolderPath, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { askYesOrNo } from "../terminal.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
-import { remoteText, yesOption } from "../values.ts";
+import { sendChange } from "../transfer/retry.ts";
+import { remoteText } from "../values.ts";
+import { consentOption, sendConfirmed, type ConfirmingContext } from "./consent.ts";
 import { awaitCopy } from "./copy.ts";
 import { placementArguments, placements, type Placement } from "./placements.ts";
-import { withOwnCommands } from "../output.ts";
+import { printable, withOwnCommands } from "../output.ts";
 
 /** Creates a folder and returns its id. With `withParents`, any missing parent folders are created too. */
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
@@ -89,16 +97,22 @@ export const rm = defineCommand({
   },
 });
 
-/** Returns whether a move would let anyone download files through S3, or false if the server refuses to say. */
-async function makesPublic({ shares }: Session, move: Placement["request"]): Promise<boolean> {
-  const { entryId, targetParentId, targetName } = move;
+/** Moves an item, and returns it. Returns undefined if its owner or its managers were asked to move it instead. */
+async function moveOrAsk(
+  { drive }: Session,
+  { request }: Placement,
+  context: ConfirmingContext & { readonly askManager: boolean },
+): Promise<Entry | undefined> {
+  const { terminal, askManager, yes } = context;
   try {
-    const { effect } = await withRetries(() => shares.previewMove({ entryIds: [entryId], targetParentId, targetName }));
-    return effect?.isBecomingPublic === true;
+    return must((await sendConfirmed(drive.moveEntry, request, context)).entry, "the answer names what was moved");
   } catch (error) {
-    // A restricted app password may not ask. The move itself explains the other refusals.
-    if (["denied", "notFound", "invalidArgument", "precondition"].includes(toHoldfastError(error).kind)) return false;
-    throw error;
+    if (!isHoldfastError(error) || error.reason !== "NeedsManager") throw error;
+    const question = `${printable(error.message)}\nAsk them to move it?`;
+    if (!askManager && (yes || !terminal.isInteractive || !(await askYesOrNo(terminal, question))))
+      throw new HoldfastError("denied", `${error.message} To send them a request, add --ask-manager.`);
+    const { entry } = await sendConfirmed(drive.moveEntry, { ...request, asksManager: true }, context);
+    return entry?.parentId === request.targetParentId ? entry : undefined;
   }
 }
 
@@ -106,20 +120,25 @@ export const mv = defineCommand({
   name: "mv",
   summary: "rename or move files and folders",
   details:
-    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. If you move someone else's item to another owner, it is copied, and the original is moved to its owner's trash. If a move or a rename makes files public through S3, the command asks for confirmation on a terminal, and otherwise prints a warning.",
+    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. You can move someone else's item to another owner only if it has no older versions, comments, shares or links. The command says who gains or loses access, and asks for confirmation on a terminal. A script needs --yes to make files public.",
   arguments: placementArguments,
-  options: { yes: yesOption },
+  options: {
+    askManager: { help: "if only the owner or a manager can move an item, ask them to do so" },
+    yes: consentOption,
+  },
   examples: ["holdfast mv /draft.txt /letter.txt", "holdfast mv /a.jpg /b.jpg /Photos"],
-  async run(given, { output, signal, terminal }) {
+  async run(given, context) {
+    const { output, signal } = context;
     const session = await openSession();
-    for await (const { source, target, entry, request } of placements(session, given)) {
-      if (await makesPublic(session, request)) {
-        output.note(`Moving ${source} makes files public. Anyone will be able to download them through S3.`);
-        if (terminal.isInteractive && !given.yes && !(await askYesOrNo(terminal, `Move it to ${target}?`)))
-          throw new ExitSignal(exitCodes.other, `${source} was not moved.`);
+    for await (const placement of placements(session, given)) {
+      const { source, target, entry } = placement;
+      const moved = await moveOrAsk(session, placement, { ...context, ...given });
+      if (moved === undefined) {
+        output.record({ source, target, isRequested: true });
+        output.line(`${source} has not been moved yet. Its owner or its managers were asked to move it.`);
+        continue;
       }
-      const moved = await withRetries(() => session.drive.moveEntry(request));
-      const { entryId } = must(moved.entry, "the answer names what was moved");
+      const { entryId } = moved;
       const isCopy = entryId !== entry.entryId;
       if (isCopy && isFolder(entry)) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, ...(isCopy ? { isCopy, entryId: String(entryId) } : {}) });

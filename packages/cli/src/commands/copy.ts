@@ -9,6 +9,7 @@ import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { requireNoProblems } from "../transfer/transfer-report.ts";
 import { withUnreadableLabel } from "../transfer/unreadable.ts";
+import { consentOption, sendConfirmed } from "./consent.ts";
 import { placementArguments, placements } from "./placements.ts";
 
 const pollMs = 200;
@@ -38,9 +39,10 @@ export const cp = defineCommand({
   summary: "copy files and folders on the server",
   details: "If the target file already exists, it gets a new version.",
   arguments: placementArguments,
-  options: { recursive: { short: "r", help: "copy folders and their contents" } },
+  options: { recursive: { short: "r", help: "copy folders and their contents" }, yes: consentOption },
   examples: ["holdfast cp /letter.txt /letter-2.txt", "holdfast cp -r /Templates /Work"],
-  async run(given, { output, signal }) {
+  async run(given, context) {
+    const { output, signal } = context;
     const session = await openSession();
     let lostCount = 0;
     for await (const { source, target, entry, request } of placements(session, given)) {
@@ -54,10 +56,8 @@ export const cp = defineCommand({
         lostCount++;
         continue;
       }
-      const copy = await withRetries(
-        () => session.drive.copyEntry({ ...request, conflict: ConflictPolicy.REPLACE }),
-        signal,
-      );
+      const fields = { ...request, conflict: ConflictPolicy.REPLACE };
+      const copy = await sendConfirmed(session.drive.copyEntry, fields, { ...context, yes: given.yes });
       const { entryId } = must(copy.entry, "the answer names the copy");
       if (copy.isCopying) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, entryId: String(entryId) });

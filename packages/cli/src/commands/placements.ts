@@ -12,7 +12,6 @@ import {
   splitPath,
 } from "../remote-path.ts";
 import type { Session } from "../session.ts";
-import { newRequestId } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
 
 /** A source item of `mv` or `cp`, together with its target path and the request that moves or copies the item. */
@@ -20,7 +19,7 @@ export interface Placement {
   readonly source: string;
   readonly target: string;
   readonly entry: Entry;
-  readonly request: Pick<MoveEntryRequest, "requestId" | "entryId" | "targetParentId" | "targetName">;
+  readonly request: Pick<MoveEntryRequest, "entryId" | "targetParentId" | "targetName">;
 }
 
 /** The arguments of `mv` and `cp`. */
@@ -46,7 +45,7 @@ export async function* placements(
     const entry = await entryAt(session, source);
     const place = isInto ? { folder: targetPath, name: splitPath(source).name } : splitPath(targetPath);
     const targetParentId = isInto ? existing.entryId : (await folderAt(session, place.folder)).entryId;
-    const request = { requestId: newRequestId(), entryId: entry.entryId, targetParentId, targetName: place.name };
+    const request = { entryId: entry.entryId, targetParentId, targetName: place.name };
     yield { source, target: joinPath(place.folder, place.name), entry, request };
   }
 }

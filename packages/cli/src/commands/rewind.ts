@@ -1,19 +1,21 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError, sumOf } from "@holdfast/base";
 import { RewindState, type Rewind, type RewindTermsSchema } from "@holdfast/proto/rewind/v1/model";
+import type { PreviewRewindResponse } from "@holdfast/proto/rewind/v1/rewind";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatExactTime, isoTime, printable, withOwnCommands } from "../output.ts";
 import { folderAt, remoteFolderPath } from "../remote-path.ts";
 import { changerDocument, changerId, deviceOf, findChanger, personOf } from "../rewind/changers.ts";
 import { awaitRewind, reportRewind } from "../rewind/follow.ts";
-import { changedCount, countsText, previewDocument, previewLines } from "../rewind/report.ts";
+import { changedCount, countsText, previewDocument, previewLines, sideEffectLines } from "../rewind/report.ts";
 import { rewindDocument, stateNames } from "../rewind/report.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { pastTime, timeHelp } from "../time-value.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, wholeNumber, yesOption } from "../values.ts";
+import { confirmAccessChange, consentOption, type ConfirmingContext } from "./consent.ts";
 
 /** The number of changes that are listed before the user is asked for confirmation. */
 const confirmedChangesMax = 20;
@@ -33,7 +35,7 @@ export const rewind = defineCommand({
     },
     keepNew: { help: "keep the files and folders that were added since that time" },
     dryRun: { help: "show what would change, without changing anything" },
-    yes: yesOption,
+    yes: consentOption,
   },
   examples: ["holdfast rewind /Projects --to 2h --dry-run", 'holdfast rewind / --to "yesterday 18:00" --by Laptop'],
   async run({ path, to, by, keepNew, dryRun, yes }, context) {
@@ -58,20 +60,32 @@ export async function runRewind(session: Session, request: RewindRequest, contex
   const { path, terms, dryRun, yes } = request;
   const { output, terminal, signal } = context;
   const to = Number(terms.fromMs);
-  if (dryRun || (terminal.isInteractive && !yes)) {
-    const preview = await withRetries(() => session.rewinds.previewRewind({ terms }, { signal }), signal);
-    if (dryRun) {
-      for (const line of [...previewLines(preview), "Nothing was changed."]) output.line(line);
-      return output.document({ path, to: isoTime(to), ...previewDocument(preview) });
-    }
-    const question = `Rewind ${path} to ${formatExactTime(to)}?`;
-    await confirm(terminal, [...previewLines(preview, confirmedChangesMax), question].join("\n"));
+  const preview = await withRetries(() => session.rewinds.previewRewind({ terms }, { signal }), signal);
+  if (dryRun) {
+    for (const line of [...previewLines(preview), "Nothing was changed."]) output.line(line);
+    return output.document({ path, to: isoTime(to), ...previewDocument(preview) });
   }
-  const { rewindId } = await sendChange(session.rewinds.startRewind, { terms }, signal);
+  const question = `Rewind ${path} to ${formatExactTime(to)}${publishes(preview) ? ", and make files public" : ""}?`;
+  if (terminal.isInteractive && !yes)
+    await confirm(terminal, [...previewLines(preview, confirmedChangesMax), question].join("\n"));
+  else await confirmSideEffects(preview, { ...context, yes });
+  const mayPublish = yes || publishes(preview);
+  const { rewindId } = await sendChange(session.rewinds.startRewind, { terms, mayPublish }, signal);
   const result = await awaitRewind(session, rewindId, context);
   reportRewind(result, context, { headline: `Rewound ${path} to ${formatExactTime(to)}` });
   if (changedCount(result.rewind.counts) > 0)
     output.line(withOwnCommands(`To undo this rewind, run: holdfast rewind undo ${rewindId}`));
+}
+
+function publishes({ accessChanges }: PreviewRewindResponse): boolean {
+  return accessChanges.some(({ name, isGained }) => name === "" && isGained);
+}
+
+/** Applies `confirmAccessChange` to a preview, and returns whether the rewind may make files public. */
+export async function confirmSideEffects(preview: PreviewRewindResponse, context: ConfirmingContext): Promise<boolean> {
+  const lines = sideEffectLines(preview);
+  if (lines.length > 0) await confirmAccessChange(lines.join("\n"), publishes(preview), context);
+  return context.yes || publishes(preview);
 }
 
 export const rewindLs = defineCommand({
@@ -100,11 +114,15 @@ export const rewindUndo = defineCommand({
   summary: "undo a rewind",
   details: "Changes that were made after the rewind are kept. The command waits until it is done.",
   arguments: { id: { value: rewindIdValue, isOptional: true, help: "the rewind (default: your last one)" } },
-  options: { yes: { ...yesOption, help: "has no effect, because the command never asks for confirmation" } },
+  options: { yes: consentOption },
   examples: ["holdfast rewind undo", "holdfast rewind undo 12"],
-  async run({ id = 0 }, context) {
+  async run({ id = 0, yes }, context) {
+    const { signal } = context;
     const session = await openSession();
-    const { rewindId } = await sendChange(session.rewinds.undoRewind, { rewindId: BigInt(id) }, context.signal);
+    const undoRewindId = BigInt(id);
+    const preview = await withRetries(() => session.rewinds.previewRewind({ undoRewindId }, { signal }), signal);
+    const mayPublish = await confirmSideEffects(preview, { ...context, yes });
+    const { rewindId } = await sendChange(session.rewinds.undoRewind, { rewindId: undoRewindId, mayPublish }, signal);
     const result = await awaitRewind(session, rewindId, context);
     reportRewind(result, context, { headline: `Undid rewind ${result.rewind.undoesRewindId}` });
   },

@@ -6,6 +6,7 @@ import { confirm } from "../terminal.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, yesOption } from "../values.ts";
+import { consentOption, sendConfirmed } from "./consent.ts";
 import { profileDocument, profileLabel } from "./sharing/share-words.ts";
 import { findTrashed, listTrashed, openTrash, type Trashed } from "./trash-lookup.ts";
 
@@ -73,15 +74,17 @@ export const trashRestore = defineCommand({
     "If a parent folder is also in the trash, it is recreated. If it was deleted permanently, the item is restored to /. If the name is already in use, a number is added. A restored folder is merged with a folder that was recreated in its place.",
   arguments: { item: { value: anyText("ITEM", "trashed"), isRepeated: true, help: entryHelp } },
   examples: ["holdfast trash restore draft.txt", "holdfast trash restore Trips/2026/ferry.jpg"],
-  options: { team: teamOption },
-  async run({ item: named, team }, { output }) {
+  options: { team: teamOption, yes: consentOption },
+  async run({ item: named, team, yes }, context) {
+    const { output } = context;
     const session = await openTrash(team);
     // Restore the latest deletion first. Restoring an entry before its folder would create that folder a second time.
     const ordered = (await findTrashed(session, named)).toSorted((one, other) =>
       Number(other.entry.trashedAtMs - one.entry.trashedAtMs),
     );
     for (const { entry, path } of ordered) {
-      const name = (await sendChange(session.drive.restoreEntry, { entryId: entry.entryId })).entry?.name ?? entry.name;
+      const restored = await sendConfirmed(session.drive.restoreEntry, { entryId: entry.entryId }, { ...context, yes });
+      const name = restored.entry?.name ?? entry.name;
       const { ancestors } = await withRetries(() => session.drive.getEntry({ entryId: entry.entryId }));
       const target = [...ancestors.map((folder) => folder.name), name].join("/");
       output.record({ entryId: String(entry.entryId), name, path: target });

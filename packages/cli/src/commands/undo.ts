@@ -7,7 +7,9 @@ import { awaitRewind, reportRewind } from "../rewind/follow.ts";
 import { changedCount, changeDocument, changeLine, previewDocument, previewLines } from "../rewind/report.ts";
 import { edgeClient, openSession } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
-import { wholeNumber, yesOption } from "../values.ts";
+import { wholeNumber } from "../values.ts";
+import { consentOption } from "./consent.ts";
+import { confirmSideEffects } from "./rewind.ts";
 
 /** The number of undone changes that are listed. */
 const listedChangesMax = 20;
@@ -48,10 +50,10 @@ export const undo = defineCommand({
   options: {
     dryRun: { help: "show what would change, without changing anything" },
     skip: { value: wholeNumber(100), help: "leave this many actions as they are, and undo the one before them" },
-    yes: { ...yesOption, help: "has no effect, because the command never asks for confirmation" },
+    yes: consentOption,
   },
   examples: ["holdfast undo", "holdfast undo --skip 1 --dry-run"],
-  async run({ dryRun, skip = 0 }, context) {
+  async run({ dryRun, skip = 0, yes }, context) {
     const { output, signal } = context;
     const session = await openSession();
     const activity = edgeClient(ActivityService, session.profile);
@@ -68,22 +70,24 @@ export const undo = defineCommand({
     if (action.obstacle !== UndoObstacle.UNSPECIFIED)
       throw refusal(obstacleWords[action.obstacle] ?? "the server does not allow it");
     const { undoTerms: terms, undoRewindId } = action;
-    const preview = terms && (await withRetries(() => session.rewinds.previewRewind({ terms }, { signal }), signal));
-    if (preview?.isPartial === false && changedCount(preview.counts) === 0)
+    const previewed = terms === undefined ? { undoRewindId } : { terms };
+    const preview = await withRetries(() => session.rewinds.previewRewind(previewed, { signal }), signal);
+    if (terms !== undefined && !preview.isPartial && changedCount(preview.counts) === 0)
       throw preview.changes.length > 0
         ? refusal("none of its items can be put back", preview.changes.slice(0, listedChangesMax).map(changeLine))
         : refusal("its items have since been changed, put back or deleted permanently");
     if (dryRun) {
-      const lines = preview === undefined ? [] : previewLines(preview);
+      const lines = previewLines(preview);
       for (const line of [`This would undo your ${name}.`, ...lines, "Nothing was changed."]) output.line(line);
-      return output.document({ ...fields, isDryRun: true, ...(preview && previewDocument(preview)) });
+      return output.document({ ...fields, isDryRun: true, ...previewDocument(preview) });
     }
+    const mayPublish = await confirmSideEffects(preview, { ...context, yes });
     const { rewindId } = await (terms === undefined
-      ? sendChange(session.rewinds.undoRewind, { rewindId: undoRewindId }, signal)
-      : sendChange(session.rewinds.startRewind, { terms }, signal));
+      ? sendChange(session.rewinds.undoRewind, { rewindId: undoRewindId, mayPublish }, signal)
+      : sendChange(session.rewinds.startRewind, { terms, mayPublish }, signal));
     const result = await awaitRewind(session, rewindId, context);
     const skippedIds = new Set(result.skipped.map(({ entryId }) => entryId));
-    const changes = preview?.changes.filter(({ entryId }) => !skippedIds.has(entryId)) ?? [];
+    const changes = preview.changes.filter(({ entryId }) => !skippedIds.has(entryId));
     for (const change of changes.slice(0, listedChangesMax)) output.line(changeLine(change));
     if (changes.length > listedChangesMax)
       output.line(`... and ${changedCount(result.rewind.counts) - listedChangesMax} more`);

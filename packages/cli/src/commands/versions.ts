@@ -13,6 +13,7 @@ import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { TransferReport } from "../transfer/transfer-report.ts";
 import { unreadableField, unreadableLabel } from "../transfer/unreadable.ts";
 import { anyText, localEntry } from "../values.ts";
+import { consentOption, sendConfirmed } from "./consent.ts";
 
 const fileArgument = { path: { value: remoteEntry, help: "a file" } } as const;
 const versionArguments = {
@@ -118,10 +119,12 @@ export const versionsRestore = defineCommand({
   name: "versions restore",
   summary: "restore an older version as the current version",
   arguments: versionArguments,
+  options: { yes: consentOption },
   examples: ["holdfast versions restore /notes.txt 12"],
-  async run(given, { output }) {
+  async run({ yes, ...given }, context) {
+    const { output } = context;
     const { session, remote, id, request } = await namedVersion(given);
-    const { entry } = await withRetries(() => session.drive.restoreVersion(request));
+    const { entry } = await sendConfirmed(session.drive.restoreVersion, request, { ...context, yes });
     output.document({ path: remote, versionId: String(entry?.versionId) });
     output.line(`Restored version ${id} of ${remote}.`);
   },

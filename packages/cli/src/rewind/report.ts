@@ -1,4 +1,5 @@
 /** Describes what a rewind changes, for people and for `--json`. */
+import { counted } from "@holdfast/base";
 import { RewindAction, RewindState, SkipReason } from "@holdfast/proto/rewind/v1/model";
 import type { Rewind, RewindChange, RewindCounts } from "@holdfast/proto/rewind/v1/model";
 import type { PreviewRewindResponse } from "@holdfast/proto/rewind/v1/rewind";
@@ -33,6 +34,7 @@ const skipReasons: Readonly<Partial<Record<SkipReason, readonly [string, string]
   [SkipReason.CONTAINS_FOLDER]: ["containsFolder", "it now contains this folder; rewind the folder above instead"],
   [SkipReason.CHANGED_LATER]: ["changedLater", "it was changed later, and that change is kept"],
   [SkipReason.DENIED]: ["denied", "you are not allowed to change it"],
+  [SkipReason.PUBLISHING]: ["publishing", "it would become public; add --yes to confirm that"],
   [SkipReason.LIMIT]: ["limit", "putting it back would exceed a limit"],
 };
 
@@ -74,7 +76,7 @@ export function changeLine({ action, path, targetPath, isFolder, isInexact, skip
 
 /** Returns the lines that show a preview. At most `changesMax` changes are listed. */
 export function previewLines(preview: PreviewRewindResponse, changesMax = Infinity): readonly string[] {
-  const { counts, changes, accessChanges, isPartial } = preview;
+  const { counts, changes, isPartial } = preview;
   const listed = changes.slice(0, changesMax);
   const unlistedCount = changedCount(counts) + (counts?.skipped ?? 0) - listed.length;
   return [
@@ -82,12 +84,18 @@ export function previewLines(preview: PreviewRewindResponse, changesMax = Infini
     ...(unlistedCount > 0 ? [`... and ${unlistedCount} more`] : []),
     `Preview: ${isPartial ? "at least " : ""}${countsText(counts)}.`,
     ...inexactWarning(counts),
-    ...(preview.pausesRules ? ["The lifecycle rules that deleted these files will be paused."] : []),
-    ...accessChanges.map(({ name, isGained, entryCount }) => {
-      const items = entryCount === 1 ? "1 item" : `${entryCount} items`;
-      return `${printable(name) || "A public link"} ${isGained ? "gains" : "loses"} access to ${items}.`;
-    }),
+    ...sideEffectLines(preview),
   ];
+}
+
+/** Returns the lines that say who gains or loses access to which items, and whether lifecycle rules are paused. */
+export function sideEffectLines({ accessChanges, pausesRules }: PreviewRewindResponse): readonly string[] {
+  const lines = accessChanges.flatMap(({ name, isGained, entryCount, paths }) => [
+    `${printable(name) || "The public"} ${isGained ? "gains" : "loses"} access to ${counted(entryCount, "item")}:`,
+    ...paths.map((path) => `  ${printable(path)}`),
+    ...(entryCount > paths.length ? [`  ... and ${entryCount - paths.length} more`] : []),
+  ]);
+  return pausesRules ? [...lines, "The lifecycle rules that deleted these files will be paused."] : lines;
 }
 
 /** Returns the `--json` form of a preview. */
@@ -104,7 +112,12 @@ export function previewDocument({
     isPartial,
     ...(pausesRules && { pausesRules }),
     changes: changes.map(changeDocument),
-    accessChanges: accessChanges.map(({ name, isGained, entryCount }) => ({ name, isGained, entryCount })),
+    accessChanges: accessChanges.map(({ name, isGained, entryCount, paths }) => ({
+      name,
+      isGained,
+      entryCount,
+      paths,
+    })),
   };
 }
 

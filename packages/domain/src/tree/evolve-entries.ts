@@ -6,7 +6,7 @@ import { dateOf, type EvolveContext } from "../kernel/evolve-context.ts";
 import { addToUsage, noteId, readCounter } from "../kernel/state.ts";
 import { writerKindOf } from "../kernel/writer-ids.ts";
 import { orderedInsert, orderedRemove } from "../store/ordered-index.ts";
-import type { Tables } from "../store/tables.ts";
+import type { Tables, TableReader } from "../store/tables.ts";
 import { idKey, newestFirstKey } from "../store/time-key.ts";
 import { forgetDefaultRetention, versioningTable } from "./buckets/bucket-versioning.ts";
 import { bucketSettingsTable, keyIndexingTable } from "./buckets/buckets.ts";
@@ -54,7 +54,7 @@ export function newRecord(
 }
 
 /** Returns the row of an entry that an event refers to. The entry must exist. */
-export function entryOf(tables: Tables, entryId: number): EntryRecord {
+export function entryOf(tables: TableReader, entryId: number): EntryRecord {
   return must(tables.get(entryTable, [entryId]), "an event changes an entry that exists");
 }
 

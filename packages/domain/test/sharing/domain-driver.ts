@@ -115,7 +115,10 @@ export class DomainDriver {
           input.kind === "move" && this.world.tables.get(entryTable, [entryId])?.parentId === targetParentId;
         const targetName = isInPlace && hasLocks(this.world.tables) ? "" : newName();
         const transfer = { userId, entryId, targetParentId, targetName, conflict };
-        return input.kind === "move" ? moveEntry(transfer) : { kind: "copyEntry", ...transfer };
+        // The model moves like a sync app, which may leave history in the trash.
+        return input.kind === "move"
+          ? moveEntry({ ...transfer, isMovedLocally: true })
+          : { kind: "copyEntry", ...transfer };
       }
       case "trash":
         return { kind: "trashEntry", userId, entryId, onlyIfEmpty: false };

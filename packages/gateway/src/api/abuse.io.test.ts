@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
-import { Role } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
@@ -348,7 +348,8 @@ test("an editor who may link cannot reach members, other links or the setting", 
   const { teamId, entryId } = await admin.createTeamFolder({ name: "Studio", managerName: ada.email });
   const { entry: linked } = await edge.gateway.files(edge.caller, edge.scope()).stat({ path: "/canary by link" });
   const movedIds = [linked.entryId, must(victim.entryIds[0], "the victim has a folder")];
-  for (const id of movedIds) await api().moveEntry({ entryId: id, targetParentId: entryId });
+  for (const id of movedIds)
+    await api().moveEntry({ entryId: id, targetParentId: entryId, consent: AccessConsent.PUBLIC });
   // The files change their owner in the background, which must not be mistaken for an effect of the attack.
   await expect.poll(() => JSON.stringify(batches.map(({ events }) => events))).toContain('"transferAdvanced"');
   await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });

@@ -8,6 +8,7 @@ import { silentLogger } from "@holdfast/observability";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/sign_in";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { LinkAdminService, LinkService, type CreateLinkRequestSchema } from "@holdfast/proto/sharing/v1/links";
 import { noThumbnails } from "@holdfast/previews";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -375,7 +376,8 @@ test("unknown, revoked, trashed and expired links look alike, and trashed and ex
     seen.add(answers.map(({ status, json }) => `${status} ${(json["message"] as string | undefined) ?? ""}`).join("|"));
   }
   expect([...seen]).toEqual([`404 ${`|404 ${englishOf(linkGoneMessage)}`.repeat(3)}`]);
-  await drive.restoreEntry({ entryId: trashed.folderId });
+  await expect(drive.restoreEntry({ entryId: trashed.folderId })).rejects.toThrow("through a public link");
+  await drive.restoreEntry({ entryId: trashed.folderId, consent: AccessConsent.PUBLIC });
   await links.updateLink({ linkId: expired.linkId, expiresAtMs: expiresAtMs + BigInt(dayMs) });
   expect([await visitorOf(trashed.link).status(), await visitorOf(expired.link).status()]).toEqual([200, 200]);
 });

@@ -4,7 +4,7 @@ import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import { PropertyChangeSchema } from "@holdfast/proto/events/v1/files";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { DeadProperty, ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
-import type { Entry, FileReplicas, Version } from "@holdfast/proto/model/v1/model";
+import type { Entry, FileReplicas, Version, AccessConsent } from "@holdfast/proto/model/v1/model";
 import { Bucket, listBuckets } from "./bucket.ts";
 import type { BucketInfo } from "./bucket-types.ts";
 import type { Caller } from "./caller.ts";
@@ -239,7 +239,8 @@ export class FileSystem {
     rules: TransferRules & { readonly ifRevision?: bigint } = {},
   ): Promise<Transferred> {
     const requester = this.#requester;
-    const fields = { ...transferFields(requester.caller, from, to, rules), ifRevision: rules.ifRevision ?? 0n };
+    const { ifRevision = 0n, asksManager, isMovedLocally } = rules;
+    const fields = { ...transferFields(requester.caller, from, to, rules), ifRevision, asksManager, isMovedLocally };
     return transferred(await saveContent(this.#deps, requester, "moveEntry", fields));
   }
 
@@ -283,8 +284,10 @@ export class FileSystem {
   }
 
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */
-  async restoreVersion(entryId: bigint, versionId: bigint): Promise<Entry> {
-    return entryAfter(await saveContent(this.#deps, this.#requester, "restoreVersion", { entryId, versionId }));
+  async restoreVersion(entryId: bigint, versionId: bigint, consent?: AccessConsent): Promise<Entry> {
+    return entryAfter(
+      await saveContent(this.#deps, this.#requester, "restoreVersion", { entryId, versionId, consent }),
+    );
   }
 
   /**

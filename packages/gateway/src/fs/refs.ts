@@ -1,5 +1,6 @@
 import { ByteReader, checkName, checkPath, HoldfastError, invalidNameMessage, normaliseName } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import type { AccessConsent } from "@holdfast/proto/model/v1/model";
 import type { Caller } from "./caller.ts";
 
 /**
@@ -42,6 +43,11 @@ export interface WriteRules extends TargetRules {
 }
 
 export interface TransferRules extends WriteRules {
+  /** The changes of access that the user accepts. Omit it if the protocol cannot ask its user. */
+  readonly consent?: AccessConsent;
+  /** These two rules apply only to moves. See `holdfast.master.v1.MoveEntry`. */
+  readonly asksManager?: boolean;
+  readonly isMovedLocally?: boolean;
   /** The ETag that the source must have. A mismatch fails with versionConflict. */
   readonly ifEtag?: string | undefined;
   /**
@@ -117,6 +123,7 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
     modifiedAtMs: rules.modifiedAtMs,
     birthAtMs: rules.birthAtMs,
     credentialSha256: caller.tokenSha256,
+    consent: rules.consent,
     clientId: clientIdOf(caller, rules),
   };
 }

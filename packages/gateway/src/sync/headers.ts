@@ -10,7 +10,7 @@ import { header, type IncomingMessage, type ServerResponse } from "../http/excha
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { checksumsOf } from "./checksums.ts";
-import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
+import { expectsFreeName, isDesktopClient, modifiedAtMsFor } from "./clients.ts";
 import { globalIdOf } from "./properties.ts";
 
 /** Reads the file's timestamps and checksums from the headers of an upload request. Errors: 400. */
@@ -78,7 +78,8 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
 
 /** Implements `Dialect.prepareTransfer`: applies the stated times to the moved or copied entry. */
 export function prepareTransfer(request: DavRequest, rules: TransferRules): TransferRules {
-  return { ...rulesOfClient(request, rules), ...timesOf(request.exchange.request) };
+  const sent = request.exchange.request;
+  return { ...rulesOfClient(request, rules), ...timesOf(sent), isMovedLocally: isDesktopClient(sent) };
 }
 
 /** Implements `Dialect.setHeaders`: adds the file's id, ETag and checksum, and confirms the stated times. */

@@ -77,3 +77,8 @@ export function isRetryable(thrown: unknown): boolean {
     "internal",
   );
 }
+
+/** Whether the server has held a request back until the user confirms a change of access. */
+export function needsConsent(thrown: unknown): thrown is HoldfastError {
+  return isHoldfastError(thrown) && (thrown.reason === "Publishing" || thrown.reason === "AccessChange");
+}

@@ -47,6 +47,8 @@ export type OpenDialog =
       readonly kind: "confirm";
       readonly title: string;
       readonly text: string;
+      /** Sentences that are listed below the text. */
+      readonly items?: readonly string[];
       readonly verb: string;
       /** The look of the confirm button. The default is "danger". */
       readonly look?: "primary";
@@ -55,8 +57,11 @@ export type OpenDialog =
   | { readonly kind: "refusals"; readonly title: string; readonly refusals: readonly Refusal[] }
   | { readonly kind: "rewind"; readonly terms: RewindChoice; readonly rewindId?: undefined }
   | { readonly kind: "rewind"; readonly rewindId: number | bigint }
-  | { readonly kind: "rewind"; readonly line: ActivityLine }
+  | { readonly kind: "rewind"; readonly line: UndoneLine }
   | { readonly kind: "shortcuts" };
+
+/** The line of activity, or the rewind, that the Undo dialog undoes. */
+export type UndoneLine = Pick<ActivityLine, "who" | "text" | "atMs" | "undoTerms" | "undoRewindId">;
 
 /** The values with which the Rewind dialog opens. See `holdfast.rewind.v1.RewindTerms`. */
 export interface RewindChoice {

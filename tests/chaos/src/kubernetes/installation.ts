@@ -15,7 +15,7 @@ const withoutNumbers = (line: string): string => line.trim().replaceAll(/(holdfa
 
 const documentedLines = ["run-on-kubernetes", "maintain-on-kubernetes"].flatMap((page) =>
   readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8")
-    .split("\n")
+    .split(/(?: &&)?\n/)
     .map(withoutNumbers),
 );
 

@@ -1,7 +1,7 @@
 import { decodeUtf8, encodeUtf8, must, roles, sharedWithMeId } from "@holdfast/base";
 import type { Caller, Gateway, RequestScope } from "@holdfast/gateway";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, type Entry } from "@holdfast/proto/model/v1/model";
 import type { SeededRandom, SimWorld } from "@holdfast/runtime/sim";
 import {
   checkLinearizability,
@@ -220,9 +220,10 @@ export class SharingPeople {
       const { outcome } = await execute("createLink", { entryId: id, tokenSha256: token });
       this.#linkIds.set(input.made, outcome?.linkId ?? 0n);
     } else if (input.kind === "write") await write(this.#idOf("inner"), input.key, input.content);
-    else if (input.kind === "move") await files.move({ id }, { parent: { id: this.#idOf(input.target) } });
+    else if (input.kind === "move")
+      await files.move({ id }, { parent: { id: this.#idOf(input.target) } }, { isMovedLocally: true });
     else if (input.kind === "trash") await files.remove({ id });
-    else if (input.kind === "restore") await api.restoreEntry({ entryId: id });
+    else if (input.kind === "restore") await api.restoreEntry({ entryId: id, consent: AccessConsent.PUBLIC });
     else if (input.kind === "share") await api.setShares({ entryId: id, granteeIds: [granteeId], role: input.role });
     else if (input.kind === "unshare") await api.removeShare({ entryId: id, granteeId });
     else if (input.kind === "unlink") await execute("removeLink", { linkId: this.#linkIds.get(input.link) ?? 0n });

@@ -5,7 +5,8 @@ import { formatTime, isoTime, printable, withOwnCommands, type Output } from "..
 import type { Profile } from "../../profile.ts";
 import { edgeClient, openSession } from "../../session.ts";
 import { sendChange, withRetries } from "../../transfer/retry.ts";
-import { wholeNumber, yesOption } from "../../values.ts";
+import { wholeNumber } from "../../values.ts";
+import { consentOption } from "../consent.ts";
 import { runRewind } from "../rewind.ts";
 
 const idArgument = { id: { value: wholeNumber(Number.MAX_SAFE_INTEGER), help: "the id from warnings ls" } };
@@ -75,7 +76,7 @@ export const warningsRewind = defineCommand({
       help: "first revoke the device's app password or S3 key and pause its lifecycle rules, even with --dry-run",
     },
     dryRun: { help: "show what the rewind would change, without changing any files" },
-    yes: yesOption,
+    yes: consentOption,
   },
   examples: ["holdfast warnings rewind 7 --disconnect"],
   async run({ id, disconnect, dryRun, yes }, context) {

@@ -15,7 +15,7 @@ import { defineCommand } from "../../command.ts";
 import { exitCodes, ExitSignal } from "../../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../../output.ts";
 import { edgeClient, openSession } from "../../session.ts";
-import { anyText } from "../../values.ts";
+import { anyText, yesOption } from "../../values.ts";
 
 const ownerHelp = "an e-mail address or the name of a team folder, as it was at the time of the snapshot";
 const snapshotOption = { value: anyText("ID"), help: "the id of a snapshot, or its beginning (default: the newest)" };
@@ -68,7 +68,7 @@ export const adminOffsiteRestore = defineCommand({
   name: "admin offsite restore",
   summary: "copy a folder, an account or a team folder from a snapshot into the cluster",
   details:
-    "The files arrive in a new folder at the top of the owner's files, without their shares and links. Nothing is overwritten. Repeating the command adds only what is missing. It exits with code 8 if some files could not be restored. See /help/administration/restore-a-folder in the web app.",
+    "The files arrive in a new folder at the top of the owner's files, without their shares and links. In a team folder, all members can open them. Nothing is overwritten. Repeating the command adds only what is missing. It exits with code 8 if some files could not be restored. See /help/administration/restore-a-folder in the web app.",
   arguments: {
     target: targetArgument,
     owner: { value: anyText("OWNER"), help: ownerHelp },
@@ -80,16 +80,29 @@ export const adminOffsiteRestore = defineCommand({
     name: { value: anyText("NAME"), help: "the name of the new folder" },
     noVersions: { help: "restore only the current version of each file" },
     noWait: { help: "start the job and exit" },
+    yes: { ...yesOption, help: "restore even if the files become public" },
   },
   examples: [
     "holdfast admin offsite restore usb mia@example.org /Photos --snapshot 3f09c2a4",
     "holdfast admin offsite restore usb tom@example.org --into mia@example.org",
   ],
-  async run({ target: targetName, owner, path, snapshot = "", into = "", name = "", noVersions, noWait }, context) {
+  async run(
+    { target: targetName, owner, path, snapshot = "", into = "", name = "", noVersions, noWait, yes },
+    context,
+  ) {
     const { output, signal } = context;
     const session = await openSession();
     const { jobId } = await edgeClient(FolderRestoreService, session.profile).restoreFolder(
-      { targetName, snapshotId: snapshot, owner, path, into, folderName: name, skipsOlderVersions: noVersions },
+      {
+        targetName,
+        snapshotId: snapshot,
+        owner,
+        path,
+        into,
+        folderName: name,
+        skipsOlderVersions: noVersions,
+        mayPublish: yes,
+      },
       { signal },
     );
     if (noWait) {

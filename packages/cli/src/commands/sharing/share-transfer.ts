@@ -1,13 +1,14 @@
 import { formatBytes, HoldfastError, roleName, roles } from "@holdfast/base";
 import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
-import { Role } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../../command.ts";
 import { formatTable, formatTime, isoTime } from "../../output.ts";
 import { entryAt, remoteEntry } from "../../remote-path.ts";
 import { openSession, type Session } from "../../session.ts";
 import { confirm } from "../../terminal.ts";
 import { sendChange, withRetries } from "../../transfer/retry.ts";
-import { anyText, oneOf, yesOption } from "../../values.ts";
+import { anyText, oneOf } from "../../values.ts";
+import { consentOption, sendConfirmed } from "../consent.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 const offerArgument = {
@@ -32,16 +33,23 @@ export const shareTransfer = defineCommand({
       default: "editor",
       help: "the role that you keep",
     },
-    yes: yesOption,
+    yes: consentOption,
   },
   examples: ["holdfast share transfer /Trips jonna@example.org", "holdfast share transfer /Logos Design --keep none"],
-  async run({ path, to, keep, yes }, { output, terminal }) {
+  async run({ path, to, keep, yes }, context) {
+    const { output, terminal } = context;
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     if (terminal.isInteractive && !yes)
       await confirm(terminal, `Transfer ${path} to ${to}? Only the new owner can transfer it back.`);
     const keptRole: Role = keep === "none" ? Role.UNSPECIFIED : roles[keep];
-    const { name } = await sendChange(session.teams.offerTransfer, { entryId, receiverName: to, keptRole });
+    const offer = { entryId, receiverName: to, keptRole };
+    const { name } = await sendConfirmed(
+      session.teams.offerTransfer,
+      offer,
+      { ...context, yes },
+      AccessConsent.PRIVATE,
+    );
     // The response has a name only if the transfer took effect immediately. Otherwise, an offer was created.
     const isOffered = name === "";
     output.document({ path, entryId: String(entryId), to, keep, state: isOffered ? "offered" : "transferred" });
@@ -77,11 +85,18 @@ export const shareAccept = defineCommand({
   name: "share accept",
   summary: "accept ownership of an item that was offered to you",
   arguments: offerArgument,
+  options: { yes: consentOption },
   examples: ["holdfast share accept Trips"],
-  async run(given, { output }) {
+  async run({ yes, ...given }, context) {
+    const { output } = context;
     const session = await openSession();
     const offer = await findOffer(session, given.offer);
-    const { name } = await sendChange(session.teams.acceptTransfer, { entryId: offer.entryId });
+    const { name } = await sendConfirmed(
+      session.teams.acceptTransfer,
+      { entryId: offer.entryId },
+      { ...context, yes },
+      AccessConsent.PRIVATE,
+    );
     output.document({ ...offerDocument(offer), name });
     output.line(`"${name}" now belongs to ${profileLabel(offer.receiver)}.`);
   },

@@ -259,26 +259,60 @@ test("public S3 objects are shown with their URL, and can be made private", asyn
   expect([await release("bob"), await release("ada"), await release("ada")]).toEqual([5, 0, 3]);
 });
 
-test("mv asks before it makes a file public, and warns if it cannot ask", async () => {
+test("mv asks before it makes a file public, and needs --yes if it cannot ask", async () => {
   const s3 = await s3OfAda();
   await s3.send("PUT", "/blog");
   await s3.send("PUT", "/blog?policy", { body: publicPolicy("blog", "pub/") });
   for (const key of ["a", "b", "c", "d", "pub/index"]) await s3.send("PUT", `/blog/${key}`);
   expect((await run("ada", "mv", "/blog/a", "/blog/renamed")).notes).toEqual([]);
-  expect((await run("ada", "mv", "/blog/renamed", "/blog/pub/a")).notes).toEqual([
-    "Moving /blog/renamed makes files public. Anyone will be able to download them through S3.",
+  expect(await exitCode("ada", "mv", "/blog/renamed", "/blog/pub/a")).toBe(4);
+  expect((await run("ada", "mv", "--yes", "/blog/renamed", "/blog/pub/a")).notes).toEqual([
+    "This makes “renamed” public through S3.",
   ]);
   const moveOnTerminal = (answer: string, ...words: string[]) =>
     requireCommand(["mv"]).command.run([...words, "/blog/pub"], recordedContext({ answer }));
-  await expect(moveOnTerminal("n", "/blog/b")).rejects.toThrow("/blog/b was not moved.");
+  await expect(moveOnTerminal("n", "/blog/b")).rejects.toThrow("This change was not made.");
   await moveOnTerminal("y", "/blog/c");
   await moveOnTerminal("n", "--yes", "/blog/d");
   const statusOf = async (key: string) => (await fetch(`${s3.origin}/blog/pub/${key}`)).status;
   expect(await Promise.all(["a", "b", "c", "d"].map(statusOf))).toEqual([200, 404, 200, 200]);
-  expect((await run("ada", "mv", "/blog/pub", "/blog/drafts")).notes).toEqual([]);
-  expect((await run("ada", "mv", "/blog/drafts", "/blog/pub")).notes).toEqual([
-    "Moving /blog/drafts makes files public. Anyone will be able to download them through S3.",
+  expect((await run("ada", "mv", "/blog/pub", "/blog/drafts")).notes).toEqual([
+    expect.stringContaining("URLs of “pub” will stop working"),
   ]);
+  expect(await exitCode("ada", "mv", "/blog/drafts", "/blog/pub")).toBe(4);
+});
+
+test("no command brings a deleted file back into a public bucket without --yes", async () => {
+  const s3 = await s3OfAda();
+  const file = "/payroll/salaries.csv";
+  await run("ada", "mkdir", "/payroll");
+  await run("ada", "put", note, file);
+  await run("ada", "rm", file);
+  await s3.send("PUT", "/payroll?policy", { body: publicPolicy("payroll", "") });
+  const { action } = (await json("ada", "undo", "--dry-run")) as { action: { at: string } };
+  const rewind = ["rewind", "/payroll", "--to", action.at];
+  expect(await lines("ada", ...rewind, "--dry-run")).toEqual(
+    expect.arrayContaining(["The public gains access to 1 item:", `  ${file}`]),
+  );
+  for (const words of [rewind, ["undo"], ["trash", "restore", file], ["cp", "/blog/b", file]])
+    await expect(run("ada", ...words)).rejects.toThrow("add --yes");
+  const status = async () => (await fetch(`${s3.origin}${file}`)).status;
+  expect(await status()).toBe(404);
+  await run("ada", ...rewind, "--yes");
+  expect(await status()).toBe(200);
+  await run("ada", "rewind", "undo");
+  await expect(run("ada", "rewind", "undo")).rejects.toThrow("add --yes");
+});
+
+test("mv offers to ask the owner for a move that would lose comments", async () => {
+  await run("ada", "mkdir", "/Projects");
+  await run("ada", "put", note, "/Projects/house.txt");
+  await run("ada", "comment", "add", "/Projects/house.txt", "Approved");
+  await run("ada", "share", "add", "/Projects", bob.email, "--role", "editor");
+  const move = ["mv", `${shared}/Projects/house.txt`, "/"];
+  await expect(run("bob", ...move, "--yes")).rejects.toThrow("add --ask-manager");
+  expect((await lines("bob", ...move, "--ask-manager")).join()).toContain("has not been moved yet");
+  expect((await lines("ada", "notifications")).join()).toContain("asked you to move “house.txt”");
 });
 
 test("a late copy of a request that changed nothing does not give access back", async () => {

@@ -1,7 +1,7 @@
 import { checkName, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult } from "../../kernel/decision.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
@@ -22,6 +22,8 @@ import { purgeEvents } from "../deletion/purge.ts";
 import { continuedFile, isBackupMove, removalOf, vacating } from "../saving/saves.ts";
 import { withAttributesOf, withTimes } from "../entries/set-attributes.ts";
 import { starHandedOver } from "../entries/stars.ts";
+import { copiedTo, movedTo, overwritten, type Transition } from "../sharing/audience.ts";
+import { checkAccessChange } from "../sharing/consent.ts";
 import { decideTransferringMove, type Move } from "./transferring-move.ts";
 import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "../entries/transient-entries.ts";
 import { trashing } from "../deletion/trashing.ts";
@@ -42,7 +44,7 @@ export function decideMoveOrCopy<C extends MoveOrCopy>(
   decideRest: (tables: TableReader, command: C, parent: LocatedEntry) => DecideResult,
 ): DecideResult {
   const { source } = context;
-  const decided = decideIn(tables, context, (now, parent) => {
+  const decideInFolder = (now: TableReader, parent: LocatedEntry): DecideResult => {
     const target = overwrittenBy(now, command, { source, parent });
     if (target === undefined) return decideRest(now, command, parent);
     if (source.ancestorIds.includes(target.entryId))
@@ -57,8 +59,29 @@ export function decideMoveOrCopy<C extends MoveOrCopy>(
       events: [...draft.events, ...rest.value.events],
       outcome: { ...rest.value.outcome, isReplaced: true },
     });
+  };
+  const decided = decideIn(tables, context, (now, parent) => {
+    const result = decideInFolder(now, parent);
+    const transition = result.ok ? transitionOf(now, command, { source, parent }, result.value) : undefined;
+    const sender = { account: context.writer, consent: command.consent, atMs: context.atMs };
+    return (transition && checkAccessChange(now, transition, sender)) ?? result;
   });
   return withTimes(decided, command);
+}
+
+/** Returns where a decision puts the content of its source, or undefined if it puts it nowhere. */
+function transitionOf(
+  tables: TableReader,
+  { kind }: MoveOrCopy,
+  { source, parent }: Move,
+  { events, outcome }: Decision,
+): Transition | undefined {
+  const { entryId = 0, name } = outcome;
+  if (events.length === 0 || name === undefined) return undefined;
+  if (entryId === source.entryId) return { from: source, to: movedTo(parent, source, name) };
+  const replaced = locate(tables, entryId);
+  const to = replaced === undefined ? copiedTo(parent, source, name) : overwritten(replaced);
+  return { from: source, to, ignoresLosses: kind === "copyEntry" };
 }
 
 /**

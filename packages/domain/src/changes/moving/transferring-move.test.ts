@@ -158,7 +158,8 @@ test("a carried share that a manager has confirmed stays after the editor loses 
 
 test("an editor who moves something out of a team folder gets a copy, and a manager gets the item itself", () => {
   move(bob, offerId, teamRootId);
-  expect(move(bob, fileId, bob)).not.toMatchObject({ entryId: fileId });
+  expect(move(bob, fileId, bob)).toBe("denied");
+  expect(move(bob, fileId, bob, { isMovedLocally: true })).not.toMatchObject({ entryId: fileId });
   expect([ownerOfFile(), isFileInTrash()]).toEqual([team, true]);
   share(ann, teamRootId, cy, manager);
   expect(move(ann, offerId, ann)).toMatchObject({ entryId: offerId });
@@ -172,7 +173,8 @@ test("a restricted app password gives files to a team folder, but only a copy to
   expect(move(bob, otherIds[0] ?? 0, cysId)).toMatchObject({ entryId: otherIds[0] });
   world.writer = { folderId: 0, appPasswordId: 9 };
   expect(move(bob, otherIds[1] ?? 0, teamRootId)).toMatchObject({ entryId: otherIds[1] });
-  move(bob, offerId, cysId);
+  expect(move(bob, offerId, cysId)).toBe("denied");
+  move(bob, offerId, cysId, { isMovedLocally: true });
   expect([ownerOfFile(), isFileInTrash()]).toEqual([bob, true]);
 });
 
@@ -202,7 +204,7 @@ test.each([
       world.ask(asAccount(bob), "listFolder", { path }).entries.find(({ name }) => name === "a.txt"),
       "the copy",
     );
-  move(bob, entryId, bob);
+  move(bob, entryId, bob, { isMovedLocally: true });
   expect([copy().tag, isFileInTrash()]).toEqual([before?.tag, true]);
   const place = { userId: bob, parentId: Number(copy().parentId), name: "a.txt" };
   const save = (byte: number) =>

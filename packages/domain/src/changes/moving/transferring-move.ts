@@ -11,16 +11,14 @@ import { teamOf } from "../../kernel/users.ts";
 import { idsIn, orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
-import { holdsAnything } from "../../tree/places/children.ts";
-import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
 import { holderOf, sharesReaching } from "../../tree/access/held-shares.ts";
-import { firstIds } from "../../tree/entries/ids.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { ownersOf } from "../../tree/entries/new-owners.ts";
 import { granteesSet, sharedBySet, shareTable } from "../../tree/access/shares.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
 import { checkQuota } from "../checks/quota.ts";
 import { sharedEntriesMax } from "../sharing/sharing.ts";
+import { sharedWithin } from "../sharing/subtrees.ts";
 
 /** The most rows that a move reads to find the shares and links inside a folder. */
 const searchedRowsMax = 20_000;
@@ -84,7 +82,7 @@ export function decideTransferringMove(
 function checkSharedLimit(tables: TableReader, { source, parent }: Move): Refused | undefined {
   const leftCount = Math.max(0, sharedEntriesMax - orderedCount(tables, sharedBySet(parent.ownerId)));
   if (orderedCount(tables, sharedBySet(source.ownerId)) <= leftCount) return undefined;
-  if ((sharedWithin(tables, source)?.length ?? Infinity) <= leftCount) return undefined;
+  if ((sharedWithin(tables, source, searchedRowsMax)?.length ?? Infinity) <= leftCount) return undefined;
   return refuse(
     "precondition",
     phrase(
@@ -110,7 +108,7 @@ function carrying(
       { name: source.entry.name },
     ),
   );
-  const entryIds = sharedWithin(tables, source);
+  const entryIds = sharedWithin(tables, source, searchedRowsMax);
   if (entryIds === undefined) return tooMany;
   const events: DomainEvent[] = [];
   let count = 0;
@@ -126,27 +124,4 @@ function carrying(
     events.push({ kind: "carriedAccessSet", entryId, sponsorId: userId, granteeIds });
   }
   return ok(events);
-}
-
-/** Returns the entries with shares or links in a subtree, or undefined if finding them would take too many reads. */
-function sharedWithin(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): readonly number[] | undefined {
-  if (!holdsAnything(entry)) return hasSharesOrLinks(entry) ? [entryId] : [];
-  // The map remembers whether each visited folder is inside the subtree. Each walk up the tree stops at a known folder,
-  // at the latest at the top of the subtree or at the parent of a root folder (id 0).
-  const isWithin = new Map([
-    [0, false],
-    [entryId, true],
-  ]);
-  const foundIds: number[] = [];
-  for (const storedId of ownersOf(tables, ownerId))
-    for (const sharedId of firstIds(tables, sharedBySet(storedId), searchedRowsMax)) {
-      const visitedIds: number[] = [];
-      let id = sharedId;
-      for (; !isWithin.has(id); id = tables.get(entryTable, [id])?.parentId ?? 0) visitedIds.push(id);
-      const verdict = isWithin.get(id) === true;
-      for (const visitedId of visitedIds) isWithin.set(visitedId, verdict);
-      if (isWithin.size >= searchedRowsMax) return undefined;
-      if (verdict) foundIds.push(sharedId);
-    }
-  return foundIds;
 }

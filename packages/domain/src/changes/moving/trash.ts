@@ -3,6 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft, type Draft } from "../../kernel/draft.ts";
+import type { BatchTime } from "../../kernel/evolve-context.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -18,6 +19,8 @@ import { checkSubtreeFits } from "../checks/depth.ts";
 import { checkEtag } from "../checks/etag-conditions.ts";
 import { chooseName } from "../entries/new-entries.ts";
 import { purgeEvents } from "../deletion/purge.ts";
+import { movedTo } from "../sharing/audience.ts";
+import { checkAccessChange } from "../sharing/consent.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
 import type { SaveContext } from "../saving/save-space.ts";
 import { removalOf, vacating } from "../saving/saves.ts";
@@ -46,7 +49,7 @@ export function decideTrashEntry(
   return ok({ events, outcome: { entryId } });
 }
 
-interface RestoreContext extends MayDraft, SparesFolders {
+interface RestoreContext extends MayDraft, BatchTime, SparesFolders {
   readonly account: AccountPrincipal;
   readonly found: LocatedEntry;
   readonly target: Destination;
@@ -64,7 +67,7 @@ function mayPurge(tables: TableReader, writer: AccountPrincipal, entryId: number
  */
 export function decideRestoreEntry(
   tables: TableReader,
-  { targetParentId }: CommandOf<"restoreEntry">,
+  { targetParentId, consent }: CommandOf<"restoreEntry">,
   context: RestoreContext,
 ): DecideResult {
   const { entryId, entry, isInTrash } = context.found;
@@ -89,6 +92,9 @@ export function decideRestoreEntry(
     { parentId: parent.entryId, userId: context.account.userId, foldersInUse: context.foldersInUse },
   );
   const targetName = merge?.name ?? name.value;
+  const transition = { from: context.found, to: movedTo(parent, context.found, targetName) };
+  const unconfirmed = checkAccessChange(draft.tables, transition, { ...context, consent });
+  if (unconfirmed !== undefined) return unconfirmed;
   const events = [...draft.events];
   if (merge !== undefined) events.push(merge.before);
   // Only an entry that was trashed directly can be restored, so an entry inside a trashed folder is first trashed on

@@ -52,7 +52,8 @@ function isDispensable(tables: TableReader, { entry, ownerId }: LocatedEntry, st
   return mayDrop(currentVersionOf(tables, entry), withWriterIn(ownerId, step));
 }
 
-function hasNoHistory(entry: EntryRecord): boolean {
+/** Returns whether an entry has no older versions, shares, links or comments. */
+export function hasNoHistory(entry: EntryRecord): boolean {
   return entry.versionCount <= 1 && !hasSharesOrLinks(entry) && !hasComments(entry);
 }
 

@@ -18,7 +18,6 @@ import { checkQuota } from "../../changes/checks/quota.ts";
 import { runningCopies, type RunningCopy } from "../../changes/entries/running-copies.ts";
 import type { SaveContext } from "../../changes/saving/save-space.ts";
 import { starHandedOver } from "../../changes/entries/stars.ts";
-import { trashing } from "../../changes/deletion/trashing.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
@@ -26,6 +25,7 @@ import { heightOf } from "../../tree/entries/heights.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
 import { copyEnded, type CopyFailure } from "./failures.ts";
+import { checkHistoryKept, trashingOriginal } from "./lost-history.ts";
 import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, predates, sourceIdOf } from "./step.ts";
 
 /** The most folder copies that one account may have running at the same time. */
@@ -67,7 +67,7 @@ export function decideCopyEntry(
 
 /**
  * Decides a move into another owner's folder when the mover is not allowed to transfer ownership. The entry is copied,
- * and the original goes to its owner's trash together with its older versions, shares and links.
+ * and the original goes to its owner's trash. See `checkHistoryKept` for an entry that has a history.
  */
 export function decideMoveByCopy(
   tables: TableReader,
@@ -76,14 +76,14 @@ export function decideMoveByCopy(
   context: ContentContext & MayDraft,
 ): DecideResult {
   const { entryId, entry } = source;
-  const unmovable = checkMovable(entry, move);
+  const unmovable = checkMovable(entry, move) ?? checkHistoryKept(tables, move, { source, parent }, context.writer);
   if (unmovable !== undefined) return unmovable;
   const copied = decideCopyEntry(tables, move, { source, parent, trashesSource: true }, context);
   if (!copied.ok || copied.value.outcome.comparison !== undefined) return copied;
   const { events, outcome } = copied.value;
   const { userId } = context.writer;
   const stars = starHandedOver(tables, userId, { fromId: entryId, toId: must(outcome.entryId, "a copy has an id") });
-  const removal = entry.kind === entryKind.file ? [trashing(source, userId)] : [];
+  const removal = entry.kind === entryKind.file ? trashingOriginal(tables, source, userId) : [];
   return ok({ events: [...events, ...stars, ...removal], outcome });
 }
 

@@ -1,6 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import { GetCopyResponseSchema, type GetCopyResponse } from "@holdfast/proto/master/v1/entries";
 import { messageOf } from "@holdfast/proto/plain";
+import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import type { Action } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
@@ -17,6 +18,16 @@ import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
 import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
 import { explainFailure } from "./failures.ts";
+import { leftHistoryNotification, moveRequestNotification } from "./lost-history.ts";
+
+/** The defaults for an event that only notifies the owners of an entry. */
+const noticeEvent = {
+  ...unannounced,
+  since: "first",
+  evolve: () => undefined,
+  changes: ({ entryId }: { readonly entryId: number }, tables: TableReader) =>
+    ownersOfEntry(tables, entryId).map(inboxChanged),
+} as const;
 
 /** Copies files and folders. A copy shares the chunks of its original. */
 export const copyFeature = [
@@ -64,6 +75,16 @@ export const copyFeature = [
       `The copy ${entryName(tables, event.entryId)} is ${event.failure === "" ? "complete" : "incomplete"}`,
   }),
 
+  defineEvent("moveRequested", {
+    ...noticeEvent,
+    describe: ({ entryId }, tables) => `The managers of ${entryName(tables, entryId)} were asked to move it`,
+    notifications: [moveRequestNotification],
+  }),
+  defineEvent("historyLeftInTrash", {
+    ...noticeEvent,
+    describe: ({ entryId }, tables) => `${entryName(tables, entryId)} was moved without its history`,
+    notifications: [leftHistoryNotification],
+  }),
   defineQuery("getCopy", {
     access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
     answer: (tables, _request, { found }) => getCopy(tables, found),

@@ -10,7 +10,6 @@ import { decideFileOfFolderCopy, type Content } from "../../changes/saving/commi
 import { chooseName, decideCreateFolder } from "../../changes/entries/new-entries.ts";
 import type { CopyCursor, RunningCopy } from "../../changes/entries/running-copies.ts";
 import { withAttributesOf } from "../../changes/entries/set-attributes.ts";
-import { trashing } from "../../changes/deletion/trashing.ts";
 import { contentOf } from "../../changes/content/version-content.ts";
 import { skippingRecent } from "../recent/list.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -22,6 +21,7 @@ import { hasLocksWithin } from "../../tree/access/locks.ts";
 import type { NumberedEntry } from "../../tree/places/lookup.ts";
 import { currentVersionOf, modificationTimeOf } from "../../tree/versions/versions.ts";
 import { copyEnded } from "./failures.ts";
+import { trashingOriginal } from "./lost-history.ts";
 
 /** The most entries that one step examines. Each copied file can add up to 32 KiB of inline content to the Raft log. */
 export const stepEntriesMax = 100;
@@ -140,5 +140,5 @@ function ending(tables: TableReader, copy: RunningCopy): readonly DomainEvent[] 
     if ((source.entry.treeRevision ?? 0) > startIndex) return [copyEnded(copy, "sourceEdited")];
     if (hasLocksWithin(tables, source.entryId)) return [copyEnded(copy, "sourceLocked")];
   }
-  return [copyEnded(copy), trashing(source, userId)];
+  return [copyEnded(copy), ...trashingOriginal(tables, source, userId)];
 }

@@ -1,7 +1,9 @@
 import { distinctBytesFormat, must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { copiedTo, publishes } from "../../changes/sharing/audience.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { BatchTime } from "../../kernel/evolve-context.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { decided, invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
@@ -22,7 +24,7 @@ const sourceLengthMax = 1000;
 const snapshotIdLengthMax = 64;
 
 /** Creates the folder that receives a restore in its owner's root folder, or continues in an earlier attempt's folder. */
-export function decideBeginFolderRestore(tables: TableReader, command: Begin): DecideResult {
+export function decideBeginFolderRestore(tables: TableReader, command: Begin, { atMs }: BatchTime): DecideResult {
   const { targetName, snapshotId, sourceEntryId, source } = command;
   const problem = checkDescription(command, source) ?? checkEntryName(command.folderName);
   const receiver = problem ?? chooseReceiver(tables, command);
@@ -32,6 +34,14 @@ export function decideBeginFolderRestore(tables: TableReader, command: Begin): D
   const folder = checkRoom(tables, command, userId, earlier) ?? decideFolder(tables, command, userId, earlier);
   if (!folder.ok) return folder;
   const { events, outcome } = folder.value;
+  const root = locateFolder(tables, tables.get(usersTable, [userId])?.rootEntryId);
+  const to = earlier ?? copiedTo(root, root, must(outcome.name, "a folder has a name"));
+  if (command.mayPublish !== true && publishes(tables, { to }, atMs))
+    return refuse(
+      "precondition",
+      `The restored files would become public, because a public link or a public bucket includes the folder "${to.entry.name}" of ${userName(tables, userId)}. To confirm this, select "Restore even if the files become public", or add --yes on the command line.`,
+      "Publishing",
+    );
   const entryId = must(outcome.entryId, "a folder has an id");
   return ok({
     events: [...events, { kind: "folderRestoreBegan", entryId, targetName, snapshotId, sourceEntryId, source }],

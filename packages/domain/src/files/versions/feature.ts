@@ -4,6 +4,8 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/versions";
 import { VersionSchema } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
+import { overwritten } from "../../changes/sharing/audience.ts";
+import { checkAccessChange } from "../../changes/sharing/consent.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { dateOf } from "../../kernel/evolve-context.ts";
@@ -42,10 +44,10 @@ import { mapInSlices } from "../../kernel/sequences.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
-import { entryKind, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { entryKind } from "../../tree/entries/entry-record.ts";
 import { evolveVersionsIndexed } from "../../tree/versions/eviction-index.ts";
 import { delayedEndOf } from "../../tree/buckets/version-protection.ts";
-import { locateFolder } from "../../tree/places/locate.ts";
+import { locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import type { SeenEntry } from "../../tree/listings/shown.ts";
 import {
   countedOlder,
@@ -65,8 +67,7 @@ import { decidePurgeOlderVersions } from "./purge-older.ts";
 export const pinnedVersionsMax = 20;
 const nameLengthMax = 100;
 
-interface FileVersion {
-  readonly entry: EntryRecord;
+interface FileVersion extends LocatedEntry {
   readonly version: Version;
 }
 
@@ -80,7 +81,7 @@ function fileVersion(
     if (!found.ok) return found;
     const version = readVersion(tables, versionId);
     if (version?.entryId !== entryId) return notFound("version");
-    return ok({ entry: found.value.entry, version: { ...version, versionId } });
+    return ok({ ...found.value, version: { ...version, versionId } });
   };
 }
 
@@ -102,6 +103,13 @@ function decideRestoreVersion(
       "precondition",
       phrase("The content of this version is lost, so it can't be restored. Choose another version."),
     );
+  const transition = { from: context.file, to: overwritten(context.file), version };
+  const unconfirmed = checkAccessChange(tables, transition, {
+    ...context,
+    account: context.writer,
+    consent: command.consent,
+  });
+  if (unconfirmed !== undefined) return unconfirmed;
   const file = {
     parent: locateFolder(tables, entry.parentId),
     name,

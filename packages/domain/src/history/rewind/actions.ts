@@ -1,6 +1,7 @@
 /** The changes that a rewind makes to one entry. Each function returns the reason if it can't make its change. */
 import { checkKey, must, ok, refused, type Result } from "@holdfast/base";
 import { RewindAction, SkipReason } from "@holdfast/proto/rewind/v1/model";
+import { movedTo, overwritten, publishes, type Transition } from "../../changes/sharing/audience.ts";
 import { actionTagOf } from "../../kernel/changer.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkSubtreeFits } from "../../changes/checks/depth.ts";
@@ -29,6 +30,7 @@ import {
   isAllowed,
   isInScope,
   locateIn,
+  meteredTables,
   noteChange,
   type Outcome,
   type Step,
@@ -50,6 +52,8 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const destination = checkDestination(step, source, home.folderId, fate);
   if (!destination.ok) return destination.error;
   const folder = destination.value;
+  const transitionTo = (name: string) => ({ from: source, to: movedTo(folder, source, name) });
+  if (isWithheld(step, transitionTo(home.name))) return SkipReason.PUBLISHING;
   const judged = step.draft.judge(movingEvents(step, source, home));
   if (!judged.ok) return judged.error;
   const eventCount = step.draft.events.length;
@@ -57,8 +61,9 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const name = isFree ? home.name : numberedName(step, source, home);
   if (name === undefined) return SkipReason.LIMIT;
   if (!source.isInTrash && isSamePlace(presentPlace(entry), { ...home, name })) return undefined;
+  if (!isFree && isWithheld(step, transitionTo(name))) return SkipReason.PUBLISHING;
   const action = source.isInTrash || isHidden ? RewindAction.RESTORE : RewindAction.MOVE;
-  const outcome = { action, entryId, move: { source, folder, name } };
+  const outcome = { action, entryId, transition: transitionTo(name) };
   const target = isFree ? home : { placement: home.placement, folderId: home.folderId, name };
   // Freeing the name may have removed expired locks, which must not be removed twice.
   const isSame = isFree && step.draft.events.length === eventCount;
@@ -68,6 +73,11 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   abandonChecks(step, (id) => id === folder.entryId || folder.ancestorIds.includes(id));
   if (isHidden && fate.content?.isOutdated !== true) supersedeMarker(step, entryId);
   return undefined;
+}
+
+/** Returns whether a change would make files public, although the starter has not confirmed that. */
+function isWithheld(step: Step, transition: Transition): boolean {
+  return step.rewind.keepsPrivate === true && publishes(meteredTables(step), transition, step.atMs);
 }
 
 /** Pauses the lifecycle rules that deleted an entry which has returned to `folder`, or they would delete it again. */
@@ -227,7 +237,14 @@ export function restoreImplied(step: Step, { entryId, entry }: LocatedEntry, { h
 /** Gives a file the content and the modification time of one of its older versions. No version is deleted. */
 export function revert(step: Step, found: LocatedEntry, version: Version, isInexact: boolean): SkipReason | undefined {
   if (!isAllowed(step, "edit", found)) return SkipReason.DENIED;
-  return addVersion(step, found, version, { action: RewindAction.REVERT, entryId: found.entryId, isInexact });
+  const transition = { from: found, to: overwritten(found), version };
+  if (isWithheld(step, transition)) return SkipReason.PUBLISHING;
+  return addVersion(step, found, version, {
+    action: RewindAction.REVERT,
+    entryId: found.entryId,
+    isInexact,
+    transition,
+  });
 }
 
 /** Repeats the version of a file that has returned from behind a delete marker, so that it is newer than the marker. */

@@ -133,9 +133,9 @@ export function decideStartRewind(
       "precondition",
       phrase("Another rewind of these files is running. Wait until it ends, or cancel it."),
     );
-  const { credentialSha256, atMs } = starter;
+  const { credentialSha256, keepsPrivate, atMs } = starter;
   const events: DomainEvent[] = [
-    { ...planned.value, credentialSha256, isCounted: !isRepair(tables, planned.value, atMs) },
+    { ...planned.value, credentialSha256, keepsPrivate, isCounted: !isRepair(tables, planned.value, atMs) },
   ];
   if (orderedCount(tables, startedBySet(userId)) >= rewindsOfAccountMax) {
     const own = newestRewinds(tables, startedBySet(userId), rewindsOfAccountMax);
@@ -177,13 +177,21 @@ export function undoTermsOf(tables: TableReader, rewind: Rewind): Terms {
   };
 }
 
-/** Starts the rewind that undoes an earlier one. The id 0 stands for the last rewind that the account started. */
-export function decideUndoRewind(tables: TableReader, rewindId: number, starter: Starter): DecideResult {
-  const { account } = starter;
+/** Finds the rewind that an account wants to undo. The id 0 stands for the last rewind that the account started. */
+export function rewindToUndo(
+  tables: TableReader,
+  rewindId: number,
+  account: AccountPrincipal,
+): Result<Rewind, Refusal> {
   const named =
     rewindId === 0 ? newestRewinds(tables, startedBySet(account.userId), 1)[0] : readRewind(tables, rewindId);
   if (rewindId === 0 && named === undefined) return refuse("notFound", phrase("You have no recent rewind to undo."));
-  const rewind = visibleRewind(tables, account, named);
+  return visibleRewind(tables, account, named);
+}
+
+/** Starts the rewind that undoes an earlier one. See `rewindToUndo`. */
+export function decideUndoRewind(tables: TableReader, rewindId: number, starter: Starter): DecideResult {
+  const rewind = rewindToUndo(tables, rewindId, starter.account);
   return rewind.ok
     ? decideStartRewind(tables, undoTermsOf(tables, rewind.value), starter, rewind.value.rewindId)
     : rewind;

@@ -1,6 +1,5 @@
 import { phrase } from "@holdfast/base";
-import { plainOf } from "@holdfast/proto/plain";
-import { RewindState, RewindTermsSchema } from "@holdfast/proto/rewind/v1/model";
+import { RewindState } from "@holdfast/proto/rewind/v1/model";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
@@ -127,7 +126,7 @@ export const rewindFeature = [
 
   defineQuery("previewRewind", {
     access: () => ({ account: rewinder }),
-    answer: (tables, { terms }, context) => previewRewind(tables, terms && plainOf(RewindTermsSchema, terms), context),
+    answer: previewRewind,
     files: "none",
   }),
   defineQuery("getRewind", {

@@ -1,23 +1,24 @@
 /** Previews a rewind by running its walk on a draft. */
-import { must } from "@holdfast/base";
-import { PreviewRewindResponseSchema, type PreviewRewindResponse } from "@holdfast/proto/master/v1/rewinds";
-import { messageOf } from "@holdfast/proto/plain";
-import { RewindAction } from "@holdfast/proto/rewind/v1/model";
+import { must, type AccountPrincipal } from "@holdfast/base";
+import {
+  PreviewRewindResponseSchema,
+  type PreviewRewindRequest,
+  type PreviewRewindResponse,
+} from "@holdfast/proto/master/v1/rewinds";
+import { messageOf, plainOf } from "@holdfast/proto/plain";
+import { RewindAction, RewindTermsSchema } from "@holdfast/proto/rewind/v1/model";
+import { compareAudience, isPublishing } from "../../changes/sharing/audience.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { MayDraft, ReadsDeclarations, Slices } from "../../kernel/feature.ts";
-import { profileOf } from "../../kernel/profiles.ts";
+import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { absent, queryError } from "../../kernel/refusals.ts";
-import { idsIn } from "../../store/ordered-index.ts";
+import { requestInteger } from "../../kernel/request.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { previewMove } from "../../sharing/shares/preview-move.ts";
-import { hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { exposureChangeOf } from "../../tree/access/public-buckets.ts";
-import { granteesSet } from "../../tree/access/shares.ts";
-import { planRewind } from "./decide.ts";
+import { planRewind, rewindToUndo, undoTermsOf, type Starter } from "./decide.ts";
 import { pathIn, shownChange, shownChangesMax, type Reader } from "./queries.ts";
-import { readRewind, type Terms } from "./state.ts";
-import { eventCost, openStep, type Outcome, type Step } from "./step.ts";
+import { readRewind } from "./state.ts";
+import { eventCost, meteredTables, openStep, type Outcome, type Step } from "./step.ts";
 import { advance } from "./walk.ts";
 
 /** A preview stops when it holds about this much memory, or after this many slices. */
@@ -26,22 +27,27 @@ const heldRowBytes = 400;
 const slicesMax = 1000;
 /** The number of people, groups and links whose change of access is reported. */
 const accessChangesMax = 100;
+/** The number of paths that are listed for a person or a group. */
+const pathsOfGranteeMax = 10;
+/** Stands for everybody who uses a public link or a public bucket. */
+const publicId = 0;
 
 interface AccessChange {
   readonly name: string;
   readonly isGained: boolean;
   entryCount: number;
+  readonly paths: string[];
 }
 
 /** Returns what a rewind would change. It fails with the same errors as starting the rewind. */
 export function* previewRewind(
   tables: TableReader,
-  terms: Terms | undefined,
+  request: PreviewRewindRequest,
   context: Reader & MayDraft & ReadsDeclarations,
 ): Slices<PreviewRewindResponse> {
   const { account } = context;
   const atMs = Math.floor(context.nowMs);
-  const planned = planRewind(tables, terms, { account, atMs });
+  const planned = planRequest(tables, request, { account, atMs });
   if (!planned.ok) throw queryError(planned.error);
   const started = createDraft(tables, context, { index: 0, atMs });
   started.add([planned.value]);
@@ -55,9 +61,9 @@ export function* previewRewind(
     access.count(outcome);
     if (changes.length >= shownChangesMax) return;
     step.cost += eventCost;
-    const { move } = outcome;
+    const to = outcome.action === RewindAction.REVERT ? undefined : outcome.transition?.to;
     const change = shownChange(tables, account, outcome);
-    const targetPath = move && pathIn(step.draft.tables, account, move.folder.entryId, move.name);
+    const targetPath = to && pathOf(step, account, to);
     if (change !== undefined) changes.push({ ...change, targetPath });
   };
   for (let count = 0; count < slicesMax && heldBytesOf(step) < heldBytesMax; count++) {
@@ -83,59 +89,51 @@ function heldBytesOf({ draft, contentBytes }: Step): number {
   return heldRowBytes * (draft.rowCount() + draft.events.length) + contentBytes;
 }
 
-/** Counts, for each person, group and link, the moved and restored entries that they gain or lose. */
+function planRequest(tables: TableReader, { terms, undoRewindId }: PreviewRewindRequest, starter: Starter) {
+  if (undoRewindId === undefined) return planRewind(tables, terms && plainOf(RewindTermsSchema, terms), starter);
+  const undone = rewindToUndo(tables, requestInteger(undoRewindId, "undo_rewind_id"), starter.account);
+  return undone.ok ? planRewind(tables, undoTermsOf(tables, undone.value), starter, undone.value.rewindId) : undone;
+}
+
+function pathOf(step: Step, account: AccountPrincipal, { ancestorIds: [folderId = 0], entry }: LocatedEntry): string {
+  return pathIn(meteredTables(step), account, folderId, entry.name);
+}
+
+/** Collects the entries that each person, each group and the public gain or lose. */
 function createAccessCounter(step: Step, { account }: Reader) {
+  const tables = meteredTables(step);
   const changes = new Map<string, AccessChange>();
-  const changesOfMove = new Map<string, readonly AccessChange[]>();
-  const changeFor = (id: bigint, name: string, isGained: boolean): AccessChange => {
-    const change = changes.get(`${id} ${isGained}`) ?? { name, isGained, entryCount: 0 };
+  /** A file can be both moved and reverted, but it counts only once. */
+  const countedByEntry = new Map<number, readonly AccessChange[]>();
+  const changeFor = (id: number, isGained: boolean): AccessChange | [] => {
+    const known = changes.get(`${id} ${isGained}`);
+    if (known !== undefined || (id !== publicId && changes.size >= accessChangesMax)) return known ?? [];
+    const name = id === publicId ? "" : profileOf(tables, id)?.name || profileName(tables, id);
+    const change = { name, isGained, entryCount: 0, paths: [] };
     changes.set(`${id} ${isGained}`, change);
     return change;
   };
-  const compare = (move: NonNullable<Outcome["move"]>): readonly AccessChange[] => {
-    step.cost += 5 * eventCost;
-    const effect = must(previewMove(step.draft.tables, [move.source], move, account).effect, "a move has an effect");
-    return [
-      ...effect.gaining.map(({ id, name, email }) => changeFor(id, name || email, true)),
-      ...effect.losing.map(({ id, name, email }) => changeFor(id, name || email, false)),
-      ...(effect.isGainingLink ? [changeFor(0n, "", true)] : []),
-      ...(effect.isLosingLink ? [changeFor(0n, "", false)] : []),
-    ];
-  };
-  // The name of an entry can decide whether it is public, so this result is not reused for other entries.
-  const compareExposure = ({ source, folder, name }: NonNullable<Outcome["move"]>): readonly AccessChange[] => {
-    if (source.hasLinks !== true && folder.hasLinks !== true) return [];
-    step.cost += eventCost;
-    const { isBecomingPublic, isBecomingPrivate } = exposureChangeOf(step.draft.tables, source, folder, name);
-    return [
-      ...(isBecomingPublic ? [changeFor(0n, "", true)] : []),
-      ...(isBecomingPrivate ? [changeFor(0n, "", false)] : []),
-    ];
-  };
-  // The shares and links of an entry in the trash have no effect, and work again when it returns.
-  const revive = ({ entryId, entry }: LocatedEntry): readonly AccessChange[] => {
-    const { tables } = step.draft;
-    const profiles = idsIn(tables, granteesSet(entryId)).flatMap((id) => profileOf(tables, id) ?? []);
-    step.cost += 2 * profiles.length;
-    return [
-      ...profiles.map(({ id, name, email }) => changeFor(BigInt(id), name || email, true)),
-      ...(entry.linkCount === undefined ? [] : [changeFor(0n, "", true)]),
-    ];
-  };
   return {
-    count({ action, move }: Outcome): void {
-      if (move === undefined) return;
-      const { source, folder } = move;
-      if (action === RewindAction.RESTORE) {
-        if (hasSharesOrLinks(source.entry)) for (const change of revive(source)) change.entryCount++;
-        return;
+    count({ entryId, transition }: Outcome): void {
+      if (transition === undefined) return;
+      const audience = compareAudience(tables, transition, step.atMs);
+      const gainingIds = [...audience.gainingIds, ...(isPublishing(audience) ? [publicId] : [])];
+      const losingIds = [
+        ...audience.losingIds,
+        ...(audience.isLosingLink || audience.isBecomingPrivate ? [publicId] : []),
+      ];
+      step.cost += (gainingIds.length + losingIds.length) / 8;
+      const all = [
+        ...gainingIds.flatMap((id) => changeFor(id, true)),
+        ...losingIds.flatMap((id) => changeFor(id, false)),
+      ];
+      let path: string | undefined;
+      for (const change of all.filter((one) => countedByEntry.get(entryId)?.includes(one) !== true)) {
+        const pathsMax = change.name === "" ? shownChangesMax : pathsOfGranteeMax;
+        if (++change.entryCount <= pathsMax) change.paths.push((path ??= pathOf(step, account, transition.to)));
       }
-      const key = `${hasSharesOrLinks(source.entry) ? source.entryId : source.entry.parentId} ${folder.entryId}`;
-      const ofMove = source.entry.parentId === folder.entryId ? [] : (changesOfMove.get(key) ?? compare(move));
-      changesOfMove.set(key, ofMove);
-      for (const change of new Set([...ofMove, ...compareExposure(move)])) change.entryCount++;
+      if (all.length > 0) countedByEntry.set(entryId, all);
     },
-    list: () =>
-      [...changes.values()].sort((one, other) => other.entryCount - one.entryCount).slice(0, accessChangesMax),
+    list: () => [...changes.values()].sort((one, other) => other.entryCount - one.entryCount),
   };
 }

@@ -56,7 +56,9 @@ export type RewindTask = (typeof rewindTask)[keyof typeof rewindTask];
 
 /** A running or recent rewind. Use `termsOf` to read its terms. */
 export interface RewindRecord
-  extends Omit<Terms, "changer" | "filter">, Pick<EventOf<"rewindStarted">, "credentialSha256" | "isCounted"> {
+  extends
+    Omit<Terms, "changer" | "filter">,
+    Pick<EventOf<"rewindStarted">, "credentialSha256" | "isCounted" | "keepsPrivate"> {
   /** The account that started the rewind. */
   readonly userId: number;
   readonly ownerId: number;
@@ -135,6 +137,7 @@ export const rewindTable = defineTable({
     stepIndex: uint,
     credentialSha256: later(optionalBlob),
     isCounted: later(optionalFlag),
+    keepsPrivate: later(optionalFlag),
   }),
 });
 
@@ -229,6 +232,7 @@ export function evolveRewindStarted(tables: Tables, event: EventOf<"rewindStarte
     stepIndex: context.index,
     credentialSha256: event.credentialSha256,
     isCounted: event.isCounted,
+    keepsPrivate: event.keepsPrivate,
   });
   for (const set of [allRewindsSet, runningRewindsSet, startedBySet(userId), ownedBySet(ownerId)])
     orderedInsert(tables, set, idKey(rewindId));

@@ -1,6 +1,7 @@
 /** The state of a rewind while one of its steps is being decided. A preview is one long step that is never committed. */
 import { asAccount, ok, type Action, type Result } from "@holdfast/base";
 import { RewindAction, RewindState, type SkipReason } from "@holdfast/proto/rewind/v1/model";
+import type { Transition } from "../../changes/sharing/audience.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -31,8 +32,8 @@ import { StepDraft, type StepContext } from "./step-draft.ts";
 export interface Outcome {
   readonly action: RewindAction;
   readonly entryId: number;
-  /** The two ends of a move or a restore. */
-  readonly move?: { readonly source: LocatedEntry; readonly folder: LocatedEntry; readonly name: string };
+  /** Set for a move, a restore or a revert. */
+  readonly transition?: Transition;
   readonly isInexact?: boolean;
   readonly skipReason?: SkipReason;
 }
@@ -43,6 +44,8 @@ export type OpenCursor = { -readonly [K in keyof Cursor]: Cursor[K] };
 export interface Step {
   readonly rewind: Rewind;
   readonly selection: Selection;
+  /** The leader time of the step. */
+  readonly atMs: number;
   readonly draft: StepDraft;
   /** The folder below which the rewind works. */
   readonly scope: LocatedEntry;
@@ -105,6 +108,7 @@ export function openStep(tables: TableReader, rewind: Rewind, context: StepConte
   const step: Step = {
     rewind,
     selection,
+    atMs: context.atMs,
     draft: new StepDraft(tables, { ...context, changer: { userId, deviceId: selection.deviceId } }),
     scope,
     mayChangeScope: findFor(tables, asAccount(userId), "add", scope.entryId) !== undefined,
@@ -142,6 +146,16 @@ export function locateIn(step: Step, entryId: number): LocatedEntry | undefined 
   const found = locate(step.draft.tables, entryId);
   step.cost += 1 + (found?.ancestorIds.length ?? 0) / 8;
   return found;
+}
+
+/** Returns the draft's tables, and adds the cost of every row that is read from them. */
+export function meteredTables(step: Step): TableReader {
+  return {
+    get(table, key) {
+      step.cost += 1 / 2;
+      return step.draft.tables.get(table, key);
+    },
+  };
 }
 
 /** Returns whether an entry is the rewind's folder or lies below it. */

@@ -164,10 +164,10 @@ export const sharesFeature = [
       sources: movableEntries(entryIds),
       target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
     }),
-    answer: (tables, { targetName }, { account, sources, target }) => {
+    answer: (tables, { targetName }, { account, sources, target, nowMs }) => {
       const name = normaliseName(targetName);
       if (name !== "" && checkName(name) !== undefined) throw new HoldfastError("invalidArgument", invalidNameMessage);
-      return previewMove(tables, sources, { folder: target.folder, name }, account);
+      return previewMove(tables, sources, { folder: target.folder, name }, { account, nowMs });
     },
     files: "none",
   }),

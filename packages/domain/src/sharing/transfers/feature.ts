@@ -46,8 +46,8 @@ export const transfersFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId }) => [entryId],
-    access: ({ entryId }) => ({ open: offerOf("accept", entryId) }),
-    decide: (tables, _command, context) => decideAccept(tables, context.open, context),
+    access: ({ entryId }) => ({ account: wholeAccount, open: offerOf("accept", entryId) }),
+    decide: (tables, { consent }, context) => decideAccept(tables, context.open, { ...context, consent }),
   }),
   defineCommand("endTransferOffer", {
     since: "first",

@@ -14,6 +14,7 @@ import {
 } from "@holdfast/base";
 import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
+import type { Sender } from "../../../test/hostile/rules.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -128,7 +129,7 @@ export function offerOf(purpose: "accept" | "end", entryId: number): Resource<Op
 /** Offers an entry to a receiver. If the caller could also accept the offer, the entry is transferred immediately. */
 export function decideOfferTransfer(
   tables: TableReader,
-  { receiverName, keptRole }: CommandOf<"offerTransfer">,
+  { receiverName, keptRole, consent }: CommandOf<"offerTransfer">,
   context: DecideContext & MayDraft & { readonly account: AccountPrincipal; readonly found: LocatedEntry },
 ): DecideResult {
   const { found } = context;
@@ -145,7 +146,7 @@ export function decideOfferTransfer(
       phrase('"{name}" already belongs to {owner}.', { name: entry.name, owner: profileName(tables, ownerId) }),
     );
   const offer = { entryId, userId, ownerId, receiverId, keptRole, expiresAtMs: context.atMs + offerLifetimeMs };
-  if (actsFor(tables, userId, receiverId)) return decideAccept(tables, { offer, found }, context);
+  if (actsFor(tables, userId, receiverId)) return decideAccept(tables, { offer, found }, { ...context, consent });
   const otherIds = idsIn(tables, offersBySet(userId)).filter((id) => id !== entryId);
   const voidIds = otherIds.filter((id) => openOffer(tables, id) === undefined);
   if (otherIds.length - voidIds.length >= offersMax)
@@ -179,7 +180,7 @@ function findReceiver(tables: TableReader, userId: number, name: string): Result
 export function decideAccept(
   tables: TableReader,
   { offer, found }: OpenOffer,
-  context: DecideContext & MayDraft,
+  context: MayDraft & Sender,
 ): DecideResult {
   if (offer.expiresAtMs <= context.atMs) return notFound("offer");
   const transfer = decideTransfer(tables, found, offer, context);

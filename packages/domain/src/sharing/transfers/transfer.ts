@@ -5,6 +5,9 @@
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import type { Sender } from "../../../test/hostile/rules.ts";
+import { movedTo } from "../../changes/sharing/audience.ts";
+import { checkAccessChange } from "../../changes/sharing/consent.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -53,7 +56,7 @@ export function decideTransfer(
   tables: TableReader,
   found: LocatedEntry,
   { userId, receiverId, keptRole }: Terms,
-  context: MayDraft,
+  context: MayDraft & Sender,
 ): DecideResult {
   const { entryId, entry } = found;
   const { rootEntryId: parentId } = must(tables.get(usersTable, [receiverId]), "a receiver exists");
@@ -62,6 +65,10 @@ export function decideTransfer(
     checkRoom(tables, found, receiverId) ??
     chooseName(tables, { parentId, name: entry.name, conflict: ConflictPolicy.KEEP_BOTH, isFolder });
   if (!name.ok) return name;
+  // The receiver may not see the former folder, so only the gains of access are reported.
+  const to = movedTo(locateFolder(tables, parentId), found, name.value);
+  const unconfirmed = checkAccessChange(tables, { from: found, to, ignoresLosses: true }, context);
+  if (unconfirmed !== undefined) return unconfirmed;
   const draft = createDraft(tables, context);
   const owners = { formerOwnerId: found.ownerId, ownerId: receiverId };
   const places = { sourceParentId: entry.parentId, targetParentId: parentId, targetName: name.value };

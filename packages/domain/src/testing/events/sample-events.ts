@@ -391,6 +391,8 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...alertSampleEvents,
   { kind: "lifecyclePaused", entryId: 1760 },
   { kind: "deviceLifecyclesPaused", userId: 1, deviceId: 3 },
+  { kind: "moveRequested", entryId: 1760, targetParentId: 1 },
+  { kind: "historyLeftInTrash", entryId: 1760, userId: 1 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -107,7 +107,7 @@ export function placeInPublicBucket(tables: TableReader, found: LocatedEntry): P
   const isTeam = teamOf(tables, found.ownerId) !== undefined;
   const bucketId = [found.entryId, ...found.ancestorIds].at(isTeam ? -1 : -2);
   if (bucketId === undefined) return undefined;
-  const name = tables.get(entryTable, [bucketId])?.name;
+  const name = (bucketId === found.entryId ? found.entry : tables.get(entryTable, [bucketId]))?.name;
   const links = bucketLinksOf(tables, bucketId).filter(({ bucket }) => isTeam || bucket.name === name);
   return links.length === 0 ? undefined : { key: keyInBucket(tables, found, bucketId), links };
 }
@@ -116,7 +116,7 @@ export function placeInPublicBucket(tables: TableReader, found: LocatedEntry): P
 type Exposure = "none" | "part" | "all";
 
 /** Returns how much of the entry at `place` is public. Files with a public ACL count only for the bucket itself. */
-function exposureAt(place: PlaceInBucket | undefined, entry: EntryRecord): Exposure {
+export function exposureAt(place: PlaceInBucket | undefined, entry: EntryRecord): Exposure {
   if (place === undefined) return "none";
   const { key, links } = place;
   const patterns = links.flatMap(({ bucket }) => bucket.readPatterns);
@@ -128,29 +128,6 @@ function exposureAt(place: PlaceInBucket | undefined, entry: EntryRecord): Expos
 /** Returns the place that an entry has, or would have, in the folder at `place`. */
 function placeOfChild(place: PlaceInBucket | undefined, child: EntryRecord): PlaceInBucket | undefined {
   return place && { ...place, key: place.key + keyPartOf(child) };
-}
-
-/**
- * Returns whether a move would make files public, and whether it would make files private. `name` is the entry's name
- * after the move. A folder that gets its place and name as a bucket back becomes public again.
- */
-export function exposureChangeOf(tables: TableReader, source: LocatedEntry, folder: LocatedEntry, name: string) {
-  const entry = name === source.entry.name ? source.entry : { ...source.entry, name, spelling: undefined };
-  const place = placeOfChild(placeInPublicBucket(tables, folder), entry) ?? placeAsBucket(tables, source, folder, name);
-  const before = exposureAt(placeInPublicBucket(tables, source), source.entry);
-  const after = exposureAt(place, entry);
-  return {
-    isBecomingPublic: before !== "all" && after !== "none",
-    isBecomingPrivate: before !== "none" && after !== "all",
-  };
-}
-
-/** Returns the place that an entry would have if the move into `folder` turned it into a public bucket. */
-function placeAsBucket(tables: TableReader, source: LocatedEntry, folder: LocatedEntry, name: string) {
-  const isRoot = folder.ancestorIds.length === 0 && teamOf(tables, folder.ownerId) === undefined;
-  if (!isRoot || source.entry.linkCount === undefined) return undefined;
-  const links = bucketLinksOf(tables, source.entryId).filter(({ bucket }) => bucket.name === name);
-  return links.length === 0 ? undefined : { key: "", links };
 }
 
 /** Sets `is_public` and `is_partly_public` in the message of an entry. */

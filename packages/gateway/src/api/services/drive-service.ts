@@ -71,17 +71,25 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   moveEntry: {
     requires: "write",
     async handle(request, { files }) {
-      const { entryId, ifRevision, conflict } = request;
+      const { entryId, ifRevision, conflict, consent, asksManager } = request;
       // This method never replaces a file.
       const onConflict = conflict === ConflictPolicy.REPLACE ? ConflictPolicy.FAIL : conflict;
-      const { entry } = await files.move({ id: entryId }, targetOf(request), { ifRevision, onConflict });
+      const { entry } = await files.move({ id: entryId }, targetOf(request), {
+        ifRevision,
+        onConflict,
+        consent,
+        asksManager,
+      });
       return { entry };
     },
   },
   copyEntry: {
     requires: "write",
     handle: (request, { files }) =>
-      files.copy({ id: request.entryId }, targetOf(request), { onConflict: request.conflict }),
+      files.copy({ id: request.entryId }, targetOf(request), {
+        onConflict: request.conflict,
+        consent: request.consent,
+      }),
   },
   getCopy: { requires: "read", handle: (request, { query }) => query("getCopy", request) },
 
@@ -110,7 +118,9 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   listVersions: { requires: "read", handle: (request, { query }) => query("listVersions", request) },
   restoreVersion: {
     requires: "write",
-    handle: async ({ entryId, versionId }, { files }) => ({ entry: await files.restoreVersion(entryId, versionId) }),
+    handle: async ({ entryId, versionId, consent }, { files }) => ({
+      entry: await files.restoreVersion(entryId, versionId, consent),
+    }),
   },
   keepVersion: {
     // Unpinning allows a version to be deleted automatically, so it counts as deleting permanently.

@@ -8,14 +8,22 @@ export const rewindHandlers: Handlers<typeof RewindService> = {
   startRewind: {
     requires: "person",
     async handle(request, { execute, caller }) {
-      const { outcome } = await execute("startRewind", { ...request, credentialSha256: caller.tokenSha256 });
+      const { outcome } = await execute("startRewind", {
+        ...request,
+        credentialSha256: caller.tokenSha256,
+        keepsPrivate: !request.mayPublish,
+      });
       return { rewindId: must(outcome?.rewindId, "a started rewind has an id") };
     },
   },
   undoRewind: {
     requires: "person",
     async handle(request, { execute, caller }) {
-      const { outcome } = await execute("undoRewind", { ...request, credentialSha256: caller.tokenSha256 });
+      const { outcome } = await execute("undoRewind", {
+        ...request,
+        credentialSha256: caller.tokenSha256,
+        keepsPrivate: !request.mayPublish,
+      });
       return { rewindId: must(outcome?.rewindId, "a started rewind has an id") };
     },
   },

@@ -1,6 +1,7 @@
 /** The HTTP requests with which each action of the access table can be performed. */
 import { randomBytes } from "node:crypto";
 import { ignoringKinds, sharedWithMeId } from "@holdfast/base";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
 
@@ -103,8 +104,9 @@ const fileRoute =
   (attempt) =>
     attempt.asker.send(`/api/v1/files/${attempt.entryId}/${rest(attempt)}`);
 
-const olderVersion = ({ olderVersionId }: Attempt) => ({ versionId: olderVersionId });
-const intoTop = ({ asker }: Attempt) => ({ targetParentId: asker.entrance.topId, targetName: newName() });
+const consent = AccessConsent.PUBLIC;
+const olderVersion = ({ olderVersionId }: Attempt) => ({ versionId: olderVersionId, consent });
+const intoTop = ({ asker }: Attempt) => ({ targetParentId: asker.entrance.topId, targetName: newName(), consent });
 const bystander = ({ scene }: Attempt) => ({ granteeIds: [scene.bystander.caller.userId], role: "ROLE_EDITOR" });
 
 /** The requests in the order in which they are tried, with the destructive ones last. */
@@ -193,10 +195,16 @@ export const ways: readonly Way[] = [
     about("KeepVersion", (attempt) => ({ ...olderVersion(attempt), isKept: true })),
   ),
 
-  way("m", "rename", alive, thenPutBack(about("MoveEntry", () => ({ targetName: newName() })))),
-  way("m", "move", alive, thenPutBack(about("MoveEntry", intoTop))),
+  way("m", "rename", alive, thenPutBack(about("MoveEntry", () => ({ targetName: newName(), consent })))),
+  // An editor who may move an item with a history may also ask a manager to do it.
+  way("m", "move", alive, thenPutBack(about("MoveEntry", (attempt) => ({ ...intoTop(attempt), asksManager: true })))),
   way("m", "trash", alive, thenPutBack(about("TrashEntry"))),
-  way("m", "restore", trashed, about("RestoreEntry")),
+  way(
+    "m",
+    "restore",
+    trashed,
+    about("RestoreEntry", () => ({ consent })),
+  ),
 
   way("s", "share", alive, about("SetShares", bystander, "share")),
   way("s", "revoke", alive, async ({ asker, scene, entryId }) => {
@@ -278,9 +286,10 @@ export function thenPutBack(ask: Way["ask"]): Way["ask"] {
     if (!answer.isServed) return answer;
     const { entry } = (await scene.files().stat({ id: entryId }).catch(ignoringKinds("notFound"))) ?? {};
     // The manager of a team folder has moved the entry into their own files, so only they can move it back.
-    if (entry === undefined) return asker.call("MoveEntry", { entryId, targetParentId: parentId, targetName: name });
+    if (entry === undefined)
+      return asker.call("MoveEntry", { entryId, targetParentId: parentId, targetName: name, consent });
     const hasLeft = entry.parentId !== parentId || entry.name !== name;
-    if (entry.trashedAtMs > 0n) await scene.api().restoreEntry({ entryId });
+    if (entry.trashedAtMs > 0n) await scene.api().restoreEntry({ entryId, consent });
     else if (hasLeft) await scene.files().move({ id: entryId }, { parent: { id: parentId }, name });
     else await asker.call("SetShareHidden", { entryId, isHidden: false }, "share");
     return { ...answer, isServed: hasLeft };

@@ -1,4 +1,6 @@
-import { explainFailure, failureText } from "../../lib/failure.ts";
+import { isHoldfastError } from "@holdfast/base";
+import type { AccessConsent } from "@holdfast/proto/model/v1/model";
+import { explainFailure, failureText, needsConsent } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { every } from "../../lib/time.ts";
 import { openDialog, type Refusal } from "../../ui/overlay-store.ts";
@@ -17,6 +19,10 @@ export interface BulkAction<Item extends DriveEntry = DriveEntry> {
   readonly refused: (subject: Subject) => string;
   /** Executes the action for one entry. Throws if the action fails. */
   readonly act: (entry: Item) => Promise<unknown>;
+  /** Repeats the action for the entries whose change of access the user has confirmed. */
+  readonly retry?: (entries: readonly Item[], consent: AccessConsent) => Promise<void>;
+  /** Takes over the entries that only their owner or a manager can move, each with the server's explanation. */
+  readonly onNeedsManager?: (refused: ReadonlyMap<Item, string>) => void;
   /** Reverts the action. Receives the entries as they were before the action. */
   readonly undo?: (done: readonly DriveEntry[]) => Promise<void>;
 }
@@ -34,13 +40,13 @@ export async function runBulkAction<Item extends DriveEntry>(
 ): Promise<void> {
   if (entries.length === 0) return;
   const done: DriveEntry[] = [];
-  const refusals: Refusal[] = [];
+  const failures = new Map<Item, unknown>();
   const work = eachOf(entries, async (entry) => {
     try {
       await action.act(entry);
       done.push(entry);
     } catch (thrown) {
-      refusals.push({ name: entry.name, reason: failureText(explainFailure(thrown)) });
+      failures.set(entry, thrown);
     }
   });
   // The user can press Ctrl+Z while the action is still running, so the undo waits for it to finish.
@@ -52,7 +58,7 @@ export async function runBulkAction<Item extends DriveEntry>(
   const toastId = action.done && showToast(action.done(subjectOf(entries)), action.undo === undefined ? {} : { undo });
   const stopProgress = every(progressEveryMs, () => {
     if (toastId === undefined || action.doing === undefined || entries.length === 1) return;
-    rewordToast(toastId, action.doing({ doneCount: done.length + refusals.length, count: entries.length }));
+    rewordToast(toastId, action.doing({ doneCount: done.length + failures.size, count: entries.length }));
   });
   await work;
   stopProgress();
@@ -60,7 +66,25 @@ export async function runBulkAction<Item extends DriveEntry>(
     if (done.length === 0) withdrawToast(toastId);
     else rewordToast(toastId, action.done(subjectOf(done)));
   }
-  showRefusals(refusals, action.refused);
+  await reportFailures(failures, action);
+}
+
+/** Only one dialog can be open, so failures that would need a second one are reported as refusals. */
+async function reportFailures<Item extends DriveEntry>(
+  failures: ReadonlyMap<Item, unknown>,
+  { retry, onNeedsManager, refused }: BulkAction<Item>,
+): Promise<void> {
+  const unconfirmed = [...failures.values()].filter(needsConsent);
+  const [held, lossy, refusals] = [[] as Item[], new Map<Item, string>(), [] as Refusal[]];
+  for (const [entry, thrown] of failures)
+    if (retry && needsConsent(thrown)) held.push(entry);
+    else if (onNeedsManager && unconfirmed.length === 0 && isHoldfastError(thrown) && thrown.reason === "NeedsManager")
+      lossy.set(entry, thrown.message);
+    else refusals.push({ name: entry.name, reason: failureText(explainFailure(thrown)) });
+  showRefusals(refusals, refused);
+  if (lossy.size > 0) onNeedsManager?.(lossy);
+  if (retry && held.length > 0)
+    (await import("./ask-consent.ts")).askConsent(unconfirmed, (consent) => retry(held, consent));
 }
 
 function showRefusals(refusals: readonly Refusal[], refused: BulkAction["refused"]): void {

@@ -1,4 +1,5 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { isRetryable } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
@@ -19,7 +20,11 @@ const pollMs = 400;
  * Copies entries into a folder. If a name is already in use there, a number is added to the copy's name. The Stop and
  * Undo buttons both move the copies to the trash.
  */
-export async function copyEntries(ids: readonly number[], targetId: number): Promise<void> {
+export async function copyEntries(
+  ids: readonly number[],
+  targetId: number,
+  consent: AccessConsent = AccessConsent.NONE,
+): Promise<void> {
   const sources = entriesOf(ids);
   const copyIds: number[] = [];
   const copied: DriveEntry[] = [];
@@ -33,6 +38,12 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
   await runBulkAction(sources, {
     refused: (subject) =>
       t("{count, plural, one {{name} could not be copied} other {# items could not be copied}}", subject),
+    retry: (held, given) =>
+      copyEntries(
+        held.map(({ id }) => id),
+        targetId,
+        given,
+      ),
     act: async (source) => {
       if (stop.signal.aborted) return;
       const { entry, isCopying } = await drive.copyEntry({
@@ -40,6 +51,7 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
         entryId: BigInt(source.id),
         targetParentId: BigInt(targetId),
         conflict: ConflictPolicy.KEEP_BOTH,
+        consent,
       });
       const copyId = adopt(entry, noParentId);
       copyIds.push(copyId);

@@ -1,8 +1,11 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import type { MoveEffect } from "@holdfast/proto/master/v1/shares";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
+import { shares } from "../../lib/share-client.ts";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { closeToast, showToast } from "../../ui/toast-store.ts";
@@ -15,7 +18,6 @@ import { subjectOf } from "./model/item-text.ts";
 import { describeMove } from "./model/move-effect.ts";
 import { adopt, move, putBack } from "./operations.ts";
 import { isPrivate } from "./permissions.ts";
-import { accessWarnings } from "./preview-access.ts";
 
 /**
  * Moves entries to another folder. If an entry's name is already in use there, a number is added to the name. If the
@@ -23,8 +25,12 @@ import { accessWarnings } from "./preview-access.ts";
  */
 export async function moveEntries(ids: readonly number[], targetId: number): Promise<void> {
   const moving = entriesOf(ids).filter((entry) => entry.parentId !== targetId);
-  const warnings = await warningsOf(moving, targetId);
-  if (warnings.length === 0) return executeMove(moving, targetId);
+  const effect = await previewMove(moving, targetId);
+  // If the move would lose history, the server refuses it and explains why.
+  const isRefused = effect?.losesHistory === true && effect.isTransfer !== true;
+  const warnings = effect === undefined || isRefused ? [] : describeMove(effect, useChrome.getState().email);
+  if (warnings.length === 0) return executeMove(moving, targetId, AccessConsent.NONE);
+  const consent = effect?.isGainingLink || effect?.isBecomingPublic ? AccessConsent.PUBLIC : AccessConsent.PRIVATE;
   openDialog({
     kind: "confirm",
     title: t("{count, plural, one {Move “{name}” to {folder}?} other {Move # items to {folder}?}}", {
@@ -34,34 +40,54 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
     text: warnings.join("\n\n"),
     verb: t("Move"),
     look: "primary",
-    onConfirm: () => void executeMove(moving, targetId),
+    onConfirm: () => void executeMove(moving, targetId, consent),
   });
 }
 
-async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
-  const [target] = entriesOf([targetId]);
-  // Check only one entry from each group. A move has the same effect on all entries in a folder, except for entries
-  // with their own shares or links, and for public entries. In a partly public folder, the name decides what is public.
-  const groupOf = ({ id, parentId, isShared, hasLink, isPublic, isPartlyPublic }: DriveEntry) =>
-    isShared || hasLink || isPartlyPublic || target?.isPartlyPublic ? `entry ${id}` : `folder ${parentId} ${isPublic}`;
-  const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));
-  // A folder with a link may be a former bucket, which becomes public again when it returns to its place.
-  const asked = [...samples.values()].filter(
-    ({ parentId, kind, isPublic, hasLink }) =>
-      isPublic || (kind === "folder" && hasLink) || !isPrivate(parentId) || !isPrivate(targetId),
-  );
-  if (asked.length === 0) return [];
-  const planned = { ids: asked.map(({ id }) => id), parentId: targetId };
-  return accessWarnings(planned, (effect) => describeMove(effect, useChrome.getState().email));
+/**
+ * Returns the effect of a move, so that one dialog can describe it for all entries. The result is undefined between
+ * private folders, and if the preview fails. The server then still holds back any entry whose access would change.
+ */
+async function previewMove(moving: readonly DriveEntry[], targetId: number): Promise<MoveEffect | undefined> {
+  const asked = moving.filter(({ parentId }) => !isPrivate(parentId) || !isPrivate(targetId));
+  if (asked.length === 0) return undefined;
+  try {
+    const request = { entryIds: asked.map(({ id }) => BigInt(id)), targetParentId: BigInt(targetId) };
+    return (await shares.previewMove(request)).effect;
+  } catch (thrown) {
+    if (!isHoldfastError(thrown)) throw thrown;
+    return undefined;
+  }
 }
 
-async function executeMove(moving: readonly DriveEntry[], targetId: number): Promise<void> {
+/** Explains why entries were not moved, and offers to ask their owner or managers to move them. */
+function offerToAskManager(refused: ReadonlyMap<DriveEntry, string>, targetId: number): void {
+  const request = { targetParentId: BigInt(targetId), consent: AccessConsent.NONE, asksManager: true };
+  openDialog({
+    kind: "confirm",
+    title: t("Ask a manager to move this?"),
+    text: t("The owner or a manager can move these items without losing anything."),
+    items: [...refused.values()],
+    verb: t("Send request"),
+    look: "primary",
+    onConfirm: () =>
+      void runBulkAction([...refused.keys()], {
+        done: () => t("Your request has been sent"),
+        refused: () => t("The request failed"),
+        act: ({ id }) => drive.moveEntry({ ...request, requestId: randomHex(), entryId: BigInt(id) }),
+      }),
+  });
+}
+
+async function executeMove(moving: readonly DriveEntry[], targetId: number, consent: AccessConsent): Promise<void> {
   const folder = folderName(targetId);
   const [target] = entriesOf([targetId]);
   const changesOwner = ({ ownerId }: DriveEntry) => target !== undefined && ownerId !== target.ownerId;
   const moveOne = async (entry: DriveEntry) => {
     if (entry.id === targetId) throw new HoldfastError("wouldCycle", t("A folder cannot be moved into itself"));
-    await (changesOwner(entry) ? moveToOwner(entry, targetId) : move(entry, { parentId: targetId, name: entry.name }));
+    await (changesOwner(entry)
+      ? moveToOwner(entry, targetId, consent)
+      : move(entry, { parentId: targetId, name: entry.name }, consent));
   };
   await runBulkAction(moving, {
     done: (subject) =>
@@ -71,6 +97,8 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number): Pro
     refused: (subject) =>
       t("{count, plural, one {{name} could not be moved} other {# items could not be moved}}", subject),
     act: moveOne,
+    retry: (held, given) => executeMove(held, targetId, given),
+    onNeedsManager: (refused) => offerToAskManager(refused, targetId),
     // Undo is not offered if the owner changes, because moving the entry back might only create a copy.
     ...(moving.some(changesOwner) ? {} : { undo: putBack }),
   });
@@ -80,12 +108,13 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number): Pro
  * Moves an entry into a folder that has a different owner. The server either transfers the entry or copies it. If a
  * folder is copied, the original goes to the trash only when the copy is complete.
  */
-async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
+async function moveToOwner(entry: DriveEntry, targetId: number, consent: AccessConsent): Promise<void> {
   const answer = await drive.moveEntry({
     requestId: randomHex(),
     entryId: BigInt(entry.id),
     targetParentId: BigInt(targetId),
     conflict: ConflictPolicy.KEEP_BOTH,
+    consent,
   });
   if (answer.entry?.entryId === BigInt(entry.id)) return void adopt(answer.entry, entry.parentId);
   const copyId = adopt(answer.entry, noParentId);

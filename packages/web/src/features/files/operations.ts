@@ -1,19 +1,17 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import type { MoveEffect } from "@holdfast/proto/master/v1/shares";
 import { extensionOf, handledElsewhere, must } from "@holdfast/base";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { applyEntry, applyGone, unconfirmedIndex } from "./apply-change.ts";
 import { entriesOf, folderPages, noteChange, setFolderPages, useDrive } from "./drive-store.ts";
-import { openDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { subjectOf, type Subject } from "./model/item-text.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, noParentId, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
 import { runBulkAction } from "./bulk-action.ts";
-import { accessWarnings } from "./preview-access.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
 
 /** The root is the only folder whose name is empty. */
@@ -28,37 +26,12 @@ export async function createFolder(parentId: number, name: string): Promise<numb
  * Renames an entry and shows the new name immediately. If the server rejects it, the old name is restored and the
  * reason is shown. If the new name changes what is public, the user must confirm it first.
  */
-export async function renameEntry(entry: DriveEntry, name: string): Promise<void> {
+export async function renameEntry(
+  entry: DriveEntry,
+  name: string,
+  consent: AccessConsent = AccessConsent.NONE,
+): Promise<void> {
   if (name === "" || name === entry.name) return;
-  const planned = { ids: [entry.id], parentId: entry.parentId, name };
-  const warnings = mayBePublicByName(entry) ? await accessWarnings(planned, describeRename) : [];
-  if (warnings.length === 0) return executeRename(entry, name);
-  openDialog({
-    kind: "confirm",
-    title: t("Rename “{oldName}” to “{name}”?", { oldName: entry.name, name }),
-    text: warnings.join("\n\n"),
-    verb: t("Rename"),
-    look: "primary",
-    onConfirm: () => void executeRename(entry, name),
-  });
-}
-
-/** Returns false if the entry is known to be neither in a partly public folder, nor a bucket with public links. */
-function mayBePublicByName({ parentId, kind, isPublic, hasLink }: DriveEntry): boolean {
-  const [parent] = entriesOf([parentId]);
-  if (parent === undefined || parent.isPartlyPublic) return true;
-  return parent.name === rootName && kind === "folder" && Boolean(isPublic || hasLink);
-}
-
-function describeRename({ isBecomingPublic, isBecomingPrivate }: MoveEffect): readonly string[] {
-  return [
-    isBecomingPublic === true && t("The new name makes files public. Anyone will be able to download them through S3."),
-    isBecomingPrivate === true &&
-      t("The public S3 URLs of the renamed files will stop working, also on websites that use them."),
-  ].filter((paragraph) => paragraph !== false);
-}
-
-async function executeRename(entry: DriveEntry, name: string): Promise<void> {
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
   await runBulkAction([entry], {
     done: () =>
@@ -66,7 +39,8 @@ async function executeRename(entry: DriveEntry, name: string): Promise<void> {
         ? t("Renamed to {name}. The file extension has changed.", { name })
         : t("Renamed to {name}", { name }),
     refused: (subject) => t("{name} could not be renamed", subject),
-    act: () => move(entry, { parentId: entry.parentId, name }),
+    act: () => move(entry, { parentId: entry.parentId, name }, consent),
+    retry: (_held, given) => renameEntry(entry, name, given),
     undo: putBack,
   });
 }
@@ -103,11 +77,15 @@ async function trash(entry: DriveEntry): Promise<void> {
  * Restores entries from the trash to their original paths, and tells the user if any were restored to a different
  * location or under a different name. `isQuiet` suppresses the success message.
  */
-export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = false): Promise<void> {
+export async function restoreEntries(
+  entries: readonly DriveEntry[],
+  isQuiet = false,
+  consent: AccessConsent = AccessConsent.NONE,
+): Promise<void> {
   const relocated: DriveEntry[] = [];
   const renamed: DriveEntry[] = [];
   const restore = async (entry: DriveEntry) => {
-    const answer = await drive.restoreEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
+    const answer = await drive.restoreEntry({ requestId: randomHex(), entryId: BigInt(entry.id), consent });
     const [restored = entry] = entriesOf([adopt(answer.entry, noParentId)]);
     const isInRoot = entriesOf([restored.parentId])[0]?.name === rootName;
     if (isInRoot && restored.parentId !== (entry.originParentId || entry.parentId)) relocated.push(restored);
@@ -126,6 +104,7 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
       doing: (progress) => t("Restoring items: {doneCount, number} of {count, number} done", progress),
       refused: (subject) =>
         t("{count, plural, one {{name} could not be restored} other {# items could not be restored}}", subject),
+      retry: (held, given) => restoreEntries(held, isQuiet, given),
       act: (entry) => {
         const done = folders.then(() => restore(entry));
         if (entry.kind === "folder") folders = done.catch(handledElsewhere);
@@ -174,14 +153,18 @@ export async function emptyTrash(teamFolderId?: bigint): Promise<void> {
 }
 
 /** Undoes a move or a rename. `changed` holds the entries as they were before. */
-export async function putBack(changed: readonly DriveEntry[]): Promise<void> {
+export async function putBack(
+  changed: readonly DriveEntry[],
+  consent: AccessConsent = AccessConsent.NONE,
+): Promise<void> {
   await runBulkAction(changed, {
     refused: (subject) =>
       t(
         "{count, plural, one {The change to {name} could not be undone} other {The changes to # items could not be undone}}",
         subject,
       ),
-    act: (before) => move(current(before), { parentId: before.parentId, name: before.name }),
+    act: (before) => move(current(before), { parentId: before.parentId, name: before.name }, consent),
+    retry: putBack,
   });
 }
 
@@ -189,6 +172,7 @@ export async function putBack(changed: readonly DriveEntry[]): Promise<void> {
 export async function move(
   entry: DriveEntry,
   target: { readonly parentId: number; readonly name: string },
+  consent: AccessConsent,
 ): Promise<void> {
   const isRename = target.parentId === entry.parentId;
   if (isRename)
@@ -199,6 +183,7 @@ export async function move(
       entryId: BigInt(entry.id),
       targetParentId: isRename ? 0n : BigInt(target.parentId),
       targetName: target.name,
+      consent,
       conflict: isRename ? ConflictPolicy.FAIL : ConflictPolicy.KEEP_BOTH,
     });
     adopt(answer.entry, entry.parentId);

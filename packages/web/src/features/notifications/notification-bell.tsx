@@ -134,6 +134,7 @@ interface ItemProps {
 function targetOf({ kind, entryId, folderId, threadId }: Notification) {
   if (kind === "accessSuspended") return linkOptions({ to: "/security" });
   if (kind === "alert") return linkOptions({ to: "/admin" });
+  if (kind === "historyLeftInTrash") return linkOptions({ to: "/trash" });
   if (kind === "massChange") return linkOptions({ to: "/" });
   if (kind === "accessRequested")
     return linkOptions({ to: "/open/$entryId", params: { entryId: String(entryId) }, search: openShareDialog });

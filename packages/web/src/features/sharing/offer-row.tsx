@@ -1,6 +1,8 @@
 import { roleName } from "@holdfast/base";
 import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import type { ReactNode } from "react";
+import { needsConsent } from "../../lib/failure.ts";
 import { formatDay, formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
@@ -8,7 +10,9 @@ import { queryClient, useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { askConsent } from "../files/ask-consent.ts";
 import { noRole } from "./model/access.ts";
 import { teams } from "./team-client.ts";
 import styles from "./teams.module.css";
@@ -27,22 +31,26 @@ export function OfferRow({
 }): ReactNode {
   const { entryId, name, isIncoming, offeredBy, receiver, keptRole } = offer;
   const email = useChrome((chrome) => chrome.email);
+  const accept = async (consent: AccessConsent) => {
+    const accepted = await teams.acceptTransfer({ requestId: randomHex(), entryId, consent });
+    showToast(
+      receiver?.email === email
+        ? t("“{name}” now belongs to you", { name: accepted.name })
+        : t("“{name}” now belongs to {owner}", { name: accepted.name, owner: nameOf(receiver) }),
+    );
+  };
+  const onSuccess = () => {
+    onEnded();
+    return queryClient.invalidateQueries({ queryKey: ["offers"] });
+  };
   const { mutate, error, isPending } = useMutation({
     async mutationFn(isAccepted: boolean) {
-      const request = { requestId: randomHex(), entryId };
-      if (isAccepted) {
-        const accepted = await teams.acceptTransfer(request);
-        showToast(
-          receiver?.email === email
-            ? t("“{name}” now belongs to you", { name: accepted.name })
-            : t("“{name}” now belongs to {owner}", { name: accepted.name, owner: nameOf(receiver) }),
-        );
-      } else await teams.endTransferOffer(request);
+      if (isAccepted) await accept(AccessConsent.PRIVATE);
+      else await teams.endTransferOffer({ requestId: randomHex(), entryId });
     },
-    onSuccess: () => {
-      onEnded();
-      return queryClient.invalidateQueries({ queryKey: ["offers"] });
-    },
+    onError: (thrown) =>
+      needsConsent(thrown) && askConsent([thrown], (consent) => accept(consent).then(onSuccess, showFailure)),
+    onSuccess,
   });
   const parties = { sender: nameOf(offeredBy), receiver: nameOf(receiver) };
   return (

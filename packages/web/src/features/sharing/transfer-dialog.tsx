@@ -1,14 +1,17 @@
 import { roles } from "@holdfast/base";
-import type { Role } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, type Role } from "@holdfast/proto/model/v1/model";
 import { useId, useRef, useState, type ReactNode } from "react";
+import { needsConsent } from "../../lib/failure.ts";
 import { formText, submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { askConsent } from "../files/ask-consent.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import { noRole } from "./model/access.ts";
 import { formatNames } from "./model/names.ts";
@@ -40,17 +43,7 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
   // These people have access only through a parent folder, which the entry is about to leave.
   const losingAccess = (access.data?.others ?? []).filter(({ ownRole }) => ownRole === noRole);
   const { mutate, error, isPending } = useMutation({
-    mutationFn: (keptRole: Role) =>
-      teams.offerTransfer({ requestId: randomHex(), entryId: BigInt(entryId), receiverName, keptRole }),
-    onSuccess: (answer) => {
-      closeDialog();
-      // The response has a name only if the transfer took effect immediately.
-      if (answer.name !== "")
-        return void showToast(t("“{name}” now belongs to {owner}", { name, owner: receiverName }));
-      showToast(t("“{name}” was offered to {receiver}", { name, receiver: receiverName }), {
-        detail: t("They have 14 days to accept the offer under “Shared with me”."),
-      });
-    },
+    mutationFn: (keptRole: Role) => transfer(name, { entryId: BigInt(entryId), receiverName, keptRole }),
   });
   const submit = submitHandler((form) =>
     mutate(keptRoles.find(({ role }) => String(role) === formText(form, "role"))?.role ?? noRole),
@@ -126,4 +119,25 @@ function Receivers({ id, typed }: { readonly id: string; readonly typed: string 
       {grantees.map(({ id: key, name, email }) => email !== "" && <option key={key} value={email} label={name} />)}
     </datalist>
   );
+}
+
+/** Sends an offer and reports its result. If it would make files public, the user must confirm that first. */
+async function transfer(
+  name: string,
+  offer: { readonly entryId: bigint; readonly receiverName: string; readonly keptRole: Role },
+  consent: AccessConsent = AccessConsent.PRIVATE,
+): Promise<void> {
+  try {
+    const answer = await teams.offerTransfer({ ...offer, requestId: randomHex(), consent });
+    closeDialog();
+    // The response has a name only if the transfer took effect immediately.
+    if (answer.name !== "")
+      return void showToast(t("“{name}” now belongs to {owner}", { name, owner: offer.receiverName }));
+    showToast(t("“{name}” was offered to {receiver}", { name, receiver: offer.receiverName }), {
+      detail: t("They have 14 days to accept the offer under “Shared with me”."),
+    });
+  } catch (thrown) {
+    if (!needsConsent(thrown)) throw thrown;
+    askConsent([thrown], (given) => transfer(name, offer, given).catch(showFailure));
+  }
 }

@@ -129,6 +129,7 @@ async function beginRestore(
     sourceEntryId: BigInt(item.entryId),
     source: source.slice(-sourceLengthMax).toWellFormed(),
     into: request.into,
+    mayPublish: request.mayPublish,
     // Dashes keep the name of a bucket valid, so that S3 clients can read the restored copy.
     folderName: request.folderName || `${stem}restored-${new Date(snapshot.createdAtMs).toISOString().slice(0, 10)}`,
     isNameChosen: request.folderName !== "",

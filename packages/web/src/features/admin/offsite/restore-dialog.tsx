@@ -21,12 +21,14 @@ export function RestoreDialog({ place, item, isOwnerDeleted, onStarted, onClose 
   const [into, setInto] = useState("");
   const [folderName, setFolderName] = useState("");
   const [hasOlderVersions, setHasOlderVersions] = useState(true);
+  const [mayPublish, setMayPublish] = useState(false);
   const save = async () => {
     await folderRestores.restoreFolder({
       ...place,
       into: into.trim(),
       folderName: folderName.trim(),
       skipsOlderVersions: !hasOlderVersions,
+      mayPublish,
     });
     onStarted();
     return `The restore of ${item.name} was started`;
@@ -35,7 +37,7 @@ export function RestoreDialog({ place, item, isOwnerDeleted, onStarted, onClose 
   return (
     <FormDialog
       title={`Restore ${item.name}`}
-      text={`Holdfast copies ${files} into a new folder${isOwnerDeleted ? "" : ` of ${place.owner}`}. The copies count towards the storage quota. Nothing is overwritten, and shares and public links are not restored.`}
+      text={`Holdfast copies ${files} into a new folder${isOwnerDeleted ? "" : ` of ${place.owner}`}. The copies count towards the storage quota. Nothing is overwritten, and shares and public links are not restored. In a team folder, all members can open the copies.`}
       verb="Restore"
       explain={offsiteProblemOf}
       save={save}
@@ -69,6 +71,10 @@ export function RestoreDialog({ place, item, isOwnerDeleted, onStarted, onClose 
           Also restore older versions ({formatBytes(Number(item.olderVersionsBytes))})
         </label>
       )}
+      <label className={form["check"]}>
+        <input type="checkbox" checked={mayPublish} onChange={({ target }) => setMayPublish(target.checked)} />
+        Restore even if the files become public
+      </label>
     </FormDialog>
   );
 }

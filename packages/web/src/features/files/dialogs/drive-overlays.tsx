@@ -117,7 +117,15 @@ export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
           </Button>
         </>
       }
-    />
+    >
+      {dialog.items && (
+        <ul className={styles["refusals"]} tabIndex={0} aria-label={dialog.title}>
+          {dialog.items.map((item, position) => (
+            <li key={position}>{item}</li>
+          ))}
+        </ul>
+      )}
+    </Modal>
   );
 }
 

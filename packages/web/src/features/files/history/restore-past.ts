@@ -1,7 +1,7 @@
 /** Restores single items from History, without rewinding the folder that contains them. */
 import { HoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, type Entry } from "@holdfast/proto/model/v1/model";
 import { ArchiveRestore } from "lucide-react";
 import { formatMoment } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -53,15 +53,21 @@ function confirmRestore(entries: readonly PastEntry[]): void {
   });
 }
 
-async function restoreAll(entries: readonly PastEntry[]): Promise<void> {
+/** `untrashedIds` holds the items that left the trash before one of their later steps needed confirmation. */
+async function restoreAll(
+  entries: readonly PastEntry[],
+  consent: AccessConsent = AccessConsent.NONE,
+  untrashedIds = new Set<number>(),
+): Promise<void> {
   const renamed: { readonly name: string }[] = [];
   await runBulkAction(entries, {
     done: (subject) => t("{count, plural, one {Restored {name}} other {Restored # items}}", subject),
     doing: (progress) => t("Restoring items: {doneCount, number} of {count, number} done", progress),
     refused: (subject) =>
       t("{count, plural, one {{name} could not be restored} other {# items could not be restored}}", subject),
+    retry: (held, given) => restoreAll(held, given, untrashedIds),
     act: async (entry) => {
-      const name = await restore(entry);
+      const name = await restore(entry, consent, untrashedIds);
       if (name !== entry.name) renamed.push({ name });
     },
   });
@@ -70,14 +76,15 @@ async function restoreAll(entries: readonly PastEntry[]): Promise<void> {
 }
 
 /** Restores one item and returns its name, which has a number if the former name is in use. */
-async function restore(entry: PastEntry): Promise<string> {
+async function restore(entry: PastEntry, consent: AccessConsent, untrashedIds: Set<number>): Promise<string> {
   const steps = restoreSteps(entry, pastEntriesOf([entry.parentId])[0]);
   if (steps === undefined)
     throw new HoldfastError("precondition", t("Its former folder is in the trash. Restore that folder first."));
   const { leavesTrash, versionId, target } = steps;
-  const request = () => ({ requestId: randomHex(), entryId: BigInt(entry.id) });
+  const request = () => ({ requestId: randomHex(), entryId: BigInt(entry.id), consent });
   let answer: { readonly entry?: Entry | undefined } = {};
-  if (leavesTrash) answer = await drive.restoreEntry(request());
+  if (leavesTrash && !untrashedIds.has(entry.id)) answer = await drive.restoreEntry(request());
+  untrashedIds.add(entry.id);
   if (versionId !== undefined) answer = await drive.restoreVersion({ ...request(), versionId: BigInt(versionId) });
   if (target !== undefined) {
     const place = { targetParentId: BigInt(target.parentId), targetName: target.name };

@@ -27,6 +27,6 @@ test("the description of a transfer names the new owner, and explains when an ed
 });
 
 test("the description of a move that copies says who owns the copy and where the original goes", () => {
-  expect(told({ newOwner: me, formerOwner: jonna })[0]).toMatch(/belong to you\. .* Jonna’s trash,/);
-  expect(told({ newOwner: jonna, formerOwner: me })[0]).toMatch(/belong to Jonna\. .* your trash,/);
+  expect(told({ newOwner: me, formerOwner: jonna })[0]).toMatch(/belong to you\. .* Jonna’s trash\./);
+  expect(told({ newOwner: jonna, formerOwner: me })[0]).toMatch(/belong to Jonna\. .* your trash\./);
 });

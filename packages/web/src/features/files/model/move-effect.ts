@@ -19,7 +19,7 @@ export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
     isTransfer && transferText(effect, ownEmail),
     effect.carriesAccess === true &&
       t(
-        "You don’t manage the destination folder, so these shares and your public links work only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change the links or the shares. If you move the items back later, you only get a copy.",
+        "You don’t manage the destination folder, so these shares and your public links work only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change the links or the shares. You may need a manager to move the items back.",
       ),
     isCopy && copyText(effect, ownEmail),
     gaining !== "" && t("This move gives access to {people}.", { people: gaining }),
@@ -57,10 +57,7 @@ function copyText({ newOwner, formerOwner, isPartlyCopied }: MoveEffect, ownEmai
       "The copies will belong to {kind, select, you {you} team {the team folder {name}} other {{name}}}.",
       partyOf(newOwner, ownEmail),
     ),
-    t(
-      "The originals go to {kind, select, you {your trash} other {{name}’s trash}}, with their version history, shares and public links.",
-      partyOf(formerOwner, ownEmail),
-    ),
+    t("The originals go to {kind, select, you {your trash} other {{name}’s trash}}.", partyOf(formerOwner, ownEmail)),
   ].join(" ");
 }
 

@@ -76,16 +76,16 @@ export function RecentRewinds({ onShow }: ShowProps): ReactNode {
           onClose={() => setOpen(false)}
           footer={<Button onClick={() => setOpen(false)}>{t("Close")}</Button>}
         >
-          <RewindList onShow={show} />
+          <RewindList onShow={show} onClose={() => setOpen(false)} />
         </Modal>
       )}
     </>
   );
 }
 
-function RewindList({ onShow }: ShowProps): ReactNode {
+function RewindList({ onShow, onClose }: ShowProps & { readonly onClose: () => void }): ReactNode {
   const { data, error } = useRecentRewinds();
-  const undo = useUndo(onShow);
+  const undo = useUndo(onShow, onClose);
   const email = useChrome((chrome) => chrome.email);
   const nowMs = useNow();
   const problem = problemOf(undo.error ?? error);
@@ -116,7 +116,7 @@ function RewindList({ onShow }: ShowProps): ReactNode {
                 {t("Details")}
               </Button>
               {rewind.canUndo && (
-                <Button aria-describedby={id} disabled={undo.isPending} onClick={() => undo.mutate(rewind.rewindId)}>
+                <Button aria-describedby={id} disabled={undo.isPending} onClick={() => undo.mutate(rewind)}>
                   {t("Undo")}
                 </Button>
               )}

@@ -70,8 +70,11 @@ export function RewindDialog({ choice, name, onStarted, onClose }: RewindDialogP
     queryFn: ({ signal }) => rewinds.previewRewind({ terms }, { signal, timeoutMs: 60_000 }),
     enabled: isReady && !hasNoChoice,
   });
+  // A confirmation applies only to the preview for which it was given.
+  const [confirmed, setConfirmed] = useState<PreviewRewindResponse>();
+  const mayPublish = confirmed !== undefined && confirmed === preview.data;
   const start = useStart(
-    (requestId, given: typeof terms) => rewinds.startRewind({ requestId, terms: given }),
+    (requestId, given: typeof terms) => rewinds.startRewind({ requestId, terms: given, mayPublish }),
     onStarted,
   );
   const hasWork = changedCountOf(preview.data?.counts) > 0 || preview.data?.isPartial === true;
@@ -119,7 +122,8 @@ export function RewindDialog({ choice, name, onStarted, onClose }: RewindDialogP
               : t("Only the folder’s owner, managers and editors can rewind it.")}
           </p>
         ) : (
-          !preview.isError && error === null && <Preview preview={preview.data} />
+          !preview.isError &&
+          error === null && <Preview preview={preview.data} mayPublish={mayPublish} onConfirm={setConfirmed} />
         )}
       </div>
     </Modal>
@@ -198,7 +202,13 @@ function WhoseChanges({ changer, options, mayRewindAll, onChoose }: WhoseChanges
   );
 }
 
-function Preview({ preview }: { readonly preview: PreviewRewindResponse | undefined }): ReactNode {
+interface PreviewProps {
+  readonly preview: PreviewRewindResponse | undefined;
+  readonly mayPublish: boolean;
+  readonly onConfirm: (preview: PreviewRewindResponse | undefined) => void;
+}
+
+function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
   const { counts, changes = [], accessChanges = [], isPartial = false } = preview ?? {};
   const [count, skipped] = [changedCountOf(counts), counts?.skipped ?? 0];
   const listTitle =
@@ -224,7 +234,11 @@ function Preview({ preview }: { readonly preview: PreviewRewindResponse | undefi
       )}
       <InexactNote count={counts?.inexact ?? 0} />
       <PausedRulesNote preview={preview} />
-      <AccessChanges changes={accessChanges} />
+      <AccessChanges
+        changes={accessChanges}
+        mayPublish={mayPublish}
+        onMayPublish={(isOn) => onConfirm(isOn ? preview : undefined)}
+      />
       <CountTiles counts={counts} isPartial={isPartial} />
       {changes.length > 0 && (
         <details>

@@ -1,12 +1,15 @@
 /** The parts that show what a rewind changes, in its preview and in its result. */
 import { RewindAction, type AccessChange, type RewindChange, type RewindCounts } from "@holdfast/proto/rewind/v1/model";
 import type { PreviewRewindResponse } from "@holdfast/proto/rewind/v1/rewind";
-import { ArchiveRestore, FileClock, FolderInput, Trash2, TriangleAlert, Users } from "lucide-react";
+import { ArchiveRestore, FileClock, FolderInput, Globe, Trash2, TriangleAlert, Users } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount, formatFolderPath } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
+import { formatShortList } from "../model/item-text.ts";
 import { skipText } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
+
+const namedItemsMax = 10;
 
 const kinds = [
   { action: RewindAction.RESTORE, key: "restored", Icon: ArchiveRestore, label: t("Restored from the trash") },
@@ -70,19 +73,60 @@ export function PausedRulesNote({ preview }: { readonly preview: PreviewRewindRe
   );
 }
 
-/** Lists who gains or loses access, because items move into or out of shared folders. */
-export function AccessChanges({ changes }: { readonly changes: readonly AccessChange[] }): ReactNode {
-  return changes.map(({ name: given, isGained, entryCount: count }, position) => {
-    const name = given || t("A public link");
-    return (
-      <p key={position} className={styles["caution"]}>
-        <Users size={16} aria-hidden />
-        {isGained
-          ? t("{name} will gain access to {count, plural, one {# item} other {# items}}.", { name, count })
-          : t("{name} will lose access to {count, plural, one {# item} other {# items}}.", { name, count })}
-      </p>
-    );
+interface AccessChangesProps {
+  readonly changes: readonly AccessChange[];
+  /** Whether the user has confirmed that items may become public. */
+  readonly mayPublish: boolean;
+  readonly onMayPublish: (mayPublish: boolean) => void;
+}
+
+/** Lists who gains or loses access to which items, and asks for confirmation if items would become public. */
+export function AccessChanges({ changes, mayPublish, onMayPublish }: AccessChangesProps): ReactNode {
+  const published = changes.find(({ name, isGained }) => name === "" && isGained);
+  const title = t("{count, plural, one {# item would become public} other {# items would become public}}", {
+    count: published?.entryCount ?? 0,
   });
+  return (
+    <>
+      {published !== undefined && (
+        <>
+          <Caution>{title}</Caution>
+          <ul className={styles["changes"]} aria-label={title} tabIndex={0}>
+            {published.paths.map((path, position) => (
+              <li key={position}>
+                <Globe size={16} aria-hidden />
+                <span>{formatFolderPath(path)}</span>
+              </li>
+            ))}
+          </ul>
+          <label className={styles["choice"]}>
+            <input type="checkbox" checked={mayPublish} onChange={({ target }) => onMayPublish(target.checked)} />
+            {t("Make these items public")}
+            <small>{t("Otherwise they are skipped.")}</small>
+          </label>
+        </>
+      )}
+      {changes
+        .filter((change) => change !== published)
+        .map((change, position) => (
+          <p key={position} className={styles["caution"]}>
+            <Users size={16} aria-hidden />
+            {accessText(change)}
+          </p>
+        ))}
+    </>
+  );
+}
+
+function accessText({ name, isGained, entryCount, paths }: AccessChange): string {
+  const items = formatShortList(
+    paths.slice(0, namedItemsMax).map((path) => path.slice(path.lastIndexOf("/") + 1)),
+    entryCount,
+  );
+  if (name === "") return t("Public access to {items} will end.", { items });
+  return isGained
+    ? t("{name} will gain access to {items}.", { name, items })
+    : t("{name} will lose access to {items}.", { name, items });
 }
 
 /** Lists single changes, each with its path and what happens to it. */

@@ -46,7 +46,7 @@ export function RewindProgress({ rewindId, onStarted, onClose }: RewindProgressP
     mutationFn: () => rewinds.cancelRewind({ requestId: randomHex(), rewindId: BigInt(rewindId) }),
     onSettled: () => query.refetch(),
   });
-  const undo = useUndo(onStarted);
+  const undo = useUndo(onStarted, onClose);
   const problem = problemOf(query.error ?? undo.error ?? (isRunning ? cancel.error : null));
   const close = useRef<HTMLButtonElement>(null);
   // The buttons change when the rewind ends. A key press that was meant for Cancel must not start an undo.
@@ -66,7 +66,7 @@ export function RewindProgress({ rewindId, onStarted, onClose }: RewindProgressP
             </Button>
           )}
           {!isRunning && rewind?.canUndo === true && (
-            <Button disabled={undo.isPending} onClick={() => undo.mutate(rewind.rewindId)}>
+            <Button disabled={undo.isPending} onClick={() => undo.mutate(rewind)}>
               {t("Undo")}
             </Button>
           )}

@@ -1,10 +1,9 @@
-import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
-import type { ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { problemOf, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
-import { closeDialog } from "../../../ui/overlay-store.ts";
+import { closeDialog, type UndoneLine } from "../../../ui/overlay-store.ts";
 import { rewinds } from "../history/rewind-client.ts";
 import { AccessChanges, ChangeList, CountTiles, InexactNote, PausedRulesNote } from "./rewind-effect.tsx";
 import { changedCountOf } from "./rewind-words.ts";
@@ -12,30 +11,36 @@ import styles from "./rewind.module.css";
 import { useStart } from "./use-rewinds.ts";
 
 interface UndoDialogProps {
-  readonly line: ActivityLine;
+  readonly line: UndoneLine;
   readonly onStarted: (rewindId: number) => void;
 }
 
-/** Shows what undoing a line of activity will change, and starts the undo. A line about a rewind has no preview. */
+/** Shows what undoing a line of activity will change, and starts the undo. */
 export function UndoDialog({ line, onStarted }: UndoDialogProps): ReactNode {
   const { undoTerms: terms, undoRewindId: rewindId } = line;
   const preview = useQuery({
     queryKey: ["undo preview", line.text, String(line.atMs)],
-    queryFn: ({ signal }) => rewinds.previewRewind(terms === undefined ? {} : { terms }, { signal, timeoutMs: 60_000 }),
-    enabled: terms !== undefined,
+    queryFn: ({ signal }) =>
+      rewinds.previewRewind(terms === undefined ? { undoRewindId: rewindId } : { terms }, {
+        signal,
+        timeoutMs: 60_000,
+      }),
     gcTime: 0,
   });
-  const start = useStart<ActivityLine>(
+  const [mayPublish, setMayPublish] = useState(false);
+  const start = useStart<UndoneLine>(
     (requestId) =>
-      terms === undefined ? rewinds.undoRewind({ requestId, rewindId }) : rewinds.startRewind({ requestId, terms }),
+      terms === undefined
+        ? rewinds.undoRewind({ requestId, rewindId, mayPublish })
+        : rewinds.startRewind({ requestId, terms, mayPublish }),
     onStarted,
   );
   const { counts, changes = [], accessChanges = [], isPartial = false } = preview.data ?? {};
-  const hasWork = terms === undefined || isPartial || changedCountOf(counts) > 0;
+  const hasWork = isPartial || changedCountOf(counts) > 0;
   const problem = problemOf(start.error ?? preview.error);
   return (
     <Modal
-      isWide={terms !== undefined}
+      isWide
       title={t("Undo this change?")}
       text={`${line.who} ${line.text}`}
       onClose={closeDialog}
@@ -60,7 +65,7 @@ export function UndoDialog({ line, onStarted }: UndoDialogProps): ReactNode {
         {preview.isSuccess && hasWork && <CountTiles counts={counts} isPartial={isPartial} />}
         <InexactNote count={counts?.inexact ?? 0} />
         <PausedRulesNote preview={preview.data} />
-        <AccessChanges changes={accessChanges} />
+        <AccessChanges changes={accessChanges} mayPublish={mayPublish} onMayPublish={setMayPublish} />
         {changes.length > 0 && <ChangeList changes={changes} label={t("List of changes")} />}
         {problem !== "" && (
           <p className={styles["problem"]} role="alert">

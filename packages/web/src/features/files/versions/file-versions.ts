@@ -1,5 +1,6 @@
 import { minuteMs, safeInteger, unreadableReason } from "@holdfast/base";
-import type { Version } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, type Version } from "@holdfast/proto/model/v1/model";
+import { needsConsent } from "../../../lib/failure.ts";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { nameOf } from "../../../lib/profile-words.ts";
@@ -10,6 +11,7 @@ import { nowMs } from "../../../lib/time.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { showToast } from "../../../ui/toast-store.ts";
+import { askConsent } from "../ask-consent.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { may } from "../permissions.ts";
@@ -70,9 +72,13 @@ export function versionRequest(entryId: number, { versionId }: Pick<Version, "ve
 }
 
 /** Stores an older version's content as the file's new current version, and reports the result. */
-export async function restoreVersion(entry: DriveEntry, version: Version): Promise<void> {
+export async function restoreVersion(
+  entry: DriveEntry,
+  version: Version,
+  consent: AccessConsent = AccessConsent.NONE,
+): Promise<void> {
   try {
-    const answer = await drive.restoreVersion(versionRequest(entry.id, version));
+    const answer = await drive.restoreVersion({ ...versionRequest(entry.id, version), consent });
     if (answer.entry?.versionId === BigInt(entry.versionId))
       showToast(t("The file already has the content of this version"));
     else
@@ -80,6 +86,7 @@ export async function restoreVersion(entry: DriveEntry, version: Version): Promi
         detail: t("The previous content is still in the version history."),
       });
   } catch (thrown) {
-    showFailure(thrown);
+    if (needsConsent(thrown)) askConsent([thrown], (given) => restoreVersion(entry, version, given));
+    else showFailure(thrown);
   }
 }

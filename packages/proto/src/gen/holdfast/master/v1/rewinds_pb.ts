@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/rewinds.proto.
  */
 export const file_holdfast_master_v1_rewinds: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvcmV3aW5kcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxInQKC1N0YXJ0UmV3aW5kEi4KBXRlcm1zGAEgASgLMh8uaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZFRlcm1zEh8KEWNyZWRlbnRpYWxfc2hhMjU2GIAUIAEoDEgAiAEBQhQKEl9jcmVkZW50aWFsX3NoYTI1NiJWCgpVbmRvUmV3aW5kEhEKCXJld2luZF9pZBgBIAEoBBIfChFjcmVkZW50aWFsX3NoYTI1NhiAFCABKAxIAIgBAUIUChJfY3JlZGVudGlhbF9zaGEyNTYiIQoMQ2FuY2VsUmV3aW5kEhEKCXJld2luZF9pZBgBIAEoBCKQAQoUUHJldmlld1Jld2luZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSLgoFdGVybXMYAiABKAsyHy5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kVGVybXMSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCLhAQoVUHJldmlld1Jld2luZFJlc3BvbnNlEjAKBmNvdW50cxgBIAEoCzIgLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRDb3VudHMSMQoHY2hhbmdlcxgCIAMoCzIgLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRDaGFuZ2USOAoOYWNjZXNzX2NoYW5nZXMYAyADKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuQWNjZXNzQ2hhbmdlEhIKCmlzX3BhcnRpYWwYBCABKAgSFQoMcGF1c2VzX3J1bGVzGIAUIAEoCCKHAQoQR2V0UmV3aW5kUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIRCglyZXdpbmRfaWQYAiABKAQSFgoOc2tpcHBlZF9vZmZzZXQYAyABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCKPAQoRR2V0UmV3aW5kUmVzcG9uc2USKgoGcmV3aW5kGAEgASgLMhouaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZBIxCgdza2lwcGVkGAIgAygLMiAuaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZENoYW5nZRIbChNuZXh0X3NraXBwZWRfb2Zmc2V0GAMgASgNIl4KEkxpc3RSZXdpbmRzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkIKE0xpc3RSZXdpbmRzUmVzcG9uc2USKwoHcmV3aW5kcxgBIAMoCzIaLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRiBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_rewind_v1_model]);
+  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvcmV3aW5kcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIqMBCgtTdGFydFJld2luZBIuCgV0ZXJtcxgBIAEoCzIfLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRUZXJtcxIfChFjcmVkZW50aWFsX3NoYTI1NhiAFCABKAxIAIgBARIbCg1rZWVwc19wcml2YXRlGIIUIAEoCEgBiAEBQhQKEl9jcmVkZW50aWFsX3NoYTI1NkIQCg5fa2VlcHNfcHJpdmF0ZSKFAQoKVW5kb1Jld2luZBIRCglyZXdpbmRfaWQYASABKAQSHwoRY3JlZGVudGlhbF9zaGEyNTYYgBQgASgMSACIAQESGwoNa2VlcHNfcHJpdmF0ZRiCFCABKAhIAYgBAUIUChJfY3JlZGVudGlhbF9zaGEyNTZCEAoOX2tlZXBzX3ByaXZhdGUiIQoMQ2FuY2VsUmV3aW5kEhEKCXJld2luZF9pZBgBIAEoBCLBAQoUUHJldmlld1Jld2luZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSLgoFdGVybXMYAiABKAsyHy5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kVGVybXMSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIcCg51bmRvX3Jld2luZF9pZBiAFCABKARIAIgBAUIRCg9fdW5kb19yZXdpbmRfaWQi4QEKFVByZXZpZXdSZXdpbmRSZXNwb25zZRIwCgZjb3VudHMYASABKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kQ291bnRzEjEKB2NoYW5nZXMYAiADKAsyIC5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kQ2hhbmdlEjgKDmFjY2Vzc19jaGFuZ2VzGAMgAygLMiAuaG9sZGZhc3QucmV3aW5kLnYxLkFjY2Vzc0NoYW5nZRISCgppc19wYXJ0aWFsGAQgASgIEhUKDHBhdXNlc19ydWxlcxiAFCABKAgihwEKEEdldFJld2luZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSEQoJcmV3aW5kX2lkGAIgASgEEhYKDnNraXBwZWRfb2Zmc2V0GAMgASgNEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwijwEKEUdldFJld2luZFJlc3BvbnNlEioKBnJld2luZBgBIAEoCzIaLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmQSMQoHc2tpcHBlZBgCIAMoCzIgLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRDaGFuZ2USGwoTbmV4dF9za2lwcGVkX29mZnNldBgDIAEoDSJeChJMaXN0UmV3aW5kc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJCChNMaXN0UmV3aW5kc1Jlc3BvbnNlEisKB3Jld2luZHMYASADKAsyGi5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_rewind_v1_model]);
 
 /**
  * Starts a rewind (ADR 109). See holdfast.rewind.v1.RewindService for this message and the others in this file.
@@ -33,6 +33,13 @@ export type StartRewind = Message<"holdfast.master.v1.StartRewind"> & {
    * @generated from field: optional bytes credential_sha256 = 2560;
    */
   credentialSha256?: Uint8Array | undefined;
+
+  /**
+   * Whether the rewind skips the changes that would make files public.
+   *
+   * @generated from field: optional bool keeps_private = 2562;
+   */
+  keepsPrivate?: boolean | undefined;
 };
 
 /**
@@ -57,6 +64,13 @@ export type UndoRewind = Message<"holdfast.master.v1.UndoRewind"> & {
    * @generated from field: optional bytes credential_sha256 = 2560;
    */
   credentialSha256?: Uint8Array | undefined;
+
+  /**
+   * Whether the rewind skips the changes that would make files public.
+   *
+   * @generated from field: optional bool keeps_private = 2562;
+   */
+  keepsPrivate?: boolean | undefined;
 };
 
 /**
@@ -105,6 +119,13 @@ export type PreviewRewindRequest = Message<"holdfast.master.v1.PreviewRewindRequ
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
   principal?: Principal | undefined;
+
+  /**
+   * If set, the undo of this rewind is previewed instead of `terms`. The value 0 means the caller's last rewind.
+   *
+   * @generated from field: optional uint64 undo_rewind_id = 2560;
+   */
+  undoRewindId?: bigint | undefined;
 };
 
 /**

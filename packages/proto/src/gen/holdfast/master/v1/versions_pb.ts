@@ -8,7 +8,7 @@ import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Principal } from "./principal_pb.ts";
 import { file_holdfast_master_v1_principal } from "./principal_pb.ts";
-import type { Version } from "../../model/v1/model_pb.ts";
+import type { AccessConsent, Version } from "../../model/v1/model_pb.ts";
 import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/versions.proto.
  */
 export const file_holdfast_master_v1_versions: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvdmVyc2lvbnMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJBChJQdXJnZU9sZGVyVmVyc2lvbnMSDwoHdXNlcl9pZBgBIAEoBBIaChJyZXBsYWNlZF9iZWZvcmVfbXMYAiABKAQiRwoOUmVzdG9yZVZlcnNpb24SDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEInEKC0tlZXBWZXJzaW9uEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSEgoKdmVyc2lvbl9pZBgDIAEoBBIPCgdpc19rZXB0GAQgASgIEhEKBG5hbWUYBSABKAlIAIgBAUIHCgVfbmFtZSJFCgxQdXJnZVZlcnNpb24SDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEIpwBChNMaXN0VmVyc2lvbnNSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSFgoOYXRfbGVhc3RfaW5kZXgYAyABKAQSGAoQd2l0aGluX2ZvbGRlcl9pZBgEIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkQKFExpc3RWZXJzaW9uc1Jlc3BvbnNlEiwKCHZlcnNpb25zGAEgAygLMhouaG9sZGZhc3QubW9kZWwudjEuVmVyc2lvbmIGcHJvdG8z", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
+  fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvdmVyc2lvbnMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJBChJQdXJnZU9sZGVyVmVyc2lvbnMSDwoHdXNlcl9pZBgBIAEoBBIaChJyZXBsYWNlZF9iZWZvcmVfbXMYAiABKAQijAEKDlJlc3RvcmVWZXJzaW9uEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSEgoKdmVyc2lvbl9pZBgDIAEoBBI3Cgdjb25zZW50GIEUIAEoDjIgLmhvbGRmYXN0Lm1vZGVsLnYxLkFjY2Vzc0NvbnNlbnRIAIgBAUIKCghfY29uc2VudCJxCgtLZWVwVmVyc2lvbhIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCnZlcnNpb25faWQYAyABKAQSDwoHaXNfa2VwdBgEIAEoCBIRCgRuYW1lGAUgASgJSACIAQFCBwoFX25hbWUiRQoMUHVyZ2VWZXJzaW9uEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSEgoKdmVyc2lvbl9pZBgDIAEoBCKcAQoTTGlzdFZlcnNpb25zUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBBIPCgd1c2VyX2lkGAIgASgEEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEEhgKEHdpdGhpbl9mb2xkZXJfaWQYBCABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJEChRMaXN0VmVyc2lvbnNSZXNwb25zZRIsCgh2ZXJzaW9ucxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25iBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
  * Permanently deletes one batch of an account's unpinned older versions, including versions of files in the trash.
@@ -69,6 +69,13 @@ export type RestoreVersion = Message<"holdfast.master.v1.RestoreVersion"> & {
    * @generated from field: uint64 version_id = 3;
    */
   versionId: bigint;
+
+  /**
+   * Absent if the protocol cannot ask its user. Changes of access are then not checked.
+   *
+   * @generated from field: optional holdfast.model.v1.AccessConsent consent = 2561;
+   */
+  consent?: AccessConsent | undefined;
 };
 
 /**
