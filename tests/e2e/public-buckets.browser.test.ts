@@ -2,6 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { connectS3, publicPolicy, type S3Client } from "../../packages/gateway/src/testing/s3-client.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
@@ -80,6 +81,18 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
       await page.getByText(`Renamed to ${name}`).waitFor();
       await expect.poll(() => statusOf(`${name}/index.html`)).toBe(status);
     }
+
+    const bucketId = (await shown.find("/website"))?.entryId;
+    const { entryId = 0n } = (await shown.find("/website/pages/index.html")) ?? {};
+    const api = apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
+    await api.trashEntry({ entryId });
+    const deletedAtMs = (await api.getEntry({ entryId })).entry?.trashedAtMs;
+    await goWithin(page, `/history/${bucketId}?at=${deletedAtMs}&rewind=true`);
+    await page.getByRole("list", { name: "1 item would become public" }).getByText("index.html").waitFor();
+    await page.getByLabel("Make these items public").check();
+    await page.getByRole("button", { name: "Rewind", exact: true }).click();
+    await page.getByRole("button", { name: "Open the folder" }).click();
+    expect(await statusOf("pages/index.html")).toBe(200);
 
     for (const [name, key] of [
       ["logo.svg", "logo.svg"],

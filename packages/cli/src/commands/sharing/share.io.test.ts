@@ -121,6 +121,8 @@ test("an editor uploads into a received folder and onto a received file, and dow
 });
 
 test("a move to another owner leaves the original in the owner's trash, which says who did it", async () => {
+  expect(await exitCode("bob", "mv", `${shared}/Trips/2026`, "/")).toBe(5);
+  await run("ada", "share", "rm", "/Trips/2026", bob.email);
   expect((await lines("bob", "mv", `${shared}/Trips/2026`, "/"))[0]).toContain("The original is in its owner's trash");
   expect(await json("ada", "trash", "ls")).toMatchObject({ entries: [{ trashedBy: { email: bob.email } }] });
   expect((await lines("bob", "trash", "purge"))[0]).toContain("remain in their trash");
@@ -302,6 +304,21 @@ test("no command brings a deleted file back into a public bucket without --yes",
   expect(await status()).toBe(200);
   await run("ada", "rewind", "undo");
   await expect(run("ada", "rewind", "undo")).rejects.toThrow("add --yes");
+});
+
+test("revoking a key lists its lifecycle rules, and can pause them", async () => {
+  await run("ada", "mkdir", "/logs");
+  const { entryId } = await entryAt(await openSession(), "/logs");
+  for (const flags of [[], ["--pause-rules"]]) {
+    const [password] = await lines("ada", "app-password", "create", "Cleaner", "--allow-permanent-delete");
+    vi.stubEnv("HOLDFAST_TOKEN", password);
+    const rules = [{ id: "old", isEnabled: true, expirationDays: 1 + flags.length }];
+    await (
+      await openSession()
+    ).lifecycles.setLifecycle({ requestId: newRequestId(), entryId, configuration: { rules } });
+    expect(await lines("ada", "app-password", "revoke", "Cleaner", ...flags)).toContain("  /logs");
+    expect(await json("ada", "stat", "/logs")).toMatchObject({ lifecycleRules: [{ isPaused: flags.length > 0 }] });
+  }
 });
 
 test("mv offers to ask the owner for a move that would lose comments", async () => {

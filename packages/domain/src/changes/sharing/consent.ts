@@ -10,7 +10,7 @@ import { compareAudience, isPublishing, type AudienceChange, type PublicChange, 
 const namedMax = 8;
 
 /** The sender of a command. `consent` is undefined if the protocol cannot ask its user. */
-export interface Sender {
+export interface Consenter {
   readonly account: AccountPrincipal;
   readonly consent: AccessConsent | undefined;
   readonly atMs: number;
@@ -20,7 +20,7 @@ export interface Sender {
 export function checkAccessChange(
   tables: TableReader,
   transition: Transition,
-  { account, consent, atMs }: Sender,
+  { account, consent, atMs }: Consenter,
 ): Refused | undefined {
   if (consent === undefined || consent === AccessConsent.PUBLIC) return undefined;
   const change = compareAudience(tables, { ...transition, moverId: account.userId }, atMs);

@@ -17,7 +17,7 @@ const failures = {
     explanation: phrase("The account that started the copy was disabled or deleted."),
   },
   signedOut: {
-    stored: "the session or app password that started it has ended",
+    stored: "the session or app password that started it was revoked",
     explanation: phrase("The device that started the copy was signed out or disconnected."),
   },
   sourceUnshared: {

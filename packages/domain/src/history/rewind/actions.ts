@@ -35,7 +35,7 @@ import {
   type Outcome,
   type Step,
 } from "./step.ts";
-import { isSamePlace, readNumbered, type NumberedPlace } from "./trails.ts";
+import { isAway, isSamePlace, readNumbered, type NumberedPlace } from "./trails.ts";
 
 /** Locates an entry even if a delete marker hides it. Returns undefined if it has been deleted permanently. */
 export function locateAnywhere(step: Step, found: IdentifiedEntry): LocatedEntry | undefined {
@@ -69,7 +69,7 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const isSame = isFree && step.draft.events.length === eventCount;
   const failure = commit(step, source, isSame ? judged : step.draft.judge(movingEvents(step, source, target)), outcome);
   if (failure !== undefined) return failure;
-  if (action === RewindAction.RESTORE) pauseDeletingRules(step, entry, folder);
+  pauseDeletingRules(step, entry, folder);
   abandonChecks(step, (id) => id === folder.entryId || folder.ancestorIds.includes(id));
   if (isHidden && fate.content?.isOutdated !== true) supersedeMarker(step, entryId);
   return undefined;
@@ -81,9 +81,10 @@ function isWithheld(step: Step, transition: Transition): boolean {
 }
 
 /** Pauses the lifecycle rules that deleted an entry which has returned to `folder`, or they would delete it again. */
-function pauseDeletingRules(step: Step, { placeId = 0 }: EntryRecord, folder: LocatedEntry): void {
+function pauseDeletingRules(step: Step, entry: EntryRecord, folder: LocatedEntry): void {
+  if (!isAway(presentPlace(entry))) return;
   const { tables } = step.draft;
-  const deletion = readPlace(tables, placeId);
+  const deletion = readPlace(tables, entry.placeId ?? 0);
   // In earlier builds, the deletions of rules had no changer.
   const isDeleter = (id: number) => deletion?.userId === 0 || deletion?.actionTag === actionTagOf(id);
   for (const entryId of [folder.entryId, ...folder.ancestorIds].filter(isDeleter)) {

@@ -14,7 +14,7 @@ import {
 } from "@holdfast/base";
 import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
-import type { Sender } from "../../../test/hostile/rules.ts";
+import type { Consenter } from "../../changes/sharing/consent.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -180,7 +180,7 @@ function findReceiver(tables: TableReader, userId: number, name: string): Result
 export function decideAccept(
   tables: TableReader,
   { offer, found }: OpenOffer,
-  context: MayDraft & Sender,
+  context: MayDraft & Consenter,
 ): DecideResult {
   if (offer.expiresAtMs <= context.atMs) return notFound("offer");
   const transfer = decideTransfer(tables, found, offer, context);

@@ -5,9 +5,8 @@
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import type { Sender } from "../../../test/hostile/rules.ts";
 import { movedTo } from "../../changes/sharing/audience.ts";
-import { checkAccessChange } from "../../changes/sharing/consent.ts";
+import { checkAccessChange, type Consenter } from "../../changes/sharing/consent.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -56,7 +55,7 @@ export function decideTransfer(
   tables: TableReader,
   found: LocatedEntry,
   { userId, receiverId, keptRole }: Terms,
-  context: MayDraft & Sender,
+  context: MayDraft & Consenter,
 ): DecideResult {
   const { entryId, entry } = found;
   const { rootEntryId: parentId } = must(tables.get(usersTable, [receiverId]), "a receiver exists");

@@ -196,8 +196,11 @@ export const ways: readonly Way[] = [
   ),
 
   way("m", "rename", alive, thenPutBack(about("MoveEntry", () => ({ targetName: newName(), consent })))),
-  // An editor who may move an item with a history may also ask a manager to do it.
-  way("m", "move", alive, thenPutBack(about("MoveEntry", (attempt) => ({ ...intoTop(attempt), asksManager: true })))),
+  way("m", "move", alive, async (attempt) => {
+    const answer = await thenPutBack(about("MoveEntry", intoTop))(attempt);
+    // Only somebody who may move the item is told that it has a history to lose.
+    return { ...answer, isServed: answer.isServed || answer.text.includes("to another owner would lose") };
+  }),
   way("m", "trash", alive, thenPutBack(about("TrashEntry"))),
   way(
     "m",

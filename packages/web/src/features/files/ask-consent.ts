@@ -1,5 +1,5 @@
 /** Asks the user to confirm the requests that the server has held back, because they change who has access. */
-import { HoldfastError } from "@holdfast/base";
+import type { HoldfastError } from "@holdfast/base";
 import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { t } from "../../lib/i18n.ts";
 import { openDialog } from "../../ui/overlay-store.ts";

@@ -71,8 +71,8 @@ export function RewindDialog({ choice, name, onStarted, onClose }: RewindDialogP
     enabled: isReady && !hasNoChoice,
   });
   // A confirmation applies only to the preview for which it was given.
-  const [confirmed, setConfirmed] = useState<PreviewRewindResponse>();
-  const mayPublish = confirmed !== undefined && confirmed === preview.data;
+  const [confirmed, setConfirmed] = useState<PreviewRewindResponse | null>(null);
+  const mayPublish = confirmed === preview.data;
   const start = useStart(
     (requestId, given: typeof terms) => rewinds.startRewind({ requestId, terms: given, mayPublish }),
     onStarted,
@@ -205,7 +205,7 @@ function WhoseChanges({ changer, options, mayRewindAll, onChoose }: WhoseChanges
 interface PreviewProps {
   readonly preview: PreviewRewindResponse | undefined;
   readonly mayPublish: boolean;
-  readonly onConfirm: (preview: PreviewRewindResponse | undefined) => void;
+  readonly onConfirm: (preview: PreviewRewindResponse | null) => void;
 }
 
 function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
@@ -237,7 +237,7 @@ function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
       <AccessChanges
         changes={accessChanges}
         mayPublish={mayPublish}
-        onMayPublish={(isOn) => onConfirm(isOn ? preview : undefined)}
+        onMayPublish={(isOn) => onConfirm(isOn && preview ? preview : null)}
       />
       <CountTiles counts={counts} isPartial={isPartial} />
       {changes.length > 0 && (
