@@ -8,7 +8,9 @@ import {
   hiddenKeyOf,
   hiddenKind,
   isTrashedItself,
+  configurationCodec,
   lifecycleTable,
+  weighRules,
   lineageOf,
   ownerOf,
   versioningTable,
@@ -41,7 +43,8 @@ export async function* replayBucketSettings(store: KeyValueStore, recorded: Reco
   for (const [[entryId], lifecycle, row] of recorded.rowsOf(lifecycleTable)) {
     if (lineageOf(tables, entryId).length === 0 || restoreRow(store, row).length === 0) continue;
     const { configuration, userId, deviceId, idFloor, accessEpoch } = lifecycle;
-    yield [{ kind: "lifecycleSet", entryId, configuration, userId, deviceId, idFloor, accessEpoch }];
+    const weight = weighRules(configurationCodec.decode(configuration).rules.length, configuration.length);
+    yield [{ kind: "lifecycleSet", entryId, configuration, weight, userId, deviceId, idFloor, accessEpoch }];
     if (lifecycle.isPaused === true) yield [{ kind: "lifecyclePaused", entryId }];
   }
 }

@@ -21,7 +21,7 @@ import { sharedEntriesMax } from "../sharing/sharing.ts";
 import { sharedWithin } from "../sharing/subtrees.ts";
 
 /** The most rows that a move reads to find the shares and links inside a folder. */
-const searchedRowsMax = 20_000;
+const searchedRowsMax = 4000;
 
 /** An entry and its destination folder. Both include the shares that give the mover access. */
 export interface Move {

@@ -7,20 +7,19 @@ import { PublicSource } from "@holdfast/proto/model/v1/link";
 import { hasExpired } from "../../kernel/expiry.ts";
 import { membershipsOf } from "../../kernel/groups.ts";
 import { teamOf } from "../../kernel/users.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayShare } from "../../tree/access/held-shares.ts";
 import { linkIdsOf, linkTable, type LinkRecord } from "../../tree/access/links.ts";
 import { allowsListing, exposureAt, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
-import { granteesSet, sharedBySet, shareTable } from "../../tree/access/shares.ts";
-import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { granteesSet, shareTable } from "../../tree/access/shares.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import type { IdentifiedEntry } from "../../tree/past/past.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { presentPlace, readPlace } from "../../tree/places/places.ts";
 import { readVersion, type Version } from "../../tree/versions/versions.ts";
-import { countWithin, entriesWithin, sharedWithin, walkedEntriesMax } from "./subtrees.ts";
+import { entriesWithin, sharedWithin, walkedEntriesMax } from "./subtrees.ts";
 
 /** The most grantees that are read for each side of a comparison, and the most of them that are looked up one by one. */
 const granteesMax = 2500;
@@ -109,18 +108,7 @@ function isDeleted({ isInTrash, entry }: LocatedEntry): boolean {
 
 /** Returns the entries whose own shares and links work again after a restore, or undefined if they cannot be found. */
 function revivedWithin(tables: TableReader, { from }: Transition): readonly number[] | undefined {
-  return from !== undefined && isDeleted(from) ? findShared(tables, from) : [];
-}
-
-/** Like `sharedWithin`, but reads the contents of the folder instead if that takes fewer reads. */
-function findShared(tables: TableReader, from: LocatedEntry): readonly number[] | undefined {
-  const isSmall =
-    from.entry.childCount === 0 || countWithin(tables, from) < orderedCount(tables, sharedBySet(from.ownerId));
-  const walked = isSmall ? entriesWithin(tables, from) : undefined;
-  return (
-    walked?.flatMap(({ entryId, entry }) => (hasSharesOrLinks(entry) ? entryId : [])) ??
-    sharedWithin(tables, from, walkedEntriesMax)
-  );
+  return from !== undefined && isDeleted(from) ? sharedWithin(tables, from, walkedEntriesMax) : [];
 }
 
 /** Deleted and replaced content counts as private, even if it was once public. It may have been removed for that reason. */
@@ -170,7 +158,11 @@ function readableLinks(tables: TableReader, entryIds: ReadonlySet<number>, nowMs
 function stopsOwnLink(tables: TableReader, { from, to, moverId, ignoresLosses }: Transition, nowMs: number): boolean {
   if (ignoresLosses === true || from?.entryId !== to.entryId || isDeleted(from)) return false;
   if (from.ownerId === to.ownerId && from.sharedIds.every((id) => to.sharedIds.includes(id))) return false;
-  const links = readableLinks(tables, linkedAmong(tables, findShared(tables, from) ?? [from.entryId]), nowMs);
+  const links = readableLinks(
+    tables,
+    linkedAmong(tables, sharedWithin(tables, from, walkedEntriesMax) ?? [from.entryId]),
+    nowMs,
+  );
   const creatorIds = [...new Set(links.map(({ userId }) => userId))].filter((userId) => userId !== moverId);
   return creatorIds.slice(0, examinedCreatorsMax).some((userId) => !mayShare(tables, userId, to, "link"));
 }

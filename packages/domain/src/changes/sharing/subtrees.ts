@@ -1,5 +1,5 @@
 /** Searches the contents of a folder with a bounded number of reads. */
-import { idsIn } from "../../store/ordered-index.ts";
+import { idsIn, orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { sharedBySet } from "../../tree/access/shares.ts";
 import { childrenSet, entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
@@ -15,7 +15,7 @@ import { folderSumsTable } from "../../tree/usage/usage.ts";
 export const walkedEntriesMax = 1000;
 
 /** Returns the number of files and folders below an entry. */
-export function countWithin(tables: TableReader, { entryId }: IdentifiedEntry): number {
+function countWithin(tables: TableReader, { entryId }: IdentifiedEntry): number {
   const { fileCount = 0, folderCount = 0 } = tables.get(folderSumsTable, [entryId]) ?? {};
   return fileCount + folderCount;
 }
@@ -39,6 +39,11 @@ export function sharedWithin(
   rowsMax: number,
 ): readonly number[] | undefined {
   if (!holdsAnything(entry)) return hasSharesOrLinks(entry) ? [entryId] : [];
+  const isSmall = countWithin(tables, { entryId, entry }) < orderedCount(tables, sharedBySet(ownerId));
+  const walked = isSmall ? entriesWithin(tables, { entryId, entry }) : undefined;
+  // The walk does not find the files that delete markers hide.
+  if (walked?.every((one) => one.entry.hiddenCount === undefined) === true)
+    return walked.flatMap((one) => (hasSharesOrLinks(one.entry) ? one.entryId : []));
   // The map remembers whether each visited folder is inside the subtree. Each walk up the tree stops at a known folder,
   // at the latest at the top of the subtree or at the parent of a root folder (id 0).
   const isWithin = new Map([

@@ -4,9 +4,9 @@ import {
   includesRole,
   invalidNameMessage,
   normaliseName,
-  ok,
   roleName,
   roles,
+  type AccountPrincipal,
 } from "@holdfast/base";
 import {
   aboutFiles,
@@ -17,10 +17,10 @@ import {
   defineQuery,
   defineReaction,
   unannounced,
-  type Resource,
+  type Slices,
 } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/profiles.ts";
-import { invalid } from "../../kernel/refusals.ts";
+import { queryError } from "../../kernel/refusals.ts";
 import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import { teamOf, userName } from "../../kernel/users.ts";
 import {
@@ -37,6 +37,7 @@ import {
   isLowering,
 } from "../../changes/sharing/sharing.ts";
 import type { FeedChange } from "../../kernel/feed-change.ts";
+import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
@@ -159,15 +160,15 @@ export const sharesFeature = [
     files: "none",
   }),
   defineQuery("previewMove", {
-    access: ({ entryIds, targetParentId }) => ({
+    access: ({ targetParentId }) => ({
       account: wholeAccount,
-      sources: movableEntries(entryIds),
       target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
     }),
-    answer: (tables, { targetName }, { account, sources, target, nowMs }) => {
+    *answer(tables, { entryIds, targetName }, { account, target, nowMs }) {
       const name = normaliseName(targetName);
       if (name !== "" && checkName(name) !== undefined) throw new HoldfastError("invalidArgument", invalidNameMessage);
-      return previewMove(tables, sources, { folder: target.folder, name }, { account, nowMs });
+      const sources = yield* movableEntries(tables, account, entryIds);
+      return yield* previewMove(tables, sources, { folder: target.folder, name }, { account, nowMs });
     },
     files: "none",
   }),
@@ -205,16 +206,19 @@ function changesOfShare({
   ];
 }
 
-function movableEntries(entryIds: readonly bigint[]): Resource<readonly LocatedEntry[]> {
-  return (tables, principal) => {
-    if (entryIds.length > movedAtOnceMax)
-      return invalid(`At most ${movedAtOnceMax} items can be checked in one request`);
-    const all: LocatedEntry[] = [];
-    for (const entryId of entryIds) {
-      const found = aliveEntry("change", idOrPath(entryId))(tables, principal);
-      if (!found.ok) return found;
-      all.push(found.value);
-    }
-    return ok(all);
-  };
+function* movableEntries(
+  tables: TableReader,
+  account: AccountPrincipal,
+  entryIds: readonly bigint[],
+): Slices<readonly LocatedEntry[]> {
+  if (entryIds.length > movedAtOnceMax)
+    throw new HoldfastError("invalidArgument", `At most ${movedAtOnceMax} items can be checked in one request.`);
+  const all: LocatedEntry[] = [];
+  for (const entryId of entryIds) {
+    const found = aliveEntry("change", idOrPath(entryId))(tables, account);
+    if (!found.ok) throw queryError(found.error);
+    all.push(found.value);
+    yield;
+  }
+  return all;
 }

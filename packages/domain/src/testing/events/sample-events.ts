@@ -18,7 +18,7 @@ import { mailServerSampleEvents } from "./sample-mail-server-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { heightSampleEvents } from "./sample-height-events.ts";
-import { lifecycleSampleEvents } from "./sample-lifecycle-events.ts";
+import { lifecycleSampleEvents, safeguardSampleEvents } from "./sample-lifecycle-events.ts";
 import { linkSampleEvents, publicBucketSampleEvents } from "./sample-link-events.ts";
 import { offsiteSampleEvents } from "./sample-offsite-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
@@ -389,10 +389,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...lifecycleSampleEvents,
   ...publicBucketSampleEvents,
   ...alertSampleEvents,
-  { kind: "lifecyclePaused", entryId: 1760 },
-  { kind: "deviceLifecyclesPaused", userId: 1, deviceId: 3 },
-  { kind: "moveRequested", entryId: 1760, targetParentId: 1 },
-  { kind: "historyLeftInTrash", entryId: 1760, userId: 1 },
+  ...safeguardSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -9,3 +9,11 @@ export const lifecycleSampleEvents: readonly DomainEvent[] = [
   { kind: "lifecycleTimeNoted" },
   { kind: "oldVersionsExpired", entryId: 1760 },
 ];
+
+/** Samples of the events that pause rules, and that report moves which would lose history. */
+export const safeguardSampleEvents: readonly DomainEvent[] = [
+  { kind: "lifecyclePaused", entryId: 1760 },
+  { kind: "deviceLifecyclesPaused", userId: 1, deviceId: 3 },
+  { kind: "moveRequested", entryId: 1760, targetParentId: 1 },
+  { kind: "historyLeftInTrash", entryId: 1760, userId: 1 },
+];
