@@ -179,15 +179,11 @@ function addOffsite(gauge: SetGauge, { targets, jobs }: ListTargetsResponse): vo
     known("offsite_snapshot_timestamp_seconds", "Time of the newest snapshot.", newest && newest.createdAtMs / 1000n);
     known("offsite_uploaded_bytes", "Data that the newest snapshot added.", newest?.uploadedBytes);
     known("offsite_missing_chunks", "Chunks that the newest snapshot lacks.", newest?.missingChunkCount);
-    known(
-      "offsite_verified_timestamp_seconds",
-      "Time of the last verification.",
-      verification && verification.atMs / 1000n,
-    );
+    known("offsite_verified_timestamp_seconds", "Time of the last verification.", secondsIfKnown(verification?.atMs));
     known(
       "offsite_oldest_check_timestamp_seconds",
       "Time since which all data has been written or read back.",
-      (verification?.coverage?.oldestCheckAtMs ?? 0n) / 1000n || undefined,
+      secondsIfKnown(verification?.coverage?.oldestCheckAtMs),
     );
   }
 }
@@ -199,4 +195,9 @@ function addWebhook(gauge: SetGauge, { stored, status }: ListedDestination): voi
   gauge("webhook_backlog_limit_events", "The backlog at which new events are dropped.", stored?.backlogMax, labels);
   gauge("webhook_dropped_events", "Events dropped since the warning was last dismissed.", status?.droppedCount, labels);
   gauge("webhook_failing", "1 if the last attempt to deliver an event failed.", Boolean(status?.lastError), labels);
+}
+
+/** Converts a time to seconds. A time of 0 is unknown. */
+function secondsIfKnown(atMs = 0n): bigint | undefined {
+  return atMs === 0n ? undefined : atMs / 1000n;
 }

@@ -5,7 +5,7 @@ const scrub = { periodMs: 1000, verifiedPerMille: 1000, oldestVerifiedAtMs: 5, r
 const node = (change: Partial<typeof scrub>, isSilent = false) => ({
   isSilent,
   usedBytes: 99,
-  scrub: { ...scrub, ...change },
+  scrub: { ...scrub, isOverdue: false, ...change },
 });
 
 test("the last report of an offline node is ignored", () => {
