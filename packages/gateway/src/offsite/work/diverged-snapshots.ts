@@ -23,9 +23,9 @@ export function findDiverged(
   return snapshots.filter((snapshot) => !isOwn(snapshot) && !isAncestor(snapshot)).map(({ id }) => id);
 }
 
-/** Returns when another cluster was last seen writing to the target, in milliseconds since 1970, or undefined. */
+/** Returns the leader time at which another cluster was last seen writing to the target, or undefined. */
 export function otherWriterSeenAtMs(
-  { knownContents, writerId, clock }: JobContext,
+  { knownContents, writerId, job }: JobContext,
   divergedIds: readonly string[],
 ): number | undefined {
   // The first job after a restore also finds the snapshots that the original wrote before it was lost.
@@ -33,5 +33,5 @@ export function otherWriterSeenAtMs(
   const newestId = divergedIds.at(-1);
   if (newestId === undefined) return undefined;
   const isKnown = knownContents.snapshots.some(({ snapshotId }) => snapshotId === newestId);
-  return isKnown ? knownContents.otherWriterSeenAtMs : Math.floor(clock.wallMs());
+  return isKnown ? knownContents.otherWriterSeenAtMs : job.sinceMs;
 }

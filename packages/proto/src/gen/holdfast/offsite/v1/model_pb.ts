@@ -368,7 +368,7 @@ export type TargetContents = Message<"holdfast.offsite.v1.TargetContents"> & {
   writerId: string;
 
   /**
-   * When a job last found a new diverged snapshot in a target that this cluster was already using, in ms since 1970.
+   * The leader time at which a job last found a new diverged snapshot in a target that this cluster was already using.
    *
    * @generated from field: optional uint64 other_writer_seen_at_ms = 2520;
    */
