@@ -66,6 +66,9 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     await question.getByRole("button", { name: "Send request" }).click();
     await page.getByText("Your request has been sent").waitFor();
     await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
+    await rowOf(page, "plan.txt").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Move to trash" }).click();
+    await rowOf(page, "plan.txt").waitFor({ state: "detached" });
 
     await choose("menuitemradio", "Can manage");
     await dialog.getByText("can now manage").waitFor();

@@ -151,6 +151,7 @@ export function locateIn(step: Step, entryId: number): LocatedEntry | undefined 
 /** Returns the draft's tables, and adds the cost of every row that is read from them. */
 export function meteredTables(step: Step): TableReader {
   return {
+    meter: step.draft.tables.meter,
     get(table, key) {
       step.cost += 1 / 2;
       return step.draft.tables.get(table, key);

@@ -100,6 +100,7 @@ export function NameDialog({ title, text, verb, entry, save }: NameDialogProps):
 
 /** Asks the user to confirm an action that cannot be undone. */
 export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "confirm" }> }): ReactNode {
+  const cancel = useRef<HTMLButtonElement>(null);
   const confirm = () => {
     closeDialog();
     dialog.onConfirm();
@@ -108,10 +109,13 @@ export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
     <Modal
       title={dialog.title}
       text={dialog.text}
+      initialFocus={cancel}
       onClose={closeDialog}
       footer={
         <>
-          <Button onClick={closeDialog}>{t("Cancel")}</Button>
+          <Button ref={cancel} onClick={closeDialog}>
+            {t("Cancel")}
+          </Button>
           <Button look={dialog.look ?? "danger"} onClick={confirm}>
             {dialog.verb}
           </Button>
