@@ -63,10 +63,10 @@ async function applyRecordedLog() {
   return { run, disk, open, tables, machine, change };
 }
 
-test("a log that commit b56f2c7a wrote gives the same state hash, and keeps its data format", async () => {
+test("a log that commit b56f2c7a wrote gives the same state hash, and raises its data format", async () => {
   const { machine, tables } = await applyRecordedLog();
   expect(toHex(machine.foldedState().stateHash)).toBe(recorded.stateHash);
-  expect(tables.projections.format).toBe(13);
+  expect(tables.projections.format).toBe(14);
 });
 
 test.each([

@@ -136,7 +136,7 @@ test("unchanged folders cost no work, and the count says when it reached its lim
   const isPartialFrom = (dateMs: number) => {
     const counting = { account: asAccount(ann), found: locateFolder(world.tables, rootId), nowMs: world.atMs };
     const request = { entryId: 0, fromMs: dateMs, toMs: 0, periodCount: 0 };
-    return inOneStep(countChanges(world.tables, request, { ...counting, stepsMax: 20 }))?.isPartial;
+    return inOneStep(countChanges(world.tables, request, { ...counting, stepsMax: 20 })).isPartial;
   };
   expect([isPartialFrom(fromMs), isPartialFrom(0)]).toEqual([false, true]);
 });

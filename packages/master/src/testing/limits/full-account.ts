@@ -123,8 +123,7 @@ export class FullAccount {
     for (let first = 1; first < this.peopleIds.length; first += 100)
       this.#share(entryId, this.peopleIds.slice(first, first + 100));
     // One person can receive 5,000 shares.
-    for (const [number, id] of this.fileIds.entries())
-      this.#share(id, [bobId + Math.floor(number / (4700 * this.breadth))]);
+    for (const [number, id] of this.fileIds.entries()) this.#share(id, [bobId + Math.floor(number / 4700)]);
     for (const userId of [annId, bobId]) {
       for (const id of this.fileIds.slice(1, 1000)) this.#must("setStar", { userId, entryId: id, isStarred: true });
       for (const id of this.fileIds.slice(0, 100)) this.#must("recordOpening", { userId, entryId: id });
