@@ -31,7 +31,7 @@ export class StepMeter {
     this.#cost += cost;
     if (this.#cost <= this.budget + this.#fileAllowance) return;
     const message = phrase(
-      "This request involves too many items at once. Nothing was changed. Try again with fewer items, or with a smaller folder.",
+      "This request involves too many items. Nothing was changed. Try again with fewer items, or with a smaller folder.",
     );
     throw new HoldfastError("tooLarge", message);
   }

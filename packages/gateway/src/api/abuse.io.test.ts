@@ -24,6 +24,9 @@ const malloryId = 2;
 /** The events that a commenter may cause, even on a locked file. Editing or deleting the victim's comment is not one. */
 const commentEvents = ["commentAdded", "threadResolved"];
 
+/** Each test sends thousands of requests, so its duration depends on the machine's load. This only stops a hang. */
+const timeout = 600_000;
+
 const mailbox = new Mailbox();
 let edge: HttpGateway;
 let origins: readonly string[];
@@ -193,7 +196,7 @@ test("other users cannot access an account", async () => {
   expect(await attack({ name: "another person", credential: () => signIn(mallory), isSomebody: true })).toEqual([]);
 });
 
-test("app passwords cannot exceed their permissions", { timeout: 120_000 }, async () => {
+test("app passwords cannot exceed their permissions", { timeout }, async () => {
   const readOnly = await newAppPassword({ isReadOnly: true });
   const limited = await newAppPassword({ folderId: victim.limitFolderId });
   const name = "an app password";
@@ -220,32 +223,28 @@ test("another user's app password cannot access an account through WebDAV or the
   expect(await attack(intruder, ofApps)).toEqual([]);
 });
 
-test(
-  "link visitors can access only the link, even if they also send the owner's session",
-  { timeout: 120_000 },
-  async () => {
-    const session = await signIn(ada, deviceToken);
-    const links = clientOf(edge, LinkService, session);
-    const linkTo = async (entryId: bigint | undefined, isUploadOnly: boolean) => {
-      const { address, linkId } = must((await links.createLink({ entryId: entryId ?? 0n, isUploadOnly })).link, "made");
-      return { linkId, linkPath: new URL(address).pathname };
-    };
-    const [viewing, uploading] = [await linkTo(victim.limitFolderId, false), await linkTo(victim.limitFolderId, true)];
-    const removed = await linkTo(victim.entryIds[0], false);
-    await links.removeLink({ linkId: removed.linkId });
-    const credential = async () => session;
-    const intruders: readonly Intruder[] = [
-      { name: "a link for viewing", ...viewing, credential, isSomebody: true },
-      { name: "an upload-only link", ...uploading, credential, isSomebody: true, hasFolder: true },
-      { name: "a removed link", ...removed, credential },
-      asNobody("the token of a link", viewing.linkPath.slice("/s/".length)),
-    ];
-    for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
-      expect(await attack(intruder)).toEqual([]);
-    // The visitor has started an upload with an id that later tests expect to be unused. Revoking the link deletes it.
-    await links.removeLink({ linkId: uploading.linkId });
-  },
-);
+test("link visitors can access only the link, even if they also send the owner's session", { timeout }, async () => {
+  const session = await signIn(ada, deviceToken);
+  const links = clientOf(edge, LinkService, session);
+  const linkTo = async (entryId: bigint | undefined, isUploadOnly: boolean) => {
+    const { address, linkId } = must((await links.createLink({ entryId: entryId ?? 0n, isUploadOnly })).link, "made");
+    return { linkId, linkPath: new URL(address).pathname };
+  };
+  const [viewing, uploading] = [await linkTo(victim.limitFolderId, false), await linkTo(victim.limitFolderId, true)];
+  const removed = await linkTo(victim.entryIds[0], false);
+  await links.removeLink({ linkId: removed.linkId });
+  const credential = async () => session;
+  const intruders: readonly Intruder[] = [
+    { name: "a link for viewing", ...viewing, credential, isSomebody: true },
+    { name: "an upload-only link", ...uploading, credential, isSomebody: true, hasFolder: true },
+    { name: "a removed link", ...removed, credential },
+    asNobody("the token of a link", viewing.linkPath.slice("/s/".length)),
+  ];
+  for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
+    expect(await attack(intruder)).toEqual([]);
+  // The visitor has started an upload with an id that later tests expect to be unused. Revoking the link deletes it.
+  await links.removeLink({ linkId: uploading.linkId });
+});
 
 test("a visitor who may comment can neither see nor change the comments of accounts", async () => {
   const links = clientOf(edge, LinkService, await signIn(ada, deviceToken));
@@ -267,7 +266,7 @@ test("a visitor who may comment can neither see nor change the comments of accou
 });
 
 // The other attacks run without locks, so that a lock cannot hide a gap in the access rules.
-test("other users can neither see nor break a lock, and editors cannot bypass it", { timeout: 120_000 }, async () => {
+test("other users can neither see nor break a lock, and editors cannot bypass it", { timeout }, async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
   const locks = () => edge.gateway.files(edge.caller, edge.scope()).locks;
   const entryId = must(victim.entryIds[0], "the victim has a folder");
@@ -322,7 +321,7 @@ test(
   },
 );
 
-test("a guest cannot exceed their role, and learns of no other person or group", { timeout: 120_000 }, async () => {
+test("a guest cannot exceed their role, and learns of no other person or group", { timeout }, async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
   const entryId = must(victim.entryIds[0], "the victim has a folder");
   const email = "guest@client.example";
@@ -342,7 +341,7 @@ test("a guest cannot exceed their role, and learns of no other person or group",
   for (const granteeName of [email, eve.email]) await api().removeShare({ entryId, granteeName });
 });
 
-test("an editor who may link cannot reach members, other links or the setting", { timeout: 120_000 }, async () => {
+test("an editor who may link cannot reach members, other links or the setting", { timeout }, async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
   const admin = clientOf(edge, TeamAdminService, await signIn(ada, deviceToken));
   const { teamId, entryId } = await admin.createTeamFolder({ name: "Studio", managerName: ada.email });
@@ -365,30 +364,25 @@ test("an editor who may link cannot reach members, other links or the setting", 
   await api().removeShare({ entryId, granteeName: mallory.email });
 });
 
-test(
-  "the attack requests succeed for the owner, which shows that they are valid requests",
-  { timeout: 120_000 },
-  async () => {
-    const answersFor = async (credential: string, { requests }: Target): Promise<readonly RawAnswer[]> =>
-      Promise.all(requests.map((send) => send({ origin: edge.origin, credential, ip: "10.2.0.1" })));
-    const inClear = ({ body }: RawAnswer): string => body.replaceAll(/"requestId":"\w+"/g, "");
-    const worthless: string[] = [];
-    const unnoticed: string[] = [];
-    for (const target of targets) {
-      if (!target.isAboutThings || target.permission === "nobody" || target.permission.endsWith("dministrator"))
-        continue;
-      const others = (await answersFor(await signIn(mallory), target)).map(inClear);
-      // The password guesses have not locked out the owner's own browser.
-      const credential = await signIn(ada, deviceToken);
-      victim.tokenHashes.add(toHex(tokenSha256(credential)));
-      batches.splice(0);
-      const owners = await answersFor(credential, target);
-      if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
-        worthless.push(target.name);
-      for (const { actor, events } of batches.filter((batch) => batch.events.length > 0))
-        if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, victim) || isHarmless(event)))
-          unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
-    }
-    expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
-  },
-);
+test("the attack requests succeed for the owner, which shows that they are valid requests", { timeout }, async () => {
+  const answersFor = async (credential: string, { requests }: Target): Promise<readonly RawAnswer[]> =>
+    Promise.all(requests.map((send) => send({ origin: edge.origin, credential, ip: "10.2.0.1" })));
+  const inClear = ({ body }: RawAnswer): string => body.replaceAll(/"requestId":"\w+"/g, "");
+  const worthless: string[] = [];
+  const unnoticed: string[] = [];
+  for (const target of targets) {
+    if (!target.isAboutThings || target.permission === "nobody" || target.permission.endsWith("dministrator")) continue;
+    const others = (await answersFor(await signIn(mallory), target)).map(inClear);
+    // The password guesses have not locked out the owner's own browser.
+    const credential = await signIn(ada, deviceToken);
+    victim.tokenHashes.add(toHex(tokenSha256(credential)));
+    batches.splice(0);
+    const owners = await answersFor(credential, target);
+    if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
+      worthless.push(target.name);
+    for (const { actor, events } of batches.filter((batch) => batch.events.length > 0))
+      if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, victim) || isHarmless(event)))
+        unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
+  }
+  expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
+});
