@@ -102,7 +102,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await page.getByLabel("Alert URL").fill("https://ntfy.example.org/secret-topic");
     await press("Save alert URL");
     await page.getByText("Alerts are also sent to ntfy.example.org.").waitFor();
-    expect(await page.getByLabel("New alert URL").inputValue()).toBe("");
+    await expect.poll(() => page.getByLabel("New alert URL").inputValue()).toBe("");
     await press("Remove alert URL");
     await page.getByText("The alert URL was removed").waitFor();
   });

@@ -12,6 +12,8 @@ import {
 import { counterTable } from "./state.ts";
 import { tablesOf } from "../store/tables.ts";
 
+const events = [{ kind: "originalConfirmed" }] as const;
+
 function world(): {
   readonly keep: (requestId: string, atMs: number, furtherIds?: readonly string[]) => void;
   readonly knows: (requestId: string) => boolean;
@@ -28,7 +30,7 @@ function world(): {
         requestId,
         actor: "test",
         atMs,
-        events: [],
+        events,
         outcome: Uint8Array.of(index % 256),
         sequence: index,
         furtherOutcomes: furtherIds.map((id) => ({ requestId: id, outcome: Uint8Array.of(0) })),
@@ -46,6 +48,19 @@ describe("stored outcomes", () => {
     keep("", 6);
     expect(findOutcome(tablesOf(view), "a")).toEqual({ index: 1, atMs: 5, outcome: Uint8Array.of(1) });
     expect(view.rowsOf(dedupTable.tag)).toHaveLength(1);
+  });
+
+  it.each([
+    ["refusals", { outcome: new Uint8Array(0) }],
+    ["requests that changed nothing", { events: [] }],
+    ["visitors", { actor: "link:1" }],
+  ])("are not pushed out by %s", (_name, fields) => {
+    const { keep, knows, view } = world();
+    keep("change", 5);
+    tablesOf(view).set(counterTable, ["dedup:next"], { value: dedupOutcomesMax });
+    const batch = { requestId: "cheap", actor: "user:1", atMs: 6, events, outcome: Uint8Array.of(1), sequence: 2 };
+    evolveDedup(tablesOf(view), { ...batch, ...fields }, { ...batch, index: 2 });
+    expect([knows("change"), knows("cheap")]).toEqual([true, true]);
   });
 
   it("are deleted by age, a few with each batch, when there are enough newer ones", () => {

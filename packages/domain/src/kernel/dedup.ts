@@ -1,4 +1,4 @@
-import { dayMs } from "@holdfast/base";
+import { dayMs, linkIdOfActor } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
 import { blob, later, optionalText, record, text, uint } from "../store/value-codec.ts";
 import type { EventBatch } from "./events.ts";
@@ -6,7 +6,7 @@ import type { EvolveContext } from "./evolve-context.ts";
 import { addToCounter, readCounter } from "./state.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
-/** The maximum number of stored outcomes. The table can exceed it by the outcomes of one batch. */
+/** The maximum number of outcomes in each ring. A ring can exceed it by the outcomes of one batch. */
 export const dedupOutcomesMax = 100_000;
 /**
  * Outcomes are kept at least this long, unless there are more than `dedupOutcomesMax`. A retry within this time gets
@@ -50,13 +50,20 @@ interface RingRecord {
   readonly furtherIds?: string | undefined;
 }
 
+const ringCodec = record<RingRecord>({ requestId: text, atMs: uint, furtherIds: later(optionalText) });
+
 /** Request ids in the order in which they arrived. The key is a sequence number. */
-export const dedupRingTable = defineTable({
-  name: "dedupRing",
-  tag: 0x11,
-  keyParts: [idPart],
-  value: record<RingRecord>({ requestId: text, atMs: uint, furtherIds: later(optionalText) }),
-});
+export const dedupRingTable = defineTable({ name: "dedupRing", tag: 0x11, keyParts: [idPart], value: ringCodec });
+
+/**
+ * The same for refusals, for requests that changed nothing, and for the requests of visitors. These are cheap to send in
+ * large numbers, so they must not push out the outcomes of the changes that accounts have made.
+ */
+const cheapRingTable = defineTable({ name: "dedupCheapRing", tag: 0xa3, keyParts: [idPart], value: ringCodec });
+
+const mainRing = { table: dedupRingTable, firstCounter: "dedup:first", nextCounter: "dedup:next" };
+const cheapRing = { table: cheapRingTable, firstCounter: "dedup:cheapFirst", nextCounter: "dedup:cheapNext" };
+type Ring = typeof mainRing;
 
 /** Returns the stored outcome of a request, or undefined if there is none. */
 export function findOutcome(tables: TableReader, requestId: string): DedupRecord | undefined {
@@ -67,26 +74,27 @@ export function findOutcome(tables: TableReader, requestId: string): DedupRecord
 export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   if (batch.requestId === "") return;
   const { atMs } = batch;
-  const further = batch.furtherOutcomes ?? [];
-  const outcomes = [batch, ...further];
+  const outcomes = [batch, ...(batch.furtherOutcomes ?? [])];
   for (const { requestId, outcome } of outcomes)
     tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
-  const start = readCounter(tables, "dedup:next");
-  const furtherIds = further.length === 0 ? undefined : further.map(({ requestId }) => requestId).join(" ");
-  tables.set(dedupRingTable, [start], { requestId: batch.requestId, atMs, furtherIds });
-  addToCounter(tables, "dedup:next", outcomes.length);
-  prune(tables, start + outcomes.length, atMs, prunedMax * outcomes.length);
+  const isCheap = batch.events.length === 0 || linkIdOfActor(batch.actor) !== undefined;
+  // A refusal has an empty outcome.
+  const byRing = Map.groupBy(outcomes, ({ outcome }) => (isCheap || outcome.length === 0 ? cheapRing : mainRing));
+  for (const [ring, added] of byRing) {
+    const [requestId = "", ...further] = added.map((one) => one.requestId);
+    const start = readCounter(tables, ring.nextCounter);
+    tables.set(ring.table, [start], { requestId, atMs, furtherIds: further.join(" ") || undefined });
+    addToCounter(tables, ring.nextCounter, added.length);
+    prune(tables, ring, atMs, prunedMax * added.length);
+  }
 }
 
-/**
- * Deletes about `countMax` of the oldest outcomes, if they have expired or the table is too large. `next` is the next
- * sequence number.
- */
-function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
-  const first = readCounter(tables, "dedup:first");
+/** Deletes about `countMax` of a ring's oldest outcomes, if they have expired or the ring is too large. */
+function prune(tables: Tables, ring: Ring, atMs: number, countMax: number): void {
+  const [first, next] = [readCounter(tables, ring.firstCounter), readCounter(tables, ring.nextCounter)];
   let at = first;
   while (at < next && at - first < countMax) {
-    const oldest = tables.get(dedupRingTable, [at]);
+    const oldest = tables.get(ring.table, [at]);
     const furtherIds = oldest?.furtherIds?.split(" ") ?? [];
     // The requests of a row are deleted together, so the newest of them determines whether the row can be deleted.
     const keptCount = next - at - furtherIds.length;
@@ -94,8 +102,8 @@ function prune(tables: Tables, next: number, atMs: number, countMax: number): vo
     if (oldest !== undefined && !isOld && keptCount <= dedupOutcomesMax) break;
     if (oldest !== undefined) tables.delete(dedupTable, [oldest.requestId]);
     for (const requestId of furtherIds) tables.delete(dedupTable, [requestId]);
-    tables.delete(dedupRingTable, [at]);
+    tables.delete(ring.table, [at]);
     at += 1 + furtherIds.length;
   }
-  if (at > first) addToCounter(tables, "dedup:first", at - first);
+  if (at > first) addToCounter(tables, ring.firstCounter, at - first);
 }

@@ -24,7 +24,7 @@ import { writeLifecycle } from "./buckets/lifecycles.ts";
 import { isPending, markPending, ownerOf, resolveOwnerId } from "./entries/new-owners.ts";
 import { forgetPlaces, recordPlace } from "./places/places.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "./access/share-indexes.ts";
-import { forgetRuleWeight } from "./buckets/nested-rules.ts";
+import { forgetRuleWeight } from "./entries/nested-rules.ts";
 import { addNestedFolders, addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "./usage/sums.ts";
 import { versionsOf } from "./versions/versions.ts";
 

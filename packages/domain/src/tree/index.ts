@@ -13,7 +13,7 @@ export { versioningTable } from "./buckets/bucket-versioning.ts";
 export { bucketSettingsTable } from "./buckets/buckets.ts";
 export { noteDueAtMs, readLifecycleClock, recentPeriod } from "./buckets/lifecycle-clock.ts";
 export { configurationCodec, lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
-export { weighRules } from "./buckets/nested-rules.ts";
+export { weighRules } from "./entries/nested-rules.ts";
 export { delayedEndOf, protectionEndOf } from "./buckets/version-protection.ts";
 export { changeJournalTable, journalRowsMax, lastChangeNumber } from "./entries/change-journal.ts";
 export { childSortKey, nameSortKey } from "./entries/collation.ts";

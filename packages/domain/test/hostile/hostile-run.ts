@@ -156,7 +156,9 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
     // The gateway does not let disabled or deleted accounts sign in.
     if (userId !== 0 && world.tables.get(usersTable, [userId])?.isDisabled !== false) continue;
     const visible = census.all.filter((entry) => userId === 0 || roleOn(entry, userId) > 0 || entry.isInTrash);
-    const identifiers = kind.endsWith("AccessRequest") ? drawRequest(random, world) : (earlier?.identifiers ?? {});
+    const identifiers = kind.endsWith("AccessRequest")
+      ? drawRequest(random, world)
+      : { ...earlier?.identifiers, ...(kind === "addComment" && drawVisitedFile(random, census, sender)) };
     const command = randomCommand(kind, { random, world, census, userId, visible, identifiers });
     if (!isAdministrative(command, world)) return { command, sender };
     // Administrators are not hostile. They leave the limits alone, and always leave Ann's account in place.
@@ -172,6 +174,13 @@ function drawRequest(random: SeededRandom, { tables }: DomainWorld): Record<stri
     .flatMap((requesterId) => requestsBy(tables, requesterId).map(({ entryId }) => ({ requesterId, entryId })))
     .filter((key) => pendingRequest(tables, key) !== undefined);
   return keys.length > 0 ? random.pick(keys) : {};
+}
+
+/** Usually returns the values for a new thread on a file of the sender's link, which a random choice would rarely find. */
+function drawVisitedFile(random: SeededRandom, { all }: Census, { principal }: Sender): Record<string, unknown> {
+  if (principal.kind !== "link" || random.chance(0.3)) return {};
+  const files = all.filter((one) => !one.isFolder && [one.entryId, one.parentId].includes(principal.entryId));
+  return files.length === 0 ? {} : { entryId: random.pick(files).entryId, threadId: 0, versionId: 0 };
 }
 
 const commentSubject = /Comment|Thread/;

@@ -1,6 +1,15 @@
+import { hash } from "node:crypto";
 import { unescape } from "node:querystring";
 import { create } from "@bufbuild/protobuf";
-import { decodeUtf8, encodeUtf8, HoldfastError, ignoringPrecondition, taskActors, toHex } from "@holdfast/base";
+import {
+  decodeUtf8,
+  encodeUtf8,
+  HoldfastError,
+  ignoringPrecondition,
+  taskActors,
+  toHex,
+  utcMinuteText,
+} from "@holdfast/base";
 import { GetAlertsRequestSchema, SetAlertUrlSchema, type GetAlertsResponse } from "@holdfast/proto/master/v1/alerts";
 import type { WebhookDeps } from "../webhooks/deps.ts";
 import type { Endpoint } from "../webhooks/endpoint.ts";
@@ -49,7 +58,8 @@ export class AlertUrl {
     // Slack would read text in angle brackets as a link or a mention.
     const escaped = `${subject}\n\n${text}`.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
     const failure = await sendMessage(this.#deps, url === undefined ? undefined : endpointOf(new URL(url)), {
-      id: toHex(this.#deps.random.bytes(16)),
+      // An alert's text includes its time, so a repeated attempt has the same id and a new alert does not.
+      id: hash("sha256", escaped).slice(0, 32),
       headers: {
         "x-template": "yes",
         "x-title": "{{.title}}",
@@ -65,7 +75,8 @@ export class AlertUrl {
   async test(requestedBy: string, signal: AbortSignal): Promise<void> {
     const { sealedUrl, isUrlSuspended } = await this.read(signal);
     if (sealedUrl.length === 0) throw new HoldfastError("precondition", "No alert URL is set, so nothing was sent.");
-    const text = `This is a test alert, requested by ${requestedBy}. You do not need to do anything.`;
+    const time = utcMinuteText(this.#deps.clock.wallMs());
+    const text = `This is a test alert, requested by ${requestedBy} at ${time} UTC. You do not need to do anything.`;
     const failure = isUrlSuspended
       ? "The alert URL is suspended until you confirm this cluster as the original, so nothing was sent."
       : await this.post(sealedUrl, { severity: "ok", subject: "Test alert from Holdfast", text });

@@ -58,7 +58,12 @@ test("two gateways send one alert and one all-clear, despite a mail outage and a
     openProblemCount: 1,
     notifications: [{ kind: "alert", text: "has found a problem: node-1 is offline", isUnread: true }],
   });
-  expect(await problems()).toContainEqual(expect.objectContaining({ kind: "alerts_failing", cause: "It is down." }));
+  expect(await problems()).toContainEqual(
+    expect.objectContaining({
+      kind: "alerts_failing",
+      cause: "The e-mail to ada@example.org was not sent. It is down.",
+    }),
+  );
   for (const areDown of [true, false]) setMastersDown(areDown);
   await world.runFor(minuteMs);
   server.accept = async () => undefined;

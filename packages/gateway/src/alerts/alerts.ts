@@ -202,7 +202,7 @@ export class Alerts {
       return "";
     } catch (thrown) {
       if (!isHoldfastError(thrown)) throw thrown;
-      return thrown.message;
+      return address === "" ? thrown.message : `The e-mail to ${address} was not sent. ${thrown.message}`;
     }
   }
 }

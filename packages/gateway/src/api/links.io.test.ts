@@ -367,12 +367,8 @@ test("unknown, revoked, trashed and expired links look alike, and trashed and ex
   await edge.advanceDate(120_000);
   const seen = new Set<string>();
   for (const visitor of [unknown, removed.link, trashed.link, expired.link].map((link) => visitorOf(link))) {
-    const answers = await Promise.all([
-      visitor.send(""),
-      visitor.send("/download"),
-      visitor.begin(),
-      visitor.call("GetEntry"),
-    ]);
+    const pages = [visitor.send(""), visitor.send("/download")];
+    const answers = await Promise.all([...pages, visitor.begin(), visitor.call("GetEntry")]);
     seen.add(answers.map(({ status, json }) => `${status} ${(json["message"] as string | undefined) ?? ""}`).join("|"));
   }
   expect([...seen]).toEqual([`404 ${`|404 ${englishOf(linkGoneMessage)}`.repeat(3)}`]);

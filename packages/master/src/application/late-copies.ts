@@ -48,8 +48,6 @@ function isFinal({ kind, reason }: Refusal): boolean {
 }
 
 function refusedEarlier(): DecideResult {
-  const message = phrase(
-    "An earlier attempt at this request was refused. Nothing was changed. Try again with a new request ID.",
-  );
+  const message = phrase("An earlier attempt at this request was refused. Try again with a new request ID.");
   return refuse("precondition", message, "RefusedEarlier");
 }

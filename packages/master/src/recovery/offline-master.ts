@@ -94,7 +94,7 @@ export async function leadAlone(
     // clocks.
     atMs,
     datedAtMs: nowMs,
-    events: [...(await recoveryEvents(state.store, index, start.knownVersionId)), ...events, ...verdict.events],
+    events: [...(await recoveryEvents(state.store, index, start)), ...events, ...verdict.events],
     outcome: new Uint8Array(),
     sequence: 1,
   });

@@ -11,11 +11,14 @@ import { tableRange } from "../indexes/table-range.ts";
 export async function recoveryEvents(
   store: KeyValueStore,
   idFloor: number,
-  knownVersionId = readCounter(readerOf(store), "id:version"),
+  {
+    knownVersionId = readCounter(readerOf(store), "id:version"),
+    keepsHistory,
+  }: { readonly knownVersionId?: number; readonly keepsHistory?: boolean },
 ): Promise<readonly DomainEvent[]> {
   const grantedChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, grantedTable)) grantedChunkIds.push(chunkId);
-  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId }];
+  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId, keepsHistory }];
   // A replica that was surplus when the trim was ordered may now be the chunk's last replica, so close each pending
   // trim without sending it to the node. If the replica still exists, the node will report it again.
   for await (const [[nodeId, chunkId]] of tableRange(store, trimTable)) {

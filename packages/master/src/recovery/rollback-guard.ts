@@ -226,7 +226,9 @@ export class RollbackGuard {
       try {
         // Committing an empty batch waits for all changes in flight, so that the tables no longer change afterwards.
         await commit(() => []);
-        const epoch = hasEpoch ? [] : await recoveryEvents(store, nextIdFloor(this.#tables, clock.wallMs()));
+        const idFloor = nextIdFloor(this.#tables, clock.wallMs());
+        const keepsHistory = evidence === RollbackEvidence.COPIED_FOLDER;
+        const epoch = hasEpoch ? [] : await recoveryEvents(store, idFloor, { keepsHistory });
         await commit((tables) => [...epoch, ...judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch })]);
       } finally {
         this.#isBeginningEpoch = false;

@@ -1,6 +1,6 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { idOfName } from "../format/names.ts";
+import { idOfName, partName } from "../format/names.ts";
 import { openRepository } from "../open-repository.ts";
 import { MemoryTarget } from "../testing/memory-target.ts";
 import {
@@ -177,3 +177,10 @@ test.each(["snapshots/ID", "parts/ID-metadata-0", "parts/ID-chunks-0"])(
     else await expect(metadataOf(repository, snapshot.id)).rejects.toMatchObject({ kind: "dataLoss" });
   },
 );
+
+test("a damaged list of chunks does not hide a damaged object", async () => {
+  const target = copyOf(base);
+  flipBit(target, partName(snapshot.id, "chunks", 0), 30);
+  flipBit(target, first, 1500);
+  expect((await (await open(target)).verify({ depth: "full" })).problems).toContain(`The file ${first} is damaged.`);
+});

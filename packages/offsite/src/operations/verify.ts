@@ -151,6 +151,8 @@ export class Verification {
         }),
       );
     }
+    // A damaged snapshot may not say which objects it needs, but the next backup can reuse any of them.
+    if (this.#damagedIds.size > 0) for (const object of inventory.index.presentObjects()) needs.objects.add(object);
     return needs;
   }
 

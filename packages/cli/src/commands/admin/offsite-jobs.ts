@@ -48,7 +48,7 @@ async function runJob(
   if (damagedCount > 0)
     throw new ExitSignal(
       exitCodes.checksum,
-      `${counted(damagedCount, "snapshot")} cannot be restored completely. To list them, run: holdfast admin offsite snapshots ${name}`,
+      `${counted(damagedCount, "snapshot")} failed the verification. To list them, run: holdfast admin offsite snapshots ${name}`,
       summary,
     );
   if ((verification?.problems.length ?? 0) > 0)

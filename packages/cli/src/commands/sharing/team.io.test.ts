@@ -55,7 +55,7 @@ test("a group's members work in a team folder, and its manager can open its tras
   expect(await json("ada", "team set Design --editor-links off")).toMatchObject({ editorsMayLink: false });
   await expect(run("cy", "trash ls --team Design")).rejects.toMatchObject({ kind: "denied" });
   expect(await json("bob", "trash ls --team design")).toMatchObject({ entries: [{ trashedBy: { email: cy } }] });
-  await run("bob", "trash restore Drafts --team Design");
+  await run("bob", "trash restore Drafts --team Design --yes");
   await run("cy", "rm -r /Shared_with_me/Design/Drafts");
   await run("bob", "trash purge --team Design");
   expect(await json("bob", "trash ls --team Design")).toEqual({ entries: [] });

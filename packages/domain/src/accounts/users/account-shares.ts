@@ -87,7 +87,7 @@ export function nextEndings(tables: TableReader, userId: number): Decision {
   for (const revocation of revocationsOf(tables, userId)) {
     purgedCount++;
     events.push(...revocation);
-    if (events.length >= revokedAtOnceMax) break;
+    if (events.length >= revokedAtOnceMax || tables.meter.isSliceFull()) break;
   }
   return { events, outcome: { purgedCount } };
 }

@@ -105,6 +105,40 @@ describe("lifecycle rules", () => {
     expect(world.tables.get(pausedDeviceTable, [deviceIdOf(tokenSha256)])).toBeUndefined();
   });
 
+  it.each(["renaming their folder", "tagging them"])("warn if a key brings files under an old rule by %s", (way) => {
+    const scene = new WarningScene();
+    const { world, ann, laptop } = scene;
+    const entryId = ann.folder(scene.rootId, "scans");
+    const tags = [{ name: "temporary", value: "yes" }];
+    const passDays = (count: number) => {
+      for (let step = 0; step < 12 * count; step++) {
+        world.atMs += 2 * hourMs;
+        world.fold([{ kind: "lifecycleTimeNoted" }]);
+      }
+      applyRules(world);
+      scene.wait(0);
+    };
+    ann.must(
+      setLifecycle(
+        [
+          { expirationDays: 1, prefix: "tmp/" },
+          { expirationDays: 1, tags },
+        ],
+        { entryId },
+      ),
+    );
+    passDays(1);
+    const workId = ann.folder(entryId, "work");
+    const fileIds = ann.fill(workId, 60);
+    passDays(32);
+    if (way === "renaming their folder") laptop.move(workId, entryId, "tmp");
+    else
+      for (const name of fileIds.keys())
+        laptop.must({ kind: "setObjectTags", userId: annId, bucket: "scans", key: `work/${name}`, tags });
+    passDays(4);
+    expect(ann.warnings()).toMatchObject([{ fileCount: 60 }]);
+  });
+
   it.each([{ expirationDays: 2 }, { noncurrentDays: 2 }])("warn only about objects from before the rule %j", (rule) => {
     const warnedCount = (isRuleFirst: boolean) => {
       const world = new LifecycleWorld();

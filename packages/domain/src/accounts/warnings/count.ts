@@ -1,5 +1,6 @@
 /** Counts the old files that each changer replaces, renames or deletes. It never refuses a change. */
 import { compareBytes, controllerNameOfActor, dayMs, hourMs, userIdOfActor } from "@holdfast/base";
+import { decodeMetadata, metadataOf } from "../../changes/objects/object-metadata.ts";
 import { lifecycleTable } from "../../tree/buckets/lifecycles.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
@@ -9,6 +10,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { usageTable } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
+import { readPlace } from "../../tree/places/places.ts";
 import { versionWithId } from "../../tree/versions/versions.ts";
 import { isRecentImport, noOldFiles, oldFilesIn, type OldFiles } from "./old-files.ts";
 import { actsForOwner } from "./readers.ts";
@@ -55,8 +57,10 @@ export function countChange(tables: Tables, event: CountedEvent, context: Evolve
 
 function harmedFiles(tables: TableReader, event: CountedEvent, entry: EntryRecord, context: EvolveContext): OldFiles {
   if (controllerNameOfActor(context.actor) === lifecycleControllerName) {
-    const setAtMs = tables.get(lifecycleTable, [context.changer?.actionId ?? 0])?.setAtMs ?? Infinity;
-    if (isRoutineExpiry(entry, setAtMs, dateOf(context))) return noOldFiles;
+    const bucketId = context.changer?.actionId ?? 0;
+    const setAtMs = tables.get(lifecycleTable, [bucketId])?.setAtMs ?? Infinity;
+    if (isRoutineExpiry(entry, setAtMs, dateOf(context)) && !wasSelectedLater(tables, entry, bucketId))
+      return noOldFiles;
     // A rule deletes the oldest version last, so a file that loses its history is counted once.
     if (event.kind === "versionPurged" && event.versionId === entry.oldestVersionId)
       return { fileCount: versionWithId(tables, event.versionId).createdAtMs <= setAtMs ? 1 : 0, storedDateMs: 0 };
@@ -75,6 +79,20 @@ function harmedFiles(tables: TableReader, event: CountedEvent, entry: EntryRecor
  */
 function isRoutineExpiry({ createdAtMs, placeId, isFromS3 }: EntryRecord, setAtMs: number, dateMs: number): boolean {
   return createdAtMs > setAtMs && placeId === undefined && (isFromS3 === true || dateMs - setAtMs > newRulesMs);
+}
+
+/** Returns whether new tags, or the move of a folder above a file, may have brought the file under a bucket's rules. */
+function wasSelectedLater(tables: TableReader, entry: EntryRecord, bucketId: number): boolean {
+  for (let id = entry.parentId; id !== bucketId && id !== 0;) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder === undefined) break;
+    // A move that has left the history is no later than the folder's last change.
+    const movedAtMs =
+      folder.placeId === undefined ? 0 : (readPlace(tables, folder.placeId)?.dateMs ?? folder.changedAtMs);
+    if (movedAtMs > entry.createdAtMs) return true;
+    id = folder.parentId;
+  }
+  return entry.versionId !== 0 && (decodeMetadata(metadataOf(tables, entry)).retaggedAtMs ?? 0) > entry.createdAtMs;
 }
 
 /**

@@ -46,9 +46,12 @@ export function decideTidyActivity(tables: TableReader, atMs: number): Decision 
 }
 
 function namesDeletedEntry(tables: TableReader, { entryId, name }: ActivityItem): boolean {
+  if (name === "") return false;
+  const entry = tables.get(entryTable, [entryId]);
   // Keep the name of a file that is hidden by a delete marker, because the file can come back.
-  if (name === "" || tables.get(entryTable, [entryId])?.hiddenKey !== undefined) return false;
-  return locate(tables, entryId) === undefined;
+  if (entry?.hiddenKey !== undefined) return false;
+  // The folders above the entry are not read. The contents of a deleted folder lose their own rows soon afterwards.
+  return entry === undefined || (entry.parentId === 0 && locate(tables, entryId) === undefined);
 }
 
 /** Deletes the expired rows and erases names. The last step schedules the next cleanup if any rows remain. */

@@ -56,10 +56,13 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
 
   defineQuery("listNotifications", {
     access: () => ({ account: wholeAccount }),
-    *answer(tables, _request, { account: { userId } }) {
+    *answer(tables, _request, { account: { userId, deviceId = 0 } }) {
+      // Alerts describe the cluster, which an app password cannot administer.
+      const seesAlerts = deviceId === 0 && receivesAlerts(tables, userId);
+      const notifications = yield* notificationsFor(tables, kinds, userId);
       return messageOf(ListNotificationsResponseSchema, {
-        notifications: yield* notificationsFor(tables, kinds, userId),
-        openProblemCount: receivesAlerts(tables, userId) ? readAlerts(tables).problems.filter(isOpenProblem).length : 0,
+        notifications: notifications.filter(({ kind }) => seesAlerts || kind !== "alert"),
+        openProblemCount: seesAlerts ? readAlerts(tables).problems.filter(isOpenProblem).length : 0,
         wantsEmails: !recipientOf(tables, userId).refusesEmails,
       });
     },

@@ -5,7 +5,7 @@
 import { phrase, type AccessTarget } from "@holdfast/base";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkRulesFit } from "../../tree/buckets/nested-rules.ts";
+import { checkRulesFit } from "../../tree/entries/nested-rules.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { heightOf } from "../../tree/entries/heights.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";

@@ -1,5 +1,5 @@
 /** The decisions that store an S3 object's content or tags. */
-import { keyNames, must, normaliseName, ok } from "@holdfast/base";
+import { dayMs, keyNames, must, normaliseName, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -7,7 +7,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { dateOf } from "../../kernel/evolve-context.ts";
+import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -258,10 +258,19 @@ export function decideCopyObject(
 export function decideSetObjectTags(
   tables: TableReader,
   { tags, origin }: CommandOf<"setObjectTags">,
-  { found: { entryId, entry, item } }: { readonly found: LocatedEntry & { readonly item: StoredItem } },
+  {
+    found: { entryId, entry, item },
+    ...time
+  }: { readonly found: LocatedEntry & { readonly item: StoredItem } } & BatchTime,
 ): DecideResult {
   const present = decodeMetadata(metadataOf(tables, entry));
-  const objectMetadata = encodeMetadata({ ...present, tags, origin: present.origin && (origin ?? present.origin) });
+  const retaggedAtMs = dateOf(time) - entry.createdAtMs > dayMs ? dateOf(time) : undefined;
+  const objectMetadata = encodeMetadata({
+    ...present,
+    tags,
+    retaggedAtMs,
+    origin: present.origin && (origin ?? present.origin),
+  });
   const event = { kind: "objectMetadataSet", entryId, versionId: entry.versionId, objectMetadata } as const;
   const objectResults = [{ taggedVersionId: versioningIn(tables, entry.parentId) && idText(item) }];
   return checkMetadata(objectMetadata) ?? ok({ events: [event], outcome: { objectResults } });

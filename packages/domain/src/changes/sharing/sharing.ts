@@ -24,7 +24,7 @@ import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { hiddenFor, isShareSuspended, mayShare } from "../../tree/access/held-shares.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
-import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { chargePath, type LocatedEntry } from "../../tree/places/locate.ts";
 import { aliasFor } from "../../tree/access/share-names.ts";
 import {
   goneEntriesSet,
@@ -286,8 +286,11 @@ export function decideSetShareHidden(
 /** Decides the controller's next step in removing the shares of deleted entries and removed grantees. */
 export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Decision {
   const events: DomainEvent[] = [];
-  const remove = (entryId: number, granteeId: number) =>
+  const remove = (entryId: number, granteeId: number): void => {
+    if (events.length > 0 && tables.meter.isSliceFull()) return;
+    chargePath(tables, entryId);
     events.push({ kind: "shareRemoved", entryId, granteeId, userId: 0 });
+  };
   for (const entryId of firstIds(tables, goneEntriesSet, eventsMax))
     for (const granteeId of firstIds(tables, granteesSet(entryId), eventsMax - events.length))
       remove(entryId, granteeId);

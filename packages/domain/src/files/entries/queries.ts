@@ -9,6 +9,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { View } from "../../tree/access/access.ts";
@@ -108,7 +109,7 @@ function* listVirtualFolder(
   const listed = all.filter(isNamed).filter((one) => one.folderId === folderId && one.isVisible);
   const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
   return {
-    entries: rest.slice(0, limit).map(receivedEntries(tables, account.userId)),
+    entries: yield* mapInSlices(rest.slice(0, limit), receivedEntries(tables, account.userId)),
     cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
     totalCount: listed.length,
     absentFolderNames: withAbsentFolders && cursor.length === 0 ? yield* absentIn(tables, folder, all) : [],

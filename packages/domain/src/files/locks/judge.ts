@@ -19,7 +19,7 @@ import type { FeedChange } from "../../kernel/feed-change.ts";
 import { sourceIdOf } from "../copy/step.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { isProtectedProperty } from "../../tree/entries/dead-properties.ts";
-import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
+import { chargePath, locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import {
   aboveAllFoldersId,
   deepLocks,
@@ -28,6 +28,7 @@ import {
   reviewCounter,
   type PlacedLock,
 } from "../../tree/access/locks.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
 import { hasDestination } from "../../tree/usage/upload-tables.ts";
 import { lockedRefusal, type Asker } from "./refusal.ts";
 
@@ -115,16 +116,16 @@ function leaving(tables: TableReader, entryId: number): readonly Touch[] {
 /** Returns a refusal if a lock forbids a change. Otherwise it appends the locks that the change removes to `ended`. */
 function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: PlacedLock[]): Refused | undefined {
   const belowIds = touch.isLeaving === true ? lockedBelow(tables, touch.entryId) : [];
-  // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
-  const examined = [...new Set([touch.entryId, ...belowIds])]
-    .flatMap((entryId) => locate(tables, entryId) ?? [])
-    .filter(({ isInTrash }) => !isInTrash);
-  const examinedByParent = Map.groupBy(examined, ({ entry }) => entry.parentId);
+  const examinedIds = new Set([touch.entryId, ...belowIds]);
+  const examinedByParent = Map.groupBy(examinedIds, (entryId) => tables.get(entryTable, [entryId])?.parentId);
   // If there are several shared locks, the token of any one of them is enough.
   const firstUnlessPresented = (locks: readonly PlacedLock[]) =>
     locks.some((lock) => isPresented(lock, asker.principal)) ? undefined : locks[0];
-  for (const found of examined) {
-    const { entryId, entry } = found;
+  for (const entryId of examinedIds) {
+    const found = locate(tables, entryId);
+    // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
+    if (found === undefined || found.isInTrash) continue;
+    const { entry } = found;
     const locks = locksCovering(tables, found);
     const active = locks.filter((lock) => isActive(tables, lock, asker.atMs));
     // Children without locks of their own leave with the folder, and only its deep locks cover them.
@@ -191,6 +192,7 @@ export function reviewStep(
   const lost: PlacedLock[] = [];
   for (const [position, entryId] of entryIds.entries()) {
     if (position === reviewedMax || (position > 0 && tables.meter.isSliceFull())) return { lost, nextEntryId: entryId };
+    chargePath(tables, entryId);
     lost.push(...ownLocks(tables, entryId).filter((lock) => !hasAccess(tables, lock, atMs)));
   }
   return { lost, nextEntryId: 0 };

@@ -14,6 +14,7 @@ import {
   reviewCounter,
   type PlacedLock,
 } from "../../tree/access/locks.ts";
+import { chargePath } from "../../tree/places/locate.ts";
 import { endEvents, reviewStep } from "./judge.ts";
 
 /**
@@ -37,7 +38,8 @@ export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
   };
   for (const entryId of firstIds(tables, lockExpirySet, stepEntriesMax)) {
     const due = ownLocks(tables, entryId).filter((lock) => dueAtMsOf(lock) <= atMs);
-    if (due.length === 0) break;
+    if (due.length === 0 || (events.length > 0 && tables.meter.isSliceFull())) break;
+    chargePath(tables, entryId);
     const kept = due.filter(reserveSlot);
     if (kept.length > 0) events.push({ kind: "locksLapsed", entryId, tokens: kept.map(({ token }) => token) });
     events.push(...endEvents(due.filter((lock) => !kept.includes(lock))));

@@ -27,6 +27,7 @@ export function decidePurgeOlderVersions(
   let examinedCount = 0;
   for (const version of replacedBefore(tables, account.userId, replacedBeforeMs)) {
     if (chosen.length === purgeBatchCostMax || ++examinedCount > examinedMax) break;
+    if (chosen.length > 0 && tables.meter.isSliceFull()) break;
     if (findFor(tables, account, "purge", version.entryId)?.ownerId === account.userId) chosen.push(version);
   }
   // Versions of permanently deleted files stay in the index until a controller has freed these files.

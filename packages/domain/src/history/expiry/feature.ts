@@ -38,6 +38,8 @@ export const historyFeature = [
 
   defineReaction("history-restart", {
     events: ["clusterRecovered"],
-    after: (tables, _event, context) => restartPast(tables, context),
+    after: (tables, { keepsHistory }, context) => {
+      if (keepsHistory !== true) restartPast(tables, context);
+    },
   }),
 ];

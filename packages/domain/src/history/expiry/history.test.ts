@@ -107,6 +107,18 @@ test("a recovery deletes the earlier past, and does not reuse the ids of its pla
   expect(world.tables.get(formerPlaceTable, [131])).toMatchObject({ entryId, previousId: 130 });
 });
 
+test("a server that was only moved keeps its past", () => {
+  const { world, work, rename, renameOften, namesAt } = start();
+  renameOften(3);
+  const beforeMs = ++world.atMs;
+  rename("before");
+  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 50, grantedChunkIds: [], keepsHistory: true }]);
+  const movedMs = ++world.atMs;
+  rename("after");
+  work();
+  expect([namesAt(beforeMs), namesAt(movedMs)]).toEqual(["secret 2", "before"]);
+});
+
 test("the checkpoints of a clock that was ahead are deleted", () => {
   const { world, work, renameOften, counts } = start();
   const correctMs = world.atMs + hourMs;

@@ -15,7 +15,7 @@ import { entryKind } from "../../tree/entries/entry-record.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { noteDate } from "../../tree/buckets/lifecycle-clock.ts";
 import { configurationCodec, lifecycleBytes, lifecycleTable, writeLifecycle } from "../../tree/buckets/lifecycles.ts";
-import { checkRulesFit, setRuleWeight, weighRules } from "../../tree/buckets/nested-rules.ts";
+import { checkRulesFit, setRuleWeight, weighRules } from "../../tree/entries/nested-rules.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { addMetadata } from "../../tree/usage/sums.ts";
 import { checkConfiguration } from "./check-rules.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { moveEntry } from "../../testing/domain-world.ts";
 import { annId as userId, LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
-import { ruleWeightTable } from "../../tree/buckets/nested-rules.ts";
+import { ruleWeightTable } from "../../tree/entries/nested-rules.ts";
 import { locate } from "../../tree/places/locate.ts";
 
 function setUp() {

@@ -53,6 +53,14 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   };
 }
 
+/**
+ * Reads the folders above an entry, so that their cost counts towards the current slice. Background work calls it if
+ * only applying its events would read these folders.
+ */
+export function chargePath(tables: TableReader, entryId: number): void {
+  locate(tables, entryId);
+}
+
 /** Locates a file that a delete marker hides. The file gets the access rights of its bucket. */
 export function hiddenIn(
   bucket: LocatedEntry,

@@ -74,6 +74,7 @@ function healthOf(view: OverviewInput, uptimeMs: number, rebootingIds: readonly 
     ...machines.filter(isOffline),
     ...status.masters.filter((master) => !isResponding(master)),
     ...deadNodes.filter(({ intent }) => intent === Intent.ACTIVE || intent === Intent.MAINTENANCE),
+    ...(view.offsite?.targets ?? []).filter(({ isSuspended }) => isSuspended).map(({ settings }) => settings),
   ];
   return {
     problems: findProblems(view).map((problem) => ({

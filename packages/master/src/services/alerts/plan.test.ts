@@ -64,3 +64,7 @@ test("the problems of an offline machine do not count as resolved", () => {
   observe(2, [problem("process_failing", "attic:node-1")]);
   expect(observe(10, [attic], { silentNames: ["attic"] })).toEqual(["warning: attic"]);
 });
+
+test("an alert names a failed disk before the shortage of replicas", () => {
+  expect(observe(2, [short, problem("disk_failed", "disk")])).toEqual(["warning: disk (and 1 more problem)"]);
+});

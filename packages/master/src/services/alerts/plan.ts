@@ -13,7 +13,7 @@ export interface HealthProblem extends Advice, Pick<AlertedProblem, "kind" | "su
 export interface Health {
   /** The most urgent problem comes first. */
   readonly problems: readonly HealthProblem[];
-  /** The machines, masters and nodes that do not report, so that their other problems are unknown. */
+  /** The machines, masters and nodes that do not report, and suspended targets. Their other problems are unknown. */
   readonly silentNames: readonly string[];
   /** The machines and nodes that are offline for maintenance or a planned reboot. */
   readonly maintainedNames: readonly string[];
@@ -108,7 +108,8 @@ function planNewProblems(timings: Timings, alerted: readonly AlertedProblem[], a
   const settled = fresh.filter(({ presentMs }) => presentMs >= includedAfterMs);
   if (!settled.some(({ presentMs, ageMs }) => Math.max(presentMs, ageMs) >= alertDelayMs)) return undefined;
   const effects = settled.some(isOutage) ? fresh.filter(({ isInhibited }) => isInhibited) : [];
-  const reported = [...settled, ...effects];
+  // A failed disk comes before the shortage of replicas that it causes.
+  const reported = [...settled, ...effects].sort((one, other) => Number(comesFirst(other)) - Number(comesFirst(one)));
   const opened = reported.map(({ kind, subject, severity, title }) => {
     const former = known.get(keyOf({ kind, subject }));
     const returnCount = former === undefined ? 0 : former.returnCount + (isOpenProblem(former) ? 0 : 1);
@@ -127,11 +128,12 @@ function planNewProblems(timings: Timings, alerted: readonly AlertedProblem[], a
   const paragraphs = reported.map(
     ({ title, cause, action, command }) => `${title}. ${cause} ${action}${command ? `\n  ${command}` : ""}`,
   );
+  const text = paragraphs.join("\n\n");
   return {
     alert: {
       severity: reported.some(({ severity }) => severity === "critical") ? "critical" : "warning",
       title: titleOf(opened),
-      text: shorten(paragraphs.join("\n\n"), textLengthMax),
+      text: shorten(text.length > textLengthMax ? `${listOf(opened)}\n\n${text}` : text, textLengthMax),
     },
     // Open problems come first, so that only cleared ones are dropped.
     problems: [...opened, ...others].sort((one, other) => one.clearedAtMs - other.clearedAtMs).slice(0, problemsMax),
@@ -161,6 +163,10 @@ function findEnded(timings: Timings, group: readonly AlertedProblem[]): readonly
   const ended = group.filter((one) => overdueMs(one) >= 0);
   const isDue = ended.length === group.length || ended.some((one) => !isEffect(one) && overdueMs(one) >= groupWaitMs);
   return isDue ? ended : [];
+}
+
+function comesFirst({ kind, severity }: HealthProblem): boolean {
+  return kind === "disk_failed" || (severity === "critical" && !outageEffects.has(kind));
 }
 
 function titleOf([first, ...more]: readonly AlertedProblem[]): string {

@@ -120,7 +120,7 @@ function* checkNode(node: Node, machine: Machine): Generator<Finding> {
       action:
         drillIds.length > 0
           ? "A failure drill is running on this node and will end automatically."
-          : "Restart the node, or replace it.",
+          : "Check that the node's disk is mounted, and restart the node. If the node has lost its data, replace it.",
       helpPage: nodesHelpPage,
     };
     return;

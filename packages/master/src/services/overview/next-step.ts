@@ -44,7 +44,7 @@ function recoveryStep({ machines, status }: OverviewInput, online: readonly Mach
   );
   if (node !== undefined)
     return {
-      nextStep: `Restart ${node.name}, or replace it.`,
+      nextStep: `Check that the disk of ${node.name} is mounted, and restart the node. If its data is lost, replace it.`,
       isUrgent: true,
       action: "showNode",
       nodeId: node.nodeId,

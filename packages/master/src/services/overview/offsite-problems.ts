@@ -183,7 +183,7 @@ function* checkLocation(
       kind: "offsite_same_disk",
       severity: "warning",
       title: `The off-site target ${name} is on the same disk as your files`,
-      cause: `If this disk of ${machine} fails, you lose both. If ${location} should be on another disk, that disk is not mounted.`,
+      cause: `If this disk on ${machine} fails, you lose both. If ${location} should be on another disk, that disk is not mounted.`,
       action: "Add a target on a separate disk or in another building, and remove this one.",
     };
   if (contents !== undefined && contents.recipient !== view.recipient && !isSuspended)

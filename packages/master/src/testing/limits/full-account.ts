@@ -12,10 +12,13 @@ type Kind = NonNullable<NonNullable<MessageInitShape<typeof CommandSchema>["comm
 
 /** Ann owns everything. Bob is in 100 groups, and manages her folders. */
 export const [annId, bobId] = [1, 2];
+/** The name of the outermost folder. */
 export const bucket = "data";
 /** The number of nested folders, including the bucket. The folder with the files adds one more level. */
 const depth = 253;
+/** The start of the S3 keys of the files. */
 export const keyPrefix = `${"d/".repeat(depth - 1)}wide/`;
+/** The two largest unfinished uploads. */
 export const uploadIds = { inParts: "a".repeat(32), multipart: "b".repeat(32) } as const;
 
 /** Returns the numbers from 0 to `count - 1`. */
@@ -91,6 +94,7 @@ export class FullAccount {
     this.#must("moveEntry", { entryId: this.wideId, targetParentId: this.folderIds.at(-1), conflict: 1 });
     this.linkId = this.#link(bucketId);
     this.#fillFolders();
+    this.#addSeparatePaths(bucketId);
     this.#rows.flush();
   }
 
@@ -170,13 +174,26 @@ export class FullAccount {
       this.#must("lockEntry", { entryId, token: `lock:${entryId}`, timeoutSeconds: 3600 });
   }
 
+  /** Adds deep paths that have no folder in common, so that reading one of them does not make the next one cheaper. */
+  #addSeparatePaths(bucketId: number): void {
+    for (const path of this.#range(80)) {
+      let parentId = bucketId;
+      for (const _ of range(depth - 1)) parentId = this.#must("createFolder", { parentId, name: `p${path}` }).entryId;
+      this.#save("file", 1, parentId);
+      const { entryId } = this.#save("file", 2, parentId);
+      this.#share(parentId, [must(this.peopleIds.at(-1), "there are other people")]);
+      this.#link(parentId);
+      this.#must("lockEntry", { entryId, token: `lock:${entryId}`, timeoutSeconds: 3600 });
+    }
+  }
+
   #range(limit: number): readonly number[] {
     return range(Math.ceil(limit * this.breadth));
   }
 
-  #save(name: string, number = -1): Required<CommandOutcome> {
+  #save(name: string, number = -1, parentId = this.wideId): Required<CommandOutcome> {
     const inlineContent = Uint8Array.of(number, number >> 8);
-    return this.#must("commitFile", { parentId: this.wideId, name, conflict: 2, inlineContent, sizeBytes: 2 });
+    return this.#must("commitFile", { parentId, name, conflict: 2, inlineContent, sizeBytes: 2 });
   }
 
   #share(entryId: number, granteeIds: readonly number[]): void {

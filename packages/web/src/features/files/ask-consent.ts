@@ -10,7 +10,9 @@ export function askConsent(refusals: readonly HoldfastError[], retry: (consent: 
   openDialog({
     kind: "confirm",
     title: isPublishing ? t("Make files public?") : t("Change who has access?"),
-    text: t("Review these changes before you continue."),
+    text: t("{count, plural, one {Review this change} other {Review these # changes}} before you continue.", {
+      count: refusals.length,
+    }),
     items: refusals.map(({ message }) => message),
     verb: isPublishing ? t("Make public") : t("Continue"),
     ...(!isPublishing && { look: "primary" }),

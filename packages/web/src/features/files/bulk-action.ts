@@ -21,8 +21,8 @@ export interface BulkAction<Item extends DriveEntry = DriveEntry> {
   readonly act: (entry: Item) => Promise<unknown>;
   /** Repeats the action for the entries whose change of access the user has confirmed. */
   readonly retry?: (entries: readonly Item[], consent: AccessConsent) => Promise<void>;
-  /** Takes over the entries that only their owner or a manager can move, each with the server's explanation. */
-  readonly onNeedsManager?: (refused: ReadonlyMap<Item, string>) => void;
+  /** Takes over the entries that only their owner or a manager can move. */
+  readonly onNeedsManager?: (refused: readonly Item[]) => void;
   /** Reverts the action. Receives the entries as they were before the action. */
   readonly undo?: (done: readonly DriveEntry[]) => Promise<void>;
 }
@@ -75,14 +75,14 @@ async function reportFailures<Item extends DriveEntry>(
   { retry, onNeedsManager, refused }: BulkAction<Item>,
 ): Promise<void> {
   const unconfirmed = [...failures.values()].filter(needsConsent);
-  const [held, lossy, refusals] = [[] as Item[], new Map<Item, string>(), [] as Refusal[]];
+  const [held, lossy, refusals] = [[] as Item[], [] as Item[], [] as Refusal[]];
   for (const [entry, thrown] of failures)
     if (retry && needsConsent(thrown)) held.push(entry);
     else if (onNeedsManager && unconfirmed.length === 0 && isHoldfastError(thrown) && thrown.reason === "NeedsManager")
-      lossy.set(entry, thrown.message);
+      lossy.push(entry);
     else refusals.push({ name: entry.name, reason: failureText(explainFailure(thrown)) });
   showRefusals(refusals, refused);
-  if (lossy.size > 0) onNeedsManager?.(lossy);
+  if (lossy.length > 0) onNeedsManager?.(lossy);
   if (retry && held.length > 0)
     (await import("./ask-consent.ts")).askConsent(unconfirmed, (consent) => retry(held, consent));
 }

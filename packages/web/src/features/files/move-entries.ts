@@ -61,17 +61,17 @@ async function previewMove(moving: readonly DriveEntry[], targetId: number): Pro
 }
 
 /** Explains why entries were not moved, and offers to ask their owner or managers to move them. */
-function offerToAskManager(refused: ReadonlyMap<DriveEntry, string>, targetId: number): void {
+function offerToAskManager(refused: readonly DriveEntry[], targetId: number): void {
   const request = { targetParentId: BigInt(targetId), consent: AccessConsent.NONE, asksManager: true };
   openDialog({
     kind: "confirm",
     title: t("Ask a manager to move this?"),
-    text: t("The owner or a manager can move these items without losing anything."),
-    items: [...refused.values()],
+    text: t("Only the owner or a manager can make this move without losing versions, comments or links."),
+    items: refused.map(({ name }) => name),
     verb: t("Send request"),
     look: "primary",
     onConfirm: () =>
-      void runBulkAction([...refused.keys()], {
+      void runBulkAction(refused, {
         done: () => t("Your request has been sent"),
         refused: () => t("The request failed"),
         act: ({ id }) => drive.moveEntry({ ...request, requestId: randomHex(), entryId: BigInt(id) }),

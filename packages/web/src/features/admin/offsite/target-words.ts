@@ -121,6 +121,6 @@ function doubtAbout({ status, isVerificationOverdue }: Target): string | undefin
 export function oldestCheckText(status: TargetStatus | undefined, nowMs: number): string {
   const atMs = Number(status?.verification?.coverage?.oldestCheckAtMs ?? 0n);
   return atMs === 0
-    ? "Oldest check: unknown, because some data has not been read back yet."
-    : `Oldest check: ${formatDuration(Math.max(0, nowMs - atMs))} ago.`;
+    ? "Some data has not been verified yet."
+    : `All data was verified within the last ${formatDuration(Math.max(0, nowMs - atMs))}.`;
 }

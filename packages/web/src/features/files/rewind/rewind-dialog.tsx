@@ -211,6 +211,7 @@ interface PreviewProps {
 function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
   const { counts, changes = [], accessChanges = [], isPartial = false } = preview ?? {};
   const [count, skipped] = [changedCountOf(counts), counts?.skipped ?? 0];
+  const skipsPublic = !mayPublish && accessChanges.some(({ name, isGained }) => name === "" && isGained);
   const listTitle =
     changes.length < count + skipped
       ? t("The first {count, number} changes", { count: changes.length })
@@ -222,10 +223,12 @@ function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
           ? t("Checking what will change…")
           : isPartial
             ? t("The rewind will make at least {count, plural, one {# change} other {# changes}}", { count })
-            : t(
-                "{count, plural, =0 {There is nothing to rewind} one {The rewind will make # change} other {The rewind will make # changes}}",
-                { count },
-              )}
+            : skipsPublic
+              ? t("The rewind will make at most {count, plural, one {# change} other {# changes}}", { count })
+              : t(
+                  "{count, plural, =0 {There is nothing to rewind} one {The rewind will make # change} other {The rewind will make # changes}}",
+                  { count },
+                )}
       </h3>
       {skipped > 0 && (
         <Caution>

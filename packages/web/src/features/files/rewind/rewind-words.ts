@@ -18,7 +18,7 @@ export function skipText(reason: SkipReason): string {
     [SkipReason.CONTAINS_FOLDER]: t("It now contains this folder. Rewind the folder above it instead."),
     [SkipReason.CHANGED_LATER]: t("It was changed again later, and that change is kept."),
     [SkipReason.DENIED]: t("You don’t have permission to change it."),
-    [SkipReason.PUBLISHING]: t("It would have become public. To put it back, rewind again and confirm that."),
+    [SkipReason.PUBLISHING]: t("It would have become public. To put it back, rewind again and allow public items."),
     [SkipReason.LIMIT]: t("Putting it back would exceed a limit, such as the maximum depth of folders."),
   };
   return texts[reason] ?? t("It can’t be put back.");

@@ -8,7 +8,7 @@ import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, record, uint } from "../../store/value-codec.ts";
-import { entryTable } from "../entries/entries.ts";
+import { entryTable } from "./entries.ts";
 
 /** The largest set of rules has the weight 8, which leaves room for two small sets on the same path. */
 const pathWeightMax = 10;
