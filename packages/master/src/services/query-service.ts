@@ -108,29 +108,10 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   const rows = new QueryRows(options.store, meter);
   // A search reads the present tables in each of its steps, because the index of names has no snapshots.
   const present: TableReader = { meter, get: (table, key) => rows.current().get(table, key) };
-  const declared = Object.fromEntries(
-    [...queryRules].map(([method, rules]) => [
-      method,
-      async (request: Read, context: CallContext) => {
-        // A listing continues on the snapshot of its first page, even if this master has lost its lease since then.
-        const hasSnapshot = request.isListing === true && options.snapshots.has(request.snapshotId);
-        if (!hasSnapshot) await untilFresh(options, method, request, context);
-        const call = callOf(request, context);
-        if (request.isListing === true) return answerListing(options, request, call);
-        const slicesOn = (view: ByteView, on = cachingReader(view, meter)) =>
-          slicesOf(options, view, on, { method, request });
-        const answer =
-          (await runStep(options, call, () => slicesOn(options.store, rows.current()))).value ??
-          (await answerOnSnapshot(options, slicesOn, call));
-        if (rules.files !== "none") await markFiles(options, rules.files(answer), call);
-        return answer;
-      },
-    ]),
-  ) as unknown as Pick<ServiceHandlers<typeof QueryService>, DeclaredQuery>;
   const catchUp = (method: keyof typeof QueryService.method, context: CallContext, request: Read = {}) =>
     untilFresh(options, method, request, context);
   return serve(QueryService, {
-    ...declared,
+    ...declaredHandlers(options, rows),
     async search(request, context) {
       await catchUp("search", context, request);
       return answerSearch(
@@ -181,6 +162,28 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         digests: options.hashes.listDigests().map(hashToWire),
       }),
   });
+}
+
+function declaredHandlers(options: QueryServiceOptions, rows: QueryRows) {
+  return Object.fromEntries(
+    [...queryRules].map(([method, rules]) => [
+      method,
+      async (request: Read, context: CallContext) => {
+        // A listing continues on the snapshot of its first page, even if this master has lost its lease since then.
+        const hasSnapshot = request.isListing === true && options.snapshots.has(request.snapshotId);
+        if (!hasSnapshot) await untilFresh(options, method, request, context);
+        const call = callOf(request, context);
+        if (request.isListing === true) return answerListing(options, request, call);
+        const slicesOn = (view: ByteView, on = cachingReader(view, options.meter)) =>
+          slicesOf(options, view, on, { method, request });
+        const answer =
+          (await runStep(options, call, () => slicesOn(options.store, rows.current()))).value ??
+          (await answerOnSnapshot(options, slicesOn, call));
+        if (rules.files !== "none") await markFiles(options, rules.files(answer), call);
+        return answer;
+      },
+    ]),
+  ) as unknown as Pick<ServiceHandlers<typeof QueryService>, DeclaredQuery>;
 }
 
 function callOf({ principal }: Read, context: CallContext): Call {

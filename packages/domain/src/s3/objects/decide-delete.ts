@@ -84,9 +84,9 @@ export function decideDeleteObjects(
   const isVersioned = entry.protectedUntilMs !== undefined || versioningIn(tables, entryId) !== undefined;
   const objectResults = [];
   let errorsLength = 0;
+  const isFull = () => tables.meter.isSliceFull() || all.rowCount() >= rowsMax || errorsLength >= errorsLengthMax;
   for (const object of command.objects.slice(0, keysMax)) {
-    const isSliceFull = objectResults.length > 0 && tables.meter.isSliceFull();
-    if (isSliceFull || all.rowCount() >= rowsMax || errorsLength >= errorsLengthMax) break;
+    if (objectResults.length > 0 && isFull()) break;
     // With versioning, a deletion has several steps and a later step may be refused, so it gets its own draft.
     const draft = isVersioned ? createDraft(all.tables, context) : all;
     let result = deleteObject({ ...context, draft, isInUse, isBypassing }, object);
