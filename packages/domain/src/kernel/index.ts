@@ -8,7 +8,7 @@ export type {
   WrittenChunk,
 } from "./commands.ts";
 export type { DecideContext, DecideResult, Decision, ObservedNode, Refusal } from "./decision.ts";
-export { findOutcome } from "./dedup.ts";
+export { evolveDedup, findOutcome } from "./dedup.ts";
 export { DerivedValues } from "./derived-values.ts";
 export type { DomainEvent, EventBatch } from "./events.ts";
 export { dateOf, type BatchTime, type EvolveContext } from "./evolve-context.ts";

@@ -1,5 +1,5 @@
 import { decodeBatch, evolveBatch } from "@holdfast/domain";
-import { progressTable, type EventBatch, type ProgressRecord } from "@holdfast/domain/kernel";
+import { evolveDedup, progressTable, type EventBatch, type ProgressRecord } from "@holdfast/domain/kernel";
 import {
   DecodedRows,
   isDerivedKey,
@@ -78,7 +78,8 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: 
     if (isFoldedAhead) ahead.changes.copyTo(buffer);
     const context = { index: entry.index, atMs: batch.atMs, actor: batch.actor };
     // If the leader has already applied the events, only the commands' outcomes still have to be stored.
-    evolveBatch(rows, isFoldedAhead ? { ...batch, events: [] } : batch, context);
+    if (isFoldedAhead) evolveDedup(rows, batch, context);
+    else evolveBatch(rows, batch, context);
   }
   rows.flush();
   const stateHash = nextStateHash(before.stateHash, entry.index, buffer.changes().filter(isCompared));
