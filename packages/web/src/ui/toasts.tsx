@@ -51,7 +51,7 @@ function ToastCard({ toast }: { readonly toast: Toast }): ReactNode {
           {toast.action.label}
         </button>
       )}
-      <IconButton label={t("Close")} onClick={() => closeToast(toast.id)}>
+      <IconButton label={t("Hide this message")} onClick={() => closeToast(toast.id)}>
         <X size={16} />
       </IconButton>
     </div>
