@@ -1,5 +1,5 @@
 import path from "node:path";
-import { formatBytes, HoldfastError, sumOf } from "@holdfast/base";
+import { formatBytes, HoldfastError, parseId, sumOf } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { safeLocalName } from "../local/escaped-name.ts";
@@ -21,11 +21,11 @@ const versionArguments = {
   id: { value: anyText("ID", "version"), help: 'the id of a version, from "holdfast versions ls"' },
 } as const;
 
-/** Opens a session, and looks up a file with its versions. */
-async function namedFile(remote: string) {
+/** Opens a session, and looks up a file with all its versions or with the given one. */
+async function namedFile(remote: string, only?: { readonly versionId: bigint }) {
   const session = await openSession();
   const entry = await entryAt(session, remote);
-  const { versions } = await withRetries(() => session.drive.listVersions({ entryId: entry.entryId }));
+  const { versions } = await withRetries(() => session.drive.listVersions({ entryId: entry.entryId, ...only }));
   return { session, remote, entry, versions };
 }
 
@@ -34,8 +34,8 @@ async function namedFile(remote: string) {
  * `notFound`.
  */
 async function namedVersion({ path: remote, id }: { readonly path: string; readonly id: string }) {
-  const file = await namedFile(remote);
-  const version = file.versions.find(({ versionId }) => String(versionId) === id);
+  const file = await namedFile(remote, { versionId: BigInt(parseId(id) ?? 0) });
+  const [version] = file.versions;
   if (version === undefined)
     throw new HoldfastError(
       "notFound",

@@ -44,8 +44,10 @@ export function requireWorthTrying(session: Session, { unreadable }: Pick<Listed
 export async function checkAfterFailure(session: Session, file: ListedVersion, error: unknown): Promise<void> {
   if (!isHoldfastError(error, "unavailable")) return;
   // If this request fails too, the problem lies with the server, so the download is retried.
-  const answer = await session.drive.listVersions({ entryId: file.entryId }).catch(ignoreHoldfastError);
-  const version = answer?.versions.find(({ versionId }) => versionId === file.versionId);
+  const answer = await session.drive
+    .listVersions({ entryId: file.entryId, versionId: file.versionId })
+    .catch(ignoreHoldfastError);
+  const version = answer?.versions[0];
   if (version !== undefined) requireWorthTrying(session, version);
 }
 

@@ -1,4 +1,4 @@
-import { counted, isHoldfastError, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
+import { counted, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
@@ -27,16 +27,10 @@ const syncWarning =
 /** The label for a suspended item in a listing. */
 export const suspendedLabel = withOwnCommands("suspended (see holdfast suspended ls)");
 
-/** Returns the ids of the items that were suspended after a restore and that this user can confirm. */
+/** Returns the ids of the items that were suspended after a restore and that this user can confirm. Errors: `denied`. */
 export async function readSuspendedIds(session: Session): Promise<ReadonlySet<string>> {
-  try {
-    const { credentials } = await withRetries(() => session.security.listSuspended({}));
-    return new Set(credentials.map(({ credentialId }) => credentialId));
-  } catch (error) {
-    // An app password is denied this request, but must still be able to list shares.
-    if (isHoldfastError(error, "denied")) return new Set();
-    throw error;
-  }
+  const { credentials } = await withRetries(() => session.security.listSuspended({}));
+  return new Set(credentials.map(({ credentialId }) => credentialId));
 }
 export const suspendedLs = defineCommand({
   name: "suspended ls",

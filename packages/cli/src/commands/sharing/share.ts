@@ -121,22 +121,26 @@ async function listAccess(session: Session, path: string, output: Output): Promi
   if (links !== undefined && links.length > 0) output.line(`\n${linkTable(links)}`);
 }
 
-type SuspensionTest = (share: Share) => boolean;
+/** Returns null if the answer is unknown. */
+type SuspensionTest = (share: Share) => boolean | null;
 
 /** Returns a function that tells whether a share was suspended after a restore. */
 async function readShareSuspensions(session: Session): Promise<SuspensionTest> {
-  const suspendedIds = await readSuspendedIds(session);
+  const suspendedIds = await readSuspendedIds(session).catch(ignoringKinds("denied"));
+  // An app password may list shares, but may not ask which of them are suspended.
+  if (suspendedIds === undefined) return () => null;
   return ({ entryId, grantee }) =>
     grantee !== undefined && suspendedIds.has(formatCredentialId("share", entryId, grantee.id));
 }
 
 function markedShareDocument(share: Share, isSuspended: SuspensionTest): Record<string, unknown> {
-  return { ...shareDocument(share), ...(isSuspended(share) && { isSuspended: true }) };
+  return { ...shareDocument(share), ...(isSuspended(share) !== false && { isSuspended: isSuspended(share) }) };
 }
 
 function roleLabel(share: Share, isSuspended: SuspensionTest): string {
-  return isSuspended(share) ? `${roleName(share.role)}, ${suspendedLabel}` : roleName(share.role);
+  return isSuspended(share) === true ? `${roleName(share.role)}, ${suspendedLabel}` : roleName(share.role);
 }
+
 async function listAll(session: Session, output: Output): Promise<void> {
   const isSuspended = await readShareSuspensions(session);
   const [given, received] = await Promise.all([sharedByMe(session), receivedShares(session)]);

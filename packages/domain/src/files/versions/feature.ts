@@ -160,6 +160,7 @@ function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
 function* listVersions(
   tables: TableReader,
   { found, view, dateMs }: QueryContext & SeenEntry,
+  onlyId: number | undefined,
 ): Slices<ListVersionsResponse> {
   const { entry } = found;
   if (entry.kind !== entryKind.file)
@@ -173,7 +174,8 @@ function* listVersions(
     const endMs = delayedEndOf(tables, { startMs: createdAtMs, endMs: retainUntilMs }, dateMs);
     return endMs > dateMs ? endMs : undefined;
   };
-  const versions = yield* mapInSlices(all.toReversed(), (version) =>
+  const listed = onlyId === undefined ? all.toReversed() : all.filter(({ versionId }) => versionId === onlyId);
+  const versions = yield* mapInSlices(listed, (version) =>
     messageOf(VersionSchema, {
       ...version,
       modifiedAtMs: modificationTimeOf(version),
@@ -293,7 +295,7 @@ export const versionsFeature = [
 
   defineQuery("listVersions", {
     access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)), view: ownView }),
-    answer: (tables, _request, context) => listVersions(tables, context),
+    answer: (tables, { versionId }, context) => listVersions(tables, context, versionId),
     files: ({ versions }) => versions,
   }),
 
