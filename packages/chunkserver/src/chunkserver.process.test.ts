@@ -1,7 +1,5 @@
-import { execFileSync, spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,6 +16,7 @@ import type { Network } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { afterEach, beforeEach, describe, expect, inject, it } from "vitest";
+import { Machine } from "../../../tests/harness/src/machine.ts";
 import { sampleBytes } from "./store/chunk-store.contract.ts";
 import { FakeLeader } from "./testing/fake-leader.ts";
 import { chunkFrames } from "./testing/chunk-frames.ts";
@@ -29,14 +28,14 @@ interface Node {
   readonly name: string;
   readonly nodeId: number;
   readonly address: string;
-  readonly process: ChildProcess;
+  readonly machine: Machine;
 }
 
 let directory: string;
 let network: Network;
 let leader: FakeLeader;
 let leaderAddress: string;
-let running: ChildProcess[];
+let running: Machine[];
 
 async function startNode(name: string, flags: readonly string[] = []): Promise<Node> {
   const earlier = leader.reportsOf(name).length;
@@ -52,8 +51,7 @@ async function startNode(name: string, flags: readonly string[] = []): Promise<N
     "--trusted-network",
     ...flags,
   ];
-  const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), ...options], { stdio: "ignore" });
-  running.push(child);
+  const machine = launch(name, options);
   await expect
     .poll(
       () =>
@@ -69,15 +67,15 @@ async function startNode(name: string, flags: readonly string[] = []): Promise<N
     name,
     nodeId: must(leader.nodeIdOf(report.nodeUuid), "the node joined"),
     address: report.address,
-    process: child,
+    machine,
   };
 }
 
-async function end(child: ChildProcess, signal: "SIGKILL" | "SIGTERM"): Promise<number | null> {
-  if (child.exitCode !== null || child.signalCode !== null) return child.exitCode;
-  child.kill(signal);
-  await once(child, "exit");
-  return child.exitCode;
+function launch(name: string, options: readonly string[]): Machine {
+  const command = [process.execPath, join(import.meta.dirname, "main.ts"), ...options];
+  const machine = new Machine({ name, dataPath: join(directory, name), plan: () => ({ command }) });
+  running.push(machine);
+  return machine.start();
 }
 
 /** Returns the ids of the nodes that acknowledged. */
@@ -106,7 +104,10 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await Promise.all(running.map((child) => end(child, "SIGKILL")));
+  for (const machine of running) {
+    await machine.kill();
+    await machine.destroy();
+  }
   await network.close();
   await rm(directory, { recursive: true, force: true });
 });
@@ -144,7 +145,7 @@ describe("the chunkserver process", () => {
     });
     const [, middle] = nodes;
     await expect.poll(() => acknowledged.size, { timeout: 60_000 }).toBeGreaterThan(1);
-    await end(must(middle, "three nodes").process, "SIGKILL");
+    await must(middle, "three nodes").machine.kill();
     await Promise.all(writing);
     for (const nodeIds of acknowledged.values()) expect(nodeIds).toContain(nodes[0]?.nodeId);
 
@@ -159,7 +160,7 @@ describe("the chunkserver process", () => {
   });
 
   it("locks its directory against a second process, and stops cleanly", async () => {
-    const { process: child } = await startNode("a");
+    const { machine } = await startNode("a");
     const options = [
       "--name",
       "a",
@@ -171,11 +172,8 @@ describe("the chunkserver process", () => {
       join(directory, "a"),
       "--trusted-network",
     ];
-    const second = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), ...options], { stdio: "ignore" });
-    running.push(second);
-    await once(second, "exit");
-    expect(second.exitCode).toBe(1);
-    expect(await end(child, "SIGTERM")).toBe(0);
+    expect(await launch("a", options).exited).toBe(1);
+    expect(await machine.stop()).toBe(0);
   });
 
   it.runIf(process.platform === "linux" && process.getuid?.() === 0)(
@@ -189,7 +187,7 @@ describe("the chunkserver process", () => {
         const node = await startNode("a", flags);
         const ballastBytes = async () => (await stat(join(secondDisk, "a/holdfast.ballast"))).size;
         await expect.poll(ballastBytes, { timeout: 20_000 }).toBe(mebibyte);
-        await end(node.process, "SIGTERM");
+        await node.machine.stop();
         await expect(writeFile(join(secondDisk, "other"), new Uint8Array(50 * mebibyte))).rejects.toThrow("ENOSPC");
 
         const again = await startNode("a", flags);
@@ -211,7 +209,7 @@ describe("the chunkserver process", () => {
       (await readdir(join(disk, "chunks/00/00")).catch(() => [])).length;
     const counts = [await heldOn(join(directory, "a")), await heldOn(secondDisk)];
     expect((counts[0] ?? 0) + (counts[1] ?? 0)).toBe(20);
-    expect(await end(node.process, "SIGTERM")).toBe(0);
+    expect(await node.machine.stop()).toBe(0);
     const replaced = (counts[1] ?? 0) > 0 ? secondDisk : join(directory, "a");
     const keptCount = 20 - (await heldOn(replaced));
     await rm(replaced, { recursive: true });

@@ -1,10 +1,10 @@
-import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { Machine } from "../../../tests/harness/src/machine.ts";
 
 let directory = "";
 beforeAll(async () => {
@@ -12,13 +12,7 @@ beforeAll(async () => {
 });
 afterAll(async () => rm(directory, { recursive: true }));
 
-interface Run {
-  readonly child: ChildProcess;
-  readonly output: () => string;
-  readonly exit: Promise<number | null>;
-}
-
-function run(parameters: readonly string[], environment: Record<string, string> = {}): Run {
+function run(parameters: readonly string[], environment: Record<string, string> = {}): Machine {
   const main = join(import.meta.dirname, "main.ts");
   // Nothing listens on port 9, as if all masters were down.
   const all = [
@@ -32,21 +26,20 @@ function run(parameters: readonly string[], environment: Record<string, string> 
     directory,
     ...parameters,
   ];
-  // The `NODE_` variables are passed on, because they select the bundle and the compile cache.
-  const inherited = Object.entries(process.env).filter(([name]) => /^(PATH$|NODE_)/.test(name));
-  const child = spawn(process.execPath, all, { env: { ...Object.fromEntries(inherited), ...environment } });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes: Buffer) => (output += bytes.toString()));
-  return { child, output: () => output, exit: once(child, "close").then(([code]) => code as number | null) };
+  // Settings in the developer's own environment must not reach the gateway.
+  const removed = Object.keys(process.env).filter((name) => /^(DFS|HOLDFAST)_/.test(name));
+  const program = {
+    command: [process.execPath, ...all],
+    environment: { ...Object.fromEntries(removed.map((name) => [name, undefined])), ...environment },
+  };
+  const gateway = new Machine({ name: "gateway", dataPath: directory, plan: () => program });
+  onTestFinished(() => gateway.destroy());
+  return gateway.start();
 }
 
-async function origin({ output, child }: Run): Promise<string> {
-  for (;;) {
-    const address = /"gateway\.listening".*"address":"([^"]+)"/.exec(output())?.[1];
-    if (address !== undefined) return `http://${address}`;
-    if (child.exitCode !== null) throw new Error(`the gateway ended: ${output()}`);
-    await once(child.stderr ?? child, "data");
-  }
+async function origin(gateway: Machine): Promise<string> {
+  await gateway.untilPrinted("gateway.listening");
+  return `http://${/"gateway\.listening".*"address":"([^"]+)"/.exec(gateway.output())?.[1]}`;
 }
 
 test("without masters, the gateway runs but is not ready, gives the reason, and stops cleanly", async () => {
@@ -58,8 +51,7 @@ test("without masters, the gateway runs but is not ready, gives the reason, and 
     status: 503,
     text: expect.stringContaining("No leader has answered"),
   });
-  gateway.child.kill("SIGTERM");
-  expect(await gateway.exit).toBe(0);
+  expect(await gateway.stop()).toBe(0);
 });
 
 test("a malformed accounts file prevents startup and reports all errors, without revealing secrets", async () => {
@@ -69,7 +61,7 @@ test("a malformed accounts file prevents startup and reports all errors, without
     JSON.stringify({ version: 1, users: [{ email: "x", passwordHash: "hunter2" }, { email: "a@b" }] }),
   );
   const gateway = run(["--port", "0"], { DFS_USER_STORE: store });
-  expect(await gateway.exit).toBe(2);
+  expect(await gateway.exited).toBe(2);
   expect(gateway.output()).toContain("users[0].email must be an e-mail address");
   expect(gateway.output()).toContain("users[1].passwordHash must be an argon2id hash");
   expect(gateway.output()).not.toContain("hunter2");
@@ -77,7 +69,7 @@ test("a malformed accounts file prevents startup and reports all errors, without
 
 test("an incomplete default user or a weak password prevents startup", async () => {
   const half = run(["--port", "0"], { DFS_DEFAULT_USER_EMAIL: "ada@example.org" });
-  expect(await half.exit).toBe(2);
+  expect(await half.exited).toBe(2);
   expect(half.output()).toContain("or neither");
   const passwordFile = join(directory, "password");
   await writeFile(passwordFile, "short\n");
@@ -85,10 +77,10 @@ test("an incomplete default user or a weak password prevents startup", async () 
     DFS_DEFAULT_USER_EMAIL: "ada@example.org",
     DFS_DEFAULT_USER_PASSWORD_FILE: passwordFile,
   });
-  expect(await filed.exit).toBe(2);
+  expect(await filed.exited).toBe(2);
   expect(filed.output()).toContain("at least 8 characters");
   const weak = run(["--port", "0"], { DFS_DEFAULT_USER_EMAIL: "ada@example.org", DFS_DEFAULT_USER_PASSWORD: "short" });
-  expect(await weak.exit).toBe(2);
+  expect(await weak.exited).toBe(2);
   expect(weak.output()).toContain("at least 8 characters");
 });
 
@@ -97,7 +89,7 @@ test("a port in use is reported", async () => {
   await once(other, "listening");
   const { port } = other.address() as AddressInfo;
   const gateway = run(["--port", String(port)]);
-  expect(await gateway.exit).toBe(1);
+  expect(await gateway.exited).toBe(1);
   expect(gateway.output()).toContain(`cannot listen on 127.0.0.1:${port}`);
   other.close();
 });

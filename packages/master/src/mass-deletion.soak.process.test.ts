@@ -49,7 +49,7 @@ async function fileCount(cluster: ProcessMasters): Promise<number> {
  * most `rowsMax` rows.
  */
 async function batchesOf(cluster: ProcessMasters, id: number, rowsMax: number): Promise<readonly number[]> {
-  const address = () => /"health":"([^"]+)"/.exec(cluster.output(id))?.[1];
+  const address = () => /"health":"([^"]+)"/.exec(cluster.machineOf(id).output())?.[1];
   // A restarted master answers calls before it serves its metrics.
   await waitFor("the master to log the address of its metrics", () => address() !== undefined);
   const text = await (await fetch(`http://${address()}/metrics`)).text();
@@ -86,7 +86,7 @@ test("a large folder and a large trash are deleted in small batches, and a new l
   await execute(cluster, { case: "purgeEntry", value: { userId, entryId: folderId } });
   await execute(cluster, { case: "emptyTrash", value: { userId } });
   const leader = await cluster.leader();
-  await cluster.end(leader, "SIGKILL");
+  await cluster.machineOf(leader).kill();
   cluster.start(leader);
   await waitFor("all files to be deleted", async () => (await fileCount(cluster)) === 0);
 

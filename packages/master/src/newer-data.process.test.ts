@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { readdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { create, toBinary } from "@bufbuild/protobuf";
@@ -39,19 +38,17 @@ test("masters refuse data of a newer version and change nothing; the newer versi
   const { outcome } = await cluster.caller.call(CommandService, (client, options) => client.execute(request, options));
   const sizes = new Map<number, number>();
   for (const id of cluster.ids) {
-    await cluster.end(id, "SIGTERM");
+    await cluster.machineOf(id).stop();
     const path = await lastSegmentOf(cluster, id);
     const segment = await readFile(path);
     sizes.set(id, segment.length);
     await writeFile(path, withNewerRecord(segment));
   }
   // Starts all at once, like `npm start` of an older checkout.
-  const codes = await Promise.all(
-    cluster.ids.map(async (id) => ((await once(cluster.start(id), "exit")) as [number | null])[0]),
-  );
+  const codes = await Promise.all(cluster.ids.map((id) => cluster.start(id).exited));
   expect(codes).toEqual(cluster.ids.map(() => 2));
   for (const id of cluster.ids) {
-    expect(cluster.output(id)).toContain("Nothing was changed. Start the newer version again");
+    expect(cluster.machineOf(id).output()).toContain("Nothing was changed. Start the newer version again");
     const names = await readdir(join(cluster.dataOf(id), "raft"));
     expect(names.filter((name) => name.endsWith(".set-aside") || name === "renewal")).toEqual([]);
     // Removes the record that only the newer version can read.
@@ -93,13 +90,15 @@ test("a master that finds an event of a newer version exits with a message, and 
   const cluster = (masters = await ProcessMasters.create(1));
   cluster.startAll();
   await cluster.leader();
-  await cluster.end(1, "SIGTERM");
+  await cluster.machineOf(1).stop();
   // Field 999 of Event, an empty message: an event kind that this version does not know.
   const event = create(EventSchema);
   event.$unknown = [{ no: 999, wireType: 2, data: Uint8Array.of(0) }];
   await commitAlone(cluster, toBinary(EventBatchSchema, create(EventBatchSchema, { actor: "x", events: [event] })));
-  const [code] = (await once(cluster.start(1), "exit")) as [number | null];
-  expect(cluster.output(1)).toMatch(/^holdfast-master failed: .*an event that this version of Holdfast does not know/m);
+  const code = await cluster.start(1).exited;
+  expect(cluster.machineOf(1).output()).toMatch(
+    /^holdfast-master failed: .*an event that this version of Holdfast does not know/m,
+  );
   expect(code).toBe(2);
 });
 
@@ -109,13 +108,12 @@ if (inject("isSoak"))
     const cluster = (masters = await ProcessMasters.create(3));
     cluster.startAll();
     await cluster.leader();
-    for (const id of cluster.ids) await cluster.end(id, "SIGTERM");
+    for (const id of cluster.ids) await cluster.machineOf(id).stop();
     const identity = join(cluster.dataOf(1), "raft/identity");
     const whole = await readFile(identity);
     await writeFile(identity, whole.toReversed());
-    const lone = cluster.start(1);
-    while (!cluster.output(1).includes("raft.log_kept")) await once(must(lone.stderr, "it is piped"), "data");
-    expect(await cluster.end(1, "SIGTERM")).toBe(0);
+    await cluster.start(1).untilPrinted("raft.log_kept");
+    expect(await cluster.machineOf(1).stop()).toBe(0);
     expect(await readFile(identity)).toEqual(Buffer.from(whole.toReversed()));
     cluster.startAll();
     await waitFor("master-1 to follow", async () => (await cluster.status(1))?.master?.role === "follower");

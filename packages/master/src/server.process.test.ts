@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import {
@@ -56,11 +55,15 @@ if (inject("isSoak"))
 
     const underLoad = Promise.all(Array.from({ length: 200 }, (_, number) => makeFolder(100 + number)));
     const leader = await cluster.leader();
-    await cluster.end(leader, "SIGKILL");
+    await cluster.machineOf(leader).kill();
     await underLoad;
     cluster.start(leader);
 
-    for (const id of cluster.ids) await cluster.end(id, "SIGKILL").catch(() => undefined);
+    for (const id of cluster.ids)
+      await cluster
+        .machineOf(id)
+        .kill()
+        .catch(() => undefined);
     cluster.startAll();
     const repeated = await makeFolder(7);
     expect(repeated.outcome?.entryId).toBeGreaterThan(0n);
@@ -77,7 +80,7 @@ if (inject("isSoak"))
       client.getClusterStatus(create(GetClusterStatusRequestSchema), options),
     );
     expect(status.masters.map((master) => master.role).toSorted()).toEqual(["follower", "follower", "leader"]);
-    for (const id of cluster.ids) expect(await cluster.end(id, "SIGTERM")).toBe(0);
+    for (const id of cluster.ids) expect(await cluster.machineOf(id).stop()).toBe(0);
   });
 
 test("a master recovers automatically after its data folder was deleted, while stopped or running", async () => {
@@ -107,17 +110,17 @@ test("a master recovers automatically after its data folder was deleted, while s
   };
   const follower = (leader: number): number => cluster.ids.find((id) => id !== leader) ?? 0;
   const killed = follower(await cluster.leader());
-  await cluster.end(killed, "SIGKILL");
+  await cluster.machineOf(killed).kill();
   await rm(cluster.dataOf(killed), { recursive: true });
   cluster.start(killed);
   await waitFor("the follower to be back", () => isBack(killed));
 
   // Restarts the process when it exits, as a supervisor does.
   const leader = await cluster.leader();
-  const ended = once(cluster.processOf(leader), "exit");
+  const ended = cluster.machineOf(leader).exited;
   // The running master can create a file, such as its history, before the emptied folder is removed.
   await rm(cluster.dataOf(leader), { recursive: true, maxRetries: 5 });
-  expect(await ended).toEqual([1, null]);
+  expect(await ended).toBe(1);
   cluster.start(leader);
   await waitFor("the leader to be back", () => isBack(leader));
 
@@ -125,24 +128,21 @@ test("a master recovers automatically after its data folder was deleted, while s
   work.isOver = true;
   await working;
   expect((await cluster.agreed()).size).toBe(1);
-  for (const id of cluster.ids) expect(await cluster.end(id, "SIGTERM")).toBe(0);
+  for (const id of cluster.ids) expect(await cluster.machineOf(id).stop()).toBe(0);
 });
 
 test("a master refuses the folder of another cluster, a folder in use, and wrong settings, with a message", async () => {
   const cluster = (masters = await ProcessMasters.create(1));
   const running = cluster.start(1);
   await cluster.leader();
-  const ended = async (changes: Readonly<Record<string, string>>): Promise<{ code: number | null; output: string }> => {
-    const child = cluster.start(1, changes);
-    const [code] = (await once(child, "exit")) as [number | null];
-    return { code, output: cluster.output(1) };
+  const ended = async (changes: Readonly<Record<string, string>>): Promise<{ code: number; output: string }> => {
+    const code = await cluster.start(1, changes).exited;
+    return { code, output: cluster.machineOf(1).output() };
   };
   const inUse = await ended({ "--listen": "127.0.0.1:0" });
   expect(inUse).toMatchObject({ code: 1 });
   expect(inUse.output).toContain("open in another process");
-  const over = once(running, "exit");
-  running.kill("SIGTERM");
-  await over;
+  await running.stop();
   const foreign = await ended({ "--cluster-id": "f".repeat(32) });
   expect(foreign).toMatchObject({ code: 2 });
   expect(foreign.output).toContain("cluster");

@@ -1,5 +1,3 @@
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,6 +11,7 @@ import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/r
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { freePorts } from "../../../tests/harness/src/free-port.ts";
+import { Machine } from "../../../tests/harness/src/machine.ts";
 
 const mainPath = new URL("../src/main.ts", import.meta.url).pathname;
 const pollMs = 25;
@@ -26,9 +25,8 @@ export class ProcessMasters {
   readonly addresses: readonly string[];
   /** The folder that contains the data of all masters. `destroy` deletes it. */
   readonly folder: string;
-  readonly #processes = new Map<number, ChildProcess>();
-  readonly #children = new Set<ChildProcess>();
-  readonly #output = new Map<number, string[]>();
+  /** Every process that was started, oldest first. A test may start a second one for a master that is running. */
+  readonly #machines: Machine[] = [];
 
   private constructor(folder: string, addresses: readonly string[]) {
     this.folder = folder;
@@ -57,14 +55,14 @@ export class ProcessMasters {
   }
 
   startAll(): void {
-    for (const id of this.ids) if (!this.#processes.has(id)) this.start(id);
+    for (const id of this.ids) if (this.#latest(id)?.state !== "up") this.start(id);
   }
 
   start(
     id: number,
     changes: Readonly<Record<string, string>> = {},
     environment: Readonly<Record<string, string>> = {},
-  ): ChildProcess {
+  ): Machine {
     const flags = {
       "--id": `${id}`,
       "--name": `master-${id}`,
@@ -75,20 +73,14 @@ export class ProcessMasters {
       "--preset": "demo",
       ...changes,
     };
-    const child = spawn(process.execPath, [mainPath, "--trusted-network", ...Object.entries(flags).flat()], {
-      stdio: ["ignore", "ignore", "pipe"],
-      env: { ...process.env, ...environment },
+    const command = [process.execPath, mainPath, "--trusted-network", ...Object.entries(flags).flat()];
+    const machine = new Machine({
+      name: `master-${id}`,
+      dataPath: this.dataOf(id),
+      plan: () => ({ command, environment }),
     });
-    const lines: string[] = [];
-    child.stderr.setEncoding("utf8").on("data", (text: string) => lines.push(text));
-    this.#children.add(child);
-    this.#processes.set(id, child);
-    this.#output.set(id, lines);
-    child.once("exit", () => {
-      this.#children.delete(child);
-      if (this.#processes.get(id) === child) this.#processes.delete(id);
-    });
-    return child;
+    this.#machines.push(machine);
+    return machine.start();
   }
 
   /** A master's data folder. */
@@ -96,23 +88,9 @@ export class ProcessMasters {
     return join(this.folder, `master-${id}`);
   }
 
-  /** The process of a running master. */
-  processOf(id: number): ChildProcess {
-    return must(this.#processes.get(id), "a master that is asked for runs");
-  }
-
-  /** Everything that a master printed. */
-  output(id: number): string {
-    return (this.#output.get(id) ?? []).join("");
-  }
-
-  /** Sends a signal and waits for the exit. Returns the exit code, or null after SIGKILL. */
-  async end(id: number, signal: "SIGKILL" | "SIGTERM"): Promise<number | null> {
-    const child = must(this.#processes.get(id), "a master that is ended runs");
-    const ended = once(child, "exit");
-    child.kill(signal);
-    const [code] = (await ended) as [number | null];
-    return code;
+  /** The process that was started last for a master. */
+  machineOf(id: number): Machine {
+    return must(this.#latest(id), "the master has been started");
   }
 
   /** The status of a master; undefined when it does not answer. */
@@ -143,12 +121,15 @@ export class ProcessMasters {
   }
 
   async destroy(): Promise<void> {
-    for (const child of [...this.#children]) {
-      const ended = once(child, "exit");
-      child.kill("SIGKILL");
-      await ended;
+    for (const machine of this.#machines) {
+      await machine.kill();
+      await machine.destroy();
     }
     await this.network.close();
     await rm(this.folder, { recursive: true });
+  }
+
+  #latest(id: number): Machine | undefined {
+    return this.#machines.findLast(({ name }) => name === `master-${id}`);
   }
 }

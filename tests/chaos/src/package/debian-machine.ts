@@ -1,10 +1,8 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { hasCommand, type LoopDisk, runCommand, waitFor } from "@holdfast/tests-harness";
+import { hasCommand, Machine, runCommand, waitFor, type LoopDisk } from "@holdfast/tests-harness";
 
 /** The result of `debootstrap`, which is kept between runs because it takes minutes to create. */
 const baseFolder = path.join(tmpdir(), "holdfast-debian-bookworm");
@@ -22,10 +20,13 @@ export class DebianMachine {
   readonly #root: string;
   /** The process id of the machine's systemd, as the host sees it. */
   #initPid = 0;
-  #exited: Promise<unknown> = Promise.resolve();
+  readonly #container: Machine;
 
   private constructor(root: string) {
     this.#root = root;
+    const options = ["--quiet", "--boot", "--private-network", "--register=no", "--keep-unit", "--console=pipe"];
+    const command = ["systemd-nspawn", ...options, "--directory", root];
+    this.#container = new Machine({ name: "debian", dataPath: root, plan: () => ({ command }) });
   }
 
   /** With a `disk`, the machine's root folder is on that disk. */
@@ -41,6 +42,7 @@ export class DebianMachine {
     }
     const machine = new DebianMachine(path.join(disk?.path ?? folder, path.basename(folder)));
     await runCommand(["cp", "--archive", baseFolder, machine.#root]);
+    cleanup.use(machine.#container);
     cleanup.defer(() => machine.shutDown());
     await machine.boot();
     return machine;
@@ -52,12 +54,10 @@ export class DebianMachine {
   }
 
   async boot(): Promise<void> {
-    const options = ["--quiet", "--boot", "--private-network", "--register=no", "--keep-unit", "--console=pipe"];
-    const child = spawn("systemd-nspawn", [...options, "--directory", this.#root], { stdio: "ignore" });
-    this.#exited = once(child, "exit");
+    const { pid } = this.#container.start();
     await waitFor("systemd to boot", async () => {
-      if (child.exitCode !== null) throw new Error(`systemd-nspawn exited with code ${child.exitCode}`);
-      this.#initPid = Number((await readFile(`/proc/${child.pid}/task/${child.pid}/children`, "utf8")).split(" ")[0]);
+      if (this.#container.state === "down") throw new Error(`systemd-nspawn exited: ${this.#container.output()}`);
+      this.#initPid = Number((await readFile(`/proc/${pid}/task/${pid}/children`, "utf8")).split(" ")[0]);
       // While nspawn sets up the container, its child is a helper that still sees the host's files.
       return this.succeeds('[ "$(cat /proc/1/comm)" = systemd ] && systemctl is-active multi-user.target');
     });
@@ -66,7 +66,7 @@ export class DebianMachine {
   async shutDown(): Promise<void> {
     // SIGRTMIN+4 tells systemd to power off.
     if (this.#initPid !== 0) await hasCommand(["kill", "-s", "RTMIN+4", String(this.#initPid)]);
-    await this.#exited;
+    await this.#container.exited;
     this.#initPid = 0;
   }
 

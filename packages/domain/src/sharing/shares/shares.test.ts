@@ -109,7 +109,7 @@ test("on a full disk, a role can be lowered but not raised or granted", () => {
   expect([isRefused(viewer, bob), isRefused(manager, bob), isRefused(viewer, bob, cy)]).toEqual([false, true, true]);
 });
 
-test("rule 1: a move to another owner creates a copy, and the original goes to its owner's trash", () => {
+test("a move to another owner creates a copy, and the original goes to its owner's trash", () => {
   share(tripsId, bob, editor);
   expect(world.must(moveEntry({ userId: bob, entryId: fileId, targetParentId: bob })).entryId).not.toBe(fileId);
   expect([namesIn(bob, "/"), namesIn(ann, "/Secret/Trips/Inner")]).toEqual([["plan.txt"], []]);
@@ -121,7 +121,7 @@ test.each([
   ["is in the trash when its copy is complete", () => undefined, []],
   ["stays if it got new content meanwhile", () => save(ann, innerId, "late", 1), ["Inner"]],
   ["stays if the share ended meanwhile", () => unshare(tripsId, bob), ["Inner"]],
-])("rule 1: a large folder %s", (_what, meanwhile, left) => {
+])("a large folder %s", (_what, meanwhile, left) => {
   fillBeyondOneStep();
   share(tripsId, bob, editor);
   expect(world.must(moveEntry({ userId: bob, entryId: innerId, targetParentId: bob })).isCopying).toBe(true);
@@ -141,7 +141,7 @@ test("a viewer's running copy does not block the owner", () => {
   expect(() => world.ask(asAccount(bob), "getCopy", { entryId: BigInt(entryId) })).toThrow(/incomplete/);
 });
 
-test("rule 2: an item that an editor deletes is in both trashes, and they can restore it while they are an editor", () => {
+test("an item that an editor deletes is in both trashes, and they can restore it while they are an editor", () => {
   share(tripsId, bob, editor);
   share(tripsId, cy, editor);
   trash(bob, innerId);
@@ -156,7 +156,7 @@ test("rule 2: an item that an editor deletes is in both trashes, and they can re
   expect([trashOf(ann), trashOf(bob), namesIn(cy, "/Shared with me/Trips/Inner")]).toEqual([[], [], ["plan.txt"]]);
 });
 
-test("rule 3: a share is inactive while a folder above it is in the trash, and is deleted with its entry", () => {
+test("a share is inactive while a folder above it is in the trash, and is deleted with its entry", () => {
   share(tripsId, bob, editor);
   trash(ann, secretId);
   expect([received(bob), save(bob, innerId, "new", 1)]).toEqual([[], "notFound"]);
@@ -167,7 +167,7 @@ test("rule 3: a share is inactive while a folder above it is in the trash, and i
   expect([1, 2].map(() => world.apply(decideRemoveOrphans(world.tables, 10)))).toEqual([1, 0]);
 });
 
-test("rule 3: a restored folder is not merged with its recreated folder if that would change who has access", () => {
+test("a restored folder is not merged with its recreated folder if that would change who has access", () => {
   share(innerId, bob, viewer);
   trash(ann, innerId);
   restore(ann, fileId);
@@ -178,7 +178,7 @@ test("rule 3: a restored folder is not merged with its recreated folder if that 
   ]);
 });
 
-test("rule 4: deleting a received folder hides it for that person, who can show it again", () => {
+test("deleting a received folder hides it for that person, who can show it again", () => {
   share(tripsId, bob, manager);
   share(tripsId, cy, viewer);
   trash(bob, tripsId);
@@ -189,7 +189,7 @@ test("rule 4: deleting a received folder hides it for that person, who can show 
   expect(world.run(moveEntry({ userId: bob, entryId: tripsId, targetParentId: bob }))).toBe("denied");
 });
 
-test("rule 4: a hidden item reappears when it is shared again with a group, or when the person rejoins the group", () => {
+test("a hidden item reappears when it is shared again with a group, or when the person rejoins the group", () => {
   const groupId = world.must({ kind: "createGroup", name: "Board" }).userId;
   const join = () => world.must({ kind: "changeGroupMembers", groupId, addedIds: [bob], removedIds: [] });
   const leave = () => world.must({ kind: "changeGroupMembers", groupId, addedIds: [], removedIds: [bob] });
@@ -206,7 +206,7 @@ test("rule 4: a hidden item reappears when it is shared again with a group, or w
   expect(afterHiding(give(editor), () => share(tripsId, cy, viewer))).toEqual([]);
 });
 
-test("rule 5: a share stays after its granter is removed, but is deleted when its grantee is removed", () => {
+test("a share stays after its granter is removed, but is deleted when its grantee is removed", () => {
   share(tripsId, bob, manager);
   share(tripsId, cy, viewer, bob);
   world.must({ kind: "removeUser", userId: bob, heirId: 0 });
@@ -216,7 +216,7 @@ test("rule 5: a share stays after its granter is removed, but is deleted when it
   expect([world.apply(decideRemoveOrphans(world.tables, 10)), received(cy)]).toEqual([1, ["Trips"]]);
 });
 
-test("rule 7: any change to or inside a share changes the ETags of the grantee's root folder and of Shared with me", () => {
+test("any change to or inside a share changes the ETags of the grantee's root folder and of Shared with me", () => {
   const steps = [
     () => undefined,
     () => share(tripsId, bob, viewer),
@@ -233,7 +233,7 @@ test("rule 7: any change to or inside a share changes the ETags of the grantee's
   expect(etags()).toEqual(before);
 });
 
-test("rule 8: Shared with me always exists, and cannot be changed", () => {
+test("Shared with me always exists, and cannot be changed", () => {
   const folder = { kind: "createFolder", userId: bob, keepExisting: false, modifiedAtMs: 0 } as const;
   expect(received(bob)).toEqual([]);
   expect([trash(bob, sharedWithMeId), save(bob, sharedWithMeId, "new", 1)]).toEqual(["denied", "denied"]);
@@ -243,7 +243,7 @@ test("rule 8: Shared with me always exists, and cannot be changed", () => {
   );
 });
 
-test("rule 8: two shares with the same name get different, stable names, and a rename takes no other share's name", () => {
+test("two shares with the same name get different, stable names, and a rename takes no other share's name", () => {
   const [secondId, thirdId] = [world.folder(cy, cy, "trips"), world.folder(ann, ann, "Older")];
   share(thirdId, bob, editor);
   share(tripsId, bob, viewer);
@@ -301,7 +301,7 @@ test("rules 9 and 11: the stronger role applies, and no folder above the topmost
   expect(world.ask(asAccount(bob), "listStarred", {}).entries[0]?.folderPath).toBe("/Shared with me/Trips/Inner");
 });
 
-test("rule 10: the preview of a move shows who gains and who loses access", () => {
+test("the preview of a move shows who gains and who loses access", () => {
   const otherId = world.folder(ann, ann, "Other");
   share(tripsId, bob, editor);
   share(otherId, cy, viewer);
@@ -325,7 +325,7 @@ test("the preview of a move includes an item that is selected together with its 
   ]);
 });
 
-test("rule 12: an editor's saves never delete another user's version", () => {
+test("an editor's saves never delete another user's version", () => {
   share(fileId, bob, editor);
   share(fileId, cy, editor);
   save(cy, sharedWithMeId, "plan.txt", 200);

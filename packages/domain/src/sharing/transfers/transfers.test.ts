@@ -52,7 +52,7 @@ const follow = () => {
   while (world.apply(decideFollowTransfers(world.tables)) > 0);
 };
 
-test("rule 5: a transfer waits for consent, and keeps ids, versions and shares", () => {
+test("a transfer waits for consent, and keeps ids, versions and shares", () => {
   save(ann, innerId, "plan.txt", 2);
   share(ann, innerId, cy, roles.viewer);
   share(ann, tripsId, bob, roles.viewer);
@@ -69,7 +69,7 @@ test("rule 5: a transfer waits for consent, and keeps ids, versions and shares",
   expect(offersOf(bob)).toEqual([]);
 });
 
-test("rule 5: a new owner can take over a link, which then pauses while their account is disabled and can be revoked", () => {
+test("a new owner can take over a link, which then pauses while their account is disabled and can be revoked", () => {
   const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
   const link = { kind: "createLink", userId: ann, entryId: innerId, ...settings, ...tokens } as const;
