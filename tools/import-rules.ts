@@ -82,6 +82,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "s3",
     "history",
     "accounts",
+    "retired",
     ".",
   ],
   "domain/tree": [

@@ -3,11 +3,14 @@
  * the events and fields of a later level are written only after the cluster has reached that level (ADR 26).
  */
 export const featureLevels = {
-  first: 10,
+  first: 11,
 } as const;
 
-/** The oldest level that this build supports. Data from a lower level is refused (ADR 120). */
-export const oldestFeatureLevel: number = featureLevels.first;
+/** The oldest level whose data this build can upgrade. Data from a lower level is refused (ADR 120). */
+export const oldestFeatureLevel = 10;
+
+/** The lowest level at which this build serves requests. A leader raises older data to it before anything else. */
+export const requiredFeatureLevel: number = featureLevels.first;
 
 /** The highest level that this build knows. */
 export const newestFeatureLevel = Math.max(...Object.values(featureLevels));

@@ -244,7 +244,13 @@ export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts
 export { linkLifetimeDaysMax } from "./limits/link-lifetime.ts";
 export { trashDaysMax } from "./limits/trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./bytes/utf8.ts";
-export { describeTooOldData, featureLevels, newestFeatureLevel, oldestFeatureLevel } from "./feature-levels.ts";
+export {
+  describeTooOldData,
+  featureLevels,
+  newestFeatureLevel,
+  oldestFeatureLevel,
+  requiredFeatureLevel,
+} from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
 export { inlineContentBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./limits/inline-content.ts";

@@ -1,10 +1,10 @@
-import { asAccount, ok } from "@holdfast/base";
+import { asAccount, ok, requiredFeatureLevel } from "@holdfast/base";
 import { expect, it, vi } from "vitest";
 import { DomainWorld } from "./testing/domain-world.ts";
 import { applyEventRules, decide } from "./features.ts";
 import { decideTrashEntry } from "./changes/moving/trash.ts";
 import { destination } from "./tree/access/access.ts";
-import { featureLevels, oldestFeatureLevel } from "./kernel/feature-level.ts";
+import { featureLevels } from "./kernel/feature-level.ts";
 import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/feature.ts";
 import { unchanged } from "./kernel/refusals.ts";
 
@@ -44,9 +44,9 @@ it("wrong declarations do not compile", () => {
 it("an event waits for its feature level, whichever command leads to it", () => {
   const events = [{ kind: "versionHashed", versionId: 1, sha256: new Uint8Array(32) }] as const;
   // Plant a next level, and let the declarations require it.
-  const nextLevel = oldestFeatureLevel + 1;
+  const nextLevel = requiredFeatureLevel + 1;
   using _planted = vi.spyOn(featureLevels as { first: number }, "first", "get").mockReturnValue(nextLevel);
-  const refusals = [oldestFeatureLevel, nextLevel].map((level) => {
+  const refusals = [requiredFeatureLevel, nextLevel].map((level) => {
     const world = new DomainWorld();
     world.fold([{ kind: "featureLevelRaised", level }]);
     const result = applyEventRules(world.tables, { events, outcome: {} });

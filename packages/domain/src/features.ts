@@ -92,11 +92,13 @@ import { queryError, refusalFor, unchanged, type Refused } from "./kernel/refusa
 import { grant, needsPresent, readsPast } from "./kernel/resources.ts";
 import { evolveWith } from "./reactions.ts";
 import { recordedRowsFeature } from "./recorded-rows.ts";
+import { retiredFeature } from "./retired/retired-events.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
 /** The master's features. To add a feature, create a folder with a `feature.ts` and add a line here. */
 const features = [
   ...setupFeature,
+  ...retiredFeature,
   ...chunksFeature,
   ...stripesFeature,
   ...nodesFeature,

@@ -21,6 +21,7 @@ const reactionOrder = [
   "webhooks",
   "change-journal",
   "history-restart",
+  "upgrade",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

@@ -1,5 +1,6 @@
-import { masterReserveBytesDefault } from "@holdfast/base";
+import { masterReserveBytesDefault, taskActors } from "@holdfast/base";
 import { planInPlace } from "@holdfast/domain/files";
+import { needsUpgrade } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { resolveSettings } from "@holdfast/raft";
 import { CommandHandler } from "./application/command-handler.ts";
@@ -225,10 +226,11 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   // The guard and the command handler need each other, so the guard reaches the handler through this function.
   const submit: Submitter["submit"] = (submission) => submitter.submit(submission);
   const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit });
-  const isHolding = (): boolean => rollbackGuard.isHolding;
+  const isHolding = (): boolean => rollbackGuard.isHolding || needsUpgrade(tables);
   raft.grantLeasesWhile(() => !isHolding());
   const submitter: CommandHandler = new CommandHandler({
-    isHolding,
+    // The setup task performs the upgrade.
+    isHolding: (actor) => (actor === taskActors.setup ? rollbackGuard.isHolding : isHolding()),
     commitTimes,
     raft,
     store,

@@ -1,5 +1,5 @@
-import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
-import { clusterTable, DerivedValues } from "@holdfast/domain/kernel";
+import { HoldfastError, ignoreHoldfastError, isHoldfastError, requiredFeatureLevel } from "@holdfast/base";
+import { clusterTable, hasLevel, needsUpgrade, DerivedValues } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { openRaftNode, type RaftConfig, type RaftNode } from "@holdfast/raft";
 import type { Listener } from "@holdfast/rpc";
@@ -96,10 +96,11 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
   const names = new NameIndex({ store, logger, pause });
   names.refill();
   copySets.readFrom(store);
-  const hashes = new StateHashes(() => {
+  const readDigest = () => {
     store.passDelayed();
     return { index: stateMachine.appliedIndex(), stateHash: projections.digest.sharedBytes() };
-  });
+  };
+  const hashes: StateHashes = new StateHashes(readDigest, () => hasLevel(readerOf(store), requiredFeatureLevel));
   const replacing = {
     begin: () => projections.replace(),
     forget: () => {
@@ -313,6 +314,7 @@ function readinessOf(
   const status = raft.status();
   if (status.leader === undefined) return { isReady: false, reason: "no leader is known" };
   if (rollbackGuard.isHolding) return { isReady: false, reason: "it is checking whether its data was rolled back" };
+  if (needsUpgrade(readerOf(store))) return { isReady: false, reason: "its data has not been upgraded yet" };
   const behind = status.commitIndex - status.appliedIndex;
   if (behind > applyLagMax) return { isReady: false, reason: `${behind} committed entries have not been applied yet` };
   if (readerOf(store).get(clusterTable, []) === undefined)

@@ -1,5 +1,5 @@
 import { describeTooOldData, HoldfastError, oldestDataFormat } from "@holdfast/base";
-import { clusterTable, featureLevels, hasLevel, oldestFeatureLevel } from "@holdfast/domain/kernel";
+import { clusterTable, featureLevels, hasLevel, needsUpgrade, oldestFeatureLevel } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { hasUnmeasuredFolders } from "@holdfast/domain/tree";
 
@@ -8,11 +8,13 @@ export const formerEmptyDataFormat = 12;
 
 /** The data format that each feature level requires. */
 const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
-  first: 14,
+  first: 15,
 };
 
 /** Returns the oldest data format that supports the feature level of these tables. */
 export function formatOfLevel(tables: TableReader): number {
+  // The build that wrote older tables must not continue with them once this build has applied an entry.
+  if (needsUpgrade(tables)) return formatsOfLevels.first;
   const names = Object.keys(featureLevels) as (keyof typeof featureLevels)[];
   const reached = names.filter((name) => hasLevel(tables, featureLevels[name]));
   return Math.max(oldestDataFormat, ...reached.map((name) => formatsOfLevels[name]));

@@ -1,4 +1,4 @@
-import { oldestFeatureLevel, phrase } from "@holdfast/base";
+import { phrase, requiredFeatureLevel } from "@holdfast/base";
 import type { EventOf } from "./events.ts";
 import { refuse, type Refused } from "./refusals.ts";
 import { readCounter, setCounter } from "./state.ts";
@@ -27,6 +27,17 @@ export function isInitialised(tables: TableReader): boolean {
   return readLevel(tables) > 0;
 }
 
+/** Whether the tables are from an earlier build, and must be converted by `upgradeEvents` before they are used. */
+export function needsUpgrade(tables: TableReader): boolean {
+  const level = readLevel(tables);
+  return level > 0 && level < requiredFeatureLevel;
+}
+
+/** Returns the event that converts the tables of an earlier build, or no event if they need no conversion. */
+export function upgradeEvents(tables: TableReader): readonly EventOf<"featureLevelRaised">[] {
+  return eventsToReach(tables, requiredFeatureLevel);
+}
+
 /** Whether the events of a level may be written. */
 export function hasLevel(tables: TableReader, level: number): boolean {
   return readLevel(tables) >= level;
@@ -34,7 +45,7 @@ export function hasLevel(tables: TableReader, level: number): boolean {
 
 /** Refuses a command that requires a feature level that the cluster has not reached. Returns undefined otherwise. */
 export function checkFeatureLevel(tables: TableReader, level: number): Refused | undefined {
-  if (level <= oldestFeatureLevel || hasLevel(tables, level)) return undefined;
+  if (level <= requiredFeatureLevel || hasLevel(tables, level)) return undefined;
   return refuse(
     "precondition",
     phrase("This feature is not available until an administrator has upgraded every machine in the cluster."),

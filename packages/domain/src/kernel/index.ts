@@ -18,9 +18,11 @@ export {
   featureLevels,
   hasLevel,
   isInitialised,
+  needsUpgrade,
   newestFeatureLevel,
   oldestFeatureLevel,
   readLevel,
+  upgradeEvents,
 } from "./feature-level.ts";
 export {
   batchCostMax,

@@ -46,8 +46,8 @@ export interface CommandHandlerOptions {
   /** Returns the nodes as the leader currently sees them. */
   readonly observedNodes: () => ReadonlyMap<number, ObservedNode>;
   readonly writeCopiesMin: number;
-  /** While this returns true, commands are refused as if this master were not the leader yet. */
-  readonly isHolding?: () => boolean;
+  /** While this returns true, the actor's commands are refused as if this master were not the leader yet. */
+  readonly isHolding?: (actor: string) => boolean;
   /** The maximum number of batches in flight. Additional commands are refused with `tooBusy`. */
   readonly inFlightBatchesMax?: number;
 }
@@ -110,8 +110,9 @@ export class CommandHandler implements Submitter {
   }
 
   async submit(submission: Submission): Promise<SubmitResult> {
-    const { requestId } = submission;
-    if (this.options.isHolding?.() === true && submission.bypassesHold !== true) throw notLeader(this.options.raft);
+    const { requestId, actor } = submission;
+    if (this.options.isHolding?.(actor) === true && submission.bypassesHold !== true)
+      throw notLeader(this.options.raft);
     if (requestId === undefined) return this.decideAndPropose(submission);
     if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId))
       throw new HoldfastError(

@@ -1,12 +1,14 @@
 import { readFileSync } from "node:fs";
 import { must, toHex } from "@holdfast/base";
-import { clusterTable, counterTable } from "@holdfast/domain/kernel";
-import { tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/store";
+import { encodeBatch } from "@holdfast/domain";
+import { clusterTable, counterTable, progressTable, readLevel, upgradeEvents } from "@holdfast/domain/kernel";
+import { readerOf, tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/store";
 import { silentLogger } from "@holdfast/observability";
-import type { CommittedEntry, LogIndex } from "@holdfast/raft";
+import type { CommittedEntry, LogIndex, Term } from "@holdfast/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { dropOldLog } from "./drop-old-log.ts";
+import { readProgress } from "./fold-entry.ts";
 import { ProjectionsStateMachine } from "./state-machine.ts";
 import { openStoredTables } from "./stored-tables.ts";
 
@@ -66,7 +68,24 @@ async function applyRecordedLog() {
 test("a log that commit b56f2c7a wrote gives the same state hash, and raises its data format", async () => {
   const { machine, tables } = await applyRecordedLog();
   expect(toHex(machine.foldedState().stateHash)).toBe(recorded.stateHash);
-  expect(tables.projections.format).toBe(14);
+  expect(tables.projections.format).toBe(15);
+});
+
+test("masters whose hashes differ at level 10 have the same hash after the upgrade", async () => {
+  const hashes = [];
+  for (const byte of [1, 2]) {
+    const { run, tables, machine, change } = await applyRecordedLog();
+    const rows = readerOf(tables.projections);
+    const progress = { ...readProgress(rows), stateHash: new Uint8Array(32).fill(byte) };
+    await change((edited) => edited.set(progressTable, [], progress));
+    const batch = { requestId: "", actor: "setup", atMs: progress.atMs, outcome: new Uint8Array(), sequence: 1 };
+    const index = (recorded.index + 1) as LogIndex;
+    const data = encodeBatch({ ...batch, events: upgradeEvents(rows) });
+    await run(machine.apply([{ index, term: (progress.leadTerm + 1) as Term, data }], index));
+    expect(readLevel(rows)).toBe(11);
+    hashes.push(machine.foldedState().stateHash);
+  }
+  expect(hashes[0]).toEqual(hashes[1]);
 });
 
 test.each([

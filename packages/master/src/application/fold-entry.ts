@@ -1,5 +1,11 @@
 import { decodeBatch, evolveBatch } from "@holdfast/domain";
-import { evolveDedup, progressTable, type EventBatch, type ProgressRecord } from "@holdfast/domain/kernel";
+import {
+  evolveDedup,
+  needsUpgrade,
+  progressTable,
+  type EventBatch,
+  type ProgressRecord,
+} from "@holdfast/domain/kernel";
 import {
   DecodedRows,
   isDerivedKey,
@@ -82,7 +88,11 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: 
     else evolveBatch(rows, batch, context);
   }
   rows.flush();
-  const stateHash = nextStateHash(before.stateHash, entry.index, buffer.changes().filter(isCompared));
+  // The hash restarts at an upgrade, because two builds may have applied the earlier entries differently.
+  const isUpgrade = batch.events[0]?.kind === "featureLevelRaised" && needsUpgrade(readerOf(view));
+  const stateHash = isUpgrade
+    ? emptyStateHash
+    : nextStateHash(before.stateHash, entry.index, buffer.changes().filter(isCompared));
   buffer.copyTo(view);
   const after = {
     appliedIndex: entry.index,

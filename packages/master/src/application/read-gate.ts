@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { LogIndex, RaftNode } from "@holdfast/raft";
 
-const holdingMessage = "This master is checking whether its data was rolled back. Try again shortly.";
+const holdingMessage = "This master is still checking or upgrading its data. Try again shortly.";
 
 export interface ReadRequest {
   /** The master may answer as soon as it has applied this index. The value 0 requests a linearizable read instead. */

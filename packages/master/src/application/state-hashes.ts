@@ -22,9 +22,14 @@ export class StateHashes {
   #hashes: StateHashAt[] = [];
   #digests: StateHashAt[] = [];
   readonly #readDigest: () => StateHashAt;
+  readonly #isComparable: () => boolean;
 
-  /** `readDigest` returns the applied index, and the digest of the stored rows that all masters share. */
-  constructor(readDigest: () => StateHashAt) {
+  /**
+   * `readDigest` returns the applied index, and the digest of the stored rows that all masters share. Nothing is
+   * recorded or listed until `isComparable` returns true.
+   */
+  constructor(readDigest: () => StateHashAt, isComparable = () => true) {
+    this.#isComparable = isComparable;
     this.#readDigest = readDigest;
   }
 
@@ -35,7 +40,7 @@ export class StateHashes {
   note(folded: { readonly appliedIndex: number; readonly stateHash: Uint8Array }, nextIndex: number): void {
     const index = lastMultipleBefore(nextIndex, comparedIndexes);
     if (index === 0 || index < folded.appliedIndex || index <= (this.#hashes.at(-1)?.index ?? 0)) return;
-    this.#hashes.push({ index, stateHash: folded.stateHash });
+    if (this.#isComparable()) this.#hashes.push({ index, stateHash: folded.stateHash });
     if (this.#hashes.length > hashesMax) this.#hashes.shift();
   }
 
@@ -46,7 +51,7 @@ export class StateHashes {
 
   /** Whether masters compare their digests at an index from `appliedIndex` to `nextIndex - 1`. */
   isDigestDue(appliedIndex: number, nextIndex: number): boolean {
-    return lastMultipleBefore(nextIndex, comparedDigestIndexes) >= Math.max(1, appliedIndex);
+    return lastMultipleBefore(nextIndex, comparedDigestIndexes) >= Math.max(1, appliedIndex) && this.#isComparable();
   }
 
   /**
@@ -63,7 +68,7 @@ export class StateHashes {
    * compare their tables while the log is not growing.
    */
   listDigests(): readonly StateHashAt[] {
-    return [...this.#digests, this.#readDigest()];
+    return this.#isComparable() ? [...this.#digests, this.#readDigest()] : [];
   }
 
   /** Discards the recorded hashes and digests. Call this when a snapshot has replaced the state. */

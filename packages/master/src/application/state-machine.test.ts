@@ -82,7 +82,7 @@ describe("state machine", () => {
       formats,
     });
     await machine.apply([entry(1, [{ kind: "featureLevelRaised", level: 10 }])], at(1));
-    expect(formats.format).toBe(14);
+    expect(formats.format).toBe(15);
   });
 
   it("counts entries without application data as applied", async () => {

@@ -1,7 +1,7 @@
-import { taskActors } from "@holdfast/base";
+import { requiredFeatureLevel, taskActors } from "@holdfast/base";
 import { controllerRules, decideStep } from "@holdfast/domain";
 import { decideInitialise } from "@holdfast/domain/cluster";
-import { clusterTable, type ClusterRecord } from "@holdfast/domain/kernel";
+import { hasLevel, type ClusterRecord } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
@@ -91,14 +91,16 @@ export function createControllers(options: ControllersOptions): readonly Control
   ];
 }
 
-/** Writes the first event of the log, which initialises the cluster. It does nothing once that event exists. */
+/**
+ * Initialises a new cluster, or upgrades the tables of an earlier build. The upgrade need not wait for the other
+ * machines, because the protocol version keeps that build out of the cluster.
+ */
 function createInitialiser({ config, store, submitter, logger }: ControllersOptions): Controller {
   return {
     name: "setup",
     intervalMs: 1000,
     step: async () => {
-      const cluster = readerOf(store).get(clusterTable, []);
-      if (cluster !== undefined) return untilWoken;
+      if (hasLevel(readerOf(store), requiredFeatureLevel)) return untilWoken;
       const { clusterId, chunkSizeBytes, replication } = config;
       logger.info("master.initialising", { clusterId, chunkSizeBytes, replication });
       await submitter.submit({

@@ -1,5 +1,5 @@
 import { chunkTable, grantedTable, isHeld, trimTable } from "@holdfast/domain/cluster";
-import { readCounter, type DomainEvent } from "@holdfast/domain/kernel";
+import { readCounter, upgradeEvents, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../indexes/table-range.ts";
@@ -25,5 +25,5 @@ export async function recoveryEvents(
     const row = readerOf(store).get(chunkTable, [chunkId]);
     if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });
   }
-  return events;
+  return [...upgradeEvents(readerOf(store)), ...events];
 }

@@ -1,7 +1,7 @@
 import { mebibyte, ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { newestFeatureLevel } from "../../kernel/feature-level.ts";
-import { invalid, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { newestFeatureLevel, upgradeEvents } from "../../kernel/feature-level.ts";
+import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, type ClusterRecord } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 
@@ -14,9 +14,9 @@ export function checkReplication(replication: number): Refused | undefined {
   return isValid ? undefined : invalid(`The number of replicas must be 1 to ${replicationMax}`);
 }
 
-/** Creates the first events of a log. Every new leader submits this decision, but only the first one has an effect. */
+/** Creates the first events of a log. If the cluster exists, it only upgrades the tables of an earlier build. */
 export function decideInitialise(tables: TableReader, wanted: ClusterRecord): DecideResult {
-  if (tables.get(clusterTable, []) !== undefined) return unchanged;
+  if (tables.get(clusterTable, []) !== undefined) return ok({ events: upgradeEvents(tables), outcome: {} });
   const { clusterId, chunkSizeBytes, replication } = wanted;
   if (!/^[0-9a-f]{32}$/.test(clusterId)) return invalid("A cluster id must be 32 hex digits");
   // Only tests use chunks as small as 1 KiB. The chunk size setting requires at least 1 MiB.

@@ -1,0 +1,24 @@
+/**
+ * The events that this build no longer writes, and the conversion of their rows (ADR 120). The masters of an earlier
+ * build may have stopped at different log indexes, so each of them may still have to apply such events. Their tables
+ * may differ until the conversion, but must be equal after it.
+ */
+import { requiredFeatureLevel } from "@holdfast/base";
+import type { EvolveContext } from "../kernel/evolve-context.ts";
+import { needsUpgrade } from "../kernel/feature-level.ts";
+import { defineReaction } from "../kernel/feature.ts";
+import type { Tables } from "../store/tables.ts";
+
+/** The functions that convert the rows of feature level 10. Like `evolve`, they cannot fail, and their work is bounded. */
+const conversions: readonly ((tables: Tables, context: EvolveContext) => void)[] = [];
+
+/** The retired events, and the reaction that runs the conversions once. */
+export const retiredFeature = [
+  defineReaction("upgrade", {
+    events: ["featureLevelRaised"],
+    before: (tables, { level }, context) => {
+      if (level < requiredFeatureLevel || !needsUpgrade(tables)) return;
+      for (const convert of conversions) convert(tables, context);
+    },
+  }),
+];
