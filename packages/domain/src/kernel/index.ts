@@ -45,10 +45,12 @@ export { grant, isPermittedByGateway, needsPresent, ownAccount, readsPast } from
 export {
   addToUsage,
   clusterClassOf,
+  clusterEpoch,
   clusterTable,
   clusterUsageOf,
   counterTable,
   idFloorCounter,
+  isFromEarlierEpoch,
   nextId,
   nextIds,
   noteId,

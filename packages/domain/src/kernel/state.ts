@@ -125,8 +125,21 @@ export function clusterUsageOf(tables: TableReader): UsageRecord {
   return tables.get(usageTable, [clusterUsageId]) ?? { fileCount: 0, bytes: 0 };
 }
 
-/** The counter that stores `ClusterRecovered.idFloor` of the last recovery. It is 0 if there has been none. */
+/** The counter that stores the `clusterEpoch`. */
 export const idFloorCounter = "recovery:idFloor";
+
+/**
+ * Returns the cluster's epoch, which is 0 at first and grows with every restore, recovery or rollback (ADR 81). Rows and
+ * messages call it `idFloor`, because the ids that an epoch issues start above this number.
+ */
+export function clusterEpoch(tables: TableReader): number {
+  return readCounter(tables, idFloorCounter);
+}
+
+/** Whether an id is from before the last recovery. The lost masters may have issued it, so it may have no row. */
+export function isFromEarlierEpoch(tables: TableReader, id: number): boolean {
+  return id <= clusterEpoch(tables);
+}
 
 /** Kinds of ids that the log issues. Each kind starts at 1. */
 export type IdKind =

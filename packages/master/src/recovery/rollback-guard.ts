@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { dayMs, HoldfastError, isHoldfastError, ok, taskActors } from "@holdfast/base";
 import { describeRollback, isCertain, nextIdFloor, rollbackTable } from "@holdfast/domain/cluster";
-import { clusterTable, idFloorCounter, readCounter, type DomainEvent } from "@holdfast/domain/kernel";
+import { clusterEpoch, clusterTable, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/cluster";
@@ -191,8 +191,7 @@ export class RollbackGuard {
       .reportRollback(request, { timeoutMs: reportTimeoutMs, signal: this.#stopping.signal });
     // If this master was rolled back to a later snapshot than the majority was, its log contains entries that the
     // majority has since replaced.
-    const isAhead =
-      raft.status().appliedIndex >= answer.index && readCounter(this.#tables, idFloorCounter) < answer.idFloor;
+    const isAhead = raft.status().appliedIndex >= answer.index && clusterEpoch(this.#tables) < answer.idFloor;
     if (isAhead) await raft.setAside("the other masters were rolled back to an earlier state");
   }
 
@@ -205,7 +204,7 @@ export class RollbackGuard {
     // only the follower is affected, and it catches up from the leader.
     if (evidence === RollbackEvidence.FLAG) await this.#handle(evidence, lastIndex);
     const index = BigInt(raft.status().appliedIndex);
-    const idFloor = BigInt(readCounter(this.#tables, idFloorCounter));
+    const idFloor = BigInt(clusterEpoch(this.#tables));
     return create(ReportRollbackResponseSchema, { index, idFloor });
   }
 

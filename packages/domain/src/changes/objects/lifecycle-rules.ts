@@ -1,7 +1,7 @@
 /** Decides whether the lifecycle rules of a folder are in force, and which objects they select (ADR 112). */
 import { asAccount, dayMs, must, type AccountPrincipal } from "@holdfast/base";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
 import { isAccountSuspended, isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -56,7 +56,7 @@ export function activeLifecycle(tables: TableReader, folderId: number): ActiveLi
 
 /** Returns the date at which the cluster was last restored, or 0 if that was before the rules were set. */
 function clusterRestoredAtMs(tables: TableReader, row: LifecycleRecord, clock: LifecycleClock): number {
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   if (row.idFloor === idFloor) return 0;
   return clock.idFloor === idFloor ? clock.recoveredAtMs : clock.dateMs;
 }

@@ -2,7 +2,7 @@ import type { Slices } from "../../kernel/feature.ts";
 import { replicasCount, readStandings, standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable, type NodeRow } from "../nodes/tables.ts";
 import { isAwaitedFromSnapshot } from "../restore/state.ts";
-import { idFloorCounter, readCounter, setCounter } from "../../kernel/state.ts";
+import { clusterEpoch, isFromEarlierEpoch, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { copySetOf, holdsFileData, type CountedSet } from "./copy-set.ts";
@@ -32,7 +32,7 @@ export function chunkAvailability(tables: TableReader, chunkId: number, row: Chu
   if (row.placedNodeIds.some(mayHaveIt) || failuresLeft(set, (id) => counts(id) || mayReturn(id)) >= 0) return "away";
   if (maySalvageLater(tables, row, { counts, mayReturn })) return "away";
   // After a recovery, a node may have a replica that the log does not list, until the replica search has checked.
-  return isSearchPending(tables) && chunkId <= readCounter(tables, idFloorCounter) ? "away" : "lost";
+  return isSearchPending(tables) && isFromEarlierEpoch(tables, chunkId) ? "away" : "lost";
 }
 
 /**
@@ -79,7 +79,7 @@ export function unreadableSets(tables: TableReader, sets: readonly CountedSet[])
 
 /** Whether some node has not been searched for missing chunks since the last recovery. */
 export function isSearchPending(tables: TableReader): boolean {
-  return readCounter(tables, searchedCounter) < readCounter(tables, idFloorCounter);
+  return readCounter(tables, searchedCounter) < clusterEpoch(tables);
 }
 
 /** Records that all nodes have been searched since the last recovery. */

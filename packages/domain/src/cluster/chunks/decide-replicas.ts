@@ -5,7 +5,7 @@ import { machinesIn } from "../nodes/placement-nodes.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import { isOnHold, listChunkHolds } from "../offsite/jobs.ts";
-import { idFloorCounter, readCounter, replicationOf } from "../../kernel/state.ts";
+import { clusterEpoch, isFromEarlierEpoch, readCounter, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isAwaitingClasses } from "../stripes/class-pass.ts";
 import { copySetOf } from "./copy-set.ts";
@@ -102,7 +102,7 @@ function findUnrecorded(tables: TableReader, { nodeId, added, listed }: ReplicaR
  * log did not issue the chunk's id, the replica is kept, because the log itself may be out of date.
  */
 function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boolean {
-  if (chunkId > readCounter(tables, "id:chunk") || chunkId <= readCounter(tables, idFloorCounter)) return false;
+  if (chunkId > readCounter(tables, "id:chunk") || isFromEarlierEpoch(tables, chunkId)) return false;
   if (tables.get(grantedTable, [chunkId]) !== undefined) return false;
   return !isTrimPending(tables, nodeId, chunkId);
 }
@@ -210,7 +210,7 @@ export function trimIfProtected(
 export function relianceIn(tables: TableReader, context: Pick<DecideContext, "nodes">): Reliance {
   const standings = standingsIn(tables);
   // After a recovery, these tables may still count replicas that the lost masters had already removed.
-  const isRecovered = readCounter(tables, idFloorCounter) > 0;
+  const isRecovered = clusterEpoch(tables) > 0;
   const isUnclear = isAwaitingClasses(tables);
   const isReliable = (nodeId: number): boolean => {
     if (isUnclear) return false;

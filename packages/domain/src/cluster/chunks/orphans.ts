@@ -1,6 +1,6 @@
 import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { idFloorCounter, readCounter, replicationOf } from "../../kernel/state.ts";
+import { isFromEarlierEpoch, readCounter, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { listNodes } from "../nodes/tables.ts";
@@ -15,7 +15,7 @@ import { chunkTable, grantedTable, isTrimPending } from "./tables.ts";
  * higher chunk ids.
  */
 export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
-  if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
+  if (!isFromEarlierEpoch(tables, chunkId) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
   return tables.get(grantedTable, [chunkId]) === undefined && !isTrimPending(tables, nodeId, chunkId);
 }
 

@@ -9,7 +9,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
 import { clusterChange, defineEvent, defineQuery, unannounced, type TimelineInfo } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findAnyMachine } from "../machines/state.ts";
 import { isUnlocking } from "./decide.ts";
@@ -74,7 +74,7 @@ export const encryptionFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, { kind: _kind, machineId, ...fields }) => {
-      const idFloor = readCounter(tables, idFloorCounter);
+      const idFloor = clusterEpoch(tables);
       changeEncryption(tables, machineId, { ...fields, idFloor, revokedAtMs: 0, revokedIndex: 0 });
     },
     describe: ({ machineId }, tables) => `${nameOf(tables, machineId)} registered a new unlock secret`,
@@ -114,7 +114,7 @@ export const encryptionFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, { recipient }) => {
-      const confirmed = { confirmedRecipient: recipient, confirmedIdFloor: readCounter(tables, idFloorCounter) };
+      const confirmed = { confirmedRecipient: recipient, confirmedIdFloor: clusterEpoch(tables) };
       tables.set(encryptionSettingsTable, [], { ...readEncryptionSettings(tables), ...confirmed });
     },
     describe: () => "An administrator confirmed that they have the backup key",

@@ -3,7 +3,7 @@ import { equalBytes, minuteMs } from "@holdfast/base";
 import { Protection, UnattendedUnlock_Mode, type UnlockOutcome } from "@holdfast/proto/encryption/v1/encryption";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import { uint32Part } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, enumeration, flag, listOf, record, text, uint } from "../../store/value-codec.ts";
@@ -102,7 +102,7 @@ export function readEncryptionSettings(tables: TableReader): EncryptionSettings 
  */
 export function confirmedRecipientOf(tables: TableReader): string {
   const { confirmedRecipient, confirmedIdFloor } = readEncryptionSettings(tables);
-  return confirmedIdFloor === readCounter(tables, idFloorCounter) ? confirmedRecipient : "";
+  return confirmedIdFloor === clusterEpoch(tables) ? confirmedRecipient : "";
 }
 
 /** Returns a machine's row, or a row without any encryption. */
@@ -127,7 +127,7 @@ export function revokeUnlockSecret(tables: Tables, machineId: number, { atMs, in
  */
 export function hasUnlockSecret(tables: TableReader, machineId: number): boolean {
   const { sealedSecret, idFloor } = encryptionOf(tables, machineId);
-  return sealedSecret.length > 0 && idFloor === readCounter(tables, idFloorCounter);
+  return sealedSecret.length > 0 && idFloor === clusterEpoch(tables);
 }
 
 /** Returns the machine that registered the token with this hash, even if the machine has been removed. */

@@ -1,7 +1,7 @@
 import { dayMs, secondMs } from "@holdfast/base";
 import { endGrant } from "../chunks/evolve.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { idFloorCounter, nextId, noteId, readCounter, setCounter } from "../../kernel/state.ts";
+import { clusterEpoch, idFloorCounter, nextId, noteId, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 
 /** The time from which recoveries count. A clock that shows an earlier time has not been set. */
@@ -51,7 +51,7 @@ export function lastIssuedId(tables: TableReader): number {
  * after a recovery. The time of the recovery is derived from the id floor.
  */
 export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   return idFloor > 0 && atMs < timeOriginMs + idFloor / entriesPerMs + returnWindowMs;
 }
 

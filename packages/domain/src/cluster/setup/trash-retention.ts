@@ -3,7 +3,7 @@ import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
@@ -45,7 +45,7 @@ export function readTrashRetention(tables: TableReader, nowMs: number): TrashRet
   const row = tables.get(trashRetentionTable, []);
   if (row === undefined) return { days: daysDefault, sinceMs: nowMs, notedAtMs: 0 };
   const gapMsMax = Math.min(3, row.days / 10) * dayMs;
-  const isUnbroken = nowMs - row.notedAtMs <= gapMsMax && row.idFloor === readCounter(tables, idFloorCounter);
+  const isUnbroken = nowMs - row.notedAtMs <= gapMsMax && row.idFloor === clusterEpoch(tables);
   return isUnbroken ? row : { days: row.days, sinceMs: nowMs, notedAtMs: 0 };
 }
 
@@ -71,5 +71,5 @@ export function evolveTrashRetention(
   { days, sinceMs }: Pick<TrashRetention, "days" | "sinceMs">,
   { atMs }: EvolveContext,
 ): void {
-  tables.set(trashRetentionTable, [], { days, sinceMs, notedAtMs: atMs, idFloor: readCounter(tables, idFloorCounter) });
+  tables.set(trashRetentionTable, [], { days, sinceMs, notedAtMs: atMs, idFloor: clusterEpoch(tables) });
 }

@@ -13,7 +13,7 @@ import { findOutcome } from "../../kernel/dedup.ts";
 import { defineQuery, type QueryContext } from "../../kernel/feature.ts";
 import { absent, queryError, refusalFor } from "../../kernel/refusals.ts";
 import { optional, ownAccount, wholeAccount } from "../../kernel/resources.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { accessToPut } from "../../changes/objects/object-access.ts";
@@ -45,7 +45,7 @@ function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageC
   const root = tables.get(entryTable, [rootId]);
   const files = root === undefined ? noSums : sumsOf(tables, rootId, root);
   const trash = tables.get(trashSumsTable, [userId]) ?? noSums;
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   return create(GetUsageResponseSchema, {
     ...(idFloor > 0 && { idFloor: BigInt(idFloor) }),
     files: { fileCount: BigInt(files.fileCount), bytes: BigInt(files.bytes) },

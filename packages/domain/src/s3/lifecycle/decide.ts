@@ -5,7 +5,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import { currentEpoch } from "../../kernel/suspension.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { activeLifecycle } from "../../changes/objects/lifecycle-rules.ts";
@@ -38,7 +38,7 @@ export function decideSetLifecycle(
   if (entry.kind !== entryKind.folder || (entry.parentId === 0 && ownerId === writer.userId))
     return invalid("Only a folder inside your files can have lifecycle rules");
   const present = tables.get(lifecycleTable, [entryId]);
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   const event = { kind: "lifecycleSet", entryId, userId: writer.userId, idFloor } as const;
   if (wanted === undefined || wanted.rules.length === 0)
     return present === undefined ? unchanged : decided({ ...event, configuration: noBytes });

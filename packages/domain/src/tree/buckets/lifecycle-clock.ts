@@ -5,7 +5,7 @@
  */
 import { hourMs, sumOf, taskActors } from "@holdfast/base";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, nested, record, remembered, uint } from "../../store/value-codec.ts";
 import { isVersioningUsed } from "./bucket-versioning.ts";
@@ -33,7 +33,7 @@ export interface LifecycleClock {
   readonly notedAtMs: number;
   /** Oldest first. */
   readonly gaps: readonly Gap[];
-  /** The `idFloorCounter` at the last record, and the date at which that value was first recorded. */
+  /** The `clusterEpoch` at the last record, and the date at which that value was first recorded. */
   readonly idFloor: number;
   readonly recoveredAtMs: number;
 }
@@ -68,14 +68,14 @@ export function guardsVersions(tables: TableReader): boolean {
 export function noteDueAtMs(tables: TableReader): number {
   const clock = readLifecycleClock(tables);
   if (clock === undefined) return guardsVersions(tables) ? 0 : Infinity;
-  return clock.idFloor === readCounter(tables, idFloorCounter) ? clock.notedAtMs + noteEveryMs : 0;
+  return clock.idFloor === clusterEpoch(tables) ? clock.notedAtMs + noteEveryMs : 0;
 }
 
 /** Records the date of a batch, and starts the clock if it is not running. */
 export function noteDate(tables: Tables, context: EvolveContext): void {
   const before = readLifecycleClock(tables);
   const dateMs = dateOf(context);
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   tables.set(lifecycleClockTable, [], {
     dateMs,
     notedAtMs: context.atMs,

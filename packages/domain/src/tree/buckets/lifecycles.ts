@@ -29,7 +29,7 @@ export interface LifecycleRecord extends Credential {
   /** The date and the log index at which the rules were set. */
   readonly setAtMs: number;
   readonly revision: number;
-  /** The `idFloorCounter` when the rules were set. It shows whether the cluster has been restored since. */
+  /** The `clusterEpoch` when the rules were set. It shows whether the cluster has been restored since. */
   readonly idFloor: number;
   /** The S3 key or app password that set the rules. It is undefined for a session. */
   readonly deviceId?: number | undefined;

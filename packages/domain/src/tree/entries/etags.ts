@@ -1,5 +1,5 @@
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { clusterTable, idFloorCounter, nextId, noteId, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch, clusterTable, nextId, noteId } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryKind, entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
@@ -34,7 +34,7 @@ export function clusterEtagSuffix(tables: TableReader): string {
  * rollback only in the folders that they list, so every folder needs a new ETag after a recovery.
  */
 export function folderEtagSuffix(tables: TableReader): string {
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   return clusterEtagSuffix(tables) + (idFloor === 0 ? "" : `-e${idFloor.toString(36)}`);
 }
 

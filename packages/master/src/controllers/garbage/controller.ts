@@ -1,5 +1,5 @@
 import { decideTrimGarbage, garbageTable, grantExpiryTable, listChunkHolds } from "@holdfast/domain/cluster";
-import { idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import { clusterEpoch } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
@@ -34,7 +34,7 @@ export function createGarbageController(options: GarbageControllerOptions): Cont
     step: async (isLeading) => {
       while (isLeading()) {
         const isSearching = await search.needsGarbage();
-        const seen = await observe(store, isSearching ? readCounter(readerOf(store), idFloorCounter) : 0);
+        const seen = await observe(store, isSearching ? clusterEpoch(readerOf(store)) : 0);
         const nowMs = clock.wallMs();
         const chunkIds = planGarbage({ ...seen, nowMs, chunksMax: chunksPerBatchMax });
         // The search also ends when a node's inventory has been compared, which changes no table.

@@ -1,6 +1,6 @@
 import { controllerActor } from "@holdfast/base";
 import { decideHousekeeping, parityWantedFor } from "@holdfast/domain/cluster";
-import { idFloorCounter, readCounter, readHousekeeping } from "@holdfast/domain/kernel";
+import { isFromEarlierEpoch, readHousekeeping } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
@@ -92,7 +92,7 @@ export class Repairer {
     const { tables } = this.#options;
     const openNodeIds = openPlaces(tables, chunk);
     const shortForMs = Math.max(ageMs, ...downForMs);
-    const isRestored = chunk.chunkId <= readCounter(tables, idFloorCounter);
+    const isRestored = isFromEarlierEpoch(tables, chunk.chunkId);
     const mayHaveLostStripe = isRestored && parityWantedFor(tables, chunk.row) > 0;
     const inStripe = { stripeId, mayHaveLostStripe, reservedNodeIds: openPlacesOfOthers(tables, chunk) };
     return { ...chunk.set, ...inStripe, chunkId: chunk.chunkId, lengthBytes, placedNodeIds, openNodeIds, shortForMs };

@@ -12,7 +12,7 @@ import {
   type HeldReplica,
   type NodeRow,
 } from "@holdfast/domain/cluster";
-import { clusterTable, idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import { clusterEpoch, clusterTable } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -116,7 +116,7 @@ export class ReplicaSearch implements Controller {
     // inventories have been compared with the log.
     if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway))
       return restMs;
-    await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: readCounter(now, idFloorCounter) }]);
+    await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: clusterEpoch(now) }]);
     return restMs;
   }
 
@@ -180,7 +180,7 @@ export class ReplicaSearch implements Controller {
   #isWanted({ unreadableCounts, uncheckedNodes }: Situation): boolean {
     if (unreadableCounts.size > 0) return true;
     if (isSearchPending(this.#tables)) return uncheckedNodes.length === 0;
-    return readCounter(this.#tables, idFloorCounter) > 0 && (this.#searched?.unreadableCounts.size ?? 0) > 0;
+    return clusterEpoch(this.#tables) > 0 && (this.#searched?.unreadableCounts.size ?? 0) > 0;
   }
 
   /**
@@ -209,7 +209,7 @@ export class ReplicaSearch implements Controller {
     // All the files in a pack must be adopted at the same time, because compaction would drop any files that were left
     // out. Packs and stripes are therefore searched only after every missing chunk has been identified.
     if (uncheckedNodes.length > 0) return isComplete && isLeading();
-    if (readCounter(this.#tables, idFloorCounter) > 0) await onEachNode((node) => this.#searchOrphans(node, pass));
+    if (clusterEpoch(this.#tables) > 0) await onEachNode((node) => this.#searchOrphans(node, pass));
     if (await this.#hasMissing()) {
       await stripes.salvageDamaged();
       await onEachNode(async (node) => {
