@@ -86,6 +86,7 @@ export const orderedFamily = {
   staged: 31,
   furtherHolders: 0x20,
   sparsePacks: 0x21,
+  pendingHolds: 0xa4,
   childrenByKey: 34,
   hidden: 37,
   protectedBelow: 38,

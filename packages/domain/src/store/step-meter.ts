@@ -37,7 +37,7 @@ export class StepMeter {
   }
 
   /**
-   * Raises the budget for a file with this many chunks, parts or versions, because a change to one file cannot be
+   * Raises the budget for a file with this many chunks, parts or versions, because a decision about one file cannot be
    * divided. Only the step's largest file counts, so the size of files never multiplies with another limit.
    */
   allowForFile(itemCount: number): void {

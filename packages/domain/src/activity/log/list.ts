@@ -18,7 +18,7 @@ const singleLinesMax = 3;
 export type OfferUndo = (
   tables: TableReader,
   asking: Asking & { readonly nowMs: number },
-) => (group: ItemGroup) => UndoFields;
+) => (group: ItemGroup) => Slices<UndoFields>;
 
 /** The parts of other features that a listing needs. */
 export interface ActivityDeps {
@@ -62,7 +62,7 @@ export function* listActivity(
   const undoFieldsOf = offerUndo(tables, asking);
   const lines = [];
   for (const group of groups.slice(offset, offset + limit)) {
-    lines.push({ ...lineOf(tables, group, reader), ...undoFieldsOf(group) });
+    lines.push({ ...lineOf(tables, group, reader), ...(yield* undoFieldsOf(group)) });
     yield;
   }
   return messageOf(ListActivityResponseSchema, { lines, hasMore: groups.length > offset + limit });

@@ -8,6 +8,25 @@ export function furtherHoldersSet(chunkId: number): OrderedSet {
   return { family: orderedFamily.furtherHolders, group: chunkId };
 }
 
+/** The large versions that do not hold all their chunks yet; keys by `idKey`. */
+export const pendingHoldsSet: OrderedSet = { family: orderedFamily.pendingHolds, group: 0 };
+
+/** How many chunks a version in `pendingHoldsSet` already holds, counted from the start; key: version id. */
+export const holdProgressTable = defineTable({
+  name: "holdProgress",
+  tag: 0xa4,
+  keyParts: [idPart],
+  value: record<{ readonly count: number }>({ count: uint }),
+});
+
+/** How many versions in `pendingHoldsSet` begin with a chunk; key: chunk id. */
+export const pendingHoldCountTable = defineTable({
+  name: "pendingHoldCount",
+  tag: 0xa5,
+  keyParts: [idPart],
+  value: record<{ readonly count: number }>({ count: uint }),
+});
+
 /** The versions whose inline content has not been moved to a pack yet; keys by `idKey`. */
 export const stagedSet: OrderedSet = { family: orderedFamily.staged, group: 0 };
 

@@ -45,11 +45,17 @@ export function holdersFrom(
   return [...first, ...orderedPage(tables, furtherHoldersSet(chunkId), page).map(idAtEnd)];
 }
 
+/** Makes a version a holder of all its chunks, and applies its folder's storage class to them. */
+export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
+  addToHolders(tables, holding);
+  classifyVersion(tables, holding);
+}
+
 /**
- * Adds a version to the holders of its chunks. If no version held these chunks before, the version replaces the upload
+ * Adds a version to the holders of some chunks. If no version held these chunks before, the version replaces the upload
  * as their holder.
  */
-export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
+export function addToHolders(tables: Tables, holding: Holding & { readonly entryId: number }): void {
   tables.meter.allowForFile(holding.chunkIds.length);
   for (const chunkId of holding.chunkIds) {
     const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
@@ -57,7 +63,6 @@ export function holdForVersion(tables: Tables, holding: Holding & { readonly ent
     changeHolders(tables, chunkId, row, { ...holder, packedBytes: packedBytesAfter(row, holding, 1) });
     if (row.holderVersionId === 0) tables.delete(garbageTable, [chunkId]);
   }
-  classifyVersion(tables, holding);
 }
 
 /** Adds a holder to a chunk, and returns the fields of the chunk's row that change. */
@@ -141,11 +146,15 @@ export function holdForUpload(
   }
 }
 
-/** Turns an upload's chunks into garbage, except those that a version holds. */
-export function releaseForUpload(tables: Tables, chunkIds: readonly number[], { atMs }: EvolveContext): void {
+/** Releases the chunks that an upload still holds. They become garbage, unless a version holds them too. */
+export function releaseForUpload(
+  tables: Tables,
+  { uploadId, chunkIds }: { readonly uploadId: string; readonly chunkIds: readonly number[] },
+  { atMs }: EvolveContext,
+): void {
   for (const chunkId of chunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
-    if (row === undefined || row.holderUploadId === "") continue;
+    if (row?.holderUploadId !== uploadId) continue;
     changeChunk(tables, chunkId, { ...row, holderUploadId: "" });
     if (row.holderVersionId === 0) discard(tables, { chunkId, row }, { reason: "upload-ended", sinceMs: atMs });
   }

@@ -62,6 +62,7 @@ function isSamePlace(one: VersionContent, other: VersionContent): boolean {
 
 /** Returns whether every chunk survives at least as many failures as newly written content must. */
 function isDurable(tables: TableReader, { chunkIds }: VersionContent, writeCopiesMin: number): boolean {
+  tables.meter.allowForFile(chunkIds.length);
   const { counts } = standingsIn(tables);
   const neededCount = Math.min(writeCopiesMin, tables.get(clusterTable, [])?.replication ?? 1);
   return chunkIds.every((chunkId) => {

@@ -28,6 +28,7 @@ import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { ownerOf, resolveOwnerId } from "../../tree/entries/new-owners.ts";
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { checkEtag } from "../checks/etag-conditions.ts";
+import { isHoldPending } from "../content/pending-holds.ts";
 
 /** The most chunks that one event may release. A controller frees the chunks of larger files in steps. */
 export const freedAtOnceMax = 16;
@@ -109,6 +110,7 @@ export function decideContinuePurge(tables: TableReader, costMax: number): Decis
     if (left < 2) break;
     const versionId = idAtEnd(key);
     const version = must(tables.get(versionTable, [versionId]), "a version that is being freed exists");
+    if (isHoldPending(tables, version.chunkIds[0])) continue;
     const chunkCount = Math.min(version.chunkIds.length, left - 1);
     events.push({ kind: "chunksFreed", versionId, chunkCount });
     left -= 1 + chunkCount;

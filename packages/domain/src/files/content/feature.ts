@@ -1,8 +1,9 @@
-import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { decideSaveVersionHash, evolveVersionHashed } from "../../changes/content/checksums.ts";
 import { evolveChunksFreed } from "../../changes/deletion/evolve-purge.ts";
 import { releaseForVersions } from "../../changes/content/holders.ts";
+import { decideContinueHolding, evolveChunksHeld } from "../../changes/content/pending-holds.ts";
 import { anyEntry, idOrPath, ownView } from "../../tree/access/access.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
@@ -37,6 +38,12 @@ export const contentFeature = [
     evolve: evolveExtentsMoved,
     describe: () => "Files were moved to a new pack",
   }),
+  defineEvent("chunksHeld", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveChunksHeld,
+    describe: () => "Chunks were assigned to a large file",
+  }),
   defineEvent("chunksFreed", {
     ...unannounced,
     since: "first",
@@ -57,4 +64,6 @@ export const contentFeature = [
     answer: (tables, _request, { found }) => countFileReplicas(tables, found.entry),
     files: "none",
   }),
+
+  defineController("pending-holds", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideContinueHolding }),
 ];

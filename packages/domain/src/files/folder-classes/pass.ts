@@ -23,6 +23,7 @@ import {
   weakeningsSet,
 } from "../../changes/content/chunk-classes.ts";
 import { holdersFrom } from "../../changes/content/holders.ts";
+import { hasPendingHolds } from "../../changes/content/pending-holds.ts";
 import { classWalksSet, parseWalkKey, queueClassChange } from "../../tree/storage-classes/class-walks.ts";
 import {
   classedFolderIds,
@@ -53,6 +54,8 @@ export function isApplyingClasses(tables: TableReader): boolean {
 /** Returns the leader time of the next step. The pass rests while the chunks of an off-site backup are being restored. */
 export function classPassDueAtMs(tables: TableReader): number {
   if (!hasFolderClasses(tables) || isRestoring(tables)) return Infinity;
+  // A chunk's class depends on all its holders.
+  if (hasPendingHolds(tables)) return Infinity;
   if (isApplyingClasses(tables)) return 0;
   const dueMs = Math.min(earliestTimeMs(tables, formerClassesSet), earliestTimeMs(tables, weakeningsSet));
   const { elapsedMs, notedAtMs } = readClassPass(tables);

@@ -44,8 +44,8 @@ import {
   uploadLifetimeMs,
   type UploadContext,
 } from "./decide.ts";
-import { chunkCountMax, chunkSizeOf, discarded } from "./discard.ts";
-import { allSegments, completePieces, segmentsOf, totalBytes, type Piece, type Segment } from "./pieces.ts";
+import { chunkCountMax, chunkSizeOf, discarded, dropping, endCommittedUpload } from "./discard.ts";
+import { completePieces, segmentsOf, totalBytes, type Piece } from "./pieces.ts";
 
 const pieceNameLengthMax = 64;
 const noBytes = new Uint8Array(0);
@@ -290,12 +290,5 @@ export function decideJoinPieces(
   // The upload stays open if the gateway must first compare its content with the existing file and then commit again.
   if (outcome.comparison !== undefined) return committed;
   if (outcome.isUnchanged === true) return ok({ events: [...events, discarded(tables, uploadId, upload)], outcome });
-  const used = new Set(segments.map(({ part }) => part));
-  const unused = inOneStep(allSegments(tables, upload)).filter(({ part }) => !used.has(part));
-  const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
-  return ok({ events: [...events, ...dropping(uploadId, unused), ended], outcome });
-}
-
-function dropping(uploadId: string, segments: readonly Segment[]): DomainEvent[] {
-  return segments.map(({ part }) => ({ kind: "uploadPartDropped", uploadId, part }));
+  return ok({ events: [...events, ...endCommittedUpload(tables, upload, chunkIds)], outcome });
 }

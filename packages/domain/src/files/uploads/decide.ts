@@ -37,7 +37,7 @@ import {
   type UploadPartRecord,
   type UploadRecord,
 } from "../../tree/usage/upload-tables.ts";
-import { discarded } from "./discard.ts";
+import { discarded, endCommittedUpload } from "./discard.ts";
 
 /** The maximum number of parts in one upload. */
 export const uploadPartsMax = 10_000;
@@ -285,11 +285,11 @@ export function decideCommitUpload(
   const { events, outcome } = committed.value;
   // The upload stays open if the gateway must first compare its content with the existing file and then commit again.
   if (outcome.comparison !== undefined) return committed;
-  const ended: DomainEvent =
+  const ended =
     outcome.isUnchanged === true
-      ? discarded(tables, uploadId, upload)
-      : { kind: "uploadEnded", uploadId, isCommitted: true };
-  return ok({ events: [...events, ended], outcome });
+      ? [discarded(tables, uploadId, upload)]
+      : endCommittedUpload(tables, { ...upload, uploadId }, chunkIds);
+  return ok({ events: [...events, ...ended], outcome });
 }
 
 /** Returns a refusal if the client lists the hashes of its parts and they differ from the stored parts. */

@@ -1,5 +1,6 @@
-/** Removes uploads that were cancelled, have expired or turned out to be unnecessary. */
+/** Removes uploads that were committed or cancelled, have expired or turned out to be unnecessary. */
 import { ok, toHex } from "@holdfast/base";
+import { heldAtOnceMax, isHoldPending } from "../../changes/content/pending-holds.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -9,6 +10,7 @@ import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { freedAtOnceMax } from "../../changes/deletion/purge.ts";
+import { inOneStep } from "../../kernel/sequences.ts";
 import {
   isCancelled,
   uploadExpirySet,
@@ -16,6 +18,7 @@ import {
   uploadTable,
   type UploadRecord,
 } from "../../tree/usage/upload-tables.ts";
+import { allSegments, type Segment } from "./pieces.ts";
 
 /**
  * Cancels an upload, so that its chunks become garbage. `decideExpireUploads` frees a large upload's chunks in steps.
@@ -36,6 +39,25 @@ export function discarded(tables: TableReader, uploadId: string, upload: UploadR
   return isLarge ? { kind: "uploadGivenUp", uploadId } : { kind: "uploadEnded", uploadId, isCommitted: false };
 }
 
+/** Returns the events that end an upload after `chunkIds` have become a file. Its other chunks become garbage. */
+export function endCommittedUpload(
+  tables: TableReader,
+  upload: UploadRecord & { readonly uploadId: string },
+  chunkIds: readonly number[],
+): readonly DomainEvent[] {
+  const { uploadId, partLimit } = upload;
+  if (Math.max(chunkIds.length, partLimit, chunkCountMax(upload, chunkSizeOf(tables))) > heldAtOnceMax)
+    return [{ kind: "largeUploadCommitted", uploadId, firstChunkId: chunkIds[0] ?? 0 }];
+  const usedIds = new Set(chunkIds);
+  const unused = inOneStep(allSegments(tables, upload)).filter((part) => part.chunkIds.some((id) => !usedIds.has(id)));
+  return [...dropping(uploadId, unused), { kind: "uploadEnded", uploadId, isCommitted: true }];
+}
+
+/** Returns the events that remove these parts from an upload. */
+export function dropping(uploadId: string, segments: readonly Segment[]): DomainEvent[] {
+  return segments.map(({ part }) => ({ kind: "uploadPartDropped", uploadId, part }));
+}
+
 /**
  * Decides the controller's next step in removing expired and cancelled uploads. For a large upload, the parts are
  * removed first, in reverse order. Each event and each chunk has a cost of 1, and the total cost of a step is limited
@@ -52,6 +74,7 @@ export function decideExpireUploads(
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
     if (upload === undefined || upload.expiresAtMs > options.atMs) break;
+    if (isHoldPending(tables, upload.firstChunkId)) continue;
     let { partLimit, partCount, storedBytes } = upload;
     while (chunkCountMax({ partCount, storedBytes }, chunkSizeBytes) > freedAtOnceMax && left > 0) {
       partLimit -= 1;

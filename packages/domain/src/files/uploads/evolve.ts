@@ -107,6 +107,18 @@ export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploa
   updateUploadTotals(tables, uploadId, upload, { ...upload, expiresAtMs: 0 });
 }
 
+/** Queues a committed upload for cleanup like a cancelled one. Its bytes now count as a file, and not as unfinished. */
+export function evolveLargeUploadCommitted(
+  tables: Tables,
+  { uploadId, firstChunkId }: EventOf<"largeUploadCommitted">,
+): void {
+  evolveUploadGivenUp(tables, { kind: "uploadGivenUp", uploadId });
+  const upload = must(tables.get(uploadTable, [uploadId]), "an upload that is committed exists");
+  changeUpload(tables, uploadId, upload, undefined);
+  const uncounted = { isCounted: false, hostId: undefined, receiverId: undefined };
+  tables.set(uploadTable, [uploadId], { ...upload, ...uncounted, firstChunkId });
+}
+
 /** Removes a part. Returns its chunks, which are no longer needed. */
 export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPartDropped">): readonly number[] {
   const { uploadId, part } = event;

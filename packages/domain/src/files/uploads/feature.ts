@@ -29,6 +29,7 @@ import {
 import { decideCommitUpload, decideStartUpload, decideStoreUploadPart } from "./decide.ts";
 import { decideAbortUpload, decideExpireUploads } from "./discard.ts";
 import {
+  evolveLargeUploadCommitted,
   evolveUploadEnded,
   evolveUploadGivenUp,
   evolveUploadPartDropped,
@@ -126,14 +127,15 @@ export const uploadsFeature = [
     evolve: (tables, event, context) => {
       const replaced = evolveUploadPartStored(tables, event, context);
       holdForUpload(tables, event);
-      releaseForUpload(tables, replaced, context);
+      releaseForUpload(tables, { ...event, chunkIds: replaced }, context);
     },
     describe: (event) => `Part ${event.part + 1} of an upload stored (${formatBytes(event.lengthBytes)})`,
   }),
   defineEvent("uploadPartDropped", {
     ...unannounced,
     since: "first",
-    evolve: (tables, event, context) => releaseForUpload(tables, evolveUploadPartDropped(tables, event), context),
+    evolve: (tables, event, context) =>
+      releaseForUpload(tables, { ...event, chunkIds: evolveUploadPartDropped(tables, event) }, context),
     describe: (event) => `Part ${event.part + 1} of an upload dropped`,
   }),
   defineEvent("uploadGivenUp", {
@@ -142,11 +144,18 @@ export const uploadsFeature = [
     evolve: evolveUploadGivenUp,
     describe: () => "Upload cancelled and queued for cleanup",
   }),
+  defineEvent("largeUploadCommitted", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveLargeUploadCommitted,
+    describe: () => "Upload finished",
+  }),
   defineEvent("uploadEnded", {
     ...unannounced,
     since: "first",
-    evolve: (tables, event, context) => releaseForUpload(tables, evolveUploadEnded(tables, event), context),
-    describe: (event) => (event.isCommitted ? "Upload finished" : "Upload cancelled"),
+    evolve: (tables, event, context) =>
+      releaseForUpload(tables, { ...event, chunkIds: evolveUploadEnded(tables, event) }, context),
+    describe: (event) => (event.isCommitted ? "Upload finished" : "Upload removed"),
   }),
 
   defineQuery("getUpload", {

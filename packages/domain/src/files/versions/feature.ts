@@ -34,12 +34,13 @@ import {
   evolveVersionPurged,
   evolveVersionResaved,
 } from "../../changes/saving/evolve-versions.ts";
-import { holdForVersion, releaseForVersions } from "../../changes/content/holders.ts";
+import { releaseForVersions } from "../../changes/content/holders.ts";
 import { isLost } from "../../changes/content/lost-content.ts";
 import { versionPurged } from "../../changes/deletion/purge.ts";
 import { contentOf } from "../../changes/content/version-content.ts";
 import { noteSave } from "../recent/list.ts";
 import { lockActivity, lockNotification } from "../../activity/object-activity.ts";
+import { startHolding } from "../../changes/content/pending-holds.ts";
 import { mapInSlices } from "../../kernel/sequences.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../../tree/access/access.ts";
@@ -160,7 +161,7 @@ function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
 function* listVersions(
   tables: TableReader,
   { found, view, dateMs }: QueryContext & SeenEntry,
-  onlyId: number | undefined,
+  onlyId: bigint | undefined,
 ): Slices<ListVersionsResponse> {
   const { entry } = found;
   if (entry.kind !== entryKind.file)
@@ -174,7 +175,7 @@ function* listVersions(
     const endMs = delayedEndOf(tables, { startMs: createdAtMs, endMs: retainUntilMs }, dateMs);
     return endMs > dateMs ? endMs : undefined;
   };
-  const listed = onlyId === undefined ? all.toReversed() : all.filter(({ versionId }) => versionId === onlyId);
+  const listed = onlyId === undefined ? all.toReversed() : all.filter(({ versionId }) => BigInt(versionId) === onlyId);
   const versions = yield* mapInSlices(listed, (version) =>
     messageOf(VersionSchema, {
       ...version,
@@ -235,7 +236,7 @@ export const versionsFeature = [
     since: "first",
     evolve: (tables, event, context) => {
       evolveVersionCommitted(tables, event, context);
-      holdForVersion(tables, event);
+      startHolding(tables, event);
       noteSave(tables, event, context);
     },
     describe: (event, tables) =>

@@ -37,7 +37,10 @@ test.each([
   for (const request of pastRequests)
     if (hasHistory) expect(request).not.toThrow();
     else expect(request).toThrow(expect.objectContaining({ kind: "notFound" }));
-  expect(world.ask(collaborator, "listVersions", old).versions).toHaveLength(hasHistory ? 2 : 1);
+  expect(world.ask(collaborator, "listVersions", { entryId: old.entryId }).versions).toHaveLength(hasHistory ? 2 : 1);
+  expect(world.ask(collaborator, "listVersions", old).versions).toMatchObject(
+    hasHistory ? [{ versionId: old.versionId }] : [],
+  );
   expect(world.ask(collaborator, "listObjectVersions", { bucket, limit: 9 }).versions).toHaveLength(hasHistory ? 4 : 1);
   const below = { bucket, limit: 9, after: "file", afterVersionId: String(current.versionId) };
   expect(world.ask(collaborator, "listObjectVersions", below).versions).toHaveLength(hasHistory ? 3 : 0);

@@ -4,6 +4,8 @@ import type { TableReader } from "../../store/tables.ts";
 import type { OfferUndo } from "../../activity/log/list.ts";
 import type { ItemGroup } from "../../activity/log/sentences.ts";
 import { hasAddedFiles, hasOtherParty, isCounter, type ActivityItem } from "../../activity/log/state.ts";
+import type { Slices } from "../../kernel/feature.ts";
+import { mapInSlices } from "../../kernel/sequences.ts";
 import { newestRewinds, rewindsOfAccountMax } from "../rewind/decide.ts";
 import { canUndo } from "../rewind/queries.ts";
 import { rewinder, visibleRewind } from "../rewind/rights.ts";
@@ -15,11 +17,11 @@ import { isUndoOf, outermostUndoableId } from "./undo-terms.ts";
 
 /** Returns a function that computes the fields of `ActivityLine` that concern Undo. */
 export const offerUndo: OfferUndo = (tables, { account, found, nowMs }) => {
-  if (!rewinder(tables, account).ok) return () => ({});
-  const rewinds = newestRewinds(tables, ownedBySet(found.ownerId), rewindsOfAccountMax);
-  return (group) => {
+  const mayRewind = rewinder(tables, account).ok;
+  const rewinds = mayRewind ? newestRewinds(tables, ownedBySet(found.ownerId), rewindsOfAccountMax) : [];
+  return function* (group) {
     const { kind, actorId, ownerId, items } = group;
-    if (ownerId !== found.ownerId) return {};
+    if (!mayRewind || ownerId !== found.ownerId) return {};
     if (kind.undo === "rewind") {
       const rewind = rewinds.find(
         ({ userId, startedAtMs }) => userId === actorId && startedAtMs === items[0]?.datedAtMs,
@@ -29,7 +31,7 @@ export const offerUndo: OfferUndo = (tables, { account, found, nowMs }) => {
         ? { undoRewindId: rewind.rewindId }
         : { isUndone: rewind.isUndone };
     }
-    const terms = termsOfLine(tables, group, found.entryId);
+    const terms = yield* termsOfLine(tables, group, found.entryId);
     if (terms === undefined) return {};
     if (rewinds.some((rewind) => isUndoOf(rewind, terms) && changedCountOf(rewind) > 0)) return { isUndone: true };
     const entryId = outermostUndoableId(tables, account, found.entryId, terms);
@@ -39,13 +41,15 @@ export const offerUndo: OfferUndo = (tables, { account, found, nowMs }) => {
 };
 
 /** Returns the terms that select exactly the actions of a line, or undefined if they can't be undone. */
-function termsOfLine(
+function* termsOfLine(
   tables: TableReader,
   { kind, row, items }: ItemGroup,
   subjectId: number,
-): Omit<Terms, "entryId"> | undefined {
+): Slices<Omit<Terms, "entryId"> | undefined> {
   const { changerId: userId, deviceId = 0, firstDatedAtMs = row.firstAtMs } = row;
-  const undoable = items.filter((item) => !hasOtherParty(item) && !isPurged(tables, item));
+  const undoable = yield* mapInSlices(items, (item) =>
+    hasOtherParty(item) || isPurged(tables, item) ? undefined : item,
+  );
   if (kind.undo === undefined || kind.undo === "rewind" || userId === undefined || undoable.length === 0)
     return undefined;
   const named = undoable.filter((item) => !isCounter(item) && !isRange(item));

@@ -23,7 +23,7 @@ import { linkSampleEvents, publicBucketSampleEvents } from "./sample-link-events
 import { offsiteSampleEvents } from "./sample-offsite-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
-import { purgeSampleEvents } from "./sample-purge-events.ts";
+import { largeFileSampleEvents, purgeSampleEvents } from "./sample-purge-events.ts";
 import { s3KeySampleEvents } from "./sample-s3-key-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
 import { carriedSampleEvents } from "./sample-carried-events.ts";
@@ -390,6 +390,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...publicBucketSampleEvents,
   ...alertSampleEvents,
   ...safeguardSampleEvents,
+  ...largeFileSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

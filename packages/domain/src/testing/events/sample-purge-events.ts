@@ -45,3 +45,23 @@ export const purgeSampleEvents: readonly DomainEvent[] = [
   { kind: "uploadGivenUp", uploadId },
   { kind: "uploadPartDropped", uploadId, part: 0 },
 ];
+
+/** Events that commit a large upload in steps. To keep the sample short, the file repeats one chunk. */
+export const largeFileSampleEvents: readonly DomainEvent[] = [
+  { kind: "featureLevelRaised", level: 11 },
+  placed(2600),
+  { kind: "uploadPartStored", uploadId, part: 0, chunkIds: [2600], lengthBytes: 7, sha256 },
+  { kind: "fileCreated", entryId: 2600, parentId: 1, name: "largest.bin", ownerId: 1 },
+  {
+    kind: "versionCommitted",
+    entryId: 2600,
+    versionId: 2600,
+    sizeBytes: 513 * 7,
+    sha256: noBytes,
+    chunkIds: Array.from({ length: 513 }, () => 2600),
+    inlineContent: noBytes,
+    modifiedAtMs: 0,
+  },
+  { kind: "largeUploadCommitted", uploadId, firstChunkId: 2600 },
+  { kind: "chunksHeld", versionId: 2600 },
+];

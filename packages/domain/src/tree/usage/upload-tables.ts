@@ -42,7 +42,8 @@ export interface UploadRecord {
   /** See `StartUpload`. */
   readonly ifVersionId?: number | undefined;
   /**
-   * Whether the stored bytes are counted in `unfinishedTable`. It is false only for uploads from before version 0.1.0.
+   * Whether the stored bytes are counted in `unfinishedTable`. It is false for committed uploads, and for uploads from
+   * before version 0.1.0.
    */
   readonly isCounted: boolean;
   /** See `UploadStarted`. */
@@ -66,9 +67,11 @@ export interface UploadRecord {
    * feature level 10 or higher.
    */
   readonly activeAtMs?: number | undefined;
+  /** See `LargeUploadCommitted`. */
+  readonly firstChunkId?: number | undefined;
 }
 
-/** Returns whether an upload was cancelled and is waiting for its chunks to be freed. */
+/** Returns whether an upload only waits to be cleaned up, because it was cancelled or is a large, committed upload. */
 export function isCancelled({ expiresAtMs }: UploadRecord): boolean {
   return expiresAtMs === 0;
 }
@@ -113,6 +116,7 @@ export const uploadTable = defineTable({
     clientName: later(optionalText),
     isMultipart: later(optionalFlag),
     activeAtMs: later(optionalUint),
+    firstChunkId: later(optionalUint),
     hostId: later(optionalUint),
   }),
 });

@@ -29,9 +29,11 @@ import { variantsOf } from "./request-fields.ts";
 /** Runs one step. Afterwards, `meter` has its cost. */
 export type RunStep = <T>(name: string, meter: StepMeter, step: () => T) => T;
 
-/** Copies the account's tables into a store. */
+/** Moves the account's tables into a store. A master does not keep them in memory, where they would slow garbage collection. */
 export function storeAccount({ world }: FullAccount, store: KeyValueStore): Promise<void> {
-  return store.write(world.view.all().map(([key, value]) => ({ key, value })));
+  const rows = world.view.all();
+  for (const [key] of rows) world.view.delete(key);
+  return store.write(rows.map(([key, value]) => ({ key, value })));
 }
 
 /**

@@ -65,7 +65,7 @@ export class FullAccount {
   readonly trashedId: number;
   readonly linkId: number;
   /** All commands share these rows, so that the folders are not encoded again for each of them. */
-  readonly #rows = new DecodedRows(this.world.tables);
+  #rows = new DecodedRows(this.world.tables);
   #index = 10;
 
   /** With a `breadth` below 1, the numbers of items are only that fraction of their limits. The depth stays the same. */
@@ -96,6 +96,8 @@ export class FullAccount {
     this.#fillFolders();
     this.#addSeparatePaths(bucketId);
     this.#rows.flush();
+    // The decoded rows would otherwise stay in memory during the measurements.
+    this.#rows = new DecodedRows(this.world.tables);
   }
 
   #addMembersAndCredentials(): void {

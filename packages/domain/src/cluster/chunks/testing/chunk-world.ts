@@ -74,7 +74,8 @@ export class ChunkWorld {
 
   release(chunkIds: readonly number[], reason: "purged" | "uploadEnded"): void {
     const context = { index: 1, atMs: this.atMs, actor: "test" };
-    if (reason === "uploadEnded") releaseForUpload(this.tables, chunkIds, context);
+    const uploadId = this.tables.get(chunkTable, [chunkIds[0] ?? 0])?.holderUploadId ?? "";
+    if (reason === "uploadEnded") releaseForUpload(this.tables, { uploadId, chunkIds }, context);
     else releaseForVersions(this.tables, [{ chunkIds, versionId: 1, sizeBytes: 0 }], context);
   }
 

@@ -14,7 +14,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/files.proto.
  */
 export const file_holdfast_events_v1_files: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9ldmVudHMvdjEvZmlsZXMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSLUAQoHTG9ja1NldBIQCghlbnRyeV9pZBgBIAEoBBINCgV0b2tlbhgCIAEoCRIRCglpc19zaGFyZWQYAyABKAgSDwoHaXNfZGVlcBgEIAEoCBIRCglvd25lcl94bWwYBSABKAkSEQoJaG9sZGVyX2lkGAYgASgEEhsKE2FwcF9wYXNzd29yZF9zaGEyNTYYByABKAwSEwoLZGV2aWNlX25hbWUYCCABKAkSFQoNY3JlYXRlZF9hdF9tcxgJIAEoBBIVCg1leHBpcmVzX2F0X21zGAogASgEIi8KC0xvY2tzTGFwc2VkEhAKCGVudHJ5X2lkGAEgASgEEg4KBnRva2VucxgCIAMoCSJiCgpMb2Nrc0VuZGVkEhAKCGVudHJ5X2lkGAEgASgEEg4KBnRva2VucxgCIAMoCRIdChBicm9rZW5faG9sZGVyX2lkGAMgASgESACIAQFCEwoRX2Jyb2tlbl9ob2xkZXJfaWQiKwoSTG9ja1Jldmlld0FkdmFuY2VkEhUKDW5leHRfZW50cnlfaWQYASABKAQieQoSRm9sZGVyUmVzdG9yZUJlZ2FuEhAKCGVudHJ5X2lkGAEgASgEEhMKC3RhcmdldF9uYW1lGAIgASgJEhMKC3NuYXBzaG90X2lkGAMgASgJEhcKD3NvdXJjZV9lbnRyeV9pZBgEIAEoBBIOCgZzb3VyY2UYBSABKAkiPQoSRm9sZGVyUmVzdG9yZUVuZGVkEhAKCGVudHJ5X2lkGAEgASgEEhUKDWZhaWx1cmVfY291bnQYAiABKAQiSgoPU25hcHNob3RCcm93c2VkEhMKC3RhcmdldF9uYW1lGAEgASgJEhMKC3NuYXBzaG90X2lkGAIgASgJEg0KBW93bmVyGAMgASgJIsICCg1Gb2xkZXJDcmVhdGVkEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhAKCG93bmVyX2lkGAQgASgEEhYKDm1vZGlmaWVkX2F0X21zGAUgASgEEhoKDGlzX3RyYW5zaWVudBj0AyABKAhIAIgBARIWCghzcGVsbGluZxjiBCABKAlIAYgBARIYCgppc19mcm9tX3MzGOMEIAEoCEgCiAEBEhgKCmlzX2ltcGxpZWQY5AQgASgISAOIAQESHAoPY291bnRlZF9mb2xkZXJzGGQgASgNSASIAQFCDwoNX2lzX3RyYW5zaWVudEILCglfc3BlbGxpbmdCDQoLX2lzX2Zyb21fczNCDQoLX2lzX2ltcGxpZWRCEgoQX2NvdW50ZWRfZm9sZGVycyI5Cg9Gb2xkZXJzTWVhc3VyZWQSEgoKZm9sZGVyX2lkcxgBIAMoBBISCgp0aHJvdWdoX2lkGAIgASgEIqQBCgtGaWxlQ3JlYXRlZBIQCghlbnRyeV9pZBgBIAEoBBIRCglwYXJlbnRfaWQYAiABKAQSDAoEbmFtZRgDIAEoCRIQCghvd25lcl9pZBgEIAEoBBIaCgxpc190cmFuc2llbnQY9AMgASgISACIAQESFgoIc3BlbGxpbmcY4gQgASgJSAGIAQFCDwoNX2lzX3RyYW5zaWVudEILCglfc3BlbGxpbmci6AcKEFZlcnNpb25Db21taXR0ZWQSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBISCgpzaXplX2J5dGVzGAMgASgEEg4KBnNoYTI1NhgEIAEoDBIRCgljaHVua19pZHMYBSADKAQSFgoOaW5saW5lX2NvbnRlbnQYBiABKAwSFgoObW9kaWZpZWRfYXRfbXMYByABKAQSEgoFY3JjMzIYCCABKAdIAIgBARIZCgxvZmZzZXRfYnl0ZXMYHiABKA1IAYgBARIWCglhdXRob3JfaWQYKCABKARIAogBARIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSAOIAQESHQoPYXBwX3Bhc3N3b3JkX2lkGPABIAEoBEgEiAEBEiEKE3Jlc3RvcmVkX3ZlcnNpb25faWQY8QEgASgESAWIAQESGgoMc2tpcHNfcmVjZW50GPIBIAEoCEgGiAEBEhkKC29iamVjdF9ldGFnGOIEIAEoCUgHiAEBEh0KD29iamVjdF9tZXRhZGF0YRjjBCABKAxICIgBARIYCgppc19mcm9tX3MzGOQEIAEoCEgJiAEBEhwKDnJldGVudGlvbl9tb2RlGJQFIAEoCUgKiAEBEh0KD3JldGFpbl91bnRpbF9tcxiVBSABKARIC4gBARIcCg5oYXNfbGVnYWxfaG9sZBiWBSABKAhIDIgBARIZCgxyZWNvcmRlZF9yb3cYfSABKAxIDYgBARIdCg9ldGFnX3ZlcnNpb25faWQY4AggASgESA6IAQESGgoMc3RvcmVkX2F0X21zGPwRIAEoBEgPiAEBEhwKDnB1YmxpY19saW5rX2lkGKQSIAEoBEgQiAEBEhwKDm9yaWdpbmFsX2F0X21zGMwSIAEoBEgRiAEBQggKBl9jcmMzMkIPCg1fb2Zmc2V0X2J5dGVzQgwKCl9hdXRob3JfaWRCEwoRX2NsaWVudF9jaGVja3N1bXNCEgoQX2FwcF9wYXNzd29yZF9pZEIWChRfcmVzdG9yZWRfdmVyc2lvbl9pZEIPCg1fc2tpcHNfcmVjZW50Qg4KDF9vYmplY3RfZXRhZ0ISChBfb2JqZWN0X21ldGFkYXRhQg0KC19pc19mcm9tX3MzQhEKD19yZXRlbnRpb25fbW9kZUISChBfcmV0YWluX3VudGlsX21zQhEKD19oYXNfbGVnYWxfaG9sZEIPCg1fcmVjb3JkZWRfcm93QhIKEF9ldGFnX3ZlcnNpb25faWRCDwoNX3N0b3JlZF9hdF9tc0IRCg9fcHVibGljX2xpbmtfaWRCEQoPX29yaWdpbmFsX2F0X21zIjcKElZlcnNpb25DaGVja3N1bW1lZBISCgp2ZXJzaW9uX2lkGAEgASgEEg0KBWNyYzMyGAIgASgHImcKDVZlcnNpb25IYXNoZWQSEgoKdmVyc2lvbl9pZBgBIAEoBBIOCgZzaGEyNTYYAiABKAwSHQoQY2xpZW50X2NoZWNrc3VtcxgDIAEoCUgAiAEBQhMKEV9jbGllbnRfY2hlY2tzdW1zIlwKC0FyY2hpdmVLZXB0EhIKCmFyY2hpdmVfaWQYASABKAkSEAoIb3duZXJfaWQYAiABKAQSEAoIbWFuaWZlc3QYAyABKAwSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCIiCgxBcmNoaXZlRW5kZWQSEgoKYXJjaGl2ZV9pZBgBIAEoCSKFAwoOVmVyc2lvblJlc2F2ZWQSEAoIZW50cnlfaWQYASABKAQSFgoObW9kaWZpZWRfYXRfbXMYAiABKAQSHQoQY2xpZW50X2NoZWNrc3VtcxgDIAEoCUgAiAEBEhoKDWlzX3Rha2VuX292ZXIYBCABKAhIAYgBARIZCgtvYmplY3RfZXRhZxjiBCABKAlIAogBARIdCg9vYmplY3RfbWV0YWRhdGEY4wQgASgMSAOIAQESGAoKaXNfZnJvbV9zMxjkBCABKAhIBIgBARIcCg5wdWJsaWNfbGlua19pZBikEiABKARIBYgBARIcCg5vcmlnaW5hbF9hdF9tcxjMEiABKARIBogBAUITChFfY2xpZW50X2NoZWNrc3Vtc0IQCg5faXNfdGFrZW5fb3ZlckIOCgxfb2JqZWN0X2V0YWdCEgoQX29iamVjdF9tZXRhZGF0YUINCgtfaXNfZnJvbV9zM0IRCg9fcHVibGljX2xpbmtfaWRCEQoPX29yaWdpbmFsX2F0X21zIiMKD1ZlcnNpb25zSW5kZXhlZBIQCghlbnRyeV9pZBgBIAEoBCJoCg9FdmljdGlvblN0YXJ0ZWQSEAoIb3duZXJfaWQYASABKAQSEQoJZm9sZGVyX2lkGAIgASgEEhwKD2FwcF9wYXNzd29yZF9pZBgDIAEoBEgAiAEBQhIKEF9hcHBfcGFzc3dvcmRfaWQiZgoNRXZpY3Rpb25FbmRlZBIQCghvd25lcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQFCEgoQX2FwcF9wYXNzd29yZF9pZCJNCg1WZXJzaW9uUHVyZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSFgoOaXNfZnJlZWRfbGF0ZXIYAyABKAgiNgoLQ2h1bmtzRnJlZWQSEgoKdmVyc2lvbl9pZBgBIAEoBBITCgtjaHVua19jb3VudBgCIAEoDSLGAQoKRW50cnlNb3ZlZBIQCghlbnRyeV9pZBgBIAEoBBIYChBzb3VyY2VfcGFyZW50X2lkGAIgASgEEhMKC3NvdXJjZV9uYW1lGAMgASgJEhgKEHRhcmdldF9wYXJlbnRfaWQYBCABKAQSEwoLdGFyZ2V0X25hbWUYBSABKAkSFgoIaXNfcXVpZXQY9AMgASgISACIAQESFgoIc3BlbGxpbmcYlA8gASgJSAGIAQFCCwoJX2lzX3F1aWV0QgsKCV9zcGVsbGluZyJfCgxFbnRyeVRyYXNoZWQSEAoIZW50cnlfaWQYASABKAQSGAoQc291cmNlX3BhcmVudF9pZBgCIAEoBBIWCghndWVzdF9pZBiQAyABKARIAIgBAUILCglfZ3Vlc3RfaWQidQoNRW50cnlSZXN0b3JlZBIQCghlbnRyeV9pZBgBIAEoBBIYChB0YXJnZXRfcGFyZW50X2lkGAIgASgEEhMKC3RhcmdldF9uYW1lGAMgASgJEhYKCHNwZWxsaW5nGJQPIAEoCUgAiAEBQgsKCV9zcGVsbGluZyKpAgoNQXR0cmlidXRlc1NldBIQCghlbnRyeV9pZBgBIAEoBBIbCg5tb2RpZmllZF9hdF9tcxgCIAEoBEgAiAEBEhgKC2JpcnRoX2F0X21zGAMgASgESAGIAQESHQoQY2xpZW50X2NoZWNrc3VtcxgEIAEoCUgCiAEBEiEKFHByb3BlcnRpZXNfc291cmNlX2lkGAUgASgESAOIAQESPAoQcHJvcGVydHlfY2hhbmdlcxgGIAMoCzIiLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm9wZXJ0eUNoYW5nZUIRCg9fbW9kaWZpZWRfYXRfbXNCDgoMX2JpcnRoX2F0X21zQhMKEV9jbGllbnRfY2hlY2tzdW1zQhcKFV9wcm9wZXJ0aWVzX3NvdXJjZV9pZCJPCg5Qcm9wZXJ0eUNoYW5nZRIRCgluYW1lc3BhY2UYASABKAkSDAoEbmFtZRgCIAEoCRISCgV2YWx1ZRgDIAEoCUgAiAEBQggKBl92YWx1ZSJkCgtOYW1lVmFjYXRlZBIPCgd1c2VyX2lkGAEgASgEEhEKCWNsaWVudF9pZBgCIAEoBBIQCghlbnRyeV9pZBgDIAEoBBIRCglwYXJlbnRfaWQYBCABKAQSDAoEbmFtZRgFIAEoCSJJCgtFbnRyeVB1cmdlZBIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBBIWCg5pc19mcmVlZF9sYXRlchgDIAEoCCIgCgxUcmFzaEVtcHRpZWQSEAoIb3duZXJfaWQYASABKAQinwMKDVVwbG9hZFN0YXJ0ZWQSEQoJdXBsb2FkX2lkGAEgASgJEhAKCG93bmVyX2lkGAIgASgEEhEKCXBhcmVudF9pZBgDIAEoBBIMCgRuYW1lGAQgASgJEhIKCnNpemVfYnl0ZXMYBSABKAQSFwoPcGFydF9zaXplX2J5dGVzGAYgASgNEjQKCGNvbmZsaWN0GAcgASgOMiIuaG9sZGZhc3QuZXZlbnRzLnYxLkNvbmZsaWN0UG9saWN5EhUKDWV4cGlyZXNfYXRfbXMYCCABKAQSFgoObW9kaWZpZWRfYXRfbXMYCSABKAQSGgoNaWZfdmVyc2lvbl9pZBgjIAEoBEgAiAEBEhwKD2FwcF9wYXNzd29yZF9pZBgkIAEoBEgBiAEBEhkKC2NsaWVudF9uYW1lGJwEIAEoCUgCiAEBEhoKDG9iamVjdF93cml0ZRi8BSABKAxIA4gBAUIQCg5faWZfdmVyc2lvbl9pZEISChBfYXBwX3Bhc3N3b3JkX2lkQg4KDF9jbGllbnRfbmFtZUIPCg1fb2JqZWN0X3dyaXRlIosEChBVcGxvYWRQYXJ0U3RvcmVkEhEKCXVwbG9hZF9pZBgBIAEoCRIMCgRwYXJ0GAIgASgNEhEKCWNodW5rX2lkcxgDIAMoBBIUCgxsZW5ndGhfYnl0ZXMYBCABKA0SDgoGc2hhMjU2GAUgASgMEhIKBWNyYzMyGAYgASgHSACIAQESGgoMcGllY2VfbnVtYmVyGJwEIAEoBEgBiAEBEhYKCHdyaXRlX2lkGJ0EIAEoBEgCiAEBEhUKB3NlZ21lbnQYngQgASgNSAOIAQESGAoKcGllY2VfbmFtZRifBCABKAlIBIgBARIgChJjaGVja3N1bV9hbGdvcml0aG0YvAUgASgJSAWIAQESFgoIY2hlY2tzdW0YvQUgASgJSAaIAQESGgoMc3RvcmVkX2F0X21zGL4FIAEoBEgHiAEBEhwKDmlubGluZV9jb250ZW50GL8FIAEoDEgIiAEBEhcKCWlzX3NoYXJlZBjABSABKAhICYgBAUIICgZfY3JjMzJCDwoNX3BpZWNlX251bWJlckILCglfd3JpdGVfaWRCCgoIX3NlZ21lbnRCDQoLX3BpZWNlX25hbWVCFQoTX2NoZWNrc3VtX2FsZ29yaXRobUILCglfY2hlY2tzdW1CDwoNX3N0b3JlZF9hdF9tc0IRCg9faW5saW5lX2NvbnRlbnRCDAoKX2lzX3NoYXJlZCIiCg1VcGxvYWRHaXZlblVwEhEKCXVwbG9hZF9pZBgBIAEoCSI0ChFVcGxvYWRQYXJ0RHJvcHBlZBIRCgl1cGxvYWRfaWQYASABKAkSDAoEcGFydBgCIAEoDSI2CgtVcGxvYWRFbmRlZBIRCgl1cGxvYWRfaWQYASABKAkSFAoMaXNfY29tbWl0dGVkGAIgASgIIk8KDkZvbGRlckNsYXNzU2V0EhAKCGVudHJ5X2lkGAEgASgEEhUKDXN0b3JhZ2VfY2xhc3MYAiABKAkSFAoMaXNfaW1tZWRpYXRlGAMgASgIIiUKEUNsYXNzUGFzc0FkdmFuY2VkEhAKCGNvc3RfbWF4GAEgASgNIpQBCgxFeHRlbnRzTW92ZWQSEAoIY2h1bmtfaWQYASABKAQSMAoHZXh0ZW50cxgCIAMoCzIfLmhvbGRmYXN0LmV2ZW50cy52MS5Nb3ZlZEV4dGVudBIVCg1jb21wYWN0aW9uX2lkGAMgASgEEhkKC2luZGV4X2J5dGVzGI4CIAEoDUgAiAEBQg4KDF9pbmRleF9ieXRlcyI3CgtNb3ZlZEV4dGVudBISCgp2ZXJzaW9uX2lkGAEgASgEEhQKDG9mZnNldF9ieXRlcxgCIAEoDSJSCgtWZXJzaW9uS2VwdBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEg8KB2lzX2tlcHQYAyABKAgSDAoEbmFtZRgEIAEoCSLxAQoMQ29weUFkdmFuY2VkEhAKCGVudHJ5X2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSLwoHY3Vyc29ycxgDIAMoCzIeLmhvbGRmYXN0LmV2ZW50cy52MS5Db3B5Q3Vyc29yEhwKDnRyYXNoZXNfc291cmNlGJADIAEoCEgAiAEBEhcKCWRldmljZV9pZBiUDyABKARIAYgBARIfChFjcmVkZW50aWFsX3NoYTI1NhiAFCABKAxIAogBAUIRCg9fdHJhc2hlc19zb3VyY2VCDAoKX2RldmljZV9pZEIUChJfY3JlZGVudGlhbF9zaGEyNTYiYgoRRXh0cmFjdGlvblN0YXJ0ZWQSFQoNZXh0cmFjdGlvbl9pZBgBIAEoBBI2CgVvcmRlchgCIAEoCzInLmhvbGRmYXN0LmV4dHJhY3Rpb24udjEuRXh0cmFjdGlvbk9yZGVyInUKEEV4dHJhY3Rpb25MZWFzZWQSFQoNZXh0cmFjdGlvbl9pZBgBIAEoBBIQCghsZWFzZV9pZBgCIAEoCRI4CgZyZXBvcnQYAyABKAsyKC5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25SZXBvcnQiPwoSRXh0cmFjdGlvblJlbGVhc2VkEhUKDWV4dHJhY3Rpb25faWQYASABKAQSEgoKaXNfZXhwaXJlZBgCIAEoCCIsChNFeHRyYWN0aW9uQ2FuY2VsbGVkEhUKDWV4dHJhY3Rpb25faWQYASABKAQiYgoPRXh0cmFjdGlvbkVuZGVkEhUKDWV4dHJhY3Rpb25faWQYASABKAQSOAoGcmVwb3J0GAIgASgLMiguaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uUmVwb3J0IiwKE0V4dHJhY3Rpb25Gb3Jnb3R0ZW4SFQoNZXh0cmFjdGlvbl9pZBgBIAEoBCJFCgpDb3B5Q3Vyc29yEhEKCXNvdXJjZV9pZBgBIAEoBBIRCgl0YXJnZXRfaWQYAiABKAQSEQoJYWZ0ZXJfa2V5GAMgASgMIi4KCUNvcHlFbmRlZBIQCghlbnRyeV9pZBgBIAEoBBIPCgdmYWlsdXJlGAIgASgJIkQKC1N0YXJDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSEgoKaXNfc3RhcnJlZBgDIAEoCCIvCgpGaWxlT3BlbmVkEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQiOwoNTW92ZVJlcXVlc3RlZBIQCghlbnRyeV9pZBgBIAEoBBIYChB0YXJnZXRfcGFyZW50X2lkGAIgASgEIjcKEkhpc3RvcnlMZWZ0SW5UcmFzaBIQCghlbnRyeV9pZBgBIAEoBBIPCgd1c2VyX2lkGAIgASgEKq4BCg5Db25mbGljdFBvbGljeRIfChtDT05GTElDVF9QT0xJQ1lfVU5TUEVDSUZJRUQQABIYChRDT05GTElDVF9QT0xJQ1lfRkFJTBABEhsKF0NPTkZMSUNUX1BPTElDWV9SRVBMQUNFEAISHQoZQ09ORkxJQ1RfUE9MSUNZX0tFRVBfQk9USBADEiUKIUNPTkZMSUNUX1BPTElDWV9GQUlMX0lGX0RJRkZFUkVOVBAEYgZwcm90bzM", [file_holdfast_extraction_v1_job]);
+  fileDesc("Ch5ob2xkZmFzdC9ldmVudHMvdjEvZmlsZXMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSLUAQoHTG9ja1NldBIQCghlbnRyeV9pZBgBIAEoBBINCgV0b2tlbhgCIAEoCRIRCglpc19zaGFyZWQYAyABKAgSDwoHaXNfZGVlcBgEIAEoCBIRCglvd25lcl94bWwYBSABKAkSEQoJaG9sZGVyX2lkGAYgASgEEhsKE2FwcF9wYXNzd29yZF9zaGEyNTYYByABKAwSEwoLZGV2aWNlX25hbWUYCCABKAkSFQoNY3JlYXRlZF9hdF9tcxgJIAEoBBIVCg1leHBpcmVzX2F0X21zGAogASgEIi8KC0xvY2tzTGFwc2VkEhAKCGVudHJ5X2lkGAEgASgEEg4KBnRva2VucxgCIAMoCSJiCgpMb2Nrc0VuZGVkEhAKCGVudHJ5X2lkGAEgASgEEg4KBnRva2VucxgCIAMoCRIdChBicm9rZW5faG9sZGVyX2lkGAMgASgESACIAQFCEwoRX2Jyb2tlbl9ob2xkZXJfaWQiKwoSTG9ja1Jldmlld0FkdmFuY2VkEhUKDW5leHRfZW50cnlfaWQYASABKAQieQoSRm9sZGVyUmVzdG9yZUJlZ2FuEhAKCGVudHJ5X2lkGAEgASgEEhMKC3RhcmdldF9uYW1lGAIgASgJEhMKC3NuYXBzaG90X2lkGAMgASgJEhcKD3NvdXJjZV9lbnRyeV9pZBgEIAEoBBIOCgZzb3VyY2UYBSABKAkiPQoSRm9sZGVyUmVzdG9yZUVuZGVkEhAKCGVudHJ5X2lkGAEgASgEEhUKDWZhaWx1cmVfY291bnQYAiABKAQiSgoPU25hcHNob3RCcm93c2VkEhMKC3RhcmdldF9uYW1lGAEgASgJEhMKC3NuYXBzaG90X2lkGAIgASgJEg0KBW93bmVyGAMgASgJIsICCg1Gb2xkZXJDcmVhdGVkEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhAKCG93bmVyX2lkGAQgASgEEhYKDm1vZGlmaWVkX2F0X21zGAUgASgEEhoKDGlzX3RyYW5zaWVudBj0AyABKAhIAIgBARIWCghzcGVsbGluZxjiBCABKAlIAYgBARIYCgppc19mcm9tX3MzGOMEIAEoCEgCiAEBEhgKCmlzX2ltcGxpZWQY5AQgASgISAOIAQESHAoPY291bnRlZF9mb2xkZXJzGGQgASgNSASIAQFCDwoNX2lzX3RyYW5zaWVudEILCglfc3BlbGxpbmdCDQoLX2lzX2Zyb21fczNCDQoLX2lzX2ltcGxpZWRCEgoQX2NvdW50ZWRfZm9sZGVycyI5Cg9Gb2xkZXJzTWVhc3VyZWQSEgoKZm9sZGVyX2lkcxgBIAMoBBISCgp0aHJvdWdoX2lkGAIgASgEIqQBCgtGaWxlQ3JlYXRlZBIQCghlbnRyeV9pZBgBIAEoBBIRCglwYXJlbnRfaWQYAiABKAQSDAoEbmFtZRgDIAEoCRIQCghvd25lcl9pZBgEIAEoBBIaCgxpc190cmFuc2llbnQY9AMgASgISACIAQESFgoIc3BlbGxpbmcY4gQgASgJSAGIAQFCDwoNX2lzX3RyYW5zaWVudEILCglfc3BlbGxpbmci6AcKEFZlcnNpb25Db21taXR0ZWQSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBISCgpzaXplX2J5dGVzGAMgASgEEg4KBnNoYTI1NhgEIAEoDBIRCgljaHVua19pZHMYBSADKAQSFgoOaW5saW5lX2NvbnRlbnQYBiABKAwSFgoObW9kaWZpZWRfYXRfbXMYByABKAQSEgoFY3JjMzIYCCABKAdIAIgBARIZCgxvZmZzZXRfYnl0ZXMYHiABKA1IAYgBARIWCglhdXRob3JfaWQYKCABKARIAogBARIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSAOIAQESHQoPYXBwX3Bhc3N3b3JkX2lkGPABIAEoBEgEiAEBEiEKE3Jlc3RvcmVkX3ZlcnNpb25faWQY8QEgASgESAWIAQESGgoMc2tpcHNfcmVjZW50GPIBIAEoCEgGiAEBEhkKC29iamVjdF9ldGFnGOIEIAEoCUgHiAEBEh0KD29iamVjdF9tZXRhZGF0YRjjBCABKAxICIgBARIYCgppc19mcm9tX3MzGOQEIAEoCEgJiAEBEhwKDnJldGVudGlvbl9tb2RlGJQFIAEoCUgKiAEBEh0KD3JldGFpbl91bnRpbF9tcxiVBSABKARIC4gBARIcCg5oYXNfbGVnYWxfaG9sZBiWBSABKAhIDIgBARIZCgxyZWNvcmRlZF9yb3cYfSABKAxIDYgBARIdCg9ldGFnX3ZlcnNpb25faWQY4AggASgESA6IAQESGgoMc3RvcmVkX2F0X21zGPwRIAEoBEgPiAEBEhwKDnB1YmxpY19saW5rX2lkGKQSIAEoBEgQiAEBEhwKDm9yaWdpbmFsX2F0X21zGMwSIAEoBEgRiAEBQggKBl9jcmMzMkIPCg1fb2Zmc2V0X2J5dGVzQgwKCl9hdXRob3JfaWRCEwoRX2NsaWVudF9jaGVja3N1bXNCEgoQX2FwcF9wYXNzd29yZF9pZEIWChRfcmVzdG9yZWRfdmVyc2lvbl9pZEIPCg1fc2tpcHNfcmVjZW50Qg4KDF9vYmplY3RfZXRhZ0ISChBfb2JqZWN0X21ldGFkYXRhQg0KC19pc19mcm9tX3MzQhEKD19yZXRlbnRpb25fbW9kZUISChBfcmV0YWluX3VudGlsX21zQhEKD19oYXNfbGVnYWxfaG9sZEIPCg1fcmVjb3JkZWRfcm93QhIKEF9ldGFnX3ZlcnNpb25faWRCDwoNX3N0b3JlZF9hdF9tc0IRCg9fcHVibGljX2xpbmtfaWRCEQoPX29yaWdpbmFsX2F0X21zIjcKElZlcnNpb25DaGVja3N1bW1lZBISCgp2ZXJzaW9uX2lkGAEgASgEEg0KBWNyYzMyGAIgASgHImcKDVZlcnNpb25IYXNoZWQSEgoKdmVyc2lvbl9pZBgBIAEoBBIOCgZzaGEyNTYYAiABKAwSHQoQY2xpZW50X2NoZWNrc3VtcxgDIAEoCUgAiAEBQhMKEV9jbGllbnRfY2hlY2tzdW1zIlwKC0FyY2hpdmVLZXB0EhIKCmFyY2hpdmVfaWQYASABKAkSEAoIb3duZXJfaWQYAiABKAQSEAoIbWFuaWZlc3QYAyABKAwSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCIiCgxBcmNoaXZlRW5kZWQSEgoKYXJjaGl2ZV9pZBgBIAEoCSKFAwoOVmVyc2lvblJlc2F2ZWQSEAoIZW50cnlfaWQYASABKAQSFgoObW9kaWZpZWRfYXRfbXMYAiABKAQSHQoQY2xpZW50X2NoZWNrc3VtcxgDIAEoCUgAiAEBEhoKDWlzX3Rha2VuX292ZXIYBCABKAhIAYgBARIZCgtvYmplY3RfZXRhZxjiBCABKAlIAogBARIdCg9vYmplY3RfbWV0YWRhdGEY4wQgASgMSAOIAQESGAoKaXNfZnJvbV9zMxjkBCABKAhIBIgBARIcCg5wdWJsaWNfbGlua19pZBikEiABKARIBYgBARIcCg5vcmlnaW5hbF9hdF9tcxjMEiABKARIBogBAUITChFfY2xpZW50X2NoZWNrc3Vtc0IQCg5faXNfdGFrZW5fb3ZlckIOCgxfb2JqZWN0X2V0YWdCEgoQX29iamVjdF9tZXRhZGF0YUINCgtfaXNfZnJvbV9zM0IRCg9fcHVibGljX2xpbmtfaWRCEQoPX29yaWdpbmFsX2F0X21zIiMKD1ZlcnNpb25zSW5kZXhlZBIQCghlbnRyeV9pZBgBIAEoBCJoCg9FdmljdGlvblN0YXJ0ZWQSEAoIb3duZXJfaWQYASABKAQSEQoJZm9sZGVyX2lkGAIgASgEEhwKD2FwcF9wYXNzd29yZF9pZBgDIAEoBEgAiAEBQhIKEF9hcHBfcGFzc3dvcmRfaWQiZgoNRXZpY3Rpb25FbmRlZBIQCghvd25lcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQFCEgoQX2FwcF9wYXNzd29yZF9pZCJNCg1WZXJzaW9uUHVyZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSFgoOaXNfZnJlZWRfbGF0ZXIYAyABKAgiIAoKQ2h1bmtzSGVsZBISCgp2ZXJzaW9uX2lkGAEgASgEIjYKC0NodW5rc0ZyZWVkEhIKCnZlcnNpb25faWQYASABKAQSEwoLY2h1bmtfY291bnQYAiABKA0ixgEKCkVudHJ5TW92ZWQSEAoIZW50cnlfaWQYASABKAQSGAoQc291cmNlX3BhcmVudF9pZBgCIAEoBBITCgtzb3VyY2VfbmFtZRgDIAEoCRIYChB0YXJnZXRfcGFyZW50X2lkGAQgASgEEhMKC3RhcmdldF9uYW1lGAUgASgJEhYKCGlzX3F1aWV0GPQDIAEoCEgAiAEBEhYKCHNwZWxsaW5nGJQPIAEoCUgBiAEBQgsKCV9pc19xdWlldEILCglfc3BlbGxpbmciXwoMRW50cnlUcmFzaGVkEhAKCGVudHJ5X2lkGAEgASgEEhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSFgoIZ3Vlc3RfaWQYkAMgASgESACIAQFCCwoJX2d1ZXN0X2lkInUKDUVudHJ5UmVzdG9yZWQSEAoIZW50cnlfaWQYASABKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgCIAEoBBITCgt0YXJnZXRfbmFtZRgDIAEoCRIWCghzcGVsbGluZxiUDyABKAlIAIgBAUILCglfc3BlbGxpbmciqQIKDUF0dHJpYnV0ZXNTZXQSEAoIZW50cnlfaWQYASABKAQSGwoObW9kaWZpZWRfYXRfbXMYAiABKARIAIgBARIYCgtiaXJ0aF9hdF9tcxgDIAEoBEgBiAEBEh0KEGNsaWVudF9jaGVja3N1bXMYBCABKAlIAogBARIhChRwcm9wZXJ0aWVzX3NvdXJjZV9pZBgFIAEoBEgDiAEBEjwKEHByb3BlcnR5X2NoYW5nZXMYBiADKAsyIi5ob2xkZmFzdC5ldmVudHMudjEuUHJvcGVydHlDaGFuZ2VCEQoPX21vZGlmaWVkX2F0X21zQg4KDF9iaXJ0aF9hdF9tc0ITChFfY2xpZW50X2NoZWNrc3Vtc0IXChVfcHJvcGVydGllc19zb3VyY2VfaWQiTwoOUHJvcGVydHlDaGFuZ2USEQoJbmFtZXNwYWNlGAEgASgJEgwKBG5hbWUYAiABKAkSEgoFdmFsdWUYAyABKAlIAIgBAUIICgZfdmFsdWUiZAoLTmFtZVZhY2F0ZWQSDwoHdXNlcl9pZBgBIAEoBBIRCgljbGllbnRfaWQYAiABKAQSEAoIZW50cnlfaWQYAyABKAQSEQoJcGFyZW50X2lkGAQgASgEEgwKBG5hbWUYBSABKAkiSQoLRW50cnlQdXJnZWQSEAoIZW50cnlfaWQYASABKAQSEAoIb3duZXJfaWQYAiABKAQSFgoOaXNfZnJlZWRfbGF0ZXIYAyABKAgiIAoMVHJhc2hFbXB0aWVkEhAKCG93bmVyX2lkGAEgASgEIp8DCg1VcGxvYWRTdGFydGVkEhEKCXVwbG9hZF9pZBgBIAEoCRIQCghvd25lcl9pZBgCIAEoBBIRCglwYXJlbnRfaWQYAyABKAQSDAoEbmFtZRgEIAEoCRISCgpzaXplX2J5dGVzGAUgASgEEhcKD3BhcnRfc2l6ZV9ieXRlcxgGIAEoDRI0Cghjb25mbGljdBgHIAEoDjIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25mbGljdFBvbGljeRIVCg1leHBpcmVzX2F0X21zGAggASgEEhYKDm1vZGlmaWVkX2F0X21zGAkgASgEEhoKDWlmX3ZlcnNpb25faWQYIyABKARIAIgBARIcCg9hcHBfcGFzc3dvcmRfaWQYJCABKARIAYgBARIZCgtjbGllbnRfbmFtZRicBCABKAlIAogBARIaCgxvYmplY3Rfd3JpdGUYvAUgASgMSAOIAQFCEAoOX2lmX3ZlcnNpb25faWRCEgoQX2FwcF9wYXNzd29yZF9pZEIOCgxfY2xpZW50X25hbWVCDwoNX29iamVjdF93cml0ZSKLBAoQVXBsb2FkUGFydFN0b3JlZBIRCgl1cGxvYWRfaWQYASABKAkSDAoEcGFydBgCIAEoDRIRCgljaHVua19pZHMYAyADKAQSFAoMbGVuZ3RoX2J5dGVzGAQgASgNEg4KBnNoYTI1NhgFIAEoDBISCgVjcmMzMhgGIAEoB0gAiAEBEhoKDHBpZWNlX251bWJlchicBCABKARIAYgBARIWCgh3cml0ZV9pZBidBCABKARIAogBARIVCgdzZWdtZW50GJ4EIAEoDUgDiAEBEhgKCnBpZWNlX25hbWUYnwQgASgJSASIAQESIAoSY2hlY2tzdW1fYWxnb3JpdGhtGLwFIAEoCUgFiAEBEhYKCGNoZWNrc3VtGL0FIAEoCUgGiAEBEhoKDHN0b3JlZF9hdF9tcxi+BSABKARIB4gBARIcCg5pbmxpbmVfY29udGVudBi/BSABKAxICIgBARIXCglpc19zaGFyZWQYwAUgASgISAmIAQFCCAoGX2NyYzMyQg8KDV9waWVjZV9udW1iZXJCCwoJX3dyaXRlX2lkQgoKCF9zZWdtZW50Qg0KC19waWVjZV9uYW1lQhUKE19jaGVja3N1bV9hbGdvcml0aG1CCwoJX2NoZWNrc3VtQg8KDV9zdG9yZWRfYXRfbXNCEQoPX2lubGluZV9jb250ZW50QgwKCl9pc19zaGFyZWQiQQoUTGFyZ2VVcGxvYWRDb21taXR0ZWQSEQoJdXBsb2FkX2lkGAEgASgJEhYKDmZpcnN0X2NodW5rX2lkGAIgASgEIiIKDVVwbG9hZEdpdmVuVXASEQoJdXBsb2FkX2lkGAEgASgJIjQKEVVwbG9hZFBhcnREcm9wcGVkEhEKCXVwbG9hZF9pZBgBIAEoCRIMCgRwYXJ0GAIgASgNIjYKC1VwbG9hZEVuZGVkEhEKCXVwbG9hZF9pZBgBIAEoCRIUCgxpc19jb21taXR0ZWQYAiABKAgiTwoORm9sZGVyQ2xhc3NTZXQSEAoIZW50cnlfaWQYASABKAQSFQoNc3RvcmFnZV9jbGFzcxgCIAEoCRIUCgxpc19pbW1lZGlhdGUYAyABKAgiJQoRQ2xhc3NQYXNzQWR2YW5jZWQSEAoIY29zdF9tYXgYASABKA0ilAEKDEV4dGVudHNNb3ZlZBIQCghjaHVua19pZBgBIAEoBBIwCgdleHRlbnRzGAIgAygLMh8uaG9sZGZhc3QuZXZlbnRzLnYxLk1vdmVkRXh0ZW50EhUKDWNvbXBhY3Rpb25faWQYAyABKAQSGQoLaW5kZXhfYnl0ZXMYjgIgASgNSACIAQFCDgoMX2luZGV4X2J5dGVzIjcKC01vdmVkRXh0ZW50EhIKCnZlcnNpb25faWQYASABKAQSFAoMb2Zmc2V0X2J5dGVzGAIgASgNIlIKC1ZlcnNpb25LZXB0EhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSDwoHaXNfa2VwdBgDIAEoCBIMCgRuYW1lGAQgASgJIvEBCgxDb3B5QWR2YW5jZWQSEAoIZW50cnlfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBIvCgdjdXJzb3JzGAMgAygLMh4uaG9sZGZhc3QuZXZlbnRzLnYxLkNvcHlDdXJzb3ISHAoOdHJhc2hlc19zb3VyY2UYkAMgASgISACIAQESFwoJZGV2aWNlX2lkGJQPIAEoBEgBiAEBEh8KEWNyZWRlbnRpYWxfc2hhMjU2GIAUIAEoDEgCiAEBQhEKD190cmFzaGVzX3NvdXJjZUIMCgpfZGV2aWNlX2lkQhQKEl9jcmVkZW50aWFsX3NoYTI1NiJiChFFeHRyYWN0aW9uU3RhcnRlZBIVCg1leHRyYWN0aW9uX2lkGAEgASgEEjYKBW9yZGVyGAIgASgLMicuaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uT3JkZXIidQoQRXh0cmFjdGlvbkxlYXNlZBIVCg1leHRyYWN0aW9uX2lkGAEgASgEEhAKCGxlYXNlX2lkGAIgASgJEjgKBnJlcG9ydBgDIAEoCzIoLmhvbGRmYXN0LmV4dHJhY3Rpb24udjEuRXh0cmFjdGlvblJlcG9ydCI/ChJFeHRyYWN0aW9uUmVsZWFzZWQSFQoNZXh0cmFjdGlvbl9pZBgBIAEoBBISCgppc19leHBpcmVkGAIgASgIIiwKE0V4dHJhY3Rpb25DYW5jZWxsZWQSFQoNZXh0cmFjdGlvbl9pZBgBIAEoBCJiCg9FeHRyYWN0aW9uRW5kZWQSFQoNZXh0cmFjdGlvbl9pZBgBIAEoBBI4CgZyZXBvcnQYAiABKAsyKC5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25SZXBvcnQiLAoTRXh0cmFjdGlvbkZvcmdvdHRlbhIVCg1leHRyYWN0aW9uX2lkGAEgASgEIkUKCkNvcHlDdXJzb3ISEQoJc291cmNlX2lkGAEgASgEEhEKCXRhcmdldF9pZBgCIAEoBBIRCglhZnRlcl9rZXkYAyABKAwiLgoJQ29weUVuZGVkEhAKCGVudHJ5X2lkGAEgASgEEg8KB2ZhaWx1cmUYAiABKAkiRAoLU3RhckNoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgppc19zdGFycmVkGAMgASgIIi8KCkZpbGVPcGVuZWQSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCI7Cg1Nb3ZlUmVxdWVzdGVkEhAKCGVudHJ5X2lkGAEgASgEEhgKEHRhcmdldF9wYXJlbnRfaWQYAiABKAQiNwoSSGlzdG9yeUxlZnRJblRyYXNoEhAKCGVudHJ5X2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQqrgEKDkNvbmZsaWN0UG9saWN5Eh8KG0NPTkZMSUNUX1BPTElDWV9VTlNQRUNJRklFRBAAEhgKFENPTkZMSUNUX1BPTElDWV9GQUlMEAESGwoXQ09ORkxJQ1RfUE9MSUNZX1JFUExBQ0UQAhIdChlDT05GTElDVF9QT0xJQ1lfS0VFUF9CT1RIEAMSJQohQ09ORkxJQ1RfUE9MSUNZX0ZBSUxfSUZfRElGRkVSRU5UEARiBnByb3RvMw", [file_holdfast_extraction_v1_job]);
 
 /**
  * A lock was acquired, or the existing lock with this token was refreshed. See holdfast.model.v1.Lock.
@@ -901,6 +901,25 @@ export const VersionPurgedSchema: GenMessage<VersionPurged> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_files, 19);
 
 /**
+ * A large version became a holder of its next 512 chunks.
+ *
+ * @generated from message holdfast.events.v1.ChunksHeld
+ */
+export type ChunksHeld = Message<"holdfast.events.v1.ChunksHeld"> & {
+  /**
+   * @generated from field: uint64 version_id = 1;
+   */
+  versionId: bigint;
+};
+
+/**
+ * Describes the message holdfast.events.v1.ChunksHeld.
+ * Use `create(ChunksHeldSchema)` to create a new message.
+ */
+export const ChunksHeldSchema: GenMessage<ChunksHeld> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_files, 20);
+
+/**
  * Some chunks of a deleted version became garbage. When the last chunk is freed, the version's row is deleted.
  *
  * @generated from message holdfast.events.v1.ChunksFreed
@@ -924,7 +943,7 @@ export type ChunksFreed = Message<"holdfast.events.v1.ChunksFreed"> & {
  * Use `create(ChunksFreedSchema)` to create a new message.
  */
 export const ChunksFreedSchema: GenMessage<ChunksFreed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 20);
+  messageDesc(file_holdfast_events_v1_files, 21);
 
 /**
  * An entry was renamed, moved to another folder, or both.
@@ -978,7 +997,7 @@ export type EntryMoved = Message<"holdfast.events.v1.EntryMoved"> & {
  * Use `create(EntryMovedSchema)` to create a new message.
  */
 export const EntryMovedSchema: GenMessage<EntryMoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 21);
+  messageDesc(file_holdfast_events_v1_files, 22);
 
 /**
  * An entry was moved to its owner's trash, with everything below it.
@@ -1009,7 +1028,7 @@ export type EntryTrashed = Message<"holdfast.events.v1.EntryTrashed"> & {
  * Use `create(EntryTrashedSchema)` to create a new message.
  */
 export const EntryTrashedSchema: GenMessage<EntryTrashed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 22);
+  messageDesc(file_holdfast_events_v1_files, 23);
 
 /**
  * An entry was restored from the trash.
@@ -1045,7 +1064,7 @@ export type EntryRestored = Message<"holdfast.events.v1.EntryRestored"> & {
  * Use `create(EntryRestoredSchema)` to create a new message.
  */
 export const EntryRestoredSchema: GenMessage<EntryRestored> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 23);
+  messageDesc(file_holdfast_events_v1_files, 24);
 
 /**
  * Attributes of a file or folder were set. Absent attributes are unchanged, and no new version is created.
@@ -1099,7 +1118,7 @@ export type AttributesSet = Message<"holdfast.events.v1.AttributesSet"> & {
  * Use `create(AttributesSetSchema)` to create a new message.
  */
 export const AttributesSetSchema: GenMessage<AttributesSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 24);
+  messageDesc(file_holdfast_events_v1_files, 25);
 
 /**
  * Sets or removes a dead property, which is a value that a WebDAV client stores and the server does not interpret.
@@ -1132,7 +1151,7 @@ export type PropertyChange = Message<"holdfast.events.v1.PropertyChange"> & {
  * Use `create(PropertyChangeSchema)` to create a new message.
  */
 export const PropertyChangeSchema: GenMessage<PropertyChange> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 25);
+  messageDesc(file_holdfast_events_v1_files, 26);
 
 /**
  * A client has just moved a file to the trash or renamed it to a backup name. If the client stores a file under the old
@@ -1176,7 +1195,7 @@ export type NameVacated = Message<"holdfast.events.v1.NameVacated"> & {
  * Use `create(NameVacatedSchema)` to create a new message.
  */
 export const NameVacatedSchema: GenMessage<NameVacated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 26);
+  messageDesc(file_holdfast_events_v1_files, 27);
 
 /**
  * An entry was deleted permanently, and its chunks become garbage. If the entry is a folder, a separate event follows
@@ -1210,7 +1229,7 @@ export type EntryPurged = Message<"holdfast.events.v1.EntryPurged"> & {
  * Use `create(EntryPurgedSchema)` to create a new message.
  */
 export const EntryPurgedSchema: GenMessage<EntryPurged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 27);
+  messageDesc(file_holdfast_events_v1_files, 28);
 
 /**
  * A user emptied the trash. An EntryPurged follows for each entry.
@@ -1229,7 +1248,7 @@ export type TrashEmptied = Message<"holdfast.events.v1.TrashEmptied"> & {
  * Use `create(TrashEmptiedSchema)` to create a new message.
  */
 export const TrashEmptiedSchema: GenMessage<TrashEmptied> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 28);
+  messageDesc(file_holdfast_events_v1_files, 29);
 
 /**
  * An upload in parts was started. Users don't see it before the commit.
@@ -1331,7 +1350,7 @@ export type UploadStarted = Message<"holdfast.events.v1.UploadStarted"> & {
  * Use `create(UploadStartedSchema)` to create a new message.
  */
 export const UploadStartedSchema: GenMessage<UploadStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 29);
+  messageDesc(file_holdfast_events_v1_files, 30);
 
 /**
  * A part was stored on the required number of nodes.
@@ -1438,7 +1457,34 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
  * Use `create(UploadPartStoredSchema)` to create a new message.
  */
 export const UploadPartStoredSchema: GenMessage<UploadPartStored> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 30);
+  messageDesc(file_holdfast_events_v1_files, 31);
+
+/**
+ * An upload with many chunks became a file. It is cleaned up as after UploadGivenUp, but not before the file's version
+ * holds all its chunks.
+ *
+ * @generated from message holdfast.events.v1.LargeUploadCommitted
+ */
+export type LargeUploadCommitted = Message<"holdfast.events.v1.LargeUploadCommitted"> & {
+  /**
+   * @generated from field: string upload_id = 1;
+   */
+  uploadId: string;
+
+  /**
+   * The first chunk of the file, or 0 if it has none.
+   *
+   * @generated from field: uint64 first_chunk_id = 2;
+   */
+  firstChunkId: bigint;
+};
+
+/**
+ * Describes the message holdfast.events.v1.LargeUploadCommitted.
+ * Use `create(LargeUploadCommittedSchema)` to create a new message.
+ */
+export const LargeUploadCommittedSchema: GenMessage<LargeUploadCommitted> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_files, 32);
 
 /**
  * An upload with many chunks was cancelled and cannot be resumed. UploadPartDropped events delete its parts in steps,
@@ -1458,7 +1504,7 @@ export type UploadGivenUp = Message<"holdfast.events.v1.UploadGivenUp"> & {
  * Use `create(UploadGivenUpSchema)` to create a new message.
  */
 export const UploadGivenUpSchema: GenMessage<UploadGivenUp> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 31);
+  messageDesc(file_holdfast_events_v1_files, 33);
 
 /**
  * The chunks of a part became garbage, because the upload was cancelled or the piece was replaced or deleted.
@@ -1484,7 +1530,7 @@ export type UploadPartDropped = Message<"holdfast.events.v1.UploadPartDropped"> 
  * Use `create(UploadPartDroppedSchema)` to create a new message.
  */
 export const UploadPartDroppedSchema: GenMessage<UploadPartDropped> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 32);
+  messageDesc(file_holdfast_events_v1_files, 34);
 
 /**
  * An upload was committed, aborted or expired.
@@ -1510,7 +1556,7 @@ export type UploadEnded = Message<"holdfast.events.v1.UploadEnded"> & {
  * Use `create(UploadEndedSchema)` to create a new message.
  */
 export const UploadEndedSchema: GenMessage<UploadEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 33);
+  messageDesc(file_holdfast_events_v1_files, 35);
 
 /**
  * An administrator set or removed the storage class of a folder.
@@ -1543,7 +1589,7 @@ export type FolderClassSet = Message<"holdfast.events.v1.FolderClassSet"> & {
  * Use `create(FolderClassSetSchema)` to create a new message.
  */
 export const FolderClassSetSchema: GenMessage<FolderClassSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 34);
+  messageDesc(file_holdfast_events_v1_files, 36);
 
 /**
  * The classes of folders were applied to the next batch of chunks. The event also records that time has passed for the
@@ -1565,7 +1611,7 @@ export type ClassPassAdvanced = Message<"holdfast.events.v1.ClassPassAdvanced"> 
  * Use `create(ClassPassAdvancedSchema)` to create a new message.
  */
 export const ClassPassAdvancedSchema: GenMessage<ClassPassAdvanced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 35);
+  messageDesc(file_holdfast_events_v1_files, 37);
 
 /**
  * Compaction copied versions into a new pack. These versions now use the new pack and no longer need their former
@@ -1606,7 +1652,7 @@ export type ExtentsMoved = Message<"holdfast.events.v1.ExtentsMoved"> & {
  * Use `create(ExtentsMovedSchema)` to create a new message.
  */
 export const ExtentsMovedSchema: GenMessage<ExtentsMoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 36);
+  messageDesc(file_holdfast_events_v1_files, 38);
 
 /**
  * @generated from message holdfast.events.v1.MovedExtent
@@ -1630,7 +1676,7 @@ export type MovedExtent = Message<"holdfast.events.v1.MovedExtent"> & {
  * Use `create(MovedExtentSchema)` to create a new message.
  */
 export const MovedExtentSchema: GenMessage<MovedExtent> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 37);
+  messageDesc(file_holdfast_events_v1_files, 39);
 
 /**
  * A version was pinned or unpinned. A pinned version is never deleted automatically.
@@ -1666,7 +1712,7 @@ export type VersionKept = Message<"holdfast.events.v1.VersionKept"> & {
  * Use `create(VersionKeptSchema)` to create a new message.
  */
 export const VersionKeptSchema: GenMessage<VersionKept> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 38);
+  messageDesc(file_holdfast_events_v1_files, 40);
 
 /**
  * Records the progress of copying a folder. The preceding events copied part of its contents.
@@ -1723,7 +1769,7 @@ export type CopyAdvanced = Message<"holdfast.events.v1.CopyAdvanced"> & {
  * Use `create(CopyAdvancedSchema)` to create a new message.
  */
 export const CopyAdvancedSchema: GenMessage<CopyAdvanced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 39);
+  messageDesc(file_holdfast_events_v1_files, 41);
 
 /**
  * The extraction of archives was queued (ADR 117). From feature level 10, like the next five events.
@@ -1747,7 +1793,7 @@ export type ExtractionStarted = Message<"holdfast.events.v1.ExtractionStarted"> 
  * Use `create(ExtractionStartedSchema)` to create a new message.
  */
 export const ExtractionStartedSchema: GenMessage<ExtractionStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 40);
+  messageDesc(file_holdfast_events_v1_files, 42);
 
 /**
  * A gateway has claimed an extraction, or has renewed its lease.
@@ -1776,7 +1822,7 @@ export type ExtractionLeased = Message<"holdfast.events.v1.ExtractionLeased"> & 
  * Use `create(ExtractionLeasedSchema)` to create a new message.
  */
 export const ExtractionLeasedSchema: GenMessage<ExtractionLeased> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 41);
+  messageDesc(file_holdfast_events_v1_files, 43);
 
 /**
  * A running extraction is waiting for a gateway again.
@@ -1802,7 +1848,7 @@ export type ExtractionReleased = Message<"holdfast.events.v1.ExtractionReleased"
  * Use `create(ExtractionReleasedSchema)` to create a new message.
  */
 export const ExtractionReleasedSchema: GenMessage<ExtractionReleased> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 42);
+  messageDesc(file_holdfast_events_v1_files, 44);
 
 /**
  * A running extraction was cancelled. It ends when its gateway has stopped it.
@@ -1821,7 +1867,7 @@ export type ExtractionCancelled = Message<"holdfast.events.v1.ExtractionCancelle
  * Use `create(ExtractionCancelledSchema)` to create a new message.
  */
 export const ExtractionCancelledSchema: GenMessage<ExtractionCancelled> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 43);
+  messageDesc(file_holdfast_events_v1_files, 45);
 
 /**
  * An extraction is complete, has failed or was stopped.
@@ -1845,7 +1891,7 @@ export type ExtractionEnded = Message<"holdfast.events.v1.ExtractionEnded"> & {
  * Use `create(ExtractionEndedSchema)` to create a new message.
  */
 export const ExtractionEndedSchema: GenMessage<ExtractionEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 44);
+  messageDesc(file_holdfast_events_v1_files, 46);
 
 /**
  * The record of an old extraction was deleted.
@@ -1864,7 +1910,7 @@ export type ExtractionForgotten = Message<"holdfast.events.v1.ExtractionForgotte
  * Use `create(ExtractionForgottenSchema)` to create a new message.
  */
 export const ExtractionForgottenSchema: GenMessage<ExtractionForgotten> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 45);
+  messageDesc(file_holdfast_events_v1_files, 47);
 
 /**
  * How far the children of one folder have been copied.
@@ -1895,7 +1941,7 @@ export type CopyCursor = Message<"holdfast.events.v1.CopyCursor"> & {
  * Use `create(CopyCursorSchema)` to create a new message.
  */
 export const CopyCursorSchema: GenMessage<CopyCursor> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 46);
+  messageDesc(file_holdfast_events_v1_files, 48);
 
 /**
  * Copying a folder has ended.
@@ -1921,7 +1967,7 @@ export type CopyEnded = Message<"holdfast.events.v1.CopyEnded"> & {
  * Use `create(CopyEndedSchema)` to create a new message.
  */
 export const CopyEndedSchema: GenMessage<CopyEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 47);
+  messageDesc(file_holdfast_events_v1_files, 49);
 
 /**
  * An account added or removed a star on an entry. From feature level 4.
@@ -1950,7 +1996,7 @@ export type StarChanged = Message<"holdfast.events.v1.StarChanged"> & {
  * Use `create(StarChangedSchema)` to create a new message.
  */
 export const StarChangedSchema: GenMessage<StarChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 48);
+  messageDesc(file_holdfast_events_v1_files, 50);
 
 /**
  * An account has opened a file. From feature level 4.
@@ -1974,7 +2020,7 @@ export type FileOpened = Message<"holdfast.events.v1.FileOpened"> & {
  * Use `create(FileOpenedSchema)` to create a new message.
  */
 export const FileOpenedSchema: GenMessage<FileOpened> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 49);
+  messageDesc(file_holdfast_events_v1_files, 51);
 
 /**
  * An editor asked the owner or the managers of an entry to move it to another owner (ADR 126).
@@ -1998,7 +2044,7 @@ export type MoveRequested = Message<"holdfast.events.v1.MoveRequested"> & {
  * Use `create(MoveRequestedSchema)` to create a new message.
  */
 export const MoveRequestedSchema: GenMessage<MoveRequested> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 50);
+  messageDesc(file_holdfast_events_v1_files, 52);
 
 /**
  * An entry was moved by copying it, and the original is about to go to the trash with its history (ADR 126).
@@ -2024,7 +2070,7 @@ export type HistoryLeftInTrash = Message<"holdfast.events.v1.HistoryLeftInTrash"
  * Use `create(HistoryLeftInTrashSchema)` to create a new message.
  */
 export const HistoryLeftInTrashSchema: GenMessage<HistoryLeftInTrash> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_files, 51);
+  messageDesc(file_holdfast_events_v1_files, 53);
 
 /**
  * What to do if a name is taken.
