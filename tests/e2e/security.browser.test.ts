@@ -105,6 +105,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
       .getByText(/^Used just now/)
       .waitFor();
     await page.getByRole("button", { name: "Revoke Photo frame" }).press("Enter");
+    await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).press("Enter");
     await page.getByText("App password “Photo frame” revoked").waitFor();
     expect((await put()).status).toBe(401);
   });
@@ -119,6 +120,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await page.getByRole("button", { name: "Done" }).press("Enter");
     await page.getByRole("region", { name: "S3 keys" }).getByText(accessKeyId).waitFor();
     await page.getByRole("button", { name: "Revoke restic" }).press("Enter");
+    await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).press("Enter");
     await page.getByText("S3 key “restic” revoked").waitFor();
     Object.assign(cluster.gateway, { s3Listener: () => ({ port: 9000, isSecure: false, publicUrl: "" }) });
   });

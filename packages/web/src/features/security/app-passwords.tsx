@@ -44,7 +44,7 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
   const { data, error } = useAppPasswords();
   const listed = data?.appPasswords.filter(({ accessKeyId }) => kind === (accessKeyId === "" ? "password" : "s3Key"));
   const [isOpen, setOpen] = useState(false);
-  const [withRules, setWithRules] = useState<AppPasswordInfo>();
+  const [revoked, setRevoked] = useState<AppPasswordInfo>();
   return (
     <SecuritySection
       title={words[kind].title}
@@ -67,7 +67,7 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
             detail={[appPassword.accessKeyId, describeUse(appPassword)].filter(Boolean).join(" · ")}
             action={
               <Button
-                onClick={() => (appPassword.ruleFolderCount > 0 ? setWithRules(appPassword) : revoke(appPassword))}
+                onClick={() => setRevoked(appPassword)}
                 aria-label={t("Revoke {name}", { name: appPassword.name })}
               >
                 {t("Revoke")}
@@ -77,41 +77,45 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
         ))}
       </ul>
       {isOpen && <NewAppPasswordDialog kind={kind} onClose={() => setOpen(false)} />}
-      {withRules !== undefined && <RevokeDialog info={withRules} onClose={() => setWithRules(undefined)} />}
+      {revoked !== undefined && <RevokeDialog info={revoked} onClose={() => setRevoked(undefined)} />}
     </SecuritySection>
   );
 }
 
-function revoke({ appPasswordId, name }: AppPasswordInfo, pausesRules = false): void {
-  followChange(security.endAppPassword({ appPasswordId, pausesRules }), t("“{name}” was revoked", { name }));
-}
-
-/** Lists the folders whose lifecycle rules a key has set, and asks whether these rules should outlast the key. */
+/** Says what stops working. If a key has set lifecycle rules, the dialog asks whether they should outlast the key. */
 function RevokeDialog({ info, onClose }: { readonly info: AppPasswordInfo; readonly onClose: () => void }): ReactNode {
+  const { appPasswordId, name } = info;
+  const hasRules = info.ruleFolderCount > 0;
   const folders = formatShortList(info.ruleFolderPaths, info.ruleFolderCount);
-  const answer = (pausesRules: boolean) => () => {
+  const revoke = (pausesRules: boolean) => () => {
     onClose();
-    revoke(info, pausesRules);
+    followChange(security.endAppPassword({ appPasswordId, pausesRules }), t("“{name}” was revoked", { name }));
   };
   return (
     <Modal
-      isWide
-      title={t("Revoke {name}", { name: info.name })}
-      text={t(
-        "This key has set lifecycle rules that delete files in {folders}. Pause the rules if the key may have been stolen.",
-        { folders },
-      )}
+      isWide={hasRules}
+      title={t("Revoke “{name}”?", { name })}
+      text={t("The app loses access immediately. Any public links or public buckets that it created stop working.")}
       onClose={onClose}
       footer={
         <>
           <Button onClick={onClose}>{t("Cancel")}</Button>
-          <Button onClick={answer(false)}>{t("Revoke only")}</Button>
-          <Button look="primary" onClick={answer(true)}>
-            {t("Revoke and pause")}
+          {hasRules && <Button onClick={revoke(false)}>{t("Revoke only")}</Button>}
+          <Button look="primary" onClick={revoke(hasRules)}>
+            {hasRules ? t("Revoke and pause") : t("Revoke")}
           </Button>
         </>
       }
-    />
+    >
+      {hasRules && (
+        <p>
+          {t(
+            "This key has set lifecycle rules that delete files in {folders}. Pause the rules if the key may have been stolen.",
+            { folders },
+          )}
+        </p>
+      )}
+    </Modal>
   );
 }
 
