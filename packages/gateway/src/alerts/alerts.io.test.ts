@@ -86,6 +86,17 @@ test("another gateway sends the alert if the first one dies while it is sending"
   expect(subjects()).toEqual([alert]);
 });
 
+test("an administrator's app password sees no alerts", async () => {
+  const { world, node, settle, signIn, gateway, scope } = await start();
+  const request = { name: "phone", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+  const token = await settle(gateway.appPasswords.create((await signIn()).caller, request, scope()));
+  const app = await settle(gateway.sessions.authenticate(token, scope()));
+  node.kill();
+  await world.runFor(3 * minuteMs);
+  const seen = await settle(apiOf(gateway, app, scope()).listNotifications({}));
+  expect(seen).toMatchObject({ openProblemCount: 0, notifications: [] });
+});
+
 test("a machine that was stopped cleanly has ten minutes to return", async () => {
   const { world, cluster, process, settle, node, subjects, advanceDate } = await start();
   const machines = cluster.network.forProcess(process).client(MachineService, "master-1:7000");
