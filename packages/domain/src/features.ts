@@ -59,7 +59,7 @@ import { publicBucketsFeature } from "./s3/objects/public-feature.ts";
 import { sharesFeature } from "./sharing/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./sharing/transfers/feature.ts";
-import { noteEarlierDate } from "./tree/buckets/lifecycle-clock.ts";
+import { noteEarlierDate } from "./kernel/time-record.ts";
 import { hasLocks } from "./tree/access/locks.ts";
 import { noteCheckpoint } from "./tree/places/moments.ts";
 import { undoFeature } from "./history/undo/feature.ts";

@@ -22,6 +22,9 @@ const reactionOrder = [
   "change-journal",
   "history-restart",
   "upgrade",
+  "history-window",
+  "retired-clocks",
+  "lost-history",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

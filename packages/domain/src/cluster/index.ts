@@ -201,7 +201,7 @@ export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs, lastI
 export { readRetentionLimitDays } from "./setup/retention-limit.ts";
 export { describeRollback, isCertain, rollbackTable, type Rollback } from "./setup/rollback.ts";
 export { readTrashRetention, trashRetentionTable } from "./setup/trash-retention.ts";
-export { isAwaitingClasses } from "./stripes/class-pass.ts";
+export { elapsedMsAt, isAwaitingClasses } from "./stripes/class-pass.ts";
 export {
   decideFinishDissolving,
   decideGrantParity,

@@ -6,6 +6,7 @@ import { EventSchema } from "@holdfast/proto/events/v1/events";
 import { describe, expect, it } from "vitest";
 import { evolveBatch } from "../features.ts";
 import type { DomainEvent } from "../kernel/events.ts";
+import { setCounter } from "../kernel/state.ts";
 import { isDerivedKey, tablesOf } from "../store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { sampleEvents, sampleFileName } from "../testing/events/sample-events.ts";
@@ -70,9 +71,10 @@ describe("stored events of all versions", () => {
       .slice(0, 310)
       .map(readEvent)
       .filter(({ kind }) => kind !== "featureLevelRaised");
-    const compared = fold([{ kind: "featureLevelRaised", level: 10 }, ...events])
-      .all()
-      .filter(([key]) => !isDerivedKey(key));
+    const view = fold([{ kind: "featureLevelRaised", level: 10 }, ...events]);
+    // Only that commit writes this counter, and the upgrade deletes it.
+    setCounter(tablesOf(view), "versions:hasDaily", 1);
+    const compared = view.all().filter(([key]) => !isDerivedKey(key));
     const lines = compared.map((row) => row.map((bytes) => toHex(bytes)).join("=")).sort();
     expect(hash("sha256", lines.join("\n"))).toBe("b5672cfd5c3a8813b765a8a359f615ee558af99ba4025e548273d47755707ba7");
   });

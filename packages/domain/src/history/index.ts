@@ -1,2 +1,1 @@
-export { confirmedDateMs } from "./expiry/expiry.ts";
 export { isBeingRewound } from "./rewind/decide.ts";

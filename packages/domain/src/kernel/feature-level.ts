@@ -2,6 +2,7 @@ import { phrase, requiredFeatureLevel } from "@holdfast/base";
 import type { EventOf } from "./events.ts";
 import { refuse, type Refused } from "./refusals.ts";
 import { readCounter, setCounter } from "./state.ts";
+import { recordedDateTable } from "./time-record.ts";
 import type { TableReader, Tables } from "../store/tables.ts";
 
 export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "@holdfast/base";
@@ -35,7 +36,9 @@ export function needsUpgrade(tables: TableReader): boolean {
 
 /** Returns the event that converts the tables of an earlier build, or no event if they need no conversion. */
 export function upgradeEvents(tables: TableReader): readonly EventOf<"featureLevelRaised">[] {
-  return eventsToReach(tables, requiredFeatureLevel);
+  const row = tables.get(recordedDateTable, []);
+  const recordedDate = row && recordedDateTable.value.encode(row);
+  return eventsToReach(tables, requiredFeatureLevel).map((event) => ({ ...event, recordedDate }));
 }
 
 /** Whether the events of a level may be written. */

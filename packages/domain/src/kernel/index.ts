@@ -75,3 +75,4 @@ export {
   type UserRecord,
 } from "./users.ts";
 export { mapInSlices } from "./sequences.ts";
+export { recordedTime } from "./time-record.ts";

@@ -4,21 +4,25 @@
  * may differ until the conversion, but must be equal after it.
  */
 import { requiredFeatureLevel } from "@holdfast/base";
+import type { EventOf } from "../kernel/events.ts";
 import type { EvolveContext } from "../kernel/evolve-context.ts";
 import { needsUpgrade } from "../kernel/feature-level.ts";
 import { defineReaction } from "../kernel/feature.ts";
 import type { Tables } from "../store/tables.ts";
+import { convertClocks, retiredClocks } from "./clocks.ts";
 
 /** The functions that convert the rows of feature level 10. Like `evolve`, they cannot fail, and their work is bounded. */
-const conversions: readonly ((tables: Tables, context: EvolveContext) => void)[] = [];
+const conversions: readonly ((tables: Tables, context: EvolveContext, event: EventOf<"featureLevelRaised">) => void)[] =
+  [convertClocks];
 
 /** The retired events, and the reaction that runs the conversions once. */
 export const retiredFeature = [
+  ...retiredClocks,
   defineReaction("upgrade", {
     events: ["featureLevelRaised"],
-    before: (tables, { level }, context) => {
-      if (level < requiredFeatureLevel || !needsUpgrade(tables)) return;
-      for (const convert of conversions) convert(tables, context);
+    before: (tables, event, context) => {
+      if (event.level < requiredFeatureLevel || !needsUpgrade(tables)) return;
+      for (const convert of conversions) convert(tables, context, event);
     },
   }),
 ];

@@ -1,4 +1,4 @@
-import { hourMs, must, type StorageClass } from "@holdfast/base";
+import { dayMs, must, type StorageClass } from "@holdfast/base";
 import { chunkTable } from "../cluster/chunks/tables.ts";
 import { controllerRules, decideStep } from "../features.ts";
 import { entryTable } from "../tree/entries/entries.ts";
@@ -65,9 +65,7 @@ export class ClassWorld extends DomainWorld {
 
   /** Lets days pass while the leader is running. */
   passDays(days: number): void {
-    this.settle();
-    for (const endMs = this.atMs + Math.round(days * 24 * hourMs); this.atMs < endMs; this.settle())
-      this.atMs = Math.min(endMs, this.atMs + hourMs);
+    this.runFor(Math.round(days * dayMs), () => this.settle());
   }
 
   /** Returns the chunks of all versions of a file. */

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
-import { must, type Principal } from "@holdfast/base";
+import { hourMs, must, type Principal } from "@holdfast/base";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { DerivedValues } from "../kernel/derived-values.ts";
 import { WriteBuffer } from "../store/write-buffer.ts";
@@ -120,6 +120,15 @@ export class DomainWorld {
     rows.flush();
     buffer.copyTo(this.view);
     this.largestBatchRows = Math.max(this.largestBatchRows, buffer.rowCount());
+  }
+
+  /** Lets time pass without a gap in the record of time. `work` is called after each record. */
+  runFor(durationMs: number, work?: () => void): void {
+    for (const endMs = this.atMs + durationMs; ; this.atMs = Math.min(endMs, this.atMs + 2 * hourMs)) {
+      this.fold([{ kind: "timeNoted" }]);
+      work?.();
+      if (this.atMs >= endMs) return;
+    }
   }
 
   /** Creates an account and returns its id and root folder. */

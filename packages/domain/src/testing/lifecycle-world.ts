@@ -74,7 +74,7 @@ export class LifecycleWorld extends DomainWorld {
   passDays(dayCount: number): void {
     for (let step = 1; step <= 12 * dayCount; step++) {
       this.atMs += 2 * hourMs;
-      commit(this, [{ kind: "lifecycleTimeNoted" }]);
+      commit(this, [{ kind: "timeNoted" }]);
       if ((this.atMs - this.behindMs) % dayMs < 2 * hourMs) this.applyRules();
     }
   }
@@ -83,7 +83,7 @@ export class LifecycleWorld extends DomainWorld {
   jump(byMs: number): void {
     this.atMs += byMs;
     this.applyRules();
-    commit(this, [{ kind: "lifecycleTimeNoted" }]);
+    commit(this, [{ kind: "timeNoted" }]);
     this.applyRules();
   }
 

@@ -11,7 +11,6 @@ export { allPlaced } from "./access/received-shares.ts";
 export { shareCounter, shareTable } from "./access/shares.ts";
 export { versioningTable } from "./buckets/bucket-versioning.ts";
 export { bucketSettingsTable } from "./buckets/buckets.ts";
-export { noteDueAtMs, readLifecycleClock, recentPeriod } from "./buckets/lifecycle-clock.ts";
 export { configurationCodec, lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
 export { weighRules } from "./entries/nested-rules.ts";
 export { delayedEndOf, protectionEndOf } from "./buckets/version-protection.ts";
@@ -57,7 +56,7 @@ export { addAboveFile, addSums, noSums, noteFileSize, setSums, sumsOf } from "./
 export { isCancelled, unfinishedTable, uploadMetadataTable, uploadTable } from "./usage/upload-tables.ts";
 export { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage/usage.ts";
 export { evictableSet } from "./versions/eviction-index.ts";
-export { protectedMs, recentVersionsMax } from "./versions/version-retention.ts";
+export { recentVersionsMax } from "./versions/version-retention.ts";
 export {
   modificationTime,
   modificationTimeOf,

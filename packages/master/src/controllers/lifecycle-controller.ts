@@ -1,12 +1,12 @@
 import { controllerActor, dayMs, isHoldfastError, ok, secondMs } from "@holdfast/base";
 import { evolve, foldersInUse, judgeDecision } from "@holdfast/domain";
 import { isBeingRewound } from "@holdfast/domain/history";
-import { lifecycleControllerName } from "@holdfast/domain/kernel";
+import { lifecycleControllerName, recordedTime } from "@holdfast/domain/kernel";
 import { bucketStep, firstCursor, hasCrowdedBacklog, uploadsStep, type Cursor, type Step } from "@holdfast/domain/s3";
 import { idAtEnd, orderedPageAfter, readerOf, stepReader, type TableReader } from "@holdfast/domain/store";
-import { lifecyclesSet, noteDueAtMs, readLifecycleClock } from "@holdfast/domain/tree";
-import type { Timers } from "@holdfast/runtime";
-import { StatelessStepError, submitEvents, type Controller } from "./controller.ts";
+import { lifecyclesSet } from "@holdfast/domain/tree";
+import { untilWoken, type Timers } from "@holdfast/runtime";
+import { StatelessStepError, type Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";
 
 /** This many buckets take turns, so that a large bucket does not delay the others. */
@@ -45,7 +45,6 @@ export class LifecycleController implements Controller {
   async step(isLeading: () => boolean): Promise<number> {
     try {
       while (isLeading()) {
-        await this.#noteDate();
         this.#startPasses();
         if (this.#readyPasses().length === 0 && this.#uploadKey === undefined) break;
         await this.#advancePasses(isLeading);
@@ -53,18 +52,12 @@ export class LifecycleController implements Controller {
     } catch (error) {
       throw isHoldfastError(error) ? error : new StatelessStepError(String(error), { cause: error });
     }
-    return noteDueAtMs(this.#applied) - this.#options.clock.wallMs();
-  }
-
-  async #noteDate(): Promise<void> {
-    if (this.#options.clock.wallMs() < noteDueAtMs(this.#applied)) return;
-    await submitEvents(this.#options.submitter, this.name, () => [{ kind: "lifecycleTimeNoted" }]);
+    // The hourly record of the time wakes the controller.
+    return untilWoken;
   }
 
   #startPasses(): void {
-    const clock = readLifecycleClock(this.#applied);
-    if (clock === undefined) return;
-    const day = Math.floor(clock.dateMs / dayMs);
+    const day = Math.floor(recordedTime(this.#applied, "lifecycleRules").lastMs / dayMs);
     if (day !== this.#day) [this.#day, this.#startedKey] = [day, noBytes];
     const page = { key: this.#startedKey, limit: Math.max(0, runningMax - this.#readyPasses().length) };
     for (const key of orderedPageAfter(this.#applied, lifecyclesSet, page)) {

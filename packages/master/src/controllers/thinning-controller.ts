@@ -1,9 +1,8 @@
 import { hourMs } from "@holdfast/base";
 import { decideThinVersions } from "@holdfast/domain/files";
-import { confirmedDateMs } from "@holdfast/domain/history";
-import { dateOf, type BatchTime, type Decision } from "@holdfast/domain/kernel";
+import { dateOf, type BatchTime } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
-import { entryTable, protectedMs, recentPeriod } from "@holdfast/domain/tree";
+import { entryTable } from "@holdfast/domain/tree";
 import { tableRange } from "../indexes/table-range.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
@@ -15,7 +14,7 @@ const restMs = hourMs;
 
 /**
  * Deletes old file versions according to their age. The controller slowly scans all entries, so it needs no index of
- * its own. Ages are measured at the last confirmed date, so a clock that jumps ahead deletes nothing.
+ * its own.
  */
 export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,
@@ -42,11 +41,7 @@ export function createThinningController(
         restsUntilMs = clock.monotonicMs() + restMs;
       }
       for (const entryId of entryIds) {
-        const decide = (tables: TableReader, time: BatchTime): Decision => {
-          // Versions that were saved while the clock was behind look too old, but its correction is a recent gap.
-          const dateMs = recentPeriod(tables, dateOf(time), protectedMs).startMs + protectedMs;
-          return decideThinVersions(tables, entryId, confirmedDateMs(tables, dateMs));
-        };
+        const decide = (tables: TableReader, time: BatchTime) => decideThinVersions(tables, entryId, dateOf(time));
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }
       return Math.max(0, restsUntilMs - clock.monotonicMs());

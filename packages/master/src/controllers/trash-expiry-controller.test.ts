@@ -1,4 +1,4 @@
-import { dayMs, must } from "@holdfast/base";
+import { dayMs, hourMs, must } from "@holdfast/base";
 import { decided, type DomainEvent } from "@holdfast/domain/kernel";
 import { commitFile } from "@holdfast/domain/testing/domain-world";
 import { lineageOf } from "@holdfast/domain/tree";
@@ -17,6 +17,7 @@ async function setUp() {
     submitter: handler,
     timers: { sleep: async () => {} },
   });
+  const step = () => write({ kind: "timeNoted" }).then(() => controller.step(() => true));
   const make = async (command: Parameters<TestMaster["execute"]>[0]) =>
     must((await master.execute(command)).outcome.entryId, "it was made");
   const file = (parentId: number, name: string) => make(commitFile({ userId, parentId, name }));
@@ -33,13 +34,13 @@ async function setUp() {
     isThere: (entryId: number) => lineageOf(master.tables, entryId).length > 0,
     setDays: (days: number) =>
       master.execute({ kind: "fleet", request: { case: "setTrashRetention", value: { days } }, candidateChunkIds: [] }),
-    step: () => controller.step(() => true),
+    step,
     /** Advances the time in steps of `stepDays`, and runs the controller at the start and after each step. */
     async pass(days: number, stepDays = 1) {
-      await controller.step(() => true);
+      await step();
       for (let day = 0; day < days; day += stepDays) {
         clock.nowMs += stepDays * dayMs;
-        await controller.step(() => true);
+        await step();
       }
     },
   };
@@ -65,7 +66,7 @@ async function expectDaysLeft({ pass, isThere }: Scene, entryId: number, days: n
 
 test.each<[string, number, (scene: Scene) => Promise<unknown>]>([
   ["nothing", 1, async () => undefined],
-  ["a jump of the clock", 30, ({ pass }) => pass(365, 365)],
+  ["a jump of the clock", 1, ({ pass }) => pass(365, 365)],
   [
     "a restore from a backup",
     30,
@@ -88,7 +89,7 @@ test.each<[string, number, (scene: Scene) => Promise<unknown>]>([
   await expectDaysLeft(scene, entryId, days);
 });
 
-test("the controller sleeps while all trashes are empty, and otherwise until it must record the time or an item expires", async () => {
+test("the controller sleeps while all trashes are empty, and otherwise until an item expires", async () => {
   const scene = await setUp();
   const { master, step, isThere } = scene;
   expect(await step()).toBe(Infinity);
@@ -100,7 +101,7 @@ test("the controller sleeps while all trashes are empty, and otherwise until it 
   const trashedAtMs = master.clock.nowMs;
   let stepCount = 0;
   for (let dueInMs = await step(); isThere(entryId) && stepCount < 100; dueInMs = await step(), stepCount++)
-    master.clock.nowMs += dueInMs;
+    master.clock.nowMs += Math.min(dueInMs, hourMs);
   expect(master.clock.nowMs - trashedAtMs).toBe(dayMs);
   expect(stepCount).toBeLessThanOrEqual(26);
 });

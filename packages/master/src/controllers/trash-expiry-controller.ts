@@ -1,5 +1,5 @@
 import { minuteMs } from "@holdfast/base";
-import { decideExpireTrash, decideNoteTrashTime, findExpired, trashDueAtMs } from "@holdfast/domain/files";
+import { decideExpireTrash, findExpired, trashDueAtMs } from "@holdfast/domain/files";
 import { readerOf } from "@holdfast/domain/store";
 import { trashSumsTable } from "@holdfast/domain/tree";
 import { untilWoken, type Timers } from "@holdfast/runtime";
@@ -29,7 +29,6 @@ export function createTrashExpiryController(
       for await (const [[ownerId]] of tableRange(store, trashSumsTable)) ownerIds.push(ownerId);
       let dueAtMs = untilWoken;
       for (const ownerId of ownerIds) {
-        await submit((tables, { atMs }) => decideNoteTrashTime(tables, ownerId, atMs));
         const nowMs = Math.floor(clock.wallMs());
         dueAtMs = Math.min(dueAtMs, trashDueAtMs(readerOf(store), ownerId, nowMs));
         for (const entryIds of findExpired(readerOf(store), ownerId, nowMs)) {

@@ -12,7 +12,7 @@ import { openStoredTables } from "../application/stored-tables.ts";
 import { allProjections } from "../projections/all-projections.ts";
 import { listBatches } from "../projections/event-log.ts";
 import type { AccessVerdict } from "./judge-recovery.ts";
-import { recoveryEvents } from "./recovery-events.ts";
+import { recoveryEvents, type RecoveredExtent } from "./recovery-events.ts";
 
 /** The ports and the data folder of a master that is not running. */
 export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
@@ -71,13 +71,11 @@ export async function leadAlone(
   options: RecoveryOptions,
   state: State,
   survivor: Survivor,
-  start: {
+  start: RecoveredExtent & {
     readonly members: readonly PeerId[];
     readonly events?: readonly DomainEvent[];
     /** Decides whether to suspend credentials. It is called after the whole log has been applied. */
     readonly judge: (tables: TableReader) => AccessVerdict;
-    /** The id up to which no file version is missing. The default is the id of the newest version in the tables. */
-    readonly knownVersionId?: number;
   },
 ): Promise<SuspensionReason | undefined> {
   const { members, events = [] } = start;

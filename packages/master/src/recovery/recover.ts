@@ -58,6 +58,7 @@ export async function recoverMaster(options: RecoveryOptions, request: RecoveryR
     ? undefined
     : await leadAlone(options, state, survivor, {
         members: survivor.members,
+        completeUntilMs: isLossless ? Infinity : 0,
         // The folder may be a copy even if it has lost nothing.
         events: isLossless ? [{ kind: "markedAsCopy" }] : [],
         judge: (tables) => (isLossless ? judgeLossless(tables) : judgeSurvivor(tables, recorded)),
@@ -102,7 +103,11 @@ export async function repairLoneMaster(
       `${failure.message}. Nothing was changed. This is the only master, and its newest changes may be lost. To see the time of its last known change and continue from there, run: holdfast master recover --data ${options.data}. If you have a newer backup: ${restoreSteps(options)}`,
     );
   await noteRepair(options, failure.message);
-  await leadAlone(options, state, survivor, { members: survivor.members, judge: judgeLossless });
+  await leadAlone(options, state, survivor, {
+    members: survivor.members,
+    judge: judgeLossless,
+    completeUntilMs: Infinity,
+  });
 }
 
 function restoreSteps({ data }: RecoveryOptions): string {

@@ -2,7 +2,16 @@ import { chunkTable, grantedTable, isHeld, trimTable } from "@holdfast/domain/cl
 import { readCounter, upgradeEvents, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { KeyValueStore } from "@holdfast/runtime";
+import { readProgress } from "../application/fold-entry.ts";
 import { tableRange } from "../indexes/table-range.ts";
+
+/** How much of the lost state the tables contain. */
+export interface RecoveredExtent {
+  /** The id up to which no file version is missing. The default is the id of the newest version in the tables. */
+  readonly knownVersionId?: number;
+  /** The date up to which no change is missing, or Infinity. It is never taken to be before the last log entry. */
+  readonly completeUntilMs?: number;
+}
 
 /**
  * Returns the events that begin a new epoch after a recovery, restore or rollback. Nothing else may change the tables until
@@ -11,14 +20,14 @@ import { tableRange } from "../indexes/table-range.ts";
 export async function recoveryEvents(
   store: KeyValueStore,
   idFloor: number,
-  {
-    knownVersionId = readCounter(readerOf(store), "id:version"),
-    keepsHistory,
-  }: { readonly knownVersionId?: number; readonly keepsHistory?: boolean },
+  { knownVersionId = readCounter(readerOf(store), "id:version"), completeUntilMs = 0 }: RecoveredExtent,
 ): Promise<readonly DomainEvent[]> {
   const grantedChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, grantedTable)) grantedChunkIds.push(chunkId);
-  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId, keepsHistory }];
+  // Users enter times in whole seconds, and the end of this second is the first such time that includes the last change.
+  const lastMs = Math.max(completeUntilMs, readProgress(readerOf(store)).atMs);
+  const lostSinceMs = lastMs === Infinity ? undefined : (Math.floor(lastMs / 1000) + 1) * 1000;
+  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId, lostSinceMs }];
   // A replica that was surplus when the trim was ordered may now be the chunk's last replica, so close each pending
   // trim without sending it to the node. If the replica still exists, the node will report it again.
   for await (const [[nodeId, chunkId]] of tableRange(store, trimTable)) {

@@ -226,8 +226,8 @@ export class RollbackGuard {
         // Committing an empty batch waits for all changes in flight, so that the tables no longer change afterwards.
         await commit(() => []);
         const idFloor = nextIdFloor(this.#tables, clock.wallMs());
-        const keepsHistory = evidence === RollbackEvidence.COPIED_FOLDER;
-        const epoch = hasEpoch ? [] : await recoveryEvents(store, idFloor, { keepsHistory });
+        const completeUntilMs = isCertain(evidence) ? 0 : Infinity;
+        const epoch = hasEpoch ? [] : await recoveryEvents(store, idFloor, { completeUntilMs });
         await commit((tables) => [...epoch, ...judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch })]);
       } finally {
         this.#isBeginningEpoch = false;

@@ -113,7 +113,7 @@ describe("lifecycle rules", () => {
     const passDays = (count: number) => {
       for (let step = 0; step < 12 * count; step++) {
         world.atMs += 2 * hourMs;
-        world.fold([{ kind: "lifecycleTimeNoted" }]);
+        world.fold([{ kind: "timeNoted" }]);
       }
       applyRules(world);
       scene.wait(0);

@@ -4,7 +4,7 @@
  */
 import { dayMs, minuteMs } from "@holdfast/base";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { momentAt } from "../../tree/places/moments.ts";
+import { lostPeriodAt, momentAt } from "../../tree/places/moments.ts";
 import { changerOfVersion } from "../../tree/past/past.ts";
 import { readPlace } from "../../tree/places/places.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
@@ -55,7 +55,8 @@ export function* findBurstStart(tables: TableReader, warning: WarningRecord, his
   }
   const last = { endMs: startMs, lengthMs: Math.min(pauseMs, startMs - limitMs) };
   const pause = limitMs === storedDateMs ? longer(longest, last) : last;
-  return pause.endMs - Math.min(marginMs, Math.floor(pause.lengthMs / 2));
+  const dateMs = pause.endMs - Math.min(marginMs, Math.floor(pause.lengthMs / 2));
+  return lostPeriodAt(tables, dateMs)?.untilMs ?? dateMs;
 }
 
 function longer(one: Pause, other: Pause): Pause {

@@ -5,6 +5,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { ageWithoutGaps, recordedTime } from "../../kernel/time-record.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
@@ -33,11 +34,12 @@ export function decideTidyActivity(tables: TableReader, atMs: number): Decision 
   const tidyAtMs = ownerId === undefined ? undefined : tables.get(ownerActivityTable, [ownerId])?.tidyAtMs;
   if (ownerId === undefined || tidyAtMs === undefined || tidyAtMs > atMs) return { events: [], outcome: {} };
   const isRemoved = tables.get(usersTable, [ownerId]) === undefined;
+  const time = recordedTime(tables, "activity", { nowMs: atMs });
   const expired: { actorId: number; number: number }[] = [];
   const scrubbed: typeof expired = [];
   let isDone = true;
   for (const { actorId, number, row } of activityRowsOf(tables, ownerId)) {
-    if (isRemoved || atMs - row.firstAtMs >= activityLifetimeMs) expired.push({ actorId, number });
+    if (isRemoved || ageWithoutGaps(time, row.firstAtMs) >= activityLifetimeMs) expired.push({ actorId, number });
     else if (row.items.some((item) => namesDeletedEntry(tables, item))) scrubbed.push({ actorId, number });
     isDone = expired.length + scrubbed.length < batchCostMax;
     if (!isDone) break;

@@ -9,7 +9,7 @@ import { findFor } from "../../tree/access/access.ts";
 import { entryTable, versionTable } from "../../tree/entries/entries.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "../../tree/versions/eviction-index.ts";
 import { memoised } from "../../tree/entries/ids.ts";
-import { recentPeriod } from "../../tree/buckets/lifecycle-clock.ts";
+import { recordedTime, startBeforeGaps } from "../../kernel/time-record.ts";
 import { ownersOf } from "../../tree/entries/new-owners.ts";
 import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../../tree/versions/version-retention.ts";
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
@@ -153,8 +153,9 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
     : Array.from(ownersOf(tables, request.ownerId), evictableSet);
   const { withinHour, lastOfHour, lastOfDay } = versionRank;
   const [replaced, saved] = request.save?.versions.slice(-2) ?? [];
+  const time = recordedTime(tables, "versions", { nowMs: request.dateMs });
   for (const rank of isRestricted ? [withinHour] : [withinHour, lastOfDay, lastOfHour]) {
-    const replacedBeforeMs = rank === lastOfDay ? recentPeriod(tables, request.dateMs, protectedMs).startMs : Infinity;
+    const replacedBeforeMs = rank === lastOfDay ? startBeforeGaps(time, protectedMs) : Infinity;
     for (const set of sets)
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
         yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };

@@ -1,11 +1,11 @@
 import { asAccount, dayMs, hourMs, must, secondMs } from "@holdfast/base";
 import { beforeEach, describe, expect, test } from "vitest";
-import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
+import { commitFile } from "../../testing/domain-world.ts";
 import { annId as userId, bucket, LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
 import { controllerRules, decideStep } from "../../features.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { noteDueAtMs } from "../../tree/buckets/lifecycle-clock.ts";
+import { noteDueAtMs } from "../../kernel/time-record.ts";
 
 const yearMs = 365 * dayMs;
 let world: LifecycleWorld;
@@ -14,7 +14,7 @@ beforeEach(() => void (world = new LifecycleWorld()));
 
 /** Records the date if that is due, as the leader does. */
 function note(): void {
-  if (world.atMs >= noteDueAtMs(world.tables)) world.fold([{ kind: "lifecycleTimeNoted" }]);
+  if (world.atMs >= noteDueAtMs(world.tables)) world.fold([{ kind: "timeNoted" }]);
 }
 
 /** Lets time pass on a running cluster. */
@@ -157,7 +157,7 @@ describe("Object Lock while the clocks are ahead", () => {
     world.must({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });
     // The correction of a clock that was behind is a gap that begins before these retentions ended.
     world.behindMs = yearMs;
-    world.fold([{ kind: "lifecycleTimeNoted" }]);
+    world.fold([{ kind: "timeNoted" }]);
     world.behindMs = 0;
     world.must({ kind: "emptyTrash", userId });
     const purge = must(controllerRules.get("purge"), "the controller is declared");
@@ -183,15 +183,5 @@ describe("a full quota while the clocks are ahead", () => {
     expect(world.run(upload)).toBe("quotaExceeded");
     run(2 * hourMs);
     expect(world.decide(upload).ok).toBe(true);
-  });
-
-  test("the date is recorded only once there is a daily version", () => {
-    const fresh = new DomainWorld();
-    const { rootId } = fresh.user();
-    fresh.must(saving(rootId, "a", 1));
-    expect(noteDueAtMs(fresh.tables)).toBe(Infinity);
-    fresh.atMs += dayMs;
-    fresh.must(saving(rootId, "a", 2));
-    expect(noteDueAtMs(fresh.tables)).toBe(0);
   });
 });

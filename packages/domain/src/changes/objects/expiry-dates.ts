@@ -7,13 +7,14 @@ import type { Expiry as WireExpiry } from "@holdfast/proto/model/v1/lifecycle";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { entryKind, isTrashedItself, type EntryRecord } from "../../tree/entries/entry-record.ts";
-import { endAfterGaps, readLifecycleClock } from "../../tree/buckets/lifecycle-clock.ts";
-import type { Rule } from "../../tree/buckets/lifecycles.ts";
+import { endAfterGaps } from "../../kernel/time-record.ts";
+import { lifecyclesSet, type Rule } from "../../tree/buckets/lifecycles.ts";
 import { foldersBeforeHiding } from "../../tree/places/lookup.ts";
 import { readPlace } from "../../tree/places/places.ts";
 import { protectionEndOf } from "../../tree/buckets/version-protection.ts";
@@ -72,8 +73,9 @@ export function expiryOfWrite(
   write: Pick<ObjectWrite, "bucket" | "key" | "metadata"> & { readonly sizeBytes: number },
   { writer, target, ...time }: { readonly writer: AccountPrincipal; readonly target: Destination } & BatchTime,
 ): Expiry | undefined {
-  const bucket = readLifecycleClock(tables) && bucketNamed("read", write.bucket)(tables, writer);
-  const lifecycle = bucket?.ok === true ? lifecycleOf(tables, bucket.value) : undefined;
+  if (orderedCount(tables, lifecyclesSet) === 0) return undefined;
+  const bucket = bucketNamed("read", write.bucket)(tables, writer);
+  const lifecycle = bucket.ok ? lifecycleOf(tables, bucket.value) : undefined;
   const arrival = lifecycle && arrivalOfFolder(tables, lifecycle.bucket.entryId, target.folder.entryId);
   if (lifecycle === undefined || arrival === undefined) return undefined;
   const rules = rulesFor(lifecycle.rules, write.key, { sizeBytes: write.sizeBytes, objectMetadata: write.metadata });
@@ -147,7 +149,7 @@ export function expiryOfUpload(
 
 /** Returns whether an expiry has been reached. Only the recorded date counts, never the present reading of a clock. */
 export function isDue({ clock }: ActiveLifecycle, expiry: Expiry | undefined): boolean {
-  return expiry !== undefined && expiry.atMs <= clock.dateMs;
+  return expiry !== undefined && expiry.atMs <= clock.lastMs;
 }
 
 function earliest(

@@ -1,5 +1,5 @@
 /** Decides whether the lifecycle rules of a folder are in force, and which objects they select (ADR 112). */
-import { asAccount, dayMs, must, type AccountPrincipal } from "@holdfast/base";
+import { asAccount, dayMs, type AccountPrincipal } from "@holdfast/base";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { clusterEpoch } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
@@ -7,7 +7,7 @@ import { isAccountSuspended, isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { endAfterGaps, readLifecycleClock, type LifecycleClock } from "../../tree/buckets/lifecycle-clock.ts";
+import { endAfterGaps, recordedTime, type RecordedTime } from "../../kernel/time-record.ts";
 import {
   configurationCodec,
   isPausedByUser,
@@ -31,7 +31,7 @@ export interface ActiveLifecycle extends Pick<LifecycleRecord, "userId" | "devic
   /** The folder, as the person who set the rules sees it. */
   readonly bucket: LocatedEntry;
   readonly rules: readonly Rule[];
-  readonly clock: LifecycleClock;
+  readonly clock: RecordedTime;
   /** The rules delete nothing before this date. It is 0 if they have never been held. */
   readonly heldUntilMs: number;
 }
@@ -47,18 +47,12 @@ export function activeLifecycle(tables: TableReader, folderId: number): ActiveLi
   const author = asAccount(row.userId);
   const bucket = findFor(tables, author, "read", folderId);
   if (bucket === undefined || bucket.isInTrash || !isOwnerOf(bucket, author)) return undefined;
-  const clock = must(readLifecycleClock(tables), "the clock runs while there are rules");
+  const clock = recordedTime(tables, "lifecycleRules");
   const rules = configurationCodec.decode(row.configuration).rules.filter(({ isEnabled }) => isEnabled);
-  const restoredAtMs = Math.max(clusterRestoredAtMs(tables, row, clock), folderRestoredAtMs(tables, bucket, row));
+  const clusterRestoredAtMs = row.idFloor === clusterEpoch(tables) ? 0 : clock.epochStartMs;
+  const restoredAtMs = Math.max(clusterRestoredAtMs, folderRestoredAtMs(tables, bucket, row));
   const heldUntilMs = restoredAtMs === 0 ? 0 : endAfterGaps(clock, restoredAtMs, restoredAtMs + holdMs);
   return { userId: row.userId, deviceId: row.deviceId, setAtMs: row.setAtMs, bucket, rules, clock, heldUntilMs };
-}
-
-/** Returns the date at which the cluster was last restored, or 0 if that was before the rules were set. */
-function clusterRestoredAtMs(tables: TableReader, row: LifecycleRecord, clock: LifecycleClock): number {
-  const idFloor = clusterEpoch(tables);
-  if (row.idFloor === idFloor) return 0;
-  return clock.idFloor === idFloor ? clock.recoveredAtMs : clock.dateMs;
 }
 
 /** Returns the date at which the folder came back from the trash, or 0 if that was before the rules were set. */

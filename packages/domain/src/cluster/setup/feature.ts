@@ -1,14 +1,15 @@
 import { formatBytes } from "@holdfast/base";
-import { evolveFeatureLevelRaised } from "../../kernel/feature-level.ts";
-import { clusterChange, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { evolveFeatureLevelRaised, isInitialised } from "../../kernel/feature-level.ts";
+import { clusterChange, defineController, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { clusterTable } from "../../kernel/state.ts";
+import { noteDueAtMs, noteTime } from "../../kernel/time-record.ts";
 import { replicasText } from "../nodes/refusals.ts";
 import { evolveClusterRecovered } from "./recovery.ts";
 import { evolveRetentionLimitChanged } from "./retention-limit.ts";
 import { describeRollback, evolveRollbackNoted } from "./rollback.ts";
 import { evolveTrashRetention } from "./trash-retention.ts";
 
-/** Cluster initialisation and recovery, the feature level, and the trash retention period. */
+/** Cluster initialisation and recovery, the feature level, the record of time, and the trash retention period. */
 export const setupFeature = [
   defineEvent("clusterInitialised", {
     ...unannounced,
@@ -46,12 +47,6 @@ export const setupFeature = [
     describe: ({ days }) => `Deleted files now stay in the trash ${trashPeriodText(days)}`,
     timeline: clusterChange,
   }),
-  defineEvent("trashTimeNoted", {
-    ...unannounced,
-    since: "first",
-    evolve: evolveTrashRetention,
-    describe: () => "The current time was recorded for trash expiry",
-  }),
   defineEvent("retentionLimitChanged", {
     ...unannounced,
     since: "first",
@@ -64,6 +59,21 @@ export const setupFeature = [
     since: "first",
     evolve: evolveFeatureLevelRaised,
     describe: () => "New features were enabled (feature level raised)",
+  }),
+  defineEvent("timeNoted", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, _event, context) => noteTime(tables, context),
+    describe: () => "The time was recorded, so that a jump of the clock can be detected",
+  }),
+
+  defineController("time-record", {
+    interval: 1000,
+    dueAtMs: noteDueAtMs,
+    decide: (tables, { atMs }) => ({
+      events: isInitialised(tables) && atMs >= noteDueAtMs(tables) ? [{ kind: "timeNoted" }] : [],
+      outcome: {},
+    }),
   }),
 ];
 

@@ -4,6 +4,7 @@ import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { clusterEpoch } from "../../kernel/state.ts";
+import { recordedTime, type RecordedTime } from "../../kernel/time-record.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
@@ -17,19 +18,16 @@ export interface TrashRetention {
    * The earliest start of a retention period. A file that was trashed before this time counts as trashed at this time.
    */
   readonly sinceMs: number;
-  /**
-   * The most recent time at which the log recorded the cluster as running with this retention period, or 0 if no such
-   * time has been recorded.
-   */
-  readonly notedAtMs: number;
+  /** The record of time, with the gaps that extend the period. */
+  readonly time: RecordedTime;
 }
 
-/** The trash retention. The table has at most one row. Its `idFloor` shows whether there has been a recovery since. */
+/** The trash retention. The table has at most one row. Only an upgrade reads its `notedAtMs` and `idFloor`. */
 export const trashRetentionTable = defineTable({
   name: "trashRetention",
   tag: 0x1e,
   keyParts: [],
-  value: record<TrashRetention & { readonly idFloor: number }>({
+  value: record<Record<"days" | "sinceMs" | "notedAtMs" | "idFloor", number>>({
     days: uint,
     sinceMs: uint,
     notedAtMs: uint,
@@ -38,15 +36,13 @@ export const trashRetentionTable = defineTable({
 });
 
 /**
- * Returns the retention that applies at `nowMs`. The retention period restarts after a recovery and after a gap in the
- * cluster's recorded time, because the clock may be wrong in both cases.
+ * Returns the retention that applies at `nowMs`. The period restarts after a recovery, because a backup does not know
+ * which items have been taken out of the trash since.
  */
 export function readTrashRetention(tables: TableReader, nowMs: number): TrashRetention {
-  const row = tables.get(trashRetentionTable, []);
-  if (row === undefined) return { days: daysDefault, sinceMs: nowMs, notedAtMs: 0 };
-  const gapMsMax = Math.min(3, row.days / 10) * dayMs;
-  const isUnbroken = nowMs - row.notedAtMs <= gapMsMax && row.idFloor === clusterEpoch(tables);
-  return isUnbroken ? row : { days: row.days, sinceMs: nowMs, notedAtMs: 0 };
+  const { days = daysDefault, sinceMs = 0 } = tables.get(trashRetentionTable, []) ?? {};
+  const time = recordedTime(tables, "trash", { nowMs, periodMs: days * dayMs });
+  return { days, sinceMs: Math.max(sinceMs, time.epochStartMs), time };
 }
 
 /**
@@ -65,7 +61,7 @@ export function decideTrashRetention(
   return decided({ kind: "trashRetentionChanged", days, sinceMs: isLonger ? known.sinceMs : atMs });
 }
 
-/** Stores the retention, and records that it was in force at the time of the event. */
+/** Stores the retention. */
 export function evolveTrashRetention(
   tables: Tables,
   { days, sinceMs }: Pick<TrashRetention, "days" | "sinceMs">,

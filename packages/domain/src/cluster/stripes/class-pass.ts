@@ -4,6 +4,7 @@
  */
 import { compareStorageClasses, must, type StorageClass } from "@holdfast/base";
 import { clusterClassOf, clusterTable, type ClusterRecord } from "../../kernel/state.ts";
+import { ageWithoutGaps, recordedTime } from "../../kernel/time-record.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, flag, listOf, optionalText, optionalUint, record, uint, type Field } from "../../store/value-codec.ts";
 
@@ -11,7 +12,7 @@ import { blob, flag, listOf, optionalText, optionalUint, record, uint, type Fiel
 export const optionalClass = optionalText as Field<StorageClass | undefined>;
 
 export interface ClassPassRow {
-  /** The clock that delays are measured with. It runs only while the log shows that the cluster is running. */
+  /** The age of the pass, without the gaps in the record of time. Delays end at a value of this field. */
   readonly elapsedMs: number;
   /** The leader time at which `elapsedMs` was last updated. */
   readonly notedAtMs: number;
@@ -92,6 +93,12 @@ export function readClassPass(tables: TableReader): ClassPassRow {
 /** Changes some fields of the state. Does nothing if no folder has ever had a class. */
 export function changeClassPass(tables: Tables, change: Partial<ClassPassRow>): void {
   if (hasFolderClasses(tables)) tables.set(classPassTable, [], { ...readClassPass(tables), ...change });
+}
+
+/** Returns the value that `elapsedMs` has at a leader time. */
+export function elapsedMsAt(tables: TableReader, nowMs: number): number {
+  const { elapsedMs, notedAtMs } = readClassPass(tables);
+  return elapsedMs + ageWithoutGaps(recordedTime(tables, "storageClasses", { nowMs }), notedAtMs);
 }
 
 /** Stores the class of the cluster, and has the chunks with a class of their own compared with it. */

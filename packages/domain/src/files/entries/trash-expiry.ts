@@ -1,19 +1,19 @@
-import { dayMs, hourMs } from "@holdfast/base";
+import { dayMs } from "@holdfast/base";
 import { readTrashRetention, type TrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
+import { endAfterGaps, startBeforeGaps } from "../../kernel/time-record.ts";
 import { orderedPage, orderedPageAfter, orderedRank, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
-import { freedAtOnceMax, purgeEvents, trashCount } from "../../changes/deletion/purge.ts";
+import { freedAtOnceMax, purgeEvents } from "../../changes/deletion/purge.ts";
 import { childrenSet, entryKind, entryTable, trashSet } from "../../tree/entries/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { locate } from "../../tree/places/locate.ts";
 import { isGone } from "../../tree/places/lookup.ts";
 import { versionsOf } from "../../tree/versions/versions.ts";
 
-const noteEveryMs = hourMs;
 /** The search yields to other work after this many entries and versions. */
 const sliceRowsMax = 200;
 
@@ -28,40 +28,30 @@ export function expiryOf(
   retention: TrashRetention,
 ): number | undefined {
   if (retention.days === 0 || hasPinnedVersion(tables, entry)) return undefined;
-  return Math.max(trashedAtMs, retention.sinceMs) + retention.days * dayMs;
+  return periodEndMs(retention, trashedAtMs);
 }
 
 function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
   return entry.onlyVersion === undefined && [...versionsOf(tables, entry)].some(({ isKept }) => isKept);
 }
 
-/**
- * Records the passage of time once an hour, as long as a trash holds an entry that is at least an hour old. These
- * events prove that the retention period has really elapsed and that the clock did not simply jump forward.
- */
-export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
-  const retention = readTrashRetention(tables, atMs);
-  if (retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention)) return { events: [], outcome: {} };
-  const { days, sinceMs } = retention;
-  return { events: [{ kind: "trashTimeNoted", days, sinceMs }], outcome: {} };
-}
-
-/**
- * Returns the next leader time at which an entry in an owner's trash expires, or at which `decideNoteTrashTime` has to
- * record the time. Returns Infinity if neither will happen.
- */
+/** Returns the next leader time at which an entry in an owner's trash expires, or Infinity if none will. */
 export function trashDueAtMs(tables: TableReader, ownerId: number, nowMs: number): number {
   const retention = readTrashRetention(tables, nowMs);
   if (retention.days === 0) return Infinity;
-  const keptMs = retention.days * dayMs;
-  const isTooEarly = nowMs - keptMs < retention.sinceMs;
-  const youngerCount = orderedRank(tables, trashSet(ownerId), newestFirstKey(nowMs - keptMs, 0));
-  const beganAtMs = isTooEarly ? retention.sinceMs : trashedAtMsOf(tables, ownerId, youngerCount - 1);
-  return Math.min(beganAtMs + keptMs, noteDueAtMs(tables, ownerId, retention));
+  const youngerCount = orderedRank(tables, trashSet(ownerId), newestFirstKey(expiredThroughMs(retention), 0));
+  return periodEndMs(retention, trashedAtMsOf(tables, ownerId, youngerCount - 1));
 }
 
-function noteDueAtMs(tables: TableReader, ownerId: number, { notedAtMs }: TrashRetention): number {
-  return Math.max(trashedAtMsOf(tables, ownerId, trashCount(tables, ownerId) - 1), notedAtMs) + noteEveryMs;
+function periodEndMs({ days, sinceMs, time }: TrashRetention, trashedAtMs: number): number {
+  const startMs = Math.max(trashedAtMs, sinceMs);
+  return endAfterGaps(time, startMs, startMs + days * dayMs);
+}
+
+/** Entries have expired if they were trashed at or before the returned time. It is 0 if none can have expired. */
+function expiredThroughMs({ days, sinceMs, time }: TrashRetention): number {
+  const throughMs = startBeforeGaps(time, days * dayMs);
+  return days > 0 && sinceMs <= throughMs ? throughMs : 0;
 }
 
 /**
@@ -78,18 +68,16 @@ function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): nu
  * versions, these files are listed before the folder. The tables may change between batches.
  */
 export function* findExpired(tables: TableReader, ownerId: number, nowMs: number): Generator<readonly number[]> {
-  const retention = readTrashRetention(tables, nowMs);
-  const throughMs = nowMs - retention.days * dayMs;
+  const throughMs = expiredThroughMs(readTrashRetention(tables, nowMs));
   const slice: number[] = [];
   let rowCount = 0;
-  if (retention.days > 0 && retention.sinceMs <= throughMs)
-    for (const { entryId, entry } of bottomUp(tables, ownerId, throughMs)) {
-      if (isTrashedItself(entry) || hasPinnedVersion(tables, entry)) slice.push(entryId);
-      rowCount += Math.max(1, entry.versionCount);
-      if (rowCount < sliceRowsMax) continue;
-      rowCount = 0;
-      yield slice.splice(0);
-    }
+  for (const { entryId, entry } of bottomUp(tables, ownerId, throughMs)) {
+    if (isTrashedItself(entry) || hasPinnedVersion(tables, entry)) slice.push(entryId);
+    rowCount += Math.max(1, entry.versionCount);
+    if (rowCount < sliceRowsMax) continue;
+    rowCount = 0;
+    yield slice.splice(0);
+  }
   yield slice;
 }
 

@@ -1,7 +1,7 @@
 /** An administrator sets or removes the storage class of a folder. */
 import { checkName, compareStorageClasses, must, normaliseName, ok, parseStorageClass } from "@holdfast/base";
 import type { Result, StorageClass } from "@holdfast/base";
-import { beginFolderClasses, changeClassPass, readClassPass } from "../../cluster/stripes/class-pass.ts";
+import { beginFolderClasses, changeClassPass, elapsedMsAt, readClassPass } from "../../cluster/stripes/class-pass.ts";
 import { checkStorageClass, convertImmediately } from "../../cluster/stripes/storage-class.ts";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -27,7 +27,6 @@ import {
 } from "../../tree/storage-classes/folder-classes.ts";
 import { locate } from "../../tree/places/locate.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
-import { advanceDelayClock } from "./delay-clock.ts";
 
 /** The most folders that can have a class. */
 const classedFoldersMax = 1000;
@@ -125,7 +124,8 @@ function findByPath(tables: TableReader, { owner, path }: Request): Result<numbe
 export function evolveFolderClassSet(tables: Tables, event: EventOf<"folderClassSet">, { atMs }: EvolveContext): void {
   const { entryId, isImmediate } = event;
   beginFolderClasses(tables, atMs);
-  const elapsedMs = advanceDelayClock(tables, atMs);
+  const elapsedMs = elapsedMsAt(tables, atMs);
+  changeClassPass(tables, { elapsedMs, notedAtMs: atMs });
   const folder = must(placedEntry(tables, entryId), "an event changes an entry that exists");
   const needOfFolder = () => must(classNeedOf(tables, folder), "the folder is not being deleted");
   const [before, running] = [needOfFolder(), tables.get(formerClassTable, [entryId])];

@@ -197,7 +197,7 @@ describe("a weaker class", () => {
     const [moved, stays] = [world.upload(strong, "moved"), world.upload(strong, "stays")];
     world.move(moved, weak);
     world.setClass(strong, "replicas-2");
-    world.settle();
+    world.passDays(0);
     world.atMs += 400 * dayMs;
     world.passDays(29.9);
     expect(world.classOf(moved, stays, world.upload(strong, "new"))).toBe("replicas-5");

@@ -1,10 +1,11 @@
 /** The class pass, which applies the classes of folders to chunks in steps of a limited size (ADR 110). */
 import { isRestoring } from "../../cluster/restore/state.ts";
-import { changeClassPass, hasFolderClasses, readClassPass } from "../../cluster/stripes/class-pass.ts";
+import { changeClassPass, elapsedMsAt, hasFolderClasses, readClassPass } from "../../cluster/stripes/class-pass.ts";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
+import { endAfterGaps, recordedTime } from "../../kernel/time-record.ts";
 import {
   orderedCount,
   orderedPage,
@@ -36,7 +37,6 @@ import {
   type ClassNeed,
 } from "../../tree/storage-classes/folder-classes.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
-import { advanceDelayClock, tickMs } from "./delay-clock.ts";
 import { advanceWalk, chargeReads, type Budget } from "./walk.ts";
 
 /** Reading a version costs one more unit for each this many chunks that its row lists. */
@@ -59,7 +59,7 @@ export function classPassDueAtMs(tables: TableReader): number {
   if (isApplyingClasses(tables)) return 0;
   const dueMs = Math.min(earliestTimeMs(tables, formerClassesSet), earliestTimeMs(tables, weakeningsSet));
   const { elapsedMs, notedAtMs } = readClassPass(tables);
-  return dueMs === Infinity ? Infinity : notedAtMs + Math.min(tickMs, dueMs - elapsedMs);
+  return endAfterGaps(recordedTime(tables, "storageClasses"), notedAtMs, notedAtMs + dueMs - elapsedMs);
 }
 
 /** Returns the next step, if one is due. */
@@ -74,7 +74,7 @@ export function evolveClassPassAdvanced(
   { costMax }: EventOf<"classPassAdvanced">,
   { atMs }: EvolveContext,
 ): void {
-  advanceDelayClock(tables, atMs);
+  changeClassPass(tables, { elapsedMs: elapsedMsAt(tables, atMs), notedAtMs: atMs });
   const budget = { left: costMax };
   const tasks = [queueAllFolders, takeWalk, endWalks, endFormerClass, takeReview, sweep, queueDueChunk];
   for (let hasWorked = true; hasWorked && budget.left > 0;) hasWorked = tasks.some((task) => task(tables, budget));

@@ -12,6 +12,7 @@ import { entryKind } from "../../tree/entries/entries.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { namedChanger } from "../../tree/listings/named-changer.ts";
 import { accessStartMs } from "../../tree/past/past-view.ts";
+import { lostPeriodAt } from "../../tree/places/moments.ts";
 import { findMoment, pastStartMs, type IdentifiedEntry } from "../../tree/past/past.ts";
 import { PresentRoles } from "../../tree/past/present-roles.ts";
 import { findChanges, type FoundChange } from "./find-changes.ts";
@@ -83,7 +84,8 @@ export function* countChanges(
 function rangeOf(tables: TableReader, request: PlainOf<CountChangesRequest>, { account, found, nowMs }: Counting) {
   if (found.entry.kind !== entryKind.folder) throw queryError(invalid("Changes are counted only for folders.").error);
   const historyStartMs = Math.max(pastStartMs(tables, nowMs) ?? 0, accessStartMs(tables, account.userId, found));
-  const moment = findMoment(tables, Math.max(Math.min(request.fromMs, nowMs), historyStartMs), nowMs);
+  const fromMs = Math.max(Math.min(request.fromMs, nowMs), historyStartMs);
+  const moment = findMoment(tables, lostPeriodAt(tables, fromMs)?.untilMs ?? fromMs, nowMs);
   if (!moment.ok) throw queryError(moment.error);
   return { historyStartMs, moment: moment.value, toMs: request.toMs === 0 ? nowMs + 1 : request.toMs };
 }

@@ -1,21 +1,9 @@
 import { defineController, defineEvent, defineReaction, unannounced } from "../../kernel/feature.ts";
-import { restartPast } from "../../tree/places/moments.ts";
-import {
-  evolveOrphanedPlacesDeleted,
-  evolvePastExpired,
-  evolvePastTimeNoted,
-  noteDueAtMs,
-  upkeepEvents,
-} from "./expiry.ts";
+import { noteLostPeriod } from "../../tree/places/moments.ts";
+import { evolveOrphanedPlacesDeleted, evolvePastExpired, expirePast, upkeepEvents } from "./expiry.ts";
 
 /** The upkeep of the past. The rows themselves are written by the folder tree, in `tree/places/moments.ts` and `tree/places/places.ts`. */
 export const historyFeature = [
-  defineEvent("pastTimeNoted", {
-    ...unannounced,
-    since: "first",
-    evolve: evolvePastTimeNoted,
-    describe: () => "The time was recorded, so that old history can expire",
-  }),
   defineEvent("pastExpired", {
     ...unannounced,
     since: "first",
@@ -32,14 +20,18 @@ export const historyFeature = [
   // The controller also runs on a full disk, because it frees up space.
   defineController("history-expiry", {
     interval: "purgeIntervalMs",
-    dueAtMs: noteDueAtMs,
-    decide: (tables, { atMs }) => ({ events: upkeepEvents(tables, atMs), outcome: {} }),
+    dueAtMs: "never",
+    decide: (tables) => ({ events: upkeepEvents(tables), outcome: {} }),
   }),
 
-  defineReaction("history-restart", {
+  defineReaction("history-window", {
+    events: ["timeNoted"],
+    after: (tables, _event, context) => expirePast(tables, context),
+  }),
+  defineReaction("lost-history", {
     events: ["clusterRecovered"],
-    after: (tables, { keepsHistory }, context) => {
-      if (keepsHistory !== true) restartPast(tables, context);
+    after: (tables, { lostSinceMs }, context) => {
+      if (lostSinceMs !== undefined) noteLostPeriod(tables, lostSinceMs, context);
     },
   }),
 ];

@@ -8,7 +8,6 @@ import { entryTable } from "../../tree/entries/entries.ts";
 import { checkpointTable, clockPatienceMs, momentAt } from "../../tree/places/moments.ts";
 import { childNamedAt, childrenAt, findMoment, placeAt } from "../../tree/past/past.ts";
 import { formerPlaceTable, placeCountOf, placeCountTable } from "../../tree/places/places.ts";
-import { noteDueAtMs } from "./expiry.ts";
 
 function start() {
   const world = new DomainWorld();
@@ -25,13 +24,8 @@ function start() {
   };
   /** Lets time pass, and runs the controller whenever it is due. Returns the number of its batches. */
   const wait = (durationMs: number) => {
-    const endMs = world.atMs + durationMs;
-    let stepCount = work();
-    while (noteDueAtMs(world.tables) <= endMs) {
-      world.atMs = noteDueAtMs(world.tables);
-      stepCount += work();
-    }
-    world.atMs = endMs;
+    let stepCount = 0;
+    world.runFor(durationMs, () => (stepCount += work()));
     return stepCount;
   };
   const rename = (targetName: string) => world.run(moveEntry({ userId, entryId, targetName }));
@@ -65,7 +59,7 @@ test("the past expires in small steps, and then nothing more is written", () => 
   checkAgreement(world);
   wait(10 * dayMs);
   expect([...counts(), rows(world, placeCountTable.tag).length]).toEqual([0, 1, 0]);
-  expect(wait(365 * dayMs)).toBe(0);
+  expect(wait(35 * dayMs)).toBe(0);
 });
 
 test("a clock that jumps ahead deletes nothing, and the history can be read again when the clock is corrected", () => {
@@ -75,7 +69,7 @@ test("a clock that jumps ahead deletes nothing, and the history can be read agai
   wait(20 * dayMs);
   const correctMs = world.atMs;
   world.atMs += 365 * dayMs;
-  wait(25 * dayMs);
+  wait(9 * dayMs);
   expect(counts()[0]).toBe(3);
   // Leader time stays ahead after the clock has been set back.
   world.behindMs = world.atMs - correctMs;
@@ -96,15 +90,30 @@ test("a shorter trash time counts from the change, and a longer one does not reo
   expect([counts()[0], namesAt(firstMs)]).toEqual([0, "refused"]);
 });
 
-test("a recovery deletes the earlier past, and does not reuse the ids of its places", () => {
-  const { world, entryId, work, rename, renameOften, namesAt, counts } = start();
-  renameOften(130);
-  world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
-  const recoveredMs = ++world.atMs;
-  rename("recovered");
-  work();
-  expect([...counts(), namesAt(recoveredMs - 1), namesAt(recoveredMs)]).toEqual([1, 1, "refused", "secret 129"]);
-  expect(world.tables.get(formerPlaceTable, [131])).toMatchObject({ entryId, previousId: 130 });
+test.each([hourMs, 90 * dayMs])("a restore after %i ms keeps the past, and refuses only the lost period", (lostMs) => {
+  const { world, wait, rename, renameOften, namesAt } = start();
+  wait(dayMs);
+  const firstMs = world.atMs;
+  renameOften(3);
+  const lostSinceMs = world.atMs + 1;
+  world.atMs += lostMs;
+  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 50, grantedChunkIds: [], lostSinceMs }]);
+  const restoredMs = world.atMs;
+  rename("restored");
+  wait(dayMs);
+  const dates = [firstMs, lostSinceMs, lostSinceMs + 1, restoredMs - 1, restoredMs, world.atMs];
+  expect(dates.map((ms) => namesAt(ms))).toEqual(["first", "secret 2", "refused", "refused", "secret 2", "restored"]);
+});
+
+test("a restore on a clock that is ahead does not hide the changes after the clock's correction", () => {
+  const { world, wait, rename, namesAt } = start();
+  const lostSinceMs = world.atMs;
+  world.atMs += 366 * dayMs;
+  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 50, grantedChunkIds: [], lostSinceMs }]);
+  world.behindMs = 365 * dayMs;
+  wait(hourMs);
+  rename("corrected");
+  expect([namesAt(lostSinceMs + 1), namesAt(world.atMs - world.behindMs + 1)]).toEqual(["refused", "corrected"]);
 });
 
 test("a server that was only moved keeps its past", () => {
@@ -112,7 +121,7 @@ test("a server that was only moved keeps its past", () => {
   renameOften(3);
   const beforeMs = ++world.atMs;
   rename("before");
-  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 50, grantedChunkIds: [], keepsHistory: true }]);
+  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 50, grantedChunkIds: [] }]);
   const movedMs = ++world.atMs;
   rename("after");
   work();

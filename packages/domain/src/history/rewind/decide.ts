@@ -11,6 +11,7 @@ import { hasCredentialEnded } from "../../kernel/sessions.ts";
 import { nextId } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { writerIdOf } from "../../kernel/writer-ids.ts";
+import { endAfterGaps, recordedTime } from "../../kernel/time-record.ts";
 import { orderedCount, orderedIds, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -242,13 +243,15 @@ export function decideContinueRewind(tables: TableReader, context: ControllerCon
 }
 
 /** Returns the time at which the oldest rewind is forgotten, or Infinity. */
-export function firstRewindExpiryMs(tables: TableReader): number {
+export function firstRewindExpiryMs(tables: TableReader, nowMs?: number): number {
   const [oldest] = rewindsWithIds(tables, firstIds(tables, allRewindsSet, 1));
-  return oldest === undefined || oldest.state === RewindState.RUNNING ? Infinity : oldest.startedAtMs + rewindKeptMs;
+  if (oldest === undefined || oldest.state === RewindState.RUNNING) return Infinity;
+  const { startedAtMs } = oldest;
+  return endAfterGaps(recordedTime(tables, "activity", { nowMs }), startedAtMs, startedAtMs + rewindKeptMs);
 }
 
 /** Forgets the oldest rewind if it has expired. */
 export function decideForgetRewind(tables: TableReader, atMs: number): Decision {
   const [rewindId = 0] = firstIds(tables, allRewindsSet, 1);
-  return (firstRewindExpiryMs(tables) <= atMs ? decided({ kind: "rewindForgotten", rewindId }) : unchanged).value;
+  return (firstRewindExpiryMs(tables, atMs) <= atMs ? decided({ kind: "rewindForgotten", rewindId }) : unchanged).value;
 }

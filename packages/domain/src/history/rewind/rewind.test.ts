@@ -233,11 +233,6 @@ test("one rewind runs at a time, waits on a full disk, reports progress, and can
 test.each([
   ["its folder is deleted", () => world.trash(topId), RewindState.FOLDER_GONE],
   ["its date leaves the history", () => (world.atMs += 30 * dayMs), RewindState.EXPIRED],
-  [
-    "the cluster is recovered",
-    () => world.fold([{ kind: "clusterRecovered", idFloor: 5000, grantedChunkIds: [] } as never]),
-    RewindState.EXPIRED,
-  ],
 ])("a rewind stops when %s, and is forgotten after 30 days", (_what, happen, state) => {
   world.mark();
   world.save(topId, "new", 1);
@@ -247,6 +242,17 @@ test.each([
   expect([stateOf(rewindId), world.tree()]).toEqual([state, ["new=1"]]);
   world.apply(decideForgetRewind(world.tables, world.atMs + 30 * dayMs));
   expect(stateOf(rewindId)).toBeUndefined();
+});
+
+test("a rewind goes back to a time before a restore", () => {
+  world.save(topId, "a", 1);
+  world.mark();
+  world.save(topId, "a", 2);
+  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 42, grantedChunkIds: [], lostSinceMs: world.atMs }]);
+  world.save(topId, "new", 3);
+  world.start();
+  finishRewinds(world);
+  expect(world.tree()).toEqual(["a=1"]);
 });
 
 test("only the newest rewinds of an account are remembered", () => {

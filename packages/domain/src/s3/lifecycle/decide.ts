@@ -13,7 +13,7 @@ import { isOwnerOf } from "../../changes/objects/object-lock.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { entryKind } from "../../tree/entries/entry-record.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
-import { noteDate } from "../../tree/buckets/lifecycle-clock.ts";
+import { noteDate } from "../../kernel/time-record.ts";
 import { configurationCodec, lifecycleBytes, lifecycleTable, writeLifecycle } from "../../tree/buckets/lifecycles.ts";
 import { checkRulesFit, setRuleWeight, weighRules } from "../../tree/entries/nested-rules.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";

@@ -1,9 +1,8 @@
-import { asAccount, dayMs, hourMs } from "@holdfast/base";
+import { asAccount, dayMs } from "@holdfast/base";
 import fc from "fast-check";
 import { beforeEach, expect, inject, test } from "vitest";
 import { checkAgreement, rows } from "../../testing/check-agreement.ts";
 import { annId, bucket, firstMidnightMs, LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
-import { lifecycleClockTable, noteDueAtMs } from "../../tree/buckets/lifecycle-clock.ts";
 import { lifecycleTable, type Rule } from "../../tree/buckets/lifecycles.ts";
 import { decideContinuePurge, trashCount } from "../../changes/deletion/purge.ts";
 
@@ -166,12 +165,10 @@ test("only the uploads that a rule selects are aborted, at the date that their h
   expect(open()).toEqual(["b"]);
 });
 
-test("the date is recorded only while a folder has rules", () => {
-  expect(noteDueAtMs(world.tables)).toBe(Infinity);
+test("the rules of a deleted bucket are deleted", () => {
   world.must(setLifecycle([{ expirationDays: 1 }]));
-  expect(noteDueAtMs(world.tables)).toBe(world.atMs + hourMs);
   world.must({ kind: "deleteBucket", userId, bucket });
   while (world.apply(decideContinuePurge(world.tables, 5)) > 0);
-  expect([lifecycleTable, lifecycleClockTable].flatMap(({ tag }) => rows(world, tag))).toEqual([]);
+  expect(rows(world, lifecycleTable.tag)).toEqual([]);
   checkAgreement(world);
 });

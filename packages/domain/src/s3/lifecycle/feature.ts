@@ -8,7 +8,6 @@ import { userName } from "../../kernel/users.ts";
 import { aliveEntry, idOrPath } from "../../tree/access/access.ts";
 import { lifecycleTable, pausedDeviceTable } from "../../tree/buckets/lifecycles.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
-import { noteDate, noteDueAtMs } from "../../tree/buckets/lifecycle-clock.ts";
 import { oldVersionsActivity, pauseNotification, ruleActivity, ruleNotification } from "./activity.ts";
 import { decideSetLifecycle, evolveLifecycleSet } from "./decide.ts";
 import { describeLifecycles, reportedConfiguration } from "./queries.ts";
@@ -54,14 +53,6 @@ export const lifecycleFeature = [
     since: "first",
     evolve: (tables, { userId, deviceId }) => tables.set(pausedDeviceTable, [deviceId], { userId }),
     describe: ({ userId }, tables) => `Lifecycle rules of a revoked key of ${userName(tables, userId)} paused`,
-  }),
-  defineEvent("lifecycleTimeNoted", {
-    ...unannounced,
-    since: "first",
-    evolve(tables, _event, context) {
-      if (noteDueAtMs(tables) < Infinity) noteDate(tables, context);
-    },
-    describe: () => "The date was recorded, so that a jump of the clock can be detected",
   }),
   defineEvent("oldVersionsExpired", {
     ...unannounced,

@@ -82,7 +82,7 @@ function describeSource(
     isPaused: active === undefined,
     isPausedByUser: isPausedByUser(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
     isSuspended: isSuspended(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
-    heldUntilMs: active !== undefined && active.heldUntilMs > active.clock.dateMs ? active.heldUntilMs : undefined,
+    heldUntilMs: active !== undefined && active.heldUntilMs > active.clock.lastMs ? active.heldUntilMs : undefined,
     mayChange: folder !== undefined && isOwnerOf(folder, account),
   };
 }

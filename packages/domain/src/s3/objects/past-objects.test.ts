@@ -182,9 +182,21 @@ test("a pinned credential never includes later changes, even if its date was sli
   expect(listed(pinned(atMs()), { limit: 10 })).toEqual([]);
 });
 
+test("a pinned credential shows the same objects after a restore", () => {
+  const { world, put, listed } = start();
+  put("earlier");
+  world.atMs += 5000;
+  const { atMs } = createPinned(world, 0);
+  const before = listed(pinned(atMs()), { limit: 10 });
+  const lostSinceMs = world.atMs;
+  world.atMs += dayMs;
+  world.fold([{ kind: "clusterRecovered", idFloor: 2 ** 42, grantedChunkIds: [], lostSinceMs }]);
+  put("later");
+  expect([before.length, listed(pinned(atMs()), { limit: 10 })]).toEqual([2, before]);
+});
+
 test.each<[string, (world: DomainWorld) => void]>([
-  ["the window has passed", (world) => (world.atMs += 31 * dayMs)],
-  ["a recovery", (world) => world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }])],
+  ["the window has passed", (world) => world.runFor(31 * dayMs)],
   [
     "its date has occurred a second time",
     (world) => {

@@ -391,6 +391,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...alertSampleEvents,
   ...safeguardSampleEvents,
   ...largeFileSampleEvents,
+  { kind: "timeNoted" },
 ];
 
 /** Name of the file with the encoded event. */

@@ -14,6 +14,7 @@ import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import type { Membership } from "../../kernel/groups.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { endAfterGaps, recordedTime } from "../../kernel/time-record.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
@@ -272,7 +273,11 @@ function addBytes(tables: Tables, ownerId: number, moreBytes: number): void {
 
 /** Returns the leader time at which the first history expires, or Infinity if there is none. */
 export function firstHistoryExpiryMs(tables: TableReader): number {
-  return earliestTimeMs(tables, allHistoriesSet);
+  return delayedExpiryMs(tables, earliestTimeMs(tables, allHistoriesSet));
+}
+
+function delayedExpiryMs(tables: TableReader, expiresAtMs: number, nowMs?: number): number {
+  return endAfterGaps(recordedTime(tables, "activity", { nowMs }), expiresAtMs - shareHistoryLifetimeMs, expiresAtMs);
 }
 
 /** Decides the controller's next step, which deletes a batch of expired histories. */
@@ -281,7 +286,7 @@ export function decideExpireHistories(tables: TableReader, atMs: number): Decisi
   let left = batchCostMax;
   for (const entryId of firstIds(tables, allHistoriesSet, left)) {
     const history = tables.get(shareHistoryTable, [entryId]);
-    if (history === undefined || history.expiresAtMs > atMs || left <= 0) break;
+    if (history === undefined || delayedExpiryMs(tables, history.expiresAtMs, atMs) > atMs || left <= 0) break;
     events.push({ kind: "shareHistoryExpired", entryId });
     left -= 1 + history.names.length + history.shares.length;
   }

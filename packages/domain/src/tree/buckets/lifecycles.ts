@@ -16,7 +16,6 @@ import {
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
 import { blob, later, optionalFlag, optionalUint, record, remembered, uint } from "../../store/value-codec.ts";
-import { guardsVersions, lifecycleClockTable } from "./lifecycle-clock.ts";
 
 export type Configuration = PlainOf<LifecycleConfiguration>;
 export type Rule = Configuration["rules"][number];
@@ -101,18 +100,14 @@ export function lifecycleBytes(tables: TableReader, folderId: number): number {
   return row === undefined ? 0 : folderBytes + row.configuration.length;
 }
 
-/** Replaces or removes the rules of a folder. The clock stops when nothing needs it any more. */
+/** Replaces or removes the rules of a folder. */
 export function writeLifecycle(tables: Tables, folderId: number, row: LifecycleRecord | undefined): void {
   const before = tables.get(lifecycleTable, [folderId]);
   if (before?.deviceId !== row?.deviceId) changeDevice(tables, folderId, before?.deviceId, row?.deviceId);
   if (before !== undefined) orderedRemove(tables, lifecyclesSet, oldestFirstKey(before.revision, folderId));
-  if (row === undefined) {
-    tables.delete(lifecycleTable, [folderId]);
-    if (orderedCount(tables, lifecyclesSet) === 0 && !guardsVersions(tables)) tables.delete(lifecycleClockTable, []);
-  } else {
-    tables.set(lifecycleTable, [folderId], row);
-    orderedInsert(tables, lifecyclesSet, oldestFirstKey(row.revision, folderId));
-  }
+  if (row === undefined) return tables.delete(lifecycleTable, [folderId]);
+  tables.set(lifecycleTable, [folderId], row);
+  orderedInsert(tables, lifecyclesSet, oldestFirstKey(row.revision, folderId));
 }
 
 function changeDevice(tables: Tables, folderId: number, fromId: number | undefined, toId: number | undefined): void {

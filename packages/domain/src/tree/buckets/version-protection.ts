@@ -17,7 +17,7 @@ import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { defaultDaysOf, type Versioning } from "./bucket-versioning.ts";
 import { entryTable } from "../entries/entries.ts";
 import type { ObjectLock } from "../entries/entry-record.ts";
-import { endAfterGaps, recentPeriod } from "./lifecycle-clock.ts";
+import { endAfterGaps, recentGapMs, recordedTime } from "../../kernel/time-record.ts";
 import { readVersion } from "../versions/versions.ts";
 
 /** The end time that represents a legal hold. It is later than any retention date. */
@@ -27,9 +27,6 @@ export const legalHoldEndMs = 2 ** 52;
 export function protectionEndOf({ hasLegalHold, retainUntilMs }: ObjectLock): number | undefined {
   return hasLegalHold === true ? legalHoldEndMs : retainUntilMs;
 }
-
-/** A gap delays retentions until the cluster has run for this long, so that there is time to correct a wrong clock. */
-const gapDistrustedMs = 30 * dayMs;
 
 /**
  * Returns when a protection that is stored with the end `endMs` really ends, as seen at `dateMs`. Recent gaps do not
@@ -41,8 +38,8 @@ export function delayedEndOf(
   dateMs: number,
 ): number {
   if (endMs === 0) return 0;
-  const { gaps } = recentPeriod(tables, dateMs, gapDistrustedMs);
-  const trustedAtMs = (gaps.at(-1)?.endMs ?? 0) + gapDistrustedMs;
+  const { gaps } = recordedTime(tables, "objectLock", { nowMs: dateMs });
+  const trustedAtMs = (gaps.at(-1)?.endMs ?? 0) + recentGapMs;
   // An item that was stored while the clocks were ahead can have a date in the future, or after the end of its retention.
   const laterGaps = startMs > dateMs ? gaps : gaps.filter((gap) => gap.endMs > startMs);
   const delayedMs = endAfterGaps({ gaps: laterGaps }, startMs > endMs ? 0 : startMs, endMs);

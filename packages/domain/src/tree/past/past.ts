@@ -18,6 +18,7 @@ import type { Changer } from "../../kernel/changer.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
+import { recordedTime, startBeforeGaps } from "../../kernel/time-record.ts";
 import { orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -25,7 +26,7 @@ import { childNamed } from "../places/children.ts";
 import { childSortPrefixes } from "../entries/collation.ts";
 import { childrenSet, entryTable, versionTable } from "../entries/entries.ts";
 import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
-import { existedAt, momentAt, recordedPastTable, type Moment } from "../places/moments.ts";
+import { existedAt, lostPeriodAt, momentAt, recordedPastTable, type Moment } from "../places/moments.ts";
 import { departuresSet, placement, presentPlace, readPlace, type FormerPlace, type Place } from "../places/places.ts";
 import { versionWithin, type Version } from "../versions/versions.ts";
 
@@ -36,24 +37,44 @@ export function pastWindowMs(tables: TableReader): number {
   return Math.min(tables.get(trashRetentionTable, [])?.days || windowDaysMax, windowDaysMax) * dayMs;
 }
 
+/** Returns the start of the window that ends at a date. A long outage does not count towards the window. */
+export function windowStartMs(tables: TableReader, dateMs: number): number {
+  const periodMs = pastWindowMs(tables);
+  return startBeforeGaps(recordedTime(tables, "history", { nowMs: dateMs, periodMs }), periodMs);
+}
+
 /** Returns the earliest date that can be read, or undefined if the cluster does not record the past yet. */
 export function pastStartMs(tables: TableReader, nowMs: number): number | undefined {
   const past = tables.get(recordedPastTable, []);
-  return past && Math.max(past.startMs, nowMs - past.aheadMs - pastWindowMs(tables));
+  return past && Math.max(past.startMs, windowStartMs(tables, nowMs - past.aheadMs));
 }
 
 /** A caller's clock may be this far ahead of the leader's. Such a date means the present. */
 const clockSkewMsMax = 5000;
 
-/** Returns the moment of a date. Errors: `invalidArgument` (outside the window), `precondition` (no history yet). */
+/** Returns the moment of a date. Errors: `invalidArgument` (not in the history), `precondition` (no history yet). */
 export function findMoment(tables: TableReader, dateMs: number, nowMs: number): Result<Moment, Refusal> {
   const startMs = pastStartMs(tables, nowMs);
   if (startMs === undefined) return refuse("precondition", phrase("No history has been recorded yet."));
   if (dateMs > nowMs + clockSkewMsMax)
     return refuse("invalidArgument", phrase("That time is in the future. Choose an earlier time."));
-  if (dateMs >= startMs) return ok(momentAt(tables, dateMs));
-  const start = isoSecondText(Math.ceil(startMs / 1000) * 1000);
-  return refuse("invalidArgument", phrase("History goes back only to {start}. Choose a later time.", { start }));
+  if (dateMs < startMs) {
+    const start = nextSecondText(startMs);
+    return refuse("invalidArgument", phrase("History goes back only to {start}. Choose a later time.", { start }));
+  }
+  const lost = lostPeriodAt(tables, dateMs);
+  if (lost === undefined) return ok(momentAt(tables, dateMs));
+  return refuse(
+    "invalidArgument",
+    phrase("There is no history between {start} and {end}, because the server was restored. Choose another time.", {
+      start: isoSecondText(lost.sinceMs),
+      end: nextSecondText(lost.untilMs),
+    }),
+  );
+}
+
+function nextSecondText(dateMs: number): string {
+  return isoSecondText(Math.ceil(dateMs / 1000) * 1000);
 }
 
 /** An entry's id and row. */

@@ -51,7 +51,7 @@ test("the history continues in order after a clock that was a year ahead has bee
   expect(datesMs.map((dateMs) => namesAt(dateMs).join(""))).toEqual(["a", "abc", "abcd", "abcde"]);
 });
 
-test("a date is refused if it is in the future, older than 30 days, or before a recovery", () => {
+test("a date is refused if it is in the future, older than 30 days, or in the period that a restore lost", () => {
   const { world, firstMs } = start();
   const refusalOf = (dateMs: number, nowMs: number) => {
     const found = findMoment(world.tables, dateMs, nowMs);
@@ -61,6 +61,6 @@ test("a date is refused if it is in the future, older than 30 days, or before a 
   expect(refusalOf(firstMs, firstMs + 30 * dayMs + 1)).toMatch(/^History goes back only to /);
   expect(refusalOf(firstMs + hourMs, firstMs)).toMatch(/in the future/);
   world.atMs = firstMs + hourMs;
-  world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
-  expect(refusalOf(firstMs, firstMs + dayMs)).toMatch(/^History goes back only to /);
+  world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [], lostSinceMs: firstMs }]);
+  expect(refusalOf(firstMs + 1, firstMs + dayMs)).toMatch(/^There is no history between /);
 });

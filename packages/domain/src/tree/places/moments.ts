@@ -86,6 +86,24 @@ export const checkpointTable = defineTable({
 
 const checkpointsPerRow = 60;
 
+/** A period whose changes a recovery may have lost. The two dates themselves can be read, but none between them. */
+interface LostPeriod {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+/** The most recent lost periods, oldest first. The table has at most one row. */
+const lostPeriodsTable = defineTable({
+  name: "lostPeriods",
+  tag: 0xcc,
+  keyParts: [],
+  value: record<{ readonly periods: readonly LostPeriod[] }>({
+    periods: listOf(nested<LostPeriod>({ sinceMs: uint, untilMs: uint })),
+  }),
+});
+
+const lostPeriodsMax = 100;
+
 /**
  * A machine without a battery-backed clock can start with a wrong date and correct it soon afterwards. An earlier date
  * is therefore trusted only after the clock has stayed behind for this long.
@@ -140,9 +158,27 @@ export function noteCheckpoint(tables: Tables, context: EvolveContext): void {
   const kept = readCheckpoints(tables, lastRow).filter((checkpoint) => checkpoint.second < second);
   const startMs = Math.min(past.startMs, dateMs);
   append(tables, { ...past, startMs, lastRow, lastSecond: second, behindSinceMs: undefined }, kept, context);
+  // That clock may also have dated a recovery, whose lost period must not reach into the future.
+  const periods = lostPeriodsOf(tables).map((period) => ({ ...period, untilMs: Math.min(period.untilMs, dateMs) }));
+  if (periods.length > 0) tables.set(lostPeriodsTable, [], { periods });
 }
 
-/** Makes everything up to this batch unreadable. A recovered cluster may have lost parts of its past. */
+/** Makes the dates between `sinceMs` and this batch unreadable. */
+export function noteLostPeriod(tables: Tables, sinceMs: number, context: EvolveContext): void {
+  const periods = [...lostPeriodsOf(tables), { sinceMs, untilMs: dateOf(context) }];
+  tables.set(lostPeriodsTable, [], { periods: periods.slice(-lostPeriodsMax) });
+}
+
+/** Returns the lost period that contains a date, if any. */
+export function lostPeriodAt(tables: TableReader, dateMs: number): LostPeriod | undefined {
+  return lostPeriodsOf(tables).findLast(({ sinceMs, untilMs }) => sinceMs < dateMs && dateMs < untilMs);
+}
+
+function lostPeriodsOf(tables: TableReader): readonly LostPeriod[] {
+  return tables.get(lostPeriodsTable, [])?.periods ?? [];
+}
+
+/** Makes everything up to this batch unreadable, as every recovery did at feature level 10. */
 export function restartPast(tables: Tables, context: EvolveContext): void {
   const past = tables.get(recordedPastTable, []);
   if (past === undefined) return;

@@ -1,6 +1,5 @@
 import { ByteWriter } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
-import { readCounter, setCounter } from "../../kernel/state.ts";
 import {
   orderedFamily,
   orderedInsert,
@@ -28,7 +27,6 @@ export interface OlderVersion {
 }
 
 const pageKeys = 64;
-const dailyCounter = "versions:hasDaily";
 
 /** The evictable versions of the files with this `ownerId`, including files in the trash; keys by `evictionKey`. */
 export function evictableSet(ownerId: number): OrderedSet {
@@ -46,17 +44,6 @@ export function evictableByAppSet(appPasswordId: number): OrderedSet {
 /** Adds a version to the index, unless it is pinned or listed in a versioned bucket. */
 export function indexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of indexKeysOf(older)) orderedInsert(tables, set, key);
-  if (isFirstDaily(tables, older)) setCounter(tables, dailyCounter, 1);
-}
-
-/** Returns whether the last version of a day has been indexed. */
-export function hasDailyVersions(tables: TableReader): boolean {
-  return readCounter(tables, dailyCounter) > 0;
-}
-
-function isFirstDaily(tables: TableReader, { version, next }: OlderVersion): boolean {
-  const isDaily = isDispensable(version) && rankOf(version, next) === versionRank.lastOfDay;
-  return isDaily && !hasDailyVersions(tables);
 }
 
 /**

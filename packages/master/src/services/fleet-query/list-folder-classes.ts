@@ -1,4 +1,5 @@
-import { elapsedMsAt, folderBytesOf, isApplyingClasses } from "@holdfast/domain/files";
+import { elapsedMsAt } from "@holdfast/domain/cluster";
+import { folderBytesOf, isApplyingClasses } from "@holdfast/domain/files";
 import { usersTable } from "@holdfast/domain/kernel";
 import { classedFolderIds, classNeedOf, locate, ownClassOf } from "@holdfast/domain/tree";
 import { ListFolderClassesResponseSchema, type ListFolderClassesResponse } from "@holdfast/proto/fleet/v1/fleet";

@@ -1592,8 +1592,7 @@ export const FolderClassSetSchema: GenMessage<FolderClassSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_files, 36);
 
 /**
- * The classes of folders were applied to the next batch of chunks. The event also records that time has passed for the
- * delays of weaker classes.
+ * The classes of folders were applied to the next batch of chunks.
  *
  * @generated from message holdfast.events.v1.ClassPassAdvanced
  */

@@ -78,7 +78,7 @@ export const LifecycleSetSchema: GenMessage<LifecycleSet> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_s3, 0);
 
 /**
- * The date of this batch was recorded. Lifecycle rules count only the time that such records cover.
+ * Retired at feature level 11, and replaced by TimeNoted.
  *
  * @generated from message holdfast.events.v1.LifecycleTimeNoted
  */
