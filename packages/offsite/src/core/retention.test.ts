@@ -14,7 +14,7 @@ function snapshotAt(createdAtMs: number, sequence: number, more: Partial<Snapsho
 function keptAfter(times: readonly number[]): Snapshot[] {
   return times.reduce<Snapshot[]>((kept, atMs, sequence) => {
     const all = [...kept, snapshotAt(atMs, sequence)];
-    const expired = planRetention(all, defaultRetention, "w");
+    const expired = planRetention(all, defaultRetention);
     return all.filter((snapshot) => !expired.includes(snapshot));
   }, []);
 }
@@ -50,20 +50,18 @@ test("backups every 15 minutes leave the three newest snapshots, and one for eac
   expect(hours.filter((hour) => !Number.isInteger(hour))).toEqual([23.75, 35.25, 35.5, 35.75]);
 });
 
-test("no policy expires another writer's snapshot, the newest one, or the newest whole one", () => {
+test("no policy expires the newest snapshot or the newest whole one", () => {
   const count = fc.nat(3);
-  const details = fc.record({ writerId: fc.constantFrom("w", "other"), unreadableChunkCount: fc.nat(1) });
+  const details = fc.record({ unreadableChunkCount: fc.nat(1) });
   const history = fc.array(fc.tuple(fc.nat(800), details), { maxLength: 30 });
   fc.assert(
     fc.property(history, fc.record({ daily: count, weekly: count, monthly: count }), (runs, policy) => {
       const all = runs.map(([day, more], sequence) => snapshotAt(day * dayMs, sequence, more));
-      const own = all.filter(({ writerId }) => writerId === "w");
-      const expired = planRetention(all, policy, "w");
-      expect(expired.every((snapshot) => own.includes(snapshot))).toBe(true);
-      expect(expired).not.toContain(own.at(-1));
-      expect(expired).not.toContain(own.findLast(({ unreadableChunkCount }) => unreadableChunkCount === 0));
+      const expired = planRetention(all, policy);
+      expect(expired).not.toContain(all.at(-1));
+      expect(expired).not.toContain(all.findLast(({ unreadableChunkCount }) => unreadableChunkCount === 0));
       const kept = all.filter((snapshot) => !expired.includes(snapshot));
-      expect(planRetention(kept, policy, "w")).toEqual([]);
+      expect(planRetention(kept, policy)).toEqual([]);
     }),
   );
 });

@@ -23,18 +23,16 @@ const periodOf: Readonly<Record<keyof RetentionPolicy, (atMs: number) => number>
 };
 
 /**
- * Returns the snapshots of `writerId` that have expired, oldest first. The three newest snapshots never expire (fewer
+ * Returns the snapshots of one history that have expired, oldest first. The three newest snapshots never expire (fewer
  * if `daily` is lower, but always one), and neither does the newest one without unreadable chunks. Hourly snapshots
  * are kept too, unless `daily` is below 2. Only periods that have a snapshot are counted, and the current time is not
  * used, so neither a long pause nor a clock that jumps ahead expires the older snapshots.
  */
-export function planRetention<Candidate extends SnapshotPosition & Pick<Snapshot, "writerId" | "unreadableChunkCount">>(
+export function planRetention<Candidate extends SnapshotPosition & Pick<Snapshot, "unreadableChunkCount">>(
   snapshots: readonly Candidate[],
   policy: RetentionPolicy,
-  writerId: string,
 ): readonly Candidate[] {
-  const own = snapshots.filter((snapshot) => snapshot.writerId === writerId);
-  const newestFirst = own.sort(compareSnapshots).reverse();
+  const newestFirst = snapshots.toSorted(compareSnapshots).reverse();
   const kept = new Set(newestFirst.slice(0, Math.max(1, Math.min(newestKeptMax, policy.daily))));
   const newestWhole = newestFirst.find(({ unreadableChunkCount }) => unreadableChunkCount === 0);
   if (newestWhole !== undefined) kept.add(newestWhole);

@@ -7,10 +7,7 @@ export interface Snapshot {
   /** One more than the highest number on the target when the snapshot was finished. It orders snapshots without a clock. */
   readonly sequence: number;
   readonly clusterId: string;
-  /**
-   * Identifies one history of a cluster. It is the same on all machines, and must differ between a cluster and its
-   * restored copy, because retention applies only to the snapshots of one writer.
-   */
+  /** Identifies a cluster during one epoch. It is the same on all machines, and changes with a restore or a move. */
   readonly writerId: string;
   /** Identifies the job that wrote the snapshot. Earlier builds stored neither this field nor `divergedIds`. */
   readonly runId?: string | undefined;

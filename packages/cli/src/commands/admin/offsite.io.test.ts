@@ -268,7 +268,7 @@ test("after a restore, only resume resumes a target, and its newer snapshots are
 
 test("a cluster continues its history after a move, but warns about a clone's snapshot and does not prune it", async () => {
   const { edge, target, backupKey } = await start();
-  await offsite(`add usb ${location} --keep-daily 1`);
+  await offsite(`add usb ${location} --keep-daily 1 --keep-weekly 0 --keep-monthly 0`);
   await offsite("run usb");
   await (
     await backUp(edge)
@@ -278,7 +278,9 @@ test("a cluster continues its history after a move, but warns about a clone's sn
   await holdfast("admin confirm-original --yes");
   expect(await offsite("run usb")).toMatchObject({ code: 0 });
   const repository = await openRepository({ target, ports: createNodePorts() }, { backupKey });
-  const own = selectSnapshot((await repository.listSnapshots()).snapshots);
+  const { snapshots } = await repository.listSnapshots();
+  const own = selectSnapshot(snapshots);
+  expect(snapshots, "the snapshot from before the move has expired").toEqual([own]);
 
   const backupRecipient = await identityToRecipient(backupKey);
   const cloned = await writeSample(repository, [], { ...own, runId: "a job of the clone", backupRecipient });

@@ -3,7 +3,7 @@ import { openRepository, type RepositoryOptions } from "@holdfast/offsite";
 import { JobKind, JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
 import { interrupted, type JobOrder, type JobOutcome, type JobStatus } from "../job-order.ts";
 import { connect, shareKey } from "./connect.ts";
-import { findDiverged, otherWriterSeenAtMs } from "./diverged-snapshots.ts";
+import { findDiverged, findOwn, otherWriterSeenAtMs } from "./diverged-snapshots.ts";
 import { ClusterError, type JobContext, type JobPorts } from "./job-context.ts";
 import { findMissingSnapshots, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { browseSnapshot, restoreFolder } from "./restore/tasks.ts";
@@ -56,7 +56,7 @@ export async function runJob(
     const missingSnapshotIds =
       isConnect || job.kind === JobKind.PRUNE
         ? []
-        : findMissingSnapshots(order, await repository.listSnapshots(), writerId);
+        : findMissingSnapshots({ ...order, writerId }, await repository.listSnapshots());
     const context = {
       ...ports,
       ...order,
@@ -101,11 +101,14 @@ async function contentsOf(context: JobContext, isOnDataDisk: boolean): Promise<J
   const { repository, writerId, missingSnapshotIds, found } = context;
   const { snapshots, damagedIds } = await repository.listSnapshots();
   const divergedIds = findDiverged(context, snapshots);
+  const own = new Set(findOwn(context, snapshots));
   return {
     snapshots: snapshots
       .slice(-listedSnapshotsMax)
       .toReversed()
-      .map((snapshot) => describeSnapshot(snapshot, writerId, divergedIds.includes(snapshot.id))),
+      .map((snapshot) =>
+        describeSnapshot(snapshot, { isForeign: !own.has(snapshot), isDiverged: divergedIds.includes(snapshot.id) }),
+      ),
     snapshotCount: snapshots.length,
     unreadableSnapshotIds: damagedIds.slice(0, listedSnapshotsMax),
     missingSnapshotIds,

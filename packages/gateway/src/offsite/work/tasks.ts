@@ -17,7 +17,7 @@ import {
 } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { nameAffectedFiles } from "./affected-files.ts";
-import { findDiverged } from "./diverged-snapshots.ts";
+import { findOwn } from "./diverged-snapshots.ts";
 import type { JobContext } from "./job-context.ts";
 import { findExpired, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
@@ -27,7 +27,10 @@ const listedProblemsMax = 10;
 const dailyBytesMin = 128 * mebibyte;
 
 /** Converts a snapshot to the form that the masters store. */
-export function describeSnapshot(snapshot: Snapshot, writerId: string, isDiverged = false): PlainOf<WireSnapshot> {
+export function describeSnapshot(
+  snapshot: Snapshot,
+  { isForeign = false, isDiverged = false } = {},
+): PlainOf<WireSnapshot> {
   const {
     id: snapshotId,
     createdAtMs,
@@ -43,7 +46,7 @@ export function describeSnapshot(snapshot: Snapshot, writerId: string, isDiverge
     fileBytes,
     uploadedBytes,
     missingChunkCount,
-    isForeign: isDiverged || snapshot.writerId !== writerId,
+    isForeign,
     isDiverged,
   };
 }
@@ -92,8 +95,8 @@ export async function prune(context: JobContext): Promise<void> {
 
 async function addSnapshot(context: JobContext): Promise<Snapshot> {
   const snapshot = await writeSnapshot(context);
-  const { repository, result, writerId, reportProgress } = context;
-  result.snapshot = describeSnapshot(snapshot, writerId);
+  const { repository, result, reportProgress } = context;
+  result.snapshot = describeSnapshot(snapshot);
   result.lockFailure = "";
   try {
     await repository.extendLocks(snapshot.id, ({ doneBytes, totalBytes }) =>
@@ -181,23 +184,21 @@ function noteVerification(
 
 /** Returns the number of snapshots that were deleted. */
 async function pruneSnapshots(context: JobContext, chosenIds: readonly string[]): Promise<number> {
-  const { repository, settings, writerId, clock, reportProgress, result, found } = context;
+  const { repository, settings, clock, reportProgress, result, found } = context;
   if (context.missingSnapshotIds.length > 0) {
     const obstacle = "Snapshots have disappeared from the target. Their data is kept until you prune it manually.";
     result.pruning = { atMs: Math.floor(clock.wallMs()), deletedSnapshotCount: 0, freedBytes: 0, obstacle };
     return 0;
   }
   reportProgress(JobProgress_Phase.PRUNING);
-  const listed = (await repository.listSnapshots()).snapshots;
-  const divergedIds = findDiverged(context, listed);
-  const snapshots = listed.filter(({ id }) => !divergedIds.includes(id));
+  const snapshots = findOwn(context, (await repository.listSnapshots()).snapshots);
   // A snapshot that is damaged or is about to be deleted must not take the place of an intact one.
   const unusableIds = new Set([
     ...chosenIds,
     ...context.damagedSnapshotIds,
     ...(result.verification?.damagedSnapshotIds ?? []),
   ]);
-  const expiredAmong = (candidates: readonly Snapshot[]) => findExpired(candidates, settings, writerId);
+  const expiredAmong = (candidates: readonly Snapshot[]) => findExpired(candidates, settings);
   const expiredIds = [
     ...expiredAmong(snapshots.filter(({ id }) => !unusableIds.has(id))),
     ...expiredAmong(snapshots).filter((id) => unusableIds.has(id)),

@@ -137,7 +137,8 @@ function SnapshotTable({ rows, actionsOf }: { rows: readonly Row[]; actionsOf: (
                 <small className={styles["note"]}>
                   {row.id}
                   {row.snapshot.isDiverged && " · Diverged"}
-                  {row.snapshot.isForeign && " · From another cluster, or from before a restore. It never expires."}
+                  {row.snapshot.isForeign &&
+                    " · From another cluster, or newer than a restored backup. It never expires."}
                 </small>
               )}
             </th>

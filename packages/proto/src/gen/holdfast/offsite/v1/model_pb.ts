@@ -423,8 +423,7 @@ export type Snapshot = Message<"holdfast.offsite.v1.Snapshot"> & {
   missingChunkCount: bigint;
 
   /**
-   * Whether the snapshot comes from another cluster, or from before a restore or recovery of this one. Such a snapshot
-   * never expires.
+   * Whether the snapshot comes from another cluster, or from a period that a restore has lost. It never expires.
    *
    * @generated from field: bool is_foreign = 7;
    */
