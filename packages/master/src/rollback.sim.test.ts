@@ -72,7 +72,7 @@ async function start(seed: number) {
 
 test.for([
   [FLAG, certain],
-  [COPIED_FOLDER, [...possible, "notice copy_unconfirmed"]],
+  [COPIED_FOLDER, ["notice copy_unconfirmed"]],
 ] as const)(
   "after a rollback of all masters (%i), one epoch begins before the first change",
   async ([evidence, problems]) => {

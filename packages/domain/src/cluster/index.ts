@@ -199,7 +199,7 @@ export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore
 export { decideInitialise, etagSuffixFor, replicationMax } from "./setup/initialise.ts";
 export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs, lastIssuedId } from "./setup/recovery.ts";
 export { readRetentionLimitDays } from "./setup/retention-limit.ts";
-export { describeRollback, isCertain, rollbackTable, type Rollback } from "./setup/rollback.ts";
+export { describeRollback, isCertain, isCopiedFolder, rollbackTable, type Rollback } from "./setup/rollback.ts";
 export { readTrashRetention, trashRetentionTable } from "./setup/trash-retention.ts";
 export { elapsedMsAt, isAwaitingClasses } from "./stripes/class-pass.ts";
 export {

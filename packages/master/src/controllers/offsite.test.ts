@@ -23,6 +23,7 @@ import { EndJobRequestSchema } from "@holdfast/proto/master/v1/offsite";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { expect, test } from "vitest";
+import { checkOutbound } from "../services/overview/outbound-problems.ts";
 import { rangesBetween } from "./garbage/plan.ts";
 import { checkOffsite, viewOffsite } from "../services/overview/offsite-problems.ts";
 
@@ -213,7 +214,8 @@ test("a restore cancels the jobs, and nothing is written to a target until it is
   world.claim();
   world.fold(suspendAccess(world.tables, "recordsMissing"));
   expect([world.pass(2 * dayMs), findJob(world.tables, jobId)?.state]).toEqual([[], JobState.CANCELLED]);
-  expect([world.start(JobKind.PRUNE), world.problems]).toEqual(["precondition", ["offsite_suspended"]]);
+  expect([world.start(JobKind.PRUNE), world.problems]).toEqual(["precondition", []]);
+  expect([...checkOutbound(world.tables, [])]).toMatchObject([{ kind: "copy_unconfirmed", severity: "warning" }]);
   world.must({ kind: "changeOffsiteTarget", settings: sampleTarget.settings });
   expect(world.pass(dayMs)).toEqual([JobKind.BACKUP]);
 });

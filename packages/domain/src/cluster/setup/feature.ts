@@ -6,8 +6,10 @@ import { noteDueAtMs, noteTime } from "../../kernel/time-record.ts";
 import { replicasText } from "../nodes/refusals.ts";
 import { evolveClusterRecovered } from "./recovery.ts";
 import { evolveRetentionLimitChanged } from "./retention-limit.ts";
-import { describeRollback, evolveRollbackNoted } from "./rollback.ts";
+import { describeRollback, evolveRollbackNoted, isCopiedFolder } from "./rollback.ts";
 import { evolveTrashRetention } from "./trash-retention.ts";
+
+const failure = { kind: "failure", severity: "warning" } as const;
 
 /** Cluster initialisation and recovery, the feature level, the record of time, and the trash retention period. */
 export const setupFeature = [
@@ -26,19 +28,20 @@ export const setupFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveClusterRecovered,
-    describe: () => "The cluster was recovered from one master, a backup or a snapshot",
-    timeline: () => ({
-      kind: "failure",
-      severity: "warning",
-      detail: "later changes that were stored only on the lost masters are lost",
-    }),
+    describe: ({ lostSinceMs }) =>
+      lostSinceMs === undefined
+        ? "The cluster began a new epoch after a move or a recovery"
+        : "The cluster was recovered from one master, a backup or a snapshot",
+    timeline: ({ lostSinceMs }) =>
+      lostSinceMs === undefined ? clusterChange() : { ...failure, detail: "the most recent changes may be lost" },
   }),
   defineEvent("rollbackNoted", {
     ...unannounced,
     since: "first",
     evolve: evolveRollbackNoted,
     describe: ({ evidence }) => describeRollback(evidence).title,
-    timeline: ({ evidence }) => ({ kind: "failure", severity: "warning", detail: describeRollback(evidence).cause }),
+    timeline: ({ evidence }) =>
+      isCopiedFolder(evidence) ? clusterChange() : { ...failure, detail: describeRollback(evidence).cause },
   }),
   defineEvent("trashRetentionChanged", {
     ...unannounced,

@@ -32,16 +32,22 @@ export function isCertain(evidence: number): boolean {
   return evidence !== RollbackEvidence.COPIED_FOLDER && evidence !== RollbackEvidence.NODE_AHEAD;
 }
 
+/** Returns whether the evidence shows only that the data folder is a copy, as it is after a planned move. */
+export function isCopiedFolder(evidence: number | undefined): boolean {
+  return evidence === RollbackEvidence.COPIED_FOLDER;
+}
+
 const explanations: Readonly<Record<number, string>> = {
   [RollbackEvidence.FLAG]: "A machine was started with --rolled-back",
   [RollbackEvidence.LATER_START]: "The data folder is older than the last run on its machine",
-  [RollbackEvidence.COPIED_FOLDER]: "The data folder is a copy of the one that was last used",
   [RollbackEvidence.MASTER_AHEAD]: "Another master had changes that the leader does not have",
   [RollbackEvidence.NODE_AHEAD]: "A node has followed a leader that the masters do not remember",
 };
 
 /** Returns a headline and an explanation for administrators, both without a full stop. */
 export function describeRollback(evidence: number): { readonly title: string; readonly cause: string } {
+  if (isCopiedFolder(evidence))
+    return { title: "The data folder was moved or copied", cause: "Nothing was lost if the copy is up to date" };
   const title = `The data ${isCertain(evidence) ? "was" : "may have been"} rolled back to an earlier state`;
   return { title, cause: explanations[evidence] ?? "The reason is unknown" };
 }

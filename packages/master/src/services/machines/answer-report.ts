@@ -6,6 +6,7 @@ import {
   describeRollback,
   hasLeft,
   isCertain,
+  isCopiedFolder,
   isReachableUrl,
   lacksBackupKey,
   listAllMachines,
@@ -92,7 +93,8 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
   const { title, cause } = describeRollback(evidence);
   const consequence = isCertain(evidence)
     ? describeSuspension("rolledBack").title
-    : "If you restored a snapshot, start Holdfast once with --rolled-back";
-  const message = `${title}. ${cause}. ${consequence}. ${isCopy(tables) ? `${copyAdvice} ` : ""}See /help/administration/recover-from-a-failure in the web app.`;
+    : "If the data is from an older snapshot, start Holdfast once with --rolled-back";
+  const page = isCopiedFolder(evidence) ? "move-or-copy-a-server" : "recover-from-a-failure";
+  const message = `${title}. ${cause}. ${consequence}. ${isCopy(tables) ? `${copyAdvice} ` : ""}See /help/administration/${page} in the web app.`;
   return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
 }

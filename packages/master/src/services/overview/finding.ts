@@ -57,7 +57,6 @@ type FindingKind =
   | "offsite_snapshots_missing"
   | "offsite_overdue"
   | "offsite_same_disk"
-  | "offsite_suspended"
   | "offsite_unverified"
   | "one_disk"
   | "process_failing"
@@ -77,8 +76,7 @@ type FindingKind =
   | "versions_mixed"
   | "webhook_backlog"
   | "webhook_dropped"
-  | "webhook_failing"
-  | "webhook_suspended";
+  | "webhook_failing";
 
 /** A problem before it is converted to a `Problem` message. machines.proto describes the fields. */
 export interface Finding extends Advice {

@@ -61,16 +61,9 @@ function* checkRuns(
   view: OffsiteView,
 ): Generator<Finding> {
   const runNow = `holdfast admin offsite run ${name}`;
-  if (isSuspended)
-    yield {
-      kind: "offsite_suspended",
-      severity: "warning",
-      title: `Off-site backups to ${name} are suspended`,
-      cause: "The cluster was restored or copied. It writes nothing to this target until you confirm that it should.",
-      action: "If you still trust the target, and the original cluster no longer writes to it, resume the backups:",
-      command: `holdfast admin offsite resume ${name}`,
-    };
-  else if (status.failure !== "")
+  // `checkOutbound` reports all suspended services together.
+  if (isSuspended) return;
+  if (status.failure !== "")
     yield {
       kind: "offsite_failed",
       severity: "warning",
@@ -80,7 +73,7 @@ function* checkRuns(
       action: `${nextBackupAtMs === 0 ? "" : "Holdfast retries automatically. "}After you have fixed the cause, you can start a backup:`,
       command: runNow,
     };
-  if (!isOverdue || isSuspended) return;
+  if (!isOverdue) return;
   const isRunning = view.runningNames.includes(name);
   const { backedUpAtMs } = status;
   yield {

@@ -1,5 +1,6 @@
 import { listWords } from "@holdfast/base";
 import { listSuspendedOutbound, readAlerts } from "@holdfast/domain/accounts";
+import { isCopiedFolder, rollbackTable } from "@holdfast/domain/cluster";
 import { isCopy } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
@@ -10,14 +11,15 @@ export function* checkOutbound(tables: TableReader, machines: readonly Machine[]
   const features = machines.flatMap(({ condition }) => condition?.gatewayFeatures ?? []);
   const fromFlags = isCopy(tables) ? ["e-mail", "SMS"].filter((channel) => features.includes(channel)) : [];
   const suspended = [...listSuspendedOutbound(tables), ...fromFlags];
+  const wasCopied = isCopiedFolder(tables.get(rollbackTable, [])?.evidence);
+  const ifOutdated = wasCopied ? "If the copy is out of date, start Holdfast once with `--rolled-back`. " : "";
   if (suspended.length > 0 || isCopy(tables))
     yield {
       kind: "copy_unconfirmed",
       severity: suspended.length > 0 ? "warning" : "notice",
       title: "This cluster has not been confirmed as the original",
       cause: `Its data was restored, moved or copied, so it has suspended ${suspended.length > 0 ? listWords(suspended) : "the outside services in its startup flags, such as certificate renewals"}.`,
-      action:
-        "If this is a test copy, do nothing. If the original no longer runs, and you still trust these services, run:",
+      action: `If this is a test copy, do nothing. ${ifOutdated}If the original no longer runs, and you still trust these services, run:`,
       command: "holdfast admin confirm-original",
       helpPage: "administration/move-or-copy-a-server",
     };

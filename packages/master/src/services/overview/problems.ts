@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { dayMs, describeOneDisk, describeSuspension, listFewWords, listWords } from "@holdfast/base";
-import { describeRollback, isCertain } from "@holdfast/domain/cluster";
+import { describeRollback, isCertain, isCopiedFolder } from "@holdfast/domain/cluster";
 import type { Suspension } from "@holdfast/domain/kernel";
 import { ProblemSchema, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
@@ -111,6 +111,8 @@ function* checkSuspension({ nowMs }: OverviewInput, suspension: Partial<Suspensi
 
 function* checkRollback({ rollback, nowMs }: OverviewInput): Generator<Finding> {
   if (rollback === undefined || nowMs - rollback.atMs >= incidentShownMs) return;
+  // `checkOutbound` reports a copy until it has been confirmed.
+  if (isCopiedFolder(rollback.evidence)) return;
   const { title, cause } = describeRollback(rollback.evidence);
   const isProven = isCertain(rollback.evidence);
   const remedy = isProven
@@ -120,8 +122,7 @@ function* checkRollback({ rollback, nowMs }: OverviewInput): Generator<Finding> 
         command: "holdfast admin fsck",
       }
     : {
-        action:
-          "If you only moved the data, nothing was lost. If you restored a snapshot, start Holdfast once with `--rolled-back`.",
+        action: "If you restored a snapshot, start Holdfast once with `--rolled-back`.",
       };
   yield {
     kind: "rolled_back",

@@ -43,16 +43,7 @@ function* checkDestination(tables: TableReader, destination: Destination, nowMs:
       action: "Make sure that the destination accepts events quickly enough, or raise the limit:",
       command: `holdfast admin webhook change ${name} --backlog-limit N`,
     };
-  if (isSuspended)
-    yield {
-      kind: "webhook_suspended",
-      severity: "warning",
-      title: `Webhooks to ${name} are suspended`,
-      cause: "The cluster was restored or copied. Events are queued until you confirm that they should be sent.",
-      action: "If you still trust the destination and the accounts that may use it, resume the delivery:",
-      command: `holdfast admin webhook resume ${name}`,
-    };
-  else if (lastError !== "")
+  if (!isSuspended && lastError !== "")
     yield {
       kind: "webhook_failing",
       severity: nowMs - failingSinceMs < patienceMs ? "notice" : "warning",
