@@ -380,6 +380,7 @@ describe("events", () => {
       "SessionStarted",
       "UserCreated",
       "FeatureLevelRaised",
+      "TimeNoted",
       "ClusterInitialised",
     ]);
     const text = JSON.stringify(all.events.map((event) => event.summary));

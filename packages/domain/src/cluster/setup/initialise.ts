@@ -27,6 +27,7 @@ export function decideInitialise(tables: TableReader, wanted: ClusterRecord): De
   return ok({
     events: [
       { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication, etagSuffix: etagSuffixFor(clusterId) },
+      { kind: "timeNoted" },
       { kind: "featureLevelRaised", level: newestFeatureLevel },
     ],
     outcome: {},
