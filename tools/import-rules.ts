@@ -139,6 +139,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   gateway: [
     "fs",
     "node",
+    "jobs",
     "messages",
     "readiness.ts",
     "failure-reporter.ts",

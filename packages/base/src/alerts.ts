@@ -11,8 +11,5 @@ export function allClearDelayMs(returnCount: number): number {
   return [minuteMs, 10 * minuteMs][returnCount] ?? 6 * hourMs;
 }
 
-/** In the queue of e-mails, this user id stands for the unsent alerts. */
-export const alertsQueueId = 0;
-
 /** Among the recipients of an alert, this user id stands for the alert URL. */
 export const alertUrlRecipientId = 0;

@@ -65,7 +65,7 @@ export {
   userIdOfActor,
 } from "./actor.ts";
 export { joinAddress, splitAddress } from "./address.ts";
-export { alertDelayMs, alertsQueueId, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
+export { alertDelayMs, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
 export { archiveStem, isExtractable } from "./names/archive-names.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { tagsCrc32Of } from "./s3/object-tags.ts";

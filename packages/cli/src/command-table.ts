@@ -2,6 +2,7 @@ import { logout, userCreate, whoami } from "./commands/accounts/account.ts";
 import { activity, notifications } from "./commands/activity.ts";
 import { warningsDismiss, warningsLs, warningsRewind } from "./commands/accounts/warnings.ts";
 import { adminAlertUrl, adminConfirmOriginal } from "./commands/admin/alerts.ts";
+import { adminJobs } from "./commands/admin/jobs.ts";
 import { adminSupportBundle } from "./commands/admin/support-bundle.ts";
 import { adminBackup } from "./commands/admin/backup.ts";
 import { adminBranding } from "./commands/admin/branding.ts";
@@ -247,7 +248,7 @@ export const commandGroups: readonly CommandGroup[] = [
   {
     title: "Health",
     isForAdministrators: true,
-    commands: [adminStatus, adminHealth, adminEvents, adminWhatIf, adminWeakest, adminMetricsToken],
+    commands: [adminStatus, adminHealth, adminEvents, adminJobs, adminWhatIf, adminWeakest, adminMetricsToken],
   },
   {
     title: "Data",

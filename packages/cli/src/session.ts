@@ -8,6 +8,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
+import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
@@ -55,6 +56,7 @@ export interface Session {
   readonly overview: Client<typeof OverviewService>;
   readonly offsite: Client<typeof OffsiteService>;
   readonly webhooks: Client<typeof WebhookService>;
+  readonly jobs: Client<typeof JobAdminService>;
   readonly fsck: Client<typeof FsckService>;
   readonly fleet: Client<typeof FleetQueryService>;
 }
@@ -98,6 +100,7 @@ export async function openSession(): Promise<Session> {
     overview: edgeClient(OverviewService, profile),
     offsite: edgeClient(OffsiteService, profile),
     webhooks: edgeClient(WebhookService, profile),
+    jobs: edgeClient(JobAdminService, profile),
     fsck: edgeClient(FsckService, profile),
     fleet: edgeClient(FleetQueryService, profile),
   };

@@ -9,6 +9,7 @@ import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/backup";
 import { ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
+import { JobService } from "@holdfast/proto/master/v1/jobs";
 import { OffsiteJobService } from "@holdfast/proto/master/v1/offsite";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
@@ -78,6 +79,7 @@ export interface MasterClient {
   readonly overview: ServiceClient<typeof OverviewService>;
   readonly encryption: ServiceClient<typeof EncryptionService>;
   readonly support: ServiceClient<typeof SupportService>;
+  readonly jobs: ServiceClient<typeof JobService>;
   /** The jobs of off-site targets. `readSnapshot` calls the master that answered last, and is not retried. */
   readonly offsite: ServiceClient<typeof OffsiteJobService>;
   /**
@@ -156,6 +158,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     overview: leaderQueries(OverviewService, caller, timeoutMs),
     encryption: leaderQueries(EncryptionService, caller, timeoutMs),
     support: leaderQueries(SupportService, caller, timeoutMs),
+    jobs: leaderQueries(JobService, caller, timeoutMs),
     offsite: {
       ...leaderQueries(OffsiteJobService, caller, timeoutMs),
       readSnapshot: (request, call) =>

@@ -21,6 +21,7 @@ const leaderQueries: ReadonlySet<string> = new Set<keyof typeof QueryService.met
   "listFileVersions",
   "listDueEmails",
   "getAlerts",
+  "getExtractionOrder",
   "listWebhookDestinations",
   "listWebhookEvents",
   "listAllLinks",

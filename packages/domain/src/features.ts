@@ -15,6 +15,7 @@ import { usersFeature } from "./accounts/users/feature.ts";
 import { warningsFeature } from "./accounts/warnings/feature.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
 import { encryptionFeature } from "./cluster/encryption/feature.ts";
+import { jobsFeature } from "./cluster/jobs/feature.ts";
 import { machinesFeature } from "./cluster/machines/feature.ts";
 import { nodesFeature } from "./cluster/nodes/feature.ts";
 import { offsiteFeature } from "./cluster/offsite/feature.ts";
@@ -70,6 +71,7 @@ import { versionsFeature } from "./files/versions/feature.ts";
 import { webhooksFeature } from "./s3/webhooks/feature.ts";
 import { zipFeature } from "./files/zip/feature.ts";
 import { foldersInUse } from "./folders-in-use.ts";
+import { jobKinds } from "./job-kinds.ts";
 import type { DomainCommand } from "./kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts";
 import { evolveDedup } from "./kernel/dedup.ts";
@@ -105,6 +107,7 @@ const features = [
   ...fleetFeature,
   ...machinesFeature,
   ...encryptionFeature,
+  ...jobsFeature(jobKinds),
   ...offsiteFeature,
   ...operationsFeature,
   ...clusterRestoreFeature,

@@ -16,5 +16,6 @@ export {
   rulesOfEvent,
   type DeclaredQuery,
 } from "./features.ts";
+export { jobKinds } from "./job-kinds.ts";
 export { foldersInUse } from "./folders-in-use.ts";
 export { copiedPrefixes, recordedPrefixes, watchedPrefixes } from "./recorded-rows.ts";

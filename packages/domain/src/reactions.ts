@@ -25,6 +25,7 @@ const reactionOrder = [
   "history-window",
   "retired-clocks",
   "lost-history",
+  "offsite-leases",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

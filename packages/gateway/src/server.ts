@@ -43,7 +43,7 @@ import { createSessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/limits/sign-in-pace.ts";
 import { createSingleSignOn, type SignInProvider } from "./auth/single-sign-on/single-sign-on.ts";
 import { EarlyThumbnails } from "./early-thumbnails.ts";
-import { Extractions } from "./extraction/extractions.ts";
+import type { ExtractionDeps } from "./extraction/deps.ts";
 import { FailureReporter } from "./failure-reporter.ts";
 import { createArchives } from "./fs/archive/archives.ts";
 import { ChangeFeed } from "./fs/feed/change-feed.ts";
@@ -54,9 +54,12 @@ import { FileSystem } from "./fs/file-system.ts";
 import type { FileBytes, Masters } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { Gateway } from "./gateway.ts";
+import { JobRunner } from "./jobs/runner.ts";
+import type { JobWorker } from "./jobs/worker.ts";
 import { withBranding } from "./messages/branded-email.ts";
 import { createMessages, type Message, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
+import type { OffsiteDeps } from "./offsite/deps.ts";
 import type { OffsiteWorker } from "./offsite/job-order.ts";
 import { Offsite } from "./offsite/offsite.ts";
 import { Readiness } from "./readiness.ts";
@@ -64,7 +67,7 @@ import { Indexer } from "./search/indexer.ts";
 import { Pace } from "./search/pace.ts";
 import type { SearchIndex } from "./search/search-index.ts";
 import { ThumbnailCleaner } from "./thumbnail-cleaner.ts";
-import type { PostWebhook } from "./webhooks/deps.ts";
+import type { PostWebhook, WebhookDeps } from "./webhooks/deps.ts";
 import { Webhooks } from "./webhooks/webhooks.ts";
 
 /** Like `GatewayPorts`, but with clients for masters and nodes instead of a network. */
@@ -149,7 +152,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness, branding });
   const failures = new FailureReporter(deps);
   const parts = { ...files, ...signIn, encryptor, feed, readiness, signal: stopping.signal };
-  const { extractions, stopped, ...outbound } = startBackgroundWork(config, deps, parts);
+  const { jobs, stopped, ...outbound } = startBackgroundWork(config, deps, parts);
   return {
     config,
     masters,
@@ -176,7 +179,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       signIn.messages.stop();
       await Promise.all([early, cleaner, files.indexer, files.hasher, thumbnails].map(async (part) => part?.stop()));
       statusFeed.stop();
-      await extractions.stopped();
+      await jobs.stop();
       await feed.stop();
       await Promise.all([stopped(), failures.stop()]);
       masters.stop();
@@ -197,13 +200,17 @@ function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, pa
   const deps = { ...gatewayDeps, ...parts, config, gatewayName: config.name, pageUrl: config.pageUrl };
   const alertUrl = new AlertUrl(deps);
   const alerts = new Alerts({ ...deps, alertUrl });
-  const emails = new NotificationEmails({ ...deps, alerts });
+  const emails = new NotificationEmails(deps);
+  const jobs = new JobRunner({ ...deps, machineName: deps.offsiteWorker?.machineName ?? (() => config.name) }, [
+    { name: "alerts", run: (job) => alerts.sendUnsent(job) },
+    { name: "emails", run: (job) => emails.sendDue(job) },
+    ...optionalWorkers(deps, config),
+  ]);
   feed.listen((message) => {
-    for (const listener of [storedMailServer, alerts, emails]) listener.onChange(message);
+    for (const listener of [storedMailServer, alerts]) listener.onChange(message);
   });
   feed.start();
   const offsite = new Offsite(deps);
-  const extractions = new Extractions(deps);
   const webhooks = new Webhooks(deps);
   const compaction = startCompaction(gatewayDeps, config.compactionIntervalMs, signal);
   const secrets = [
@@ -218,9 +225,29 @@ function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, pa
     { ...deps, hasher: deps.passwordHasher, secrets },
     { accounts: config.firstAccounts, signal, onSeeded: () => readiness.accountsSeeded() },
   );
-  const stopped = () =>
-    Promise.all([accounts, compaction.stop(), emails.stopped(), alerts.stop(), offsite.stopped(), webhooks.stopped()]);
-  return { offsite, webhooks, alertUrl, extractions, stopped };
+  const stopped = () => Promise.all([accounts, compaction.stop(), alerts.stop()]);
+  return { offsite, webhooks, alertUrl, jobs, stopped };
+}
+
+/** Returns the workers whose code is loaded on first use. */
+function* optionalWorkers(
+  deps: ExtractionDeps & OffsiteDeps & WebhookDeps,
+  config: GatewayConfig,
+): Iterable<JobWorker> {
+  const { offsiteWorker, postWebhook } = deps;
+  yield {
+    name: "extraction",
+    runningMax: config.extractionsMax,
+    avoidsLeader: true,
+    run: async (job) => (await import("./extraction/run-extraction.ts")).runExtraction(deps, job),
+  };
+  if (postWebhook !== undefined)
+    yield { name: "webhook", run: async (job) => (await import("./webhooks/sender.ts")).sendQueue(deps, job) };
+  if (offsiteWorker !== undefined)
+    yield {
+      name: "offsite",
+      run: async (job) => (await import("./offsite/run-offsite-job.ts")).runOffsiteJob(deps, offsiteWorker, job),
+    };
 }
 
 /** Creates the services with which administrators manage nodes and machines. */

@@ -54,6 +54,7 @@ import { ListingSnapshots } from "./services/listing-snapshots.ts";
 import { DiagnosticsRequests } from "./services/machines/diagnostics-requests.ts";
 import { createSupportService } from "./services/support-service.ts";
 import { createMachineService } from "./services/machine-service.ts";
+import { createJobService, type JobServiceOptions } from "./services/job-service.ts";
 import { createOffsiteJobService } from "./services/offsite/job-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
@@ -171,6 +172,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     const { isReadyLeader, term } = raft.status();
     return isReadyLeader ? term : undefined;
   };
+  const jobs: JobServiceOptions = { ...common, store, jobProgress: new Map() };
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace, leaderTerm }),
     ...createQueryServices(core, { ...common, ...views, ...parts, history, listings }),
@@ -178,7 +180,8 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),
     createFsckService({ ...common, store, copySets, search, fleet, timers }),
     createBackupService(backups),
-    createOffsiteJobService({ ...common, backups, store, timers }),
+    createJobService(jobs),
+    createOffsiteJobService({ ...common, ...jobs, backups, timers }),
     createClusterRestoreService({ ...common, store }),
     createSupportService(leadership, diagnostics),
     createEncryptionService(common),

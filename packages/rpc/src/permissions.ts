@@ -8,6 +8,7 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.master.v1.QueryService": ["gateway", "master"],
   "holdfast.master.v1.WatchService": ["gateway"],
   "holdfast.master.v1.BackupService": ["gateway"],
+  "holdfast.master.v1.JobService": ["gateway"],
   "holdfast.master.v1.OffsiteJobService": ["gateway"],
   "holdfast.master.v1.FleetService": ["node"],
   "holdfast.fleet.v1.FleetQueryService": ["gateway", "master"],

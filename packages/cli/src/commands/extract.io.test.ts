@@ -291,6 +291,20 @@ describe("a running extraction", () => {
     expect(await tree("/out")).not.toHaveProperty("stop");
   });
 
+  test("shows its current progress, and an administrator can cancel it without seeing its names", async () => {
+    const { result } = await startPaused();
+    await expect
+      .poll(async () => (await holdfast("extract ls")).document, { timeout: 5000 })
+      .toMatchObject({ extractions: [{ state: "extracting", extractedFileCount: 1n }] });
+    expect((await holdfast("admin jobs")).code).toBe(5);
+    vi.stubEnv("HOLDFAST_TOKEN", edge.bearer.Authorization.slice("Bearer ".length));
+    const row = /^(extraction-\d+) +Archive extraction \(\S+@\S+\) +running \(\d+%\) +gateway-1 /m;
+    const jobId = row.exec(await holdfastOk("admin jobs"))?.[1];
+    expect((await holdfast(`admin jobs cancel ${jobId}`)).document).toEqual({ jobId, isRetried: false });
+    expect((await result).code).toBe(8);
+    expect((await holdfast(`admin jobs cancel ${jobId}`)).code).toBe(3);
+  });
+
   test("stops when its session ends", async () => {
     const { caller, tree, result } = await startPaused();
     await edge.gateway.sessions.signOut(caller, edge.scope());

@@ -157,17 +157,9 @@ export {
   type NodeRow,
 } from "./nodes/tables.ts";
 export { readTuning, type Tuning } from "./nodes/tuning.ts";
-export {
-  decideClaim,
-  decideEndJob,
-  decideRenew,
-  findLeased,
-  lacksBackupKey,
-  leasedJob,
-  leaseMs,
-  noSuchJob,
-  targetOfJob,
-} from "./offsite/decide-jobs.ts";
+export { decideClaim, decideJobReport, leaseMs, stateOfWork } from "./jobs/decide.ts";
+export { jobIdOf, leasedWork, listAllWork, readJob, readJobs, type KnownWork } from "./jobs/state.ts";
+export { lacksBackupKey, leasedJob, noSuchJob, offsiteJobs, targetOfJob } from "./offsite/decide-jobs.ts";
 export { findJob, listChunkHolds, listOpenJobs, readJobIds, type ChunkHold, type JobRow } from "./offsite/jobs.ts";
 export {
   defaultSettings,

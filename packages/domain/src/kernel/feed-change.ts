@@ -12,18 +12,16 @@ export type FeedChange =
   | {
       readonly kind: "personalList";
       readonly userId: number;
-      readonly list: "starred" | "recent" | "notifications" | "dueEmails" | "alertChannels" | "appPasswords";
+      readonly list: "starred" | "recent" | "notifications" | "alertChannels" | "appPasswords";
     }
   /** The items that are shared with a person or a group have changed. The id 0 stands for everyone. */
   | { readonly kind: "access"; readonly granteeId: number }
   | { readonly kind: "node"; readonly nodeId: number }
   | { readonly kind: "account"; readonly userId: number }
   | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }
-  | { readonly kind: "extractions" }
   | { readonly kind: "branding" }
   | { readonly kind: "placement" }
-  | { readonly kind: "webhooks" }
-  | { readonly kind: "offsiteJobs" };
+  | { readonly kind: "jobs" };
 
 /** Returns the change that tells gateways that the mail server or the alert URL has changed. */
 export function alertChannelsChanged(): readonly FeedChange[] {

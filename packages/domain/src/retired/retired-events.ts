@@ -10,14 +10,16 @@ import { needsUpgrade } from "../kernel/feature-level.ts";
 import { defineReaction } from "../kernel/feature.ts";
 import type { Tables } from "../store/tables.ts";
 import { convertClocks, retiredClocks } from "./clocks.ts";
+import { convertLeases, leaseEvents } from "./leases.ts";
 
 /** The functions that convert the rows of feature level 10. Like `evolve`, they cannot fail, and their work is bounded. */
 const conversions: readonly ((tables: Tables, context: EvolveContext, event: EventOf<"featureLevelRaised">) => void)[] =
-  [convertClocks];
+  [convertClocks, convertLeases];
 
 /** The retired events, and the reaction that runs the conversions once. */
 export const retiredFeature = [
   ...retiredClocks,
+  ...leaseEvents,
   defineReaction("upgrade", {
     events: ["featureLevelRaised"],
     before: (tables, event, context) => {

@@ -3,19 +3,16 @@ import {
   alertUrlRecipientId,
   commandNamesOf,
   dayMs,
-  gatewayActor,
   ignoreHoldfastError,
   ignoringPrecondition,
   isHoldfastError,
   must,
   secondMs,
-  toHex,
   utcMinuteText,
   withInstalledCommands,
 } from "@holdfast/base";
 import {
   GetAlertsRequestSchema,
-  ReportAlertDeliveriesSchema,
   UnsentAlertSchema,
   type AlertRecipient,
   type GetAlertsResponse,
@@ -25,14 +22,15 @@ import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { OnDemandWork } from "@holdfast/runtime";
 import { changesChannels } from "../admin/stored-mail-server.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
-import { errorKindOf, type Messages } from "../messages/messages.ts";
+import type { JobResult, RunningJob } from "../jobs/worker.ts";
+import { type Messages } from "../messages/messages.ts";
 import type { WebhookDeps } from "../webhooks/deps.ts";
 import type { AlertMessage, AlertUrl } from "./alert-url.ts";
 import { advanceContact, type Contact } from "./plan.ts";
 
 const checkIntervalMs = 20 * secondMs;
 const checkTimeoutMs = 5 * secondMs;
-/** No message is begun after this time, because the masters offer unsent alerts to all gateways again after a minute. */
+/** The gateway begins none of its own alerts after this time, so that the next check is not delayed for long. */
 const sendingMsMax = 20 * secondMs;
 const outboxLifetimeMs = 7 * dayMs;
 const ownDeliveriesMax = 1000;
@@ -87,20 +85,15 @@ export class Alerts {
     return this.#checks.stop();
   }
 
-  /** Sends the alerts that this gateway has claimed. A failure is only logged, because the masters offer them again. */
-  async sendUnsent(): Promise<void> {
-    const { masters, clock, random, logger, gatewayName, signal } = this.#deps;
-    const deadlineMs = clock.monotonicMs() + sendingMsMax;
-    try {
-      const channels = await this.#readChannels({ withAdministrators: false });
-      const deliveries = channels.unsent.flatMap((unsent) => this.#deliveriesOf(unsent));
-      const value = create(ReportAlertDeliveriesSchema, await this.#sendAll(deliveries, channels, deadlineMs));
-      const options = { requestId: toHex(random.bytes(16)), signal, actor: gatewayActor(gatewayName) };
-      await masters.execute({ case: "reportAlertDeliveries", value }, options);
-    } catch (thrown) {
-      if (!isHoldfastError(thrown)) throw thrown;
-      logger.info("gateway.alerts_postponed", { kind: errorKindOf(thrown) });
-    }
+  /** Implements `JobWorker.run` for the leader's alerts. */
+  async sendUnsent(job: RunningJob): Promise<JobResult> {
+    const channels = await this.#readChannels({ withAdministrators: false });
+    const unsent = channels.unsent.flatMap((alert) => this.#deliveriesOf(alert));
+    const report = await this.#sendAll(unsent, channels, () => job.isLeaseFresh());
+    // An interrupted job still reports what it has sent.
+    job.trackProgress(() => ({ deliveries: report.deliveries }));
+    job.signal.throwIfAborted();
+    return { report, hasFailed: report.failure !== "" };
   }
 
   async #readChannels(request: {
@@ -130,7 +123,8 @@ export class Alerts {
     this.#contact = advanceContact(this.#contact, isLost, clock.monotonicMs());
     if (this.#contact.isAlerted !== wasAlerted)
       this.#own = [...this.#own, ...this.#deliveriesOf(this.#describeContact(channels))].slice(-ownDeliveriesMax);
-    const { deliveries } = await this.#sendAll(this.#own, channels, clock.monotonicMs() + sendingMsMax);
+    const deadlineMs = clock.monotonicMs() + sendingMsMax;
+    const { deliveries } = await this.#sendAll(this.#own, channels, () => clock.monotonicMs() <= deadlineMs);
     this.#own = this.#own.filter((delivery) => !deliveries.includes(delivery));
     return checkIntervalMs;
   }
@@ -173,12 +167,12 @@ export class Alerts {
    * Returns the deliveries that need no further attempt, and the first failure. Recipients do not wait for each other,
    * and each receives its messages in order.
    */
-  async #sendAll(unsent: readonly Delivery[], channels: Channels, deadlineMs: number) {
-    const { clock, logger, signal } = this.#deps;
+  async #sendAll(unsent: readonly Delivery[], channels: Channels, maySend: () => boolean) {
+    const { logger, signal } = this.#deps;
     const result = { deliveries: [] as Delivery[], failure: "" };
     const sendInOrder = async (deliveries: readonly Delivery[]): Promise<void> => {
       for (const delivery of deliveries) {
-        if (signal.aborted || clock.monotonicMs() > deadlineMs) return;
+        if (signal.aborted || !maySend()) return;
         const failure = await this.#send(delivery, channels);
         result.failure ||= failure;
         if (failure !== "") return;

@@ -8,6 +8,7 @@ import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
+import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
@@ -44,6 +45,7 @@ import { driveHandlers } from "./services/drive-service.ts";
 import { extractionHandlers } from "./services/extraction-service.ts";
 import { folderRestoreHandlers } from "./services/folder-restore-service.ts";
 import { guestAdminHandlers, guestHandlers } from "./services/guest-service.ts";
+import { jobAdminHandlers } from "./services/job-admin-service.ts";
 import { lifecycleHandlers } from "./services/lifecycle-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./services/link-service.ts";
 import { lockHandlers } from "./services/lock-service.ts";
@@ -109,6 +111,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(OverviewService, overviewHandlers),
   ...methodsOf(EncryptionService, encryptionHandlers),
   ...methodsOf(OffsiteService, offsiteHandlers),
+  ...methodsOf(JobAdminService, jobAdminHandlers),
   ...methodsOf(WebhookService, webhookHandlers),
   ...methodsOf(FolderRestoreService, folderRestoreHandlers),
   ...methodsOf(SupportService, supportHandlers),

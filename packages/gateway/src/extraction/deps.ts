@@ -1,36 +1,28 @@
-import type { Logger } from "@holdfast/observability";
 import type { ExtractionOrder } from "@holdfast/proto/extraction/v1/job";
 import type { ExtractionProgress, ExtractionState } from "@holdfast/proto/extraction/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { StartHash } from "@holdfast/runtime/hashes";
 import type { Sessions } from "../auth/sessions.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { FileSystem } from "../fs/file-system.ts";
-import type { Masters, RequestScope } from "../fs/ports.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import type { Requester } from "../fs/requester.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
+import type { JobDeps } from "../jobs/worker.ts";
 import type { MemoryLimits } from "./core/memory-limits.ts";
 
 /** What a gateway needs to run extractions. */
-export interface ExtractionDeps {
-  readonly config: Pick<GatewayConfig, "name" | "extractionsMax" | "memoryLimitBytes">;
-  readonly masters: Masters;
+export interface ExtractionDeps extends JobDeps {
+  readonly config: Pick<GatewayConfig, "memoryLimitBytes">;
   readonly sessions: Pick<Sessions, "findCaller">;
   readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
   readonly startHash: StartHash;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly logger: Logger;
-  /** Aborts when the gateway stops. */
-  readonly signal: AbortSignal;
 }
 
 /** See `holdfast.extraction.v1.ExtractionProgress`. */
 export type Progress = { -readonly [Field in keyof PlainOf<ExtractionProgress>]: number };
 
-/** See `holdfast.extraction.v1.ExtractionReport`. The steps of an extraction update it, and its lease reports it. */
+/** See `holdfast.extraction.v1.ExtractionReport`. The steps of an extraction update it, and its job reports it. */
 export interface Status {
   state: ExtractionState;
   progress: Progress;

@@ -1,5 +1,5 @@
 /** What a gateway and the worker that runs an off-site job tell each other. It is plain data, which can cross processes. */
-import type { ClaimJobResponse } from "@holdfast/proto/master/v1/offsite";
+import type { GetOffsiteOrderResponse } from "@holdfast/proto/master/v1/offsite";
 import type {
   JobProgress_Phase,
   JobResult,
@@ -11,7 +11,8 @@ import type {
 import type { PlainOf } from "@holdfast/proto/plain";
 
 /** A job that this gateway has claimed, with its target's decrypted secrets. It must never be logged. */
-export interface JobOrder extends Omit<PlainOf<ClaimJobResponse>, "job" | "target"> {
+export interface JobOrder extends Omit<PlainOf<GetOffsiteOrderResponse>, "job" | "target"> {
+  readonly leaseId: string;
   readonly job: PlainOf<StoredJob>;
   readonly settings: PlainOf<TargetSettings>;
   /** Whether the job must leave the target unchanged. */
@@ -30,10 +31,11 @@ export interface JobStatus {
   readonly checkpoint: Uint8Array | undefined;
 }
 
-/** How a job has ended. For the fields, see `EndJobRequest`. */
+/** How a job has ended. For the fields, see `OffsiteReport`. */
 export interface JobOutcome {
   readonly result: Partial<PlainOf<JobResult>>;
   readonly contents?: PlainOf<TargetContents> | undefined;
+  /** Whether the job should be resumed, because it was interrupted for a reason other than its target. */
   readonly isInterrupted?: boolean;
   /** The repository that a connection test has opened. */
   readonly connected?: { readonly repositoryKey: Uint8Array; readonly isReadOnly: boolean } | undefined;

@@ -3,6 +3,8 @@ import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
+import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
@@ -35,6 +37,8 @@ export type Api = Omit<
     ClientOf<typeof OffsiteService> &
     ClientOf<typeof RewindService> &
     ClientOf<typeof TeamService> &
+    ClientOf<typeof ExtractionService> &
+    ClientOf<typeof JobAdminService> &
     ClientOf<typeof WebhookService>,
   "watch" | "watchStatus"
 >;
@@ -50,6 +54,8 @@ const methods = servedMethods.filter(({ method }) =>
     OffsiteService,
     RewindService,
     TeamService,
+    ExtractionService,
+    JobAdminService,
     WebhookService,
   ].some((one) => one === method.parent),
 );

@@ -7,6 +7,7 @@ import { createNodePorts } from "@holdfast/offsite/node";
 import { MemoryTarget } from "@holdfast/offsite/testing";
 import { MachineService, ReportRequestSchema } from "@holdfast/proto/machines/v1/machines";
 import { generateIdentity, identityToRecipient } from "age-encryption";
+import { interrupted, type JobOutcome } from "../offsite/job-order.ts";
 import { runJob } from "../offsite/work/run-job.ts";
 import type { SimulatedGateway, SimulatedGatewayDeps } from "./simulated-gateway.ts";
 
@@ -26,7 +27,18 @@ export class SimulatedOffsite {
     machineName: () => name,
     run: (order, onStatus, signal) => {
       const opened = { target: this.targetAt(order.settings.location), objectBytes: 100_000, isOnDataDisk: false };
-      return runJob({ ...ports, temporaryFolder: tmpdir(), openTarget: async () => opened }, order, onStatus, signal);
+      const running = runJob(
+        { ...ports, temporaryFolder: tmpdir(), openTarget: async () => opened },
+        order,
+        onStatus,
+        signal,
+      );
+      // Like the real worker, this one gives up on a job that hangs after it was told to stop.
+      const killed = Promise.withResolvers<JobOutcome>();
+      signal.addEventListener("abort", () =>
+        ports.timers.after(1000, () => killed.resolve(interrupted("It was killed."))),
+      );
+      return Promise.race([running, killed.promise]);
     },
   });
 

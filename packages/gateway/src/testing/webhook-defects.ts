@@ -7,8 +7,8 @@ export const webhookDefects: readonly Defect[] = [
     patches: [
       {
         file: "packages/gateway/src/webhooks/sender.ts",
-        find: '{ position, error: signal.aborted ? "" : error, isLast: true }',
-        replace: "{ position: event.end, error, isLast: true }",
+        find: 'if (error !== "") return error;',
+        replace: 'position = event.end; if (error !== "") return error;',
       },
     ],
   },
@@ -17,9 +17,12 @@ export const webhookDefects: readonly Defect[] = [
     patches: [
       {
         file: "packages/domain/src/s3/webhooks/feature.ts",
-        find: "{ ...withoutLease, isDue: true }",
-        replace: `{ ...withoutLease, isDue: true,
-          ...(queueOf(tables, destinationId).leaseId && { sequence: queueOf(tables, destinationId).endSequence }) }`,
+        find: "after: queueCreations",
+        replace: `after(tables, event, context) {
+          queueCreations(tables, event, context);
+          // The action 3 discards all waiting events.
+          if (event.kind === "jobReleased") evolveQueueControlled(tables, { destinationId: 1, queueAction: 3 });
+        }`,
       },
     ],
   },

@@ -1,12 +1,8 @@
 import { dayMs, hourMs, minuteMs, must } from "@holdfast/base";
-import { controllerRules, decideStep, rulesOfEvent } from "@holdfast/domain";
+import { rulesOfEvent } from "@holdfast/domain";
 import { suspendAccess } from "@holdfast/domain/accounts";
 import {
-  decideClaim,
-  decideEndJob,
-  decideRenew,
   findJob,
-  findLeased,
   findTarget,
   leaseMs,
   listChunkHolds,
@@ -16,12 +12,10 @@ import {
   statusOf,
   type Settings,
 } from "@holdfast/domain/cluster";
-import type { DecideResult } from "@holdfast/domain/kernel";
-import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { sampleTarget } from "@holdfast/domain/testing/events/sample-offsite-events";
-import { EndJobRequestSchema } from "@holdfast/proto/master/v1/offsite";
+import { JobWorld, type TestLease } from "@holdfast/domain/testing/job-world";
+import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
-import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { expect, test } from "vitest";
 import { checkOutbound } from "../services/overview/outbound-problems.ts";
 import { rangesBetween } from "./garbage/plan.ts";
@@ -30,9 +24,7 @@ import { checkOffsite, viewOffsite } from "../services/overview/offsite-problems
 const recipient = "age1first";
 
 /** A cluster with the target "cloud", which was added at noon on day 10. */
-class OffsiteWorld extends DomainWorld {
-  #idCount = 0;
-
+class OffsiteWorld extends JobWorld {
   constructor(settings: Partial<Settings> = {}) {
     super();
     this.atMs = 10 * dayMs + 12 * hourMs;
@@ -41,10 +33,6 @@ class OffsiteWorld extends DomainWorld {
       candidate: { ...sampleTarget, settings: { ...sampleTarget.settings, ...settings } },
     });
     this.end(this.claim(settings.machine), { contents: { recipient } });
-  }
-
-  newId(): string {
-    return (++this.#idCount).toString(16).padStart(32, "0");
   }
 
   start(jobKind: JobKind, more: object = {}) {
@@ -60,27 +48,14 @@ class OffsiteWorld extends DomainWorld {
     return typeof outcome === "string" ? outcome : jobId;
   }
 
-  commit(result: DecideResult): number | string {
-    return result.ok ? this.apply(result.value) : result.error.kind;
-  }
-
-  /** Returns the lease, whose job id is empty if the machine got no job. */
-  claim(machine = "attic") {
-    const leaseId = this.newId();
-    this.commit(decideClaim(this.tables, { machine, leaseId }, this));
-    return { jobId: findLeased(this.tables, leaseId)?.jobId ?? "", leaseId };
-  }
-
-  end(lease: object, fields: object = {}) {
-    const request = messageOf(EndJobRequestSchema, { lease, result: {}, ...fields });
-    return this.commit(decideEndJob(this.tables, plainOf(EndJobRequestSchema, request)));
+  end(lease: TestLease, fields: object = {}) {
+    return this.report(lease, ReportPurpose.FINISH, { result: {}, ...fields });
   }
 
   /** Advances the time, and lets the controller do all its work. Returns the kinds of the open jobs. */
   pass(ms: number): readonly number[] {
     this.atMs += ms;
-    const rules = must(controllerRules.get("offsite"), "the controller is declared");
-    while (this.apply(decideStep(this.tables, rules, { atMs: this.atMs, isDiskLow: false })) > 0);
+    this.runControllers("jobs", "offsite");
     return listOpenJobs(this.tables).map(({ kind }) => kind);
   }
 
@@ -153,27 +128,24 @@ test("a lease that is not renewed expires with its hold, and its former owner ca
   const jobId = world.start(JobKind.BACKUP);
   const first = world.claim();
   world.fold([{ kind: "offsiteChunksHeld", jobId, hold: { firstChunkId: 1, lastChunkId: 9 } }]);
-  expect(world.commit(decideRenew(world.tables, { lease: first }, world))).toBe(0);
+  expect(world.report(first, ReportPurpose.HEARTBEAT)).toBe(0);
   world.pass(leaseMs - 100);
-  expect(world.commit(decideRenew(world.tables, { lease: first }, world))).toBe(1);
+  expect(world.report(first, ReportPurpose.HEARTBEAT)).toBe(1);
   world.pass(leaseMs - 100);
-  expect([world.claim("cellar").jobId, listChunkHolds(world.tables).length]).toEqual(["", 1]);
+  expect([world.claim("cellar").subject, listChunkHolds(world.tables).length]).toEqual(["", 1]);
   world.pass(100);
   expect(listChunkHolds(world.tables)).toEqual([]);
   const second = world.claim("cellar");
-  expect([world.end(first), world.commit(decideRenew(world.tables, { lease: first }, world))]).toEqual([
-    "precondition",
-    "precondition",
-  ]);
-  expect([second.jobId, world.end(second)]).toEqual([jobId, 1]);
+  expect([world.end(first), world.report(first, ReportPurpose.HEARTBEAT)]).toEqual(["precondition", "precondition"]);
+  expect([second.subject, world.end(second)]).toEqual([jobId, 2]);
 });
 
 test("a job fails after five interruptions, or if its machine does not start it", () => {
   const world = new OffsiteWorld({ machine: "attic" });
   const crashing = world.start(JobKind.BACKUP);
-  for (let count = 0; count < 5; count++) world.end(world.claim(), { isInterrupted: true });
+  for (let count = 0; count < 5; count++) world.report(world.claim(), ReportPurpose.RELEASE, {}, "It crashed.");
   const unclaimed = world.start(JobKind.VERIFY);
-  expect(world.claim("cellar").jobId).toBe("");
+  expect(world.claim("cellar").subject).toBe("");
   expect(world.pass(2 * minuteMs)).toEqual([]);
   expect([crashing, unclaimed].map((jobId) => findJob(world.tables, jobId)?.result?.error)).toEqual([
     expect.stringContaining("interrupted 5 times"),
@@ -181,17 +153,37 @@ test("a job fails after five interruptions, or if its machine does not start it"
   ]);
 });
 
+test("a job keeps its checkpoint through any number of clean stops", () => {
+  const world = new OffsiteWorld();
+  const jobId = world.start(JobKind.BACKUP);
+  const checkpoint = Uint8Array.of(7);
+  world.report(world.claim(), ReportPurpose.RELEASE, { checkpoint });
+  for (let count = 0; count < 5; count++) world.report(world.claim(), ReportPurpose.RELEASE);
+  world.claim();
+  expect(findJob(world.tables, jobId)).toMatchObject({ state: JobState.RUNNING, attemptCount: 7, checkpoint });
+});
+
+test("a connection test that succeeds after its cancellation does not change the target", () => {
+  const world = new OffsiteWorld();
+  const candidate = { ...sampleTarget, settings: { ...sampleTarget.settings, keepDaily: 99 } };
+  const jobId = world.start(JobKind.CONNECT, { candidate });
+  const lease = world.claim();
+  world.must({ kind: "cancelOffsiteJob", jobId });
+  world.end(lease);
+  expect(findTarget(world.tables, "cloud")?.settings).toEqual(sampleTarget.settings);
+});
+
 test("a job waits for as long as an earlier job of its target runs", () => {
   const world = new OffsiteWorld();
   const [, verification, refresh] = [JobKind.BACKUP, JobKind.VERIFY, JobKind.REFRESH].map((kind) => world.start(kind));
   const backup = world.claim();
   const second = world.claim();
-  expect([second.jobId, world.claim().jobId]).toEqual([refresh, ""]);
+  expect([second.subject, world.claim().subject]).toEqual([refresh, ""]);
   world.end(second);
   world.atMs += hourMs;
   world.end(backup);
   world.pass(minuteMs);
-  expect(world.claim().jobId).toBe(verification);
+  expect(world.claim().subject).toBe(verification);
 });
 
 test("a new backup key is passed on by one job, and a backup that began earlier does not undo that", () => {
@@ -282,7 +274,7 @@ test.for([
   ["The disk is full.", "the disk is full"],
   ["Holdfast cannot reach the server.", "Holdfast cannot reach the server"],
 ] as const)("the timeline continues its sentence with the reason %s", ([reason, detail]) => {
-  const event = { kind: "offsiteJobInterrupted", jobId: "", reason } as const;
+  const event = { kind: "jobReleased", jobId: "", failure: reason } as const;
   const { timeline } = rulesOfEvent(event);
   expect(timeline !== "none" && timeline(event, new OffsiteWorld().tables)).toMatchObject({ detail });
 });

@@ -27,6 +27,7 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.master.v1.FleetService": steady,
   "holdfast.master.v1.WatchService": steady,
   // Every gateway asks for a job when it starts, and must not load grpc-js for that.
+  "holdfast.master.v1.JobService": steady,
   "holdfast.master.v1.OffsiteJobService": steady,
   "holdfast.recovery.v1.ClusterRestoreService": steady,
   // Supervisors call this method frequently, but lack the certificate that the shared stream requires.

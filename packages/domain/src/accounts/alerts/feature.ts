@@ -9,9 +9,12 @@ import {
   evolveAlertIssued,
   evolveDeliveriesReported,
   listUnsentAlerts,
+  readAlerts,
   receivesAlerts,
 } from "../../activity/notifications/alerts.ts";
 import { inboxChanged } from "../../activity/notifications/recipients.ts";
+import { shortFailure } from "../../cluster/jobs/decide.ts";
+import type { JobRules } from "../../cluster/jobs/state.ts";
 import {
   clusterChange,
   defineCommand,
@@ -21,7 +24,6 @@ import {
   type Slices,
 } from "../../kernel/feature.ts";
 import { alertChannelsChanged } from "../../kernel/feed-change.ts";
-import { decided } from "../../kernel/refusals.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { isOutboundSuspended } from "../../kernel/suspension.ts";
 import { personOf } from "../../kernel/users.ts";
@@ -31,7 +33,18 @@ import { alertUrlTable, decideSetAlertUrl, evolveAlertUrlSet, findAdministrators
 
 const command = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
 const event = { ...unannounced, since: "first" } as const;
-const failureLengthMax = 500;
+
+/** One job sends all unsent alerts. */
+export const alertJobs: JobRules = {
+  name: "alerts",
+  listWork: (tables) =>
+    listUnsentAlerts(tables).length === 0 ? [] : [{ subject: "", dueAtMs: readAlerts(tables).retryAtMs }],
+  describe: () => "Alert delivery",
+  record(_tables, _job, report) {
+    if (report.case !== "alerts") return [];
+    return [{ kind: "alertDeliveriesReported", ...report.value, failure: shortFailure(report.value.failure) }];
+  },
+};
 
 function* getAlerts(tables: TableReader, { withAdministrators }: GetAlertsRequest): Slices<GetAlertsResponse> {
   const administratorIds = withAdministrators ? yield* findAdministrators(tables) : [];
@@ -55,16 +68,6 @@ function* getAlerts(tables: TableReader, { withAdministrators }: GetAlertsReques
 /** Alerts for administrators (ADR 122). The master's `services/alerts` decides when to issue one. */
 export const alertsFeature = [
   defineCommand("setAlertUrl", { ...command, identify: ({ host }) => [host], decide: decideSetAlertUrl }),
-  defineCommand("reportAlertDeliveries", {
-    ...command,
-    identify: ({ deliveries }) => [deliveries],
-    decide: (_tables, { deliveries, failure }) =>
-      decided({
-        kind: "alertDeliveriesReported",
-        deliveries,
-        failure: failure.slice(0, failureLengthMax).toWellFormed(),
-      }),
-  }),
 
   defineEvent("alertIssued", {
     ...event,

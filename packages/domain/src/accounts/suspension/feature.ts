@@ -46,7 +46,7 @@ export const suspensionFeature = [
     ...suspensionEvent,
     evolve: evolveOriginalConfirmed,
     describe: () => "This cluster was confirmed as the original",
-    changes: () => [{ kind: "webhooks" }, ...alertChannelsChanged()],
+    changes: alertChannelsChanged,
     timeline: clusterChange,
   }),
   defineEvent("recoveryNoted", {

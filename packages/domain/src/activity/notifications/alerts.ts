@@ -1,5 +1,5 @@
-/** Stores the alerts, which all administrators share, and schedules their delivery in the queue of e-mails (ADR 122). */
-import { alertsQueueId, backOffMs, minuteMs, must } from "@holdfast/base";
+/** Stores the alerts, which all administrators share, and the state of their delivery (ADR 122). */
+import { backOffMs, minuteMs, must } from "@holdfast/base";
 import { AlertedProblemSchema, AlertSchema } from "@holdfast/proto/alerts/v1/model";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -8,7 +8,7 @@ import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { message } from "../../store/message-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
-import { changeRecipient, notificationCounter, recipientOf } from "../../tree/notifications.ts";
+import { notificationCounter } from "../../tree/notifications.ts";
 
 export type Alert = NonNullable<EventOf<"alertIssued">["alert"]>;
 export type AlertedProblem = EventOf<"alertIssued">["problems"][number];
@@ -30,6 +30,8 @@ interface Alerts {
   readonly failure: string;
   /** The number of consecutive attempts that have failed. */
   readonly failureCount: number;
+  /** The leader time at which the delay after a failure ends, or 0. */
+  readonly retryAtMs: number;
 }
 
 const alertsTable = defineTable({
@@ -44,17 +46,17 @@ const alertsTable = defineTable({
       ),
       failure: text,
       failureCount: uint,
+      retryAtMs: uint,
     }),
   ),
 });
 
 const recentMax = 30;
-/** A gateway finishes an attempt within `minMs`. See `sendingMsMax` in `packages/gateway/src/alerts/alerts.ts`. */
 const retrying = { minMs: minuteMs, maxMs: 5 * minuteMs };
 
 /** Returns the recent alerts, and the problems that they have reported. */
 export function readAlerts(tables: TableReader): Alerts {
-  return tables.get(alertsTable, []) ?? { problems: [], recent: [], failure: "", failureCount: 0 };
+  return tables.get(alertsTable, []) ?? { problems: [], recent: [], failure: "", failureCount: 0, retryAtMs: 0 };
 }
 
 /** Whether an account belongs to an administrator who can sign in. */
@@ -84,18 +86,10 @@ export function evolveAlertIssued(tables: Tables, event: EventOf<"alertIssued">,
   };
   const before = readAlerts(tables);
   const recent = [...before.recent, stored].slice(-recentMax);
-  tables.set(alertsTable, [], { ...before, problems: event.problems, recent });
-  // If a gateway is still sending earlier alerts, another gateway must not send them too.
-  const [claimedAtMs = -Infinity] = recipientOf(tables, alertsQueueId).emailedAtMs;
-  changeRecipient(tables, alertsQueueId, { dueAtMs: Math.max(context.atMs, claimedAtMs + retrying.minMs) });
+  tables.set(alertsTable, [], { ...before, problems: event.problems, recent, retryAtMs: 0 });
 }
 
-/** Queues the alerts again when a gateway claims them, so that they are not lost if that gateway fails. */
-export function noteAlertsClaimed(tables: Tables, atMs: number): void {
-  changeRecipient(tables, alertsQueueId, { emailedAtMs: [atMs], dueAtMs: atMs + retrying.minMs });
-}
-
-/** Records the deliveries, and queues another attempt if any alerts are still unsent. */
+/** Records the deliveries, and delays the next attempt after a failure. */
 export function evolveDeliveriesReported(
   tables: Tables,
   { deliveries, failure }: EventOf<"alertDeliveriesReported">,
@@ -108,8 +102,6 @@ export function evolveDeliveriesReported(
     unsentIds: stored.unsentIds.filter((id) => !sent.has(`${stored.number} ${id}`)),
   }));
   const failureCount = failure === "" ? 0 : before.failureCount + 1;
-  tables.set(alertsTable, [], { ...before, recent, failure, failureCount });
-  const delayMs = failure === "" ? 0 : backOffMs(retrying, before.failureCount);
-  const dueAtMs = listUnsentAlerts(tables).length > 0 ? atMs + delayMs : 0;
-  changeRecipient(tables, alertsQueueId, { emailedAtMs: [], dueAtMs });
+  const retryAtMs = failure === "" ? 0 : atMs + backOffMs(retrying, before.failureCount);
+  tables.set(alertsTable, [], { ...before, recent, failure, failureCount, retryAtMs });
 }

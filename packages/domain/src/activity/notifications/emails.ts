@@ -1,11 +1,11 @@
 /**
  * Sends notifications by e-mail. Each recipient is queued with the earliest time at which another e-mail may be sent to
- * them. At that time, the leader marks the e-mail as due. The e-mail is sent by whichever gateway claims it first.
- * Alerts share one place in this queue, under the id `alertsQueueId`.
+ * them. At that time, the leader marks the e-mail as due. A gateway's job then claims and sends it.
  */
-import { alertsQueueId, dayMs, minuteMs, ok } from "@holdfast/base";
+import { dayMs, minuteMs, ok } from "@holdfast/base";
 import { ListDueEmailsResponseSchema, type ListDueEmailsResponse } from "@holdfast/proto/master/v1/activity";
 import { messageOf } from "@holdfast/proto/plain";
+import { isRunning, readJob, type JobRules } from "../../cluster/jobs/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -18,7 +18,7 @@ import { invalid, unchanged } from "../../kernel/refusals.ts";
 import { inOneStep } from "../../kernel/sequences.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { languagesOf, usersTable } from "../../kernel/users.ts";
-import { orderedHas, orderedInsert, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
+import { orderedCount, orderedHas, orderedInsert, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
@@ -31,7 +31,6 @@ import {
   waitingEmailsSet,
   type StoredNotification,
 } from "../../tree/notifications.ts";
-import { listUnsentAlerts, noteAlertsClaimed } from "./alerts.ts";
 import { notificationsFor, newestNumberOf } from "./inbox.ts";
 
 /** The shortest time between two e-mails to one person. An e-mail reports all new notifications together. */
@@ -125,6 +124,14 @@ function* unsentFor(tables: TableReader, kinds: NotificationKinds, userId: numbe
   return unsent.filter(({ kind }) => kind !== "alert");
 }
 
+/** One job sends all e-mails that are due. It is still needed while it sends the last ones that it has claimed. */
+export const emailJobs: JobRules = {
+  name: "emails",
+  listWork: (tables) =>
+    orderedCount(tables, dueEmailsSet) > 0 || isRunning(readJob(tables, emailJobs.name)) ? [{ subject: "" }] : [],
+  describe: () => "Notification e-mail delivery",
+};
+
 /** Lists the next e-mails that a gateway may claim. */
 export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): Slices<ListDueEmailsResponse> {
   const emails = [];
@@ -153,9 +160,7 @@ export function decideClaimEmails(
   const dueIds = [...new Set(command.userIds)].filter((id) => orderedHas(tables, dueEmailsSet, idKey(id)));
   if (dueIds.length === 0) return unchanged;
   const userIds = dueIds.filter((id) =>
-    id === alertsQueueId
-      ? listUnsentAlerts(tables).length > 0
-      : inOneStep(unsentFor(tables, kinds, id)).some(({ number }) => number <= throughNumber),
+    inOneStep(unsentFor(tables, kinds, id)).some(({ number }) => number <= throughNumber),
   );
   const skippedUserIds = dueIds.filter((id) => !userIds.includes(id));
   const claimed = { kind: "emailsClaimed", userIds, skippedUserIds, throughNumber } as const;
@@ -177,10 +182,9 @@ export function evolveEmailsClaimed(
     const emailedAtMs = [...recipientOf(tables, userId).emailedAtMs, atMs].slice(-dailyEmailsMax);
     changeRecipient(tables, userId, { emailedAtMs, emailedThroughNumber: throughNumber });
   }
-  if (userIds.includes(alertsQueueId)) noteAlertsClaimed(tables, atMs);
   for (const userId of [...userIds, ...skippedUserIds]) {
     orderedRemove(tables, dueEmailsSet, idKey(userId));
-    if (userId === alertsQueueId || newestNumberOf(tables, kinds, userId) <= throughNumber) continue;
+    if (newestNumberOf(tables, kinds, userId) <= throughNumber) continue;
     const inbox = tables.get(inboxTable, [userId])?.notifications ?? [];
     queueEmail(tables, userId, atMs, urgencyOf(tables, kinds, userId, inbox));
   }

@@ -114,7 +114,6 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
     since: "first",
     evolve: evolveEmailsFellDue,
     describe: ({ userIds }) => `${counted(userIds.length, "e-mail")} with notifications became due`,
-    changes: () => [{ kind: "personalList", userId: 0, list: "dueEmails" }],
   }),
   defineEvent("emailsClaimed", {
     ...unannounced,

@@ -1,7 +1,6 @@
 import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { noteId } from "../../kernel/state.ts";
 import { revokeUnlockSecret } from "../encryption/state.ts";
-import { listOpenJobs } from "../offsite/jobs.ts";
 import { backupKeyTable, findAnyMachine, listAllMachines, machinesTable } from "./state.ts";
 
 /**
@@ -28,7 +27,6 @@ export const machinesFeature = [
     since: "first",
     evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient, holderId: 0 }),
     describe: () => "The backup key was changed",
-    changes: (_event, tables) => (listOpenJobs(tables).length === 0 ? [] : [{ kind: "offsiteJobs" }]),
     timeline: ({ recipient }) => ({ kind: "change", detail: `the new public key ends in ${recipient.slice(-8)}` }),
   }),
   defineEvent("backupKeyMoved", {

@@ -1,29 +1,24 @@
-/** Decides when the jobs of off-site targets are created, who runs them, and when they end. */
-import { minuteMs, ok, secondMs, type ErrorKind, type Result } from "@holdfast/base";
-import type { EndJobRequest, JobLease } from "@holdfast/proto/master/v1/offsite";
+/** Decides when the jobs of off-site targets are created, when they may run, and how they end. */
+import { equalBytes, minuteMs, must, ok, secondMs, type ErrorKind, type Result } from "@holdfast/base";
+import type { OffsiteReport } from "@holdfast/proto/master/v1/offsite";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { decided, invalid, refuse, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { decideCancelWork } from "../jobs/decide.ts";
+import { leasedWork, parseJobId, type JobRules } from "../jobs/state.ts";
 import { backupKeyTable } from "../machines/state.ts";
 import { checkCandidate, checkMachine, decideStoreTarget, noSuchTarget } from "./decide-targets.ts";
 import { findJob, isBlocked, isJobKind, isOpen, listOpenJobs, rulesOfJob, type JobRow } from "./jobs.ts";
 import { findTarget, isWritable, type TargetRow } from "./targets.ts";
 
-/** How long a job may run without a sign of life. Its chunk hold ends with its lease. */
-export const leaseMs = 30 * secondMs;
-/** A lease is extended in the log only after this time, although the gateway reports more often. */
-const renewAfterMs = 10 * secondMs;
-const attemptsMax = 5;
 const openJobsMax = 32;
 const opaqueBytesMax = 64 * 1024;
 const errorLengthMax = 2000;
-
-type Lease = PlainOf<JobLease>;
 
 /** The refusal for a job that is unknown. */
 export const noSuchJob = refuse("notFound", "The job does not exist, or it ended a long time ago.");
@@ -84,7 +79,7 @@ function checkWritable(tables: TableReader, target: TargetRow, jobKind: JobKind)
 
 /** Returns the event that ends a job without a result from a machine. */
 export function jobEnded(
-  { jobId }: JobRow,
+  { jobId }: Pick<JobRow, "jobId">,
   state: JobState,
   errorKind: ErrorKind,
   error: string,
@@ -102,9 +97,7 @@ export function jobEnded(
 export function decideCancelJob(tables: TableReader, { jobId }: CommandOf<"cancelOffsiteJob">): DecideResult {
   const job = findJob(tables, jobId);
   if (job === undefined) return noSuchJob;
-  return isOpen(job)
-    ? decided(jobEnded(job, JobState.CANCELLED, "cancelled", "An administrator cancelled the job."))
-    : unchanged;
+  return isOpen(job) ? decideCancelWork(tables, offsiteJobs, jobId) : unchanged;
 }
 
 /** Removes a target, and cancels its jobs. Errors: `notFound`. */
@@ -118,82 +111,66 @@ export function decideRemoveTarget(tables: TableReader, { name }: CommandOf<"rem
 
 /** Returns why an open job must not continue, or undefined if it may. */
 export function findObstacle(tables: TableReader, job: JobRow): string | undefined {
-  if (job.idFloor !== readCounter(tables, idFloorCounter)) return "The cluster was restored or recovered.";
+  if (job.idFloor !== clusterEpoch(tables)) return "The cluster was restored or recovered.";
   const target = targetOfJob(tables, job);
   if (target === undefined) return "The target was removed.";
   return checkWritable(tables, target, job.kind) && "The target is read-only or suspended.";
 }
 
-/** Returns the job that runs under a lease id, or undefined if there is none. */
-export function findLeased(tables: TableReader, leaseId: string): JobRow | undefined {
-  return listOpenJobs(tables).find((job) => job.state === JobState.RUNNING && job.leaseId === leaseId);
+/** Every open job of a target is work for a gateway. The subject is the job's id. */
+export const offsiteJobs: JobRules = {
+  name: "offsite",
+  listWork: (tables) =>
+    listOpenJobs(tables).map((job, _position, open) => ({
+      subject: job.jobId,
+      dueAtMs: isBlocked(open, job) || findObstacle(tables, job) !== undefined || lacksBackupKey(tables) ? Infinity : 0,
+      machine: targetOfJob(tables, job)?.settings.machine,
+      actor: job.actor,
+    })),
+  describe(tables, jobId) {
+    const job = findJob(tables, jobId);
+    return job === undefined ? "An off-site job" : `Off-site ${rulesOfJob(job.kind).noun} (${job.targetName})`;
+  },
+  record(tables, { jobId, isCancelled }, report) {
+    const job = findJob(tables, parseJobId(jobId).subject);
+    if (job === undefined || report.case !== "offsite") return [];
+    // The administrator has been told that the target of a cancelled connection test was not stored.
+    return isCancelled && job.kind === JobKind.CONNECT
+      ? [cancelledEvent(job.jobId)]
+      : eventsOfReport(tables, job, report.value);
+  },
+  abandon: (_tables, jobId, failure) =>
+    failure === undefined ? cancelledEvent(jobId) : jobEnded({ jobId }, JobState.FAILED, "unavailable", failure),
+};
+
+function cancelledEvent(jobId: string): DomainEvent {
+  return jobEnded({ jobId }, JobState.CANCELLED, "cancelled", "An administrator cancelled the job.");
 }
 
-/** Gives the oldest job that a machine may run to that machine. It decides nothing if the lease is already in use. */
-export function decideClaim(
-  tables: TableReader,
-  { machine, leaseId }: { readonly machine: string; readonly leaseId: string },
-  { atMs }: Pick<DecideContext, "atMs">,
-): DecideResult {
-  if (!/^[\da-f]{32}$/.test(leaseId)) return invalid("The id of a lease must be 32 hex digits.");
-  const open = listOpenJobs(tables);
-  const job = open.find(
-    (each) =>
-      each.state === JobState.WAITING &&
-      !isBlocked(open, each) &&
-      findObstacle(tables, each) === undefined &&
-      ["", machine].includes(targetOfJob(tables, each)?.settings.machine ?? ""),
-  );
-  if (job === undefined || lacksBackupKey(tables) || findLeased(tables, leaseId) !== undefined) return unchanged;
-  return decided({ kind: "offsiteJobClaimed", jobId: job.jobId, machine, leaseId, leaseEndsAtMs: atMs + leaseMs });
+/** Returns the job of a lease. Errors: `precondition` (the lease is lost). */
+export function leasedJob(tables: TableReader, leaseId: string): Result<JobRow, Refusal> {
+  const leased = leasedWork(tables, [offsiteJobs], leaseId);
+  return leased.ok ? ok(must(findJob(tables, leased.value.subject), "an open job exists")) : leased;
 }
 
-/** Returns the job of a lease. Errors: `precondition` (the job has ended or was given to another machine). */
-export function leasedJob(tables: TableReader, lease: Lease | undefined): Result<JobRow, Refusal> {
-  const job = findLeased(tables, lease?.leaseId ?? "");
-  if (job !== undefined && job.jobId === lease?.jobId) return ok(job);
-  return refuseVerbatim("precondition", "The job is no longer running, or was given to another machine.");
-}
-
-/** Extends a lease if it is due. Errors: `invalidArgument`, and those of `leasedJob`. */
-export function decideRenew(
-  tables: TableReader,
-  { lease, checkpoint }: { readonly lease?: Lease | undefined; readonly checkpoint?: Uint8Array | undefined },
-  { atMs }: Pick<DecideContext, "atMs">,
-): DecideResult {
-  const job = leasedJob(tables, lease);
-  if (!job.ok) return job;
-  if ((checkpoint?.length ?? 0) > opaqueBytesMax) return invalid("The checkpoint of the job is too large.");
-  const { jobId, leaseEndsAtMs } = job.value;
-  if (leaseEndsAtMs - atMs > leaseMs - renewAfterMs) return unchanged;
-  return decided({ kind: "offsiteLeaseRenewed", jobId, leaseEndsAtMs: atMs + leaseMs, checkpoint });
-}
-
-/** Returns the event that lets another machine resume a job, or that ends the job after too many attempts. */
-export function interruption(job: JobRow, reason: string): DomainEvent {
-  if (job.attemptCount < attemptsMax) return { kind: "offsiteJobInterrupted", jobId: job.jobId, reason };
-  return jobEnded(job, JobState.FAILED, "unavailable", `The job was interrupted ${attemptsMax} times. ${reason}`);
-}
-
-/** Records a machine's result. A connection test that has succeeded stores its target. Errors: see `leasedJob`. */
-export function decideEndJob(tables: TableReader, request: PlainOf<EndJobRequest>): DecideResult {
-  const leased = leasedJob(tables, request.lease);
-  if (!leased.ok) return leased;
-  const job = leased.value;
-  if (request.result === undefined || request.result.output.length > opaqueBytesMax)
-    return decided(jobEnded(job, JobState.FAILED, "internal", "The result of the job is missing or too large."));
-  const result = { ...request.result, error: request.result.error.slice(0, errorLengthMax).toWellFormed() };
-  if (request.isInterrupted) return decided(interruption(job, result.error));
-  const { contents } = request;
+/** Records a new checkpoint, or a result. A connection test that has succeeded stores its target. */
+function eventsOfReport(tables: TableReader, job: JobRow, report: PlainOf<OffsiteReport>): readonly DomainEvent[] {
+  const { checkpoint = job.checkpoint, contents, sealedRepositoryKey, isReadOnly } = report;
+  if (Math.max(checkpoint.length, report.result?.output.length ?? 0) > opaqueBytesMax)
+    return [jobEnded(job, JobState.FAILED, "internal", "The checkpoint or the result of the job is too large.")];
+  if (report.result === undefined)
+    return equalBytes(checkpoint, job.checkpoint)
+      ? []
+      : [{ kind: "offsiteCheckpointSaved", jobId: job.jobId, checkpoint }];
+  const result = { ...report.result, error: report.result.error.slice(0, errorLengthMax).toWellFormed() };
   const state = result.errorKind === "" ? JobState.SUCCEEDED : JobState.FAILED;
   const ended = { kind: "offsiteJobEnded", jobId: job.jobId, state, result, recordsCheck: true } as const;
   const candidate = asTarget(job.candidate);
-  if (candidate === undefined) return decided({ ...ended, contents });
-  if (state === JobState.FAILED) return decided(ended);
-  const { sealedRepositoryKey, isReadOnly } = request;
+  if (candidate === undefined) return [{ ...ended, contents }];
+  if (state === JobState.FAILED) return [ended];
   const stored = decideStoreTarget(tables, { ...candidate, sealedRepositoryKey, isReadOnly });
-  if (!stored.ok) return decided(jobEnded(job, JobState.FAILED, stored.error.kind, stored.error.message));
-  return ok({ events: [...stored.value.events, { ...ended, contents }], outcome: {} });
+  if (!stored.ok) return [jobEnded(job, JobState.FAILED, stored.error.kind, stored.error.message)];
+  return [...stored.value.events, { ...ended, contents }];
 }
 
 /** Returns how long a job may wait for a machine. An administrator is waiting for the result of a connection test. */

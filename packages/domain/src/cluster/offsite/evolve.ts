@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
 import {
@@ -28,7 +28,7 @@ import {
 const endedJobsMax = 50;
 
 /** The fields of a job that no machine is running. */
-export const withoutLease = { leaseId: "", leaseEndsAtMs: 0, hold: undefined } as const;
+const withoutLease = { leaseId: "", leaseEndsAtMs: 0, hold: undefined } as const;
 
 /** Stores a target, and begins the status of a new one. */
 export function onTargetSet(tables: Tables, { target }: EventOf<"offsiteTargetSet">, { atMs }: EvolveContext): void {
@@ -54,7 +54,7 @@ export function onTargetRemoved(tables: Tables, { name }: EventOf<"offsiteTarget
 /** Stores a new job. */
 export function onJobQueued(tables: Tables, event: EventOf<"offsiteJobQueued">, { atMs }: EvolveContext): void {
   const { kind: _kind, jobKind: kind, ...fields } = event;
-  const idFloor = readCounter(tables, idFloorCounter);
+  const idFloor = clusterEpoch(tables);
   const job = { ...emptyJob, ...fields, kind, state: JobState.WAITING, createdAtMs: atMs, sinceMs: atMs, idFloor };
   tables.set(offsiteJobTable, [job.jobId], { job });
   const { openIds, endedIds } = readJobIds(tables);
@@ -71,6 +71,21 @@ export function onJobQueued(tables: Tables, event: EventOf<"offsiteJobQueued">, 
 export function changeJob(tables: Tables, jobId: string, change: (job: JobRow) => Partial<JobRow>): void {
   const job = must(findJob(tables, jobId), "an event names a job that exists");
   tables.set(offsiteJobTable, [jobId], { job: { ...job, ...change(job) } });
+}
+
+/** Records that a machine has begun an attempt. */
+export function noteRunning(tables: Tables, jobId: string, machine: string, sinceMs: number): void {
+  changeJob(tables, jobId, (job) => ({
+    state: JobState.RUNNING,
+    sinceMs,
+    machine,
+    attemptCount: job.attemptCount + 1,
+  }));
+}
+
+/** Records that an attempt was interrupted, which ends its hold on chunks. */
+export function noteWaiting(tables: Tables, jobId: string, sinceMs: number): void {
+  changeJob(tables, jobId, () => ({ ...withoutLease, state: JobState.WAITING, sinceMs }));
 }
 
 /** Stores the result of a job, and what it says about the target. The oldest job that has ended is deleted. */

@@ -6,23 +6,34 @@ import {
   defineCommand,
   defineController,
   defineEvent,
+  defineReaction,
   unannounced,
   type TimelineInfo,
 } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideCancelJob, decideRemoveTarget, decideStartJob } from "./decide-jobs.ts";
+import { asDetail } from "../jobs/feature.ts";
+import { parseJobId } from "../jobs/state.ts";
+import { decideCancelJob, decideRemoveTarget, decideStartJob, offsiteJobs } from "./decide-jobs.ts";
 import { decideChangeTarget, decideResealTarget } from "./decide-targets.ts";
-import { changeJob, onJobEnded, onJobQueued, onTargetRemoved, onTargetSet, withoutLease } from "./evolve.ts";
-import { findJob, rulesOfJob } from "./jobs.ts";
+import {
+  changeJob,
+  noteRunning,
+  noteWaiting,
+  onJobEnded,
+  onJobQueued,
+  onTargetRemoved,
+  onTargetSet,
+} from "./evolve.ts";
+import { findJob, readJobIds } from "./jobs.ts";
 import { controllerName, nextStep } from "./schedule.ts";
 import type { Settings } from "./targets.ts";
 
 const command = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
 const event = { ...unannounced, since: "first" } as const;
-const wakesGateways = { ...event, changes: () => [{ kind: "offsiteJobs" } as const] };
+const titleOf = offsiteJobs.describe;
 
-/** Off-site targets and their jobs (ADR 98). `services/offsite` decides the events that come from a running job. */
+/** Off-site targets and their jobs (ADR 98). The `jobs` feature leases them to gateways. */
 export const offsiteFeature = [
   defineCommand("changeOffsiteTarget", {
     ...command,
@@ -50,28 +61,14 @@ export const offsiteFeature = [
     timeline: clusterChange,
   }),
   defineEvent("offsiteJobQueued", {
-    ...wakesGateways,
+    ...event,
     evolve: onJobQueued,
-    describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} is waiting for a machine`,
+    describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} was created`,
   }),
-  defineEvent("offsiteJobClaimed", {
+  defineEvent("offsiteCheckpointSaved", {
     ...event,
-    evolve: (tables, { jobId, machine, leaseId, leaseEndsAtMs }, { atMs }) =>
-      changeJob(tables, jobId, ({ attemptCount }) => ({
-        state: JobState.RUNNING,
-        sinceMs: atMs,
-        machine,
-        leaseId,
-        leaseEndsAtMs,
-        attemptCount: attemptCount + 1,
-      })),
-    describe: ({ jobId, machine }, tables) => `${titleOf(tables, jobId)} started on ${machine}`,
-  }),
-  defineEvent("offsiteLeaseRenewed", {
-    ...event,
-    evolve: (tables, { jobId, leaseEndsAtMs, checkpoint }) =>
-      changeJob(tables, jobId, (job) => ({ leaseEndsAtMs, checkpoint: checkpoint ?? job.checkpoint })),
-    describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} is still running`,
+    evolve: (tables, { jobId, checkpoint }) => changeJob(tables, jobId, () => ({ checkpoint })),
+    describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} has saved its progress`,
   }),
   defineEvent("offsiteChunksHeld", {
     ...event,
@@ -79,19 +76,23 @@ export const offsiteFeature = [
     describe: ({ jobId, hold }, tables) =>
       `${titleOf(tables, jobId)} ${hold === undefined ? "has released its chunks" : `holds the chunks from ${hold.firstChunkId}`}`,
   }),
-  defineEvent("offsiteJobInterrupted", {
-    ...wakesGateways,
-    evolve: (tables, { jobId }, { atMs }) =>
-      changeJob(tables, jobId, () => ({ ...withoutLease, state: JobState.WAITING, sinceMs: atMs })),
-    describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} was interrupted, and will be resumed`,
-    timeline: ({ reason }) => ({ kind: "failure", detail: asDetail(reason) }),
-  }),
   defineEvent("offsiteJobEnded", {
-    ...wakesGateways,
+    ...event,
     evolve: onJobEnded,
     describe: ({ jobId, state }, tables) =>
       `${titleOf(tables, jobId)} ${state === JobState.SUCCEEDED ? "finished" : state === JobState.FAILED ? "failed" : "was cancelled"}`,
     timeline: timelineOfEnd,
+  }),
+
+  defineReaction("offsite-leases", {
+    events: ["jobClaimed", "jobReleased"],
+    after(tables, lease, { atMs }) {
+      const { name, subject } = parseJobId(lease.jobId);
+      // The report that comes with a release may have ended the job.
+      if (name !== offsiteJobs.name || !readJobIds(tables).openIds.includes(subject)) return;
+      if (lease.kind === "jobClaimed") noteRunning(tables, subject, lease.machine, atMs);
+      else noteWaiting(tables, subject, atMs);
+    },
   }),
 
   defineController(controllerName, {
@@ -104,19 +105,9 @@ export const offsiteFeature = [
   }),
 ];
 
-/** Returns the subject of a sentence about a job, such as "Off-site backup (usb)". */
-function titleOf(tables: TableReader, jobId: string): string {
-  const job = findJob(tables, jobId);
-  return job === undefined ? "An off-site job" : `Off-site ${rulesOfJob(job.kind).noun} (${job.targetName})`;
-}
-
 function describeSettings({ location, endpoint, machine, keepDaily, keepWeekly, keepMonthly }: Settings): string {
   const host = endpoint || machine;
   return `at ${location}${host && ` on ${host}`}, keeping ${keepDaily} daily, ${keepWeekly} weekly and ${keepMonthly} monthly snapshots`;
-}
-
-function asDetail(sentences: string): string {
-  return sentences.replace(/^(?!Holdfast\b)[A-Z](?=[a-z]|\s)/, (letter) => letter.toLowerCase()).replace(/\.$/, "");
 }
 
 function timelineOfEnd(

@@ -4,7 +4,7 @@ import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
-import { findObstacle, interruption, jobEnded, lacksBackupKey, targetOfJob, waitMsMax } from "./decide-jobs.ts";
+import { findObstacle, jobEnded, lacksBackupKey, targetOfJob, waitMsMax } from "./decide-jobs.ts";
 import { isBlocked, listOpenJobs, type JobRow } from "./jobs.ts";
 import { isWritable, listTargets, nextBackupAtMs, nextVerificationAtMs, statusOf, type TargetRow } from "./targets.ts";
 
@@ -31,9 +31,7 @@ function stepOfJob(tables: TableReader, open: readonly JobRow[], job: JobRow): S
   const obstacle = findObstacle(tables, job);
   if (obstacle !== undefined)
     return { dueAtMs: 0, event: () => jobEnded(job, JobState.CANCELLED, "cancelled", obstacle) };
-  if (job.state === JobState.RUNNING)
-    return { dueAtMs: job.leaseEndsAtMs, event: () => interruption(job, `${job.machine} stopped responding.`) };
-  if (isBlocked(open, job)) return undefined;
+  if (job.state === JobState.RUNNING || isBlocked(open, job)) return undefined;
   const machine = targetOfJob(tables, job)?.settings.machine ?? "";
   const error = lacksBackupKey(tables)
     ? "The cluster has no backup key. Start a machine that has a master once with `--new-backup-key`."

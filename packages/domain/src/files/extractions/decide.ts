@@ -11,37 +11,51 @@ import {
 } from "@holdfast/base";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ExtractionState } from "@holdfast/proto/extraction/v1/model";
+import { decideCancelWork } from "../../cluster/jobs/decide.ts";
+import { parseJobId, type JobRules } from "../../cluster/jobs/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
+import { userName } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkDepth } from "../../changes/checks/depth.ts";
 import { aliveEntry, type Destination } from "../../tree/access/access.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import {
   deadlineSet,
+  extractionOf,
   extractionsOf,
-  firstExtractionIn,
   isFinal,
+  queueSet,
   readExtraction,
   type Extraction,
-  type Report,
 } from "./state.ts";
 
 /** The number of records that an account has at most. It must exceed the limit of unfinished extractions. */
 const recordsOfAccountMax = 40;
-/** An extraction fails after this many expired leases, because it may be the reason why its gateways crash. */
-const expiredLeasesMax = 5;
+/** The number of extractions that are offered to the gateways, including those that are running. */
+const jobsMax = 64;
 const subfolderPathLengthMax = 4096;
 const timeZoneLengthMax = 64;
 
-const leaseLost = refuse("precondition", "This gateway does not hold the lease on the extraction.");
 const interruptedTooOften = phrase("The extraction was interrupted too many times. Tell your administrator.");
+const interrupted = {
+  state: ExtractionState.FAILED,
+  failure: {
+    kind: ErrorKind.UNAVAILABLE,
+    message: englishOf(interruptedTooOften),
+    phraseJson: encodePhrase(interruptedTooOften),
+    requestId: "",
+    leaderAddress: "",
+    reason: "",
+  },
+};
 
 /** Resolves the archives of a request, without repetitions. Errors: `notFound`, `invalidArgument`. */
 export function readableArchives(entryIds: readonly number[]): Resource<readonly LocatedEntry[]> {
@@ -109,62 +123,38 @@ export function isVisibleTo({ userId, folderId }: AccountPrincipal, { order }: E
   return order.userId === userId && (folderId === 0 || folderId === order.limitFolderId);
 }
 
-/** Ends a waiting extraction. A running one is ended by its gateway, so that nothing is written after its end. */
+/** Cancels an extraction of this account. Errors: `notFound`, `precondition` (it has ended). */
 export function decideCancel(tables: TableReader, extractionId: number, account: AccountPrincipal): DecideResult {
   const extraction = readExtraction(tables, extractionId);
   if (extraction === undefined || !isVisibleTo(account, extraction)) return notFound("extraction");
   if (isFinal(extraction.report.state)) return refuse("precondition", phrase("The extraction has already ended."));
-  if (extraction.leaseId === "") return decided(endedEvent(extraction, { state: ExtractionState.CANCELLED }));
-  return extraction.isCancelled ? unchanged : decided({ kind: "extractionCancelled", extractionId });
+  return decideCancelWork(tables, extractionJobs, String(extractionId));
 }
 
-/** Gives a gateway the lease on a queued extraction. */
-export function decideClaim(tables: TableReader, command: CommandOf<"claimExtraction">): DecideResult {
-  const { extractionId, leaseId } = command;
-  const extraction = readExtraction(tables, extractionId);
-  if (extraction === undefined || extraction.queuedAtMs === 0 || leaseId === "") return leaseLost;
-  const report = { ...extraction.report, state: ExtractionState.CHECKING };
-  return decided({ kind: "extractionLeased", extractionId, leaseId, report });
-}
+/** The extractions at the front of `queueSet` are work for a gateway. The subject is the extraction's id. */
+export const extractionJobs: JobRules = {
+  name: "extraction",
+  listWork: (tables) => firstIds(tables, queueSet, jobsMax).map((extractionId) => ({ subject: String(extractionId) })),
+  describe(tables, subject) {
+    const order = readExtraction(tables, Number(subject))?.order;
+    return order === undefined ? "An extraction" : `Archive extraction (${userName(tables, order.userId)})`;
+  },
+  record(_tables, { jobId }, report) {
+    if (report.case !== "extraction") return [];
+    const kind = isFinal(report.value.state) ? "extractionEnded" : "extractionProgressSaved";
+    return [{ kind, extractionId: Number(parseJobId(jobId).subject), report: report.value }];
+  },
+  abandon(tables, subject, failure) {
+    const { extractionId, report } = extractionOf(tables, Number(subject));
+    const ending = failure === undefined ? { state: ExtractionState.CANCELLED } : interrupted;
+    return { kind: "extractionEnded", extractionId, report: { ...report, ...ending } };
+  },
+};
 
-/** Renews or gives up a lease, or ends the extraction. See `holdfast.master.v1.ReportExtraction`. */
-export function decideReport(tables: TableReader, command: CommandOf<"reportExtraction">): DecideResult {
-  const { extractionId, leaseId, report } = command;
-  const extraction = readExtraction(tables, extractionId);
-  if (extraction?.leaseId !== leaseId || leaseId === "" || report === undefined) return leaseLost;
-  if (isFinal(report.state)) return decided({ kind: "extractionEnded", extractionId, report });
-  if (report.state === ExtractionState.WAITING) return decided(releasedEvent(extraction, { isExpired: false }));
-  return ok({
-    events: [{ kind: "extractionLeased", extractionId, leaseId, report }],
-    outcome: { isExtractionCancelled: extraction.isCancelled },
-  });
-}
-
-/** Handles the oldest expired lease or record. */
+/** Deletes the oldest record if it has expired. */
 export function decideExpiry(tables: TableReader, atMs: number): Decision {
-  const extraction = firstExtractionIn(tables, deadlineSet);
-  if (extraction === undefined || extraction.dueAtMs > atMs) return unchanged.value;
-  if (isFinal(extraction.report.state)) return decided(forgottenEvent(extraction)).value;
-  if (extraction.expiredCount + 1 < expiredLeasesMax)
-    return decided(releasedEvent(extraction, { isExpired: true })).value;
-  const failure = {
-    kind: ErrorKind.UNAVAILABLE,
-    message: englishOf(interruptedTooOften),
-    phraseJson: encodePhrase(interruptedTooOften),
-    requestId: "",
-    leaderAddress: "",
-    reason: "",
-  };
-  return decided(endedEvent(extraction, { state: ExtractionState.FAILED, failure })).value;
-}
-
-function releasedEvent(extraction: Extraction, { isExpired }: { readonly isExpired: boolean }): DomainEvent {
-  if (extraction.isCancelled) return endedEvent(extraction, { state: ExtractionState.CANCELLED });
-  return { kind: "extractionReleased", extractionId: extraction.extractionId, isExpired };
-}
-
-function endedEvent({ extractionId, report }: Extraction, changes: Partial<Report>): DomainEvent {
-  return { kind: "extractionEnded", extractionId, report: { ...report, ...changes } };
+  const [oldest] = firstIds(tables, deadlineSet, 1).map((extractionId) => extractionOf(tables, extractionId));
+  return oldest === undefined || oldest.dueAtMs > atMs ? unchanged.value : decided(forgottenEvent(oldest)).value;
 }
 
 function forgottenEvent({ extractionId }: Extraction): DomainEvent {

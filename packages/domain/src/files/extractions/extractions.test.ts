@@ -1,12 +1,14 @@
 import { asAccount, dayMs, extractionLimits, minuteMs } from "@holdfast/base";
 import { ExtractionState } from "@holdfast/proto/extraction/v1/model";
+import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import { expect, it } from "vitest";
-import { DomainWorld } from "../../testing/domain-world.ts";
-import { decideExpiry } from "./decide.ts";
+import { upgradeEvents } from "../../kernel/feature-level.ts";
+import { setCounter } from "../../kernel/state.ts";
+import { JobWorld, type TestLease } from "../../testing/job-world.ts";
 import { extractionsOf, forgetExtractions, readExtraction } from "./state.ts";
 
 function createScene() {
-  const world = new DomainWorld();
+  const world = new JobWorld();
   const credential = { tokenSha256: world.token(), isApp: false, actionId: 1 };
   const person = (email: string) => {
     const { userId, rootId } = world.user(email);
@@ -18,55 +20,71 @@ function createScene() {
     };
     return { userId, rootId, command, cancel, start: () => world.must(command).extractionId ?? 0 };
   };
-  const nextId = () => Number(world.ask({ kind: "cluster" }, "getNextExtraction", {}).extractionId);
+  const ann = person("ann@example.org");
   return {
     world,
-    ann: person("ann@example.org"),
+    ann,
     bo: person("bo@example.org"),
-    nextId,
-    claim: (leaseId: string, extractionId = nextId()) => world.run({ kind: "claimExtraction", extractionId, leaseId }),
-    report: (extractionId: number, leaseId: string, state: ExtractionState) =>
-      world.run({ kind: "reportExtraction", extractionId, leaseId, report: { state, notices: [] } }),
-    stateOf: (extractionId: number) => readExtraction(world.tables, extractionId)?.report.state,
-    wait: (durationMs: number) => world.apply(decideExpiry(world.tables, (world.atMs += durationMs))),
+    nextId: () => Number(world.claim().subject),
+    finish: (lease: TestLease) => world.report(lease, ReportPurpose.FINISH, { state: ExtractionState.DONE }),
+    stateOf: (id: number) =>
+      world.ask(asAccount(ann.userId), "listExtractions", { extractionId: BigInt(id) }).extractions[0]?.extraction
+        ?.state,
+    wait(durationMs: number) {
+      world.atMs += durationMs;
+      world.runControllers("jobs", "extraction-expiry");
+    },
   };
 }
 
 it("runs one extraction of each account at a time, and lets accounts take turns", () => {
-  const { ann, bo, nextId, claim, report } = createScene();
-  const [first, second, other] = [ann.start(), ann.start(), bo.start()];
-  claim("a");
-  expect([claim("b", first), claim("b", second)]).toEqual(["precondition", "precondition"]);
-  report(first, "a", ExtractionState.DONE);
-  expect(nextId()).toBe(other);
-  claim("b");
-  expect(nextId()).toBe(second);
+  const { world, ann, bo, nextId, finish } = createScene();
+  const [, second] = [ann.start(), ann.start()];
+  const first = world.claim();
+  expect(nextId()).toBe(0);
+  const other = bo.start();
+  finish(first);
+  expect([nextId(), nextId()]).toEqual([other, second]);
 });
 
 it("hands an extraction to another gateway when its lease expires, but not forever", () => {
-  const { ann, claim, report, stateOf, wait } = createScene();
+  const { world, ann, finish, stateOf, wait } = createScene();
   const id = ann.start();
   for (let attempt = 1; attempt <= 5; attempt++) {
     expect(stateOf(id)).toBe(ExtractionState.WAITING);
-    claim(`lease ${attempt}`);
-    expect(report(id, `lease ${attempt - 1}`, ExtractionState.DONE)).toBe("precondition");
-    expect([wait(1000), wait(minuteMs)]).toEqual([0, 1]);
+    const lease = world.claim();
+    wait(1000);
+    expect(stateOf(id)).toBe(ExtractionState.CHECKING);
+    wait(minuteMs);
+    expect(finish(lease)).toBe("precondition");
   }
   expect(stateOf(id)).toBe(ExtractionState.FAILED);
-  wait(7 * dayMs);
-  expect(stateOf(id)).toBeUndefined();
+  wait(8 * dayMs);
+  expect(readExtraction(world.tables, id)).toBeUndefined();
 });
 
 it("ends a cancelled extraction only when no gateway can still be writing", () => {
-  const { ann, bo, claim, report, stateOf, wait, nextId } = createScene();
+  const { world, ann, bo, stateOf, wait, nextId } = createScene();
   const [running, waiting] = [ann.start(), ann.start()];
-  claim("a");
+  world.claim();
   expect(bo.cancel(running)).toBe("notFound");
   for (const id of [running, waiting]) ann.cancel(id);
+  wait(1000);
   expect([running, waiting].map(stateOf)).toEqual([ExtractionState.CHECKING, ExtractionState.CANCELLED]);
-  expect(report(running, "a", ExtractionState.EXTRACTING)).toEqual({ isExtractionCancelled: true });
   wait(minuteMs);
   expect([stateOf(running), nextId()]).toEqual([ExtractionState.CANCELLED, 0]);
+});
+
+it("resumes an extraction that was running before the upgrade, unless it was being cancelled", () => {
+  const { world, ann, bo, stateOf, nextId } = createScene();
+  const [cancelled, running] = [ann.start(), bo.start()];
+  const report = { state: ExtractionState.EXTRACTING, notices: [] };
+  for (const extractionId of [cancelled, running])
+    world.fold([{ kind: "extractionLeased", extractionId, leaseId: "a", report }]);
+  world.fold([{ kind: "extractionCancelled", extractionId: cancelled }]);
+  setCounter(world.tables, "featureLevel", 10);
+  world.fold(upgradeEvents(world.tables));
+  expect([stateOf(cancelled), nextId(), nextId()]).toEqual([ExtractionState.CANCELLED, running, 0]);
 });
 
 it("limits an account's records, hides them from apps for one folder, and deletes them with the account", () => {

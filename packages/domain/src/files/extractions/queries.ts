@@ -7,17 +7,20 @@ import {
   phrase,
   type AccountPrincipal,
 } from "@holdfast/base";
+import { ExtractionState } from "@holdfast/proto/extraction/v1/model";
 import {
   CheckExtractionFitsResponseSchema,
-  GetNextExtractionResponseSchema,
+  GetExtractionOrderResponseSchema,
   ListExtractionsResponseSchema,
   type CheckExtractionFitsRequest,
   type CheckExtractionFitsResponse,
-  type GetNextExtractionResponse,
+  type GetExtractionOrderRequest,
+  type GetExtractionOrderResponse,
   type ListExtractionsRequest,
   type ListExtractionsResponse,
 } from "@holdfast/proto/master/v1/extractions";
 import { messageOf } from "@holdfast/proto/plain";
+import { isRunning, jobIdOf, leasedWork, readJob } from "../../cluster/jobs/state.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent, queryError, refusalFor } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
@@ -27,13 +30,18 @@ import { checkQuota } from "../../changes/checks/quota.ts";
 import { viewOf, type Destination } from "../../tree/access/access.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
 import { shownFormerPath } from "../../tree/listings/shown.ts";
-import { isVisibleTo } from "./decide.ts";
-import { extractionsOf, firstExtractionIn, queueSet, readExtraction, type Extraction } from "./state.ts";
+import { extractionJobs, isVisibleTo } from "./decide.ts";
+import { extractionOf, extractionsOf, isFinal, readExtraction, type Extraction } from "./state.ts";
 
-/** Returns the extraction that a gateway should claim next. */
-export function getNextExtraction(tables: TableReader): GetNextExtractionResponse {
-  const next = firstExtractionIn(tables, queueSet);
-  return messageOf(GetNextExtractionResponseSchema, { ...next, progress: next?.report.progress });
+/** Returns the extraction that runs under a lease. Errors: `precondition` (the lease is lost). */
+export function getExtractionOrder(
+  tables: TableReader,
+  { leaseId }: GetExtractionOrderRequest,
+): GetExtractionOrderResponse {
+  const leased = leasedWork(tables, [extractionJobs], leaseId);
+  if (!leased.ok) throw queryError(leased.error);
+  const extraction = extractionOf(tables, Number(leased.value.subject));
+  return messageOf(GetExtractionOrderResponseSchema, { ...extraction, progress: extraction.report.progress });
 }
 
 /** Lists an account's extractions, or returns one of them with its notices. */
@@ -49,7 +57,7 @@ export function listExtractions(
       archiveNames: one.order.archives.map(({ name }) => name),
       folderId: one.order.folderId,
       folderPath: destinationPath(tables, account, one),
-      state: one.report.state,
+      state: stateOf(tables, one),
       progress: one.report.progress ?? {},
       notices: extractionId === undefined ? [] : one.report.notices,
       startedAtMs: one.startedAtMs,
@@ -63,6 +71,12 @@ export function listExtractions(
   const found = readExtraction(tables, requestInteger(extractionId, "extraction_id"));
   if (found === undefined || !isVisibleTo(account, found)) throw absent("extraction");
   return messageOf(ListExtractionsResponseSchema, { extractions: [listed(found)] });
+}
+
+function stateOf(tables: TableReader, { extractionId, report: { state } }: Extraction): ExtractionState {
+  if (isFinal(state)) return state;
+  if (!isRunning(readJob(tables, jobIdOf(extractionJobs, extractionId)))) return ExtractionState.WAITING;
+  return state === ExtractionState.WAITING ? ExtractionState.CHECKING : state;
 }
 
 function destinationPath(tables: TableReader, account: AccountPrincipal, { order }: Extraction): string {

@@ -1,5 +1,5 @@
 /** The records of unfinished and recent extractions (ADR 117). */
-import { dayMs, must, secondMs } from "@holdfast/base";
+import { dayMs, must } from "@holdfast/base";
 import {
   ExtractionOrderSchema,
   ExtractionReportSchema,
@@ -13,20 +13,13 @@ import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { message } from "../../store/message-codec.ts";
-import {
-  idsIn,
-  orderedFamily,
-  orderedIds,
-  orderedInsert,
-  orderedRemove,
-  type OrderedSet,
-} from "../../store/ordered-index.ts";
+import { idsIn, orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
 import { flag, record, text, uint } from "../../store/value-codec.ts";
 
 /** See `holdfast.extraction.v1.ExtractionReport`. */
-export type Report = PlainOf<ExtractionReport>;
+type Report = PlainOf<ExtractionReport>;
 
 interface ExtractionRecord {
   readonly order: PlainOf<ExtractionOrder>;
@@ -36,13 +29,11 @@ interface ExtractionRecord {
   readonly endedAtMs: number;
   /** The leader time since which the extraction has been in `queueSet`, or 0. */
   readonly queuedAtMs: number;
-  /** The leader time at which the lease or the record expires, or 0 if the extraction is waiting. */
+  /** The leader time at which the record expires, or 0 if the extraction is unfinished. */
   readonly dueAtMs: number;
-  /** Empty unless a gateway is running the extraction. */
+  /** Only the events of feature level 10 set this field and the next two. */
   readonly leaseId: string;
-  /** The number of leases that have expired. */
   readonly expiredCount: number;
-  /** Set if the gateway has to stop the extraction. */
   readonly isCancelled: boolean;
 }
 
@@ -51,8 +42,6 @@ export interface Extraction extends ExtractionRecord {
   readonly extractionId: number;
 }
 
-/** A lease outlasts an election, so that a new leader does not interrupt an extraction. */
-const leaseMs = 15 * secondMs;
 const recordKeptMs = 7 * dayMs;
 
 /** Unfinished and recent extractions; key: extraction id. */
@@ -74,12 +63,12 @@ const extractionTable = defineTable({
 });
 
 /**
- * The extractions that a gateway may claim, by `queuedAtMs`. Only an account's oldest unfinished extraction is ever in
+ * The extractions that gateways may run, by `queuedAtMs`. Only an account's oldest unfinished extraction is ever in
  * this set. Accounts therefore take turns, and two extractions of one account never run at the same time.
  */
 export const queueSet: OrderedSet = { family: orderedFamily.extractionQueue, group: 0 };
 
-/** The running and the finished extractions, by `dueAtMs`. */
+/** The finished extractions, by `dueAtMs`. */
 export const deadlineSet: OrderedSet = { family: orderedFamily.extractionDeadlines, group: 0 };
 
 function startedBySet(userId: number): OrderedSet {
@@ -90,12 +79,6 @@ function startedBySet(userId: number): OrderedSet {
 export function readExtraction(tables: TableReader, extractionId: number): Extraction | undefined {
   const row = tables.get(extractionTable, [extractionId]);
   return row && { ...row, extractionId };
-}
-
-/** Returns the first extraction of `queueSet` or `deadlineSet`. */
-export function firstExtractionIn(tables: TableReader, set: OrderedSet): Extraction | undefined {
-  const [extractionId] = orderedIds(tables, set, { offset: 0, limit: 1 });
-  return extractionId === undefined ? undefined : readExtraction(tables, extractionId);
 }
 
 /** Returns the extractions of an account, oldest first. */
@@ -128,28 +111,9 @@ export function evolveStarted(tables: Tables, event: EventOf<"extractionStarted"
   queueNext(tables, order.userId, context);
 }
 
-/** Starts or renews the lease of a gateway. */
-export function evolveLeased(tables: Tables, event: EventOf<"extractionLeased">, { atMs }: EvolveContext): void {
-  const { extractionId, leaseId } = event;
-  const report = must(event.report, "a lease comes with a report");
-  update(tables, extractionOf(tables, extractionId), { leaseId, report, queuedAtMs: 0, dueAtMs: atMs + leaseMs });
-}
-
-/** Puts a running extraction back into the queue. */
-export function evolveReleased(tables: Tables, event: EventOf<"extractionReleased">, context: EvolveContext): void {
-  const extraction = extractionOf(tables, event.extractionId);
-  update(tables, extraction, {
-    report: { ...extraction.report, state: ExtractionState.WAITING },
-    leaseId: "",
-    dueAtMs: 0,
-    expiredCount: extraction.expiredCount + (event.isExpired ? 1 : 0),
-  });
-  queueNext(tables, extraction.order.userId, context);
-}
-
-/** Marks a running extraction, so that its gateway stops it. */
-export function evolveCancelled(tables: Tables, { extractionId }: EventOf<"extractionCancelled">): void {
-  update(tables, extractionOf(tables, extractionId), { isCancelled: true });
+/** Stores the progress of an extraction. */
+export function evolveProgressSaved(tables: Tables, event: EventOf<"extractionProgressSaved">): void {
+  update(tables, extractionOf(tables, event.extractionId), { report: must(event.report, "the event has a report") });
 }
 
 /** Stores the result of an extraction, and queues the account's next one. */
@@ -178,17 +142,23 @@ export function forgetExtractions(tables: Tables, userId: number): void {
   for (const extraction of extractionsOf(tables, userId)) forgetExtraction(tables, extraction);
 }
 
-function extractionOf(tables: TableReader, extractionId: number): Extraction {
+/** Returns an extraction that exists. */
+export function extractionOf(tables: TableReader, extractionId: number): Extraction {
   return must(readExtraction(tables, extractionId), "the extraction exists");
 }
 
-function queueNext(tables: Tables, userId: number, { atMs }: EvolveContext): void {
+/** Adds the oldest unfinished extraction of an account to `queueSet`, unless it is there already. */
+export function queueNext(tables: Tables, userId: number, { atMs }: EvolveContext): void {
   const next = extractionsOf(tables, userId).find(({ report }) => !isFinal(report.state));
   if (next?.leaseId === "" && next.queuedAtMs === 0) update(tables, next, { queuedAtMs: Math.max(1, atMs) });
 }
 
 /** Changes a row, and moves it in the two sets that are ordered by its times. */
-function update(tables: Tables, { extractionId, ...before }: Extraction, changes: Partial<ExtractionRecord>): void {
+export function update(
+  tables: Tables,
+  { extractionId, ...before }: Extraction,
+  changes: Partial<ExtractionRecord>,
+): void {
   const after = { ...before, ...changes };
   const move = (set: OrderedSet, fromMs: number, toMs: number): void => {
     if (fromMs === toMs) return;

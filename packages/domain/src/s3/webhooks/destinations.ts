@@ -2,6 +2,7 @@
 import { equalBytes, must, ok, type Result } from "@holdfast/base";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { QueueAction, type DeliveryStatus } from "@holdfast/proto/webhooks/v1/model";
+import { jobIdOf } from "../../cluster/jobs/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -9,6 +10,7 @@ import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import { currentEpoch, isOutboundSuspended } from "../../kernel/suspension.ts";
 import { accountByEmail } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
+import { webhookJobs } from "./delivery.ts";
 import {
   changeQueue,
   destinationNamed,
@@ -19,7 +21,6 @@ import {
   queuedEventTable,
   queueOf,
   withoutFailure,
-  withoutLease,
   type Destination,
 } from "./state.ts";
 
@@ -115,14 +116,18 @@ export function decideControl(
   const present = destinationNamed(tables, name);
   if (present === undefined) return noSuchDestination;
   if (!actionTexts.has(queueAction)) return invalid("The action is not known.");
-  return decided({ kind: "webhookQueueControlled", destinationId: present.destinationId, queueAction });
+  const controlled = { kind: "webhookQueueControlled", destinationId: present.destinationId, queueAction } as const;
+  if (queueAction === QueueAction.RESUME || queueAction === QueueAction.DISMISS) return decided(controlled);
+  // A running job would continue to send the discarded events.
+  const jobId = jobIdOf(webhookJobs, present.destinationId);
+  return ok({ events: [controlled, { kind: "jobEnded", jobId }], outcome: {} });
 }
 
 /** Stores a destination. A change may have fixed a failure, so the next attempt is not delayed. */
 export function evolveDestinationSet(tables: Tables, event: EventOf<"webhookDestinationSet">): void {
   const destination = must(event.destination, "the event has a destination");
   writeDestination(tables, destination.destinationId, destination);
-  if (event.change === "changed") endDelay(tables, destination.destinationId);
+  if (event.change === "changed") changeQueue(tables, destination.destinationId, { dueAtMs: 0 });
 }
 
 /** Adds, replaces or removes a destination. */
@@ -131,11 +136,6 @@ export function writeDestination(tables: Tables, destinationId: number, destinat
   const others = listDestinations(tables).filter((one) => one.destinationId !== destinationId);
   const destinations = [...others, ...(destination ? [destination] : [])].sort((a, b) => (a.name < b.name ? -1 : 1));
   tables.set(destinationsTable, [], { lastId, destinations });
-}
-
-function endDelay(tables: Tables, destinationId: number): void {
-  // Taking the queue away from a sender would let two gateways send at once.
-  if (queueOf(tables, destinationId).leaseId === "") changeQueue(tables, destinationId, withoutLease);
 }
 
 /** Applies an administrator's action to a queue. */
@@ -147,11 +147,11 @@ export function evolveQueueControlled(tables: Tables, event: EventOf<"webhookQue
     const [destination, accessEpoch] = [findDestination(tables, destinationId), currentEpoch(tables)];
     if (destination !== undefined && accessEpoch !== undefined)
       writeDestination(tables, destinationId, { ...destination, accessEpoch });
-    return endDelay(tables, destinationId);
+    return changeQueue(tables, destinationId, { dueAtMs: 0 });
   }
   const { sequence, endSequence } = queueOf(tables, destinationId);
   const next = queueAction === QueueAction.SKIP ? Math.min(sequence + 1, endSequence) : endSequence;
-  changeQueue(tables, destinationId, { ...withoutLease, ...withoutFailure, sequence: next, cursor: noCursor });
+  changeQueue(tables, destinationId, { ...withoutFailure, dueAtMs: 0, sequence: next, cursor: noCursor });
 }
 
 /** Returns the delivery state of a destination. */

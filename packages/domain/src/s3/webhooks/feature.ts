@@ -17,7 +17,7 @@ import { ownAccount, permittedByGateway } from "../../kernel/resources.ts";
 import { personOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { bucketNamed } from "../../changes/objects/object-access.ts";
-import { decideClaim, decideReport, deleteOldRows, evolveDeliveryReported, nextStep } from "./delivery.ts";
+import { decideTidying, deleteOldRows, evolveDeliveryReported } from "./delivery.ts";
 import {
   actionTexts,
   decideControl,
@@ -31,16 +31,12 @@ import {
 } from "./destinations.ts";
 import { queueCreations, queueRemovals } from "./enqueue.ts";
 import { listWebhookEvents } from "./list-events.ts";
-import { changeQueue, findDestination, listDestinations, queueOf, withoutLease } from "./state.ts";
+import { findDestination, listDestinations } from "./state.ts";
 import { activeSubscriptions, decideSetSubscriptions } from "./subscriptions.ts";
 
 const command = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
 const onDestination = { ...command, identify: ({ name }: { readonly name: string }) => [name] };
-const onLease = { ...command, identify: ({ leaseId }: { readonly leaseId: string }) => [leaseId] };
 const event = { ...unannounced, since: "first" } as const;
-
-/** The longest time that a new event waits before the leader offers it to the gateways. */
-const controllerIntervalMs = 100;
 
 /** Webhooks report created and removed objects to destinations that an administrator has allowed (ADR 114). */
 export const webhooksFeature = [
@@ -48,8 +44,6 @@ export const webhooksFeature = [
   defineCommand("resealWebhookDestination", { ...onDestination, decide: decideReseal }),
   defineCommand("removeWebhookDestination", { ...onDestination, decide: decideRemove }),
   defineCommand("controlWebhookQueue", { ...onDestination, decide: decideControl }),
-  defineCommand("claimWebhookQueue", { ...onLease, decide: decideClaim }),
-  defineCommand("reportWebhookDelivery", { ...onLease, decide: decideReport }),
   defineCommand("setSubscriptions", {
     since: "first",
     onFullDisk: ({ subscriptions }) => (subscriptions.length === 0 ? "allow" : "refuse"),
@@ -76,18 +70,6 @@ export const webhooksFeature = [
     describe: (controlled, tables) => `${titleOf(tables, controlled)}: ${actionTexts.get(controlled.queueAction)}`,
     timeline: clusterChange,
   }),
-  defineEvent("webhookQueueFellDue", {
-    ...event,
-    evolve: (tables, { destinationId }) => changeQueue(tables, destinationId, { ...withoutLease, isDue: true }),
-    describe: (due, tables) => `${titleOf(tables, due)}: events are waiting for a gateway`,
-    changes: () => [{ kind: "webhooks" }],
-  }),
-  defineEvent("webhookQueueClaimed", {
-    ...event,
-    evolve: (tables, { destinationId, leaseId, leaseEndsAtMs }) =>
-      changeQueue(tables, destinationId, { isDue: false, leaseId, dueAtMs: leaseEndsAtMs }),
-    describe: (claimed, tables) => `${titleOf(tables, claimed)}: a gateway began to send events`,
-  }),
   defineEvent("webhookDeliveryReported", {
     ...event,
     evolve: evolveDeliveryReported,
@@ -109,14 +91,7 @@ export const webhooksFeature = [
   defineQuery("listWebhookDestinations", { access: permittedByGateway, answer: describeDestinations, files: "none" }),
   defineQuery("listWebhookEvents", { access: permittedByGateway, answer: listWebhookEvents, files: "none" }),
 
-  defineController("webhooks", {
-    interval: controllerIntervalMs,
-    decide: (tables, { atMs }) => {
-      const step = nextStep(tables);
-      return { events: step !== undefined && step.dueAtMs <= atMs ? [step.event] : [], outcome: {} };
-    },
-    dueAtMs: (tables) => nextStep(tables)?.dueAtMs ?? Infinity,
-  }),
+  defineController("webhooks", { interval: "purgeIntervalMs", decide: decideTidying, dueAtMs: "never" }),
 
   defineReaction("webhooks", { events: "all", before: queueRemovals, after: queueCreations }),
 ];
@@ -130,7 +105,6 @@ function describeDestinations(tables: TableReader): ListWebhookDestinationsRespo
     stored,
     allowedEmails: stored.allowedUserIds.flatMap((userId) => personOf(tables, userId)?.email ?? []),
     status: statusOf(tables, stored),
-    isDue: queueOf(tables, stored.destinationId).isDue,
   }));
   return messageOf(ListWebhookDestinationsResponseSchema, { destinations });
 }

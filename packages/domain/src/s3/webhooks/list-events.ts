@@ -8,6 +8,7 @@ import {
   type ListWebhookEventsResponse,
 } from "@holdfast/proto/master/v1/webhooks";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
+import { leasedWork } from "../../cluster/jobs/state.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { queryError } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -19,11 +20,13 @@ import { locate } from "../../tree/places/locate.ts";
 import type { Moment } from "../../tree/places/moments.ts";
 import { childrenAt, contentAt, cursorAfter } from "../../tree/past/past.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
-import { leasedQueue } from "./delivery.ts";
+import { webhookJobs } from "./delivery.ts";
 import { changeOf } from "./object-changes.ts";
 import {
+  findDestination,
   noCursor,
   queuedEventTable,
+  queueOf,
   type Destination,
   type KeyFilter,
   type MovedFolder,
@@ -47,14 +50,15 @@ interface Step {
   readonly cursor?: Uint8Array;
 }
 
-/** Answers `ListWebhookEvents`. Errors: `versionConflict`. */
+/** Answers `ListWebhookEvents`. Errors: `precondition` (the lease is lost). */
 export function* listWebhookEvents(
   tables: TableReader,
   request: ListWebhookEventsRequest,
 ): Slices<ListWebhookEventsResponse> {
-  const leased = leasedQueue(tables, request);
+  const leased = leasedWork(tables, [webhookJobs], request.leaseId);
   if (!leased.ok) throw queryError(leased.error);
-  const { destination, queue } = leased.value;
+  const destination = must(findDestination(tables, Number(leased.value.subject)), "a job has a destination");
+  const queue = queueOf(tables, destination.destinationId);
   const events = [];
   let end = { sequence: queue.sequence, cursor: queue.cursor };
   for (

@@ -56,11 +56,10 @@ export interface Queue {
   readonly endSequence: number;
   /** The `sequencer` of the newest event. */
   readonly lastSequencer: number;
-  /** The leader time at which the lease or the delay after a failure ends, or 0 if there is neither. */
+  /** The leader time at which the delay after a failure ends, or 0. */
   readonly dueAtMs: number;
-  /** Whether a gateway may claim the queue. */
+  /** This field and the next have been unused since feature level 11. */
   readonly isDue: boolean;
-  /** Empty unless a gateway is sending. */
   readonly leaseId: string;
   /** The number of consecutive failed attempts. For the remaining fields, see `holdfast.webhooks.v1.DeliveryStatus`. */
   readonly failureCount: number;
@@ -103,16 +102,15 @@ export const noCursor: Uint8Array = new Uint8Array(0);
 /** The fields of a queue whose last attempt did not fail. */
 export const withoutFailure = { failureCount: 0, failingSinceMs: 0, lastError: "" } as const;
 
-/** The fields of a queue that falls due as soon as it has events. */
-export const withoutLease = { leaseId: "", dueAtMs: 0, isDue: false } as const;
-
 const emptyQueue: Queue = {
   storedSequence: 1,
   sequence: 1,
   cursor: noCursor,
   endSequence: 1,
   lastSequencer: 0,
-  ...withoutLease,
+  dueAtMs: 0,
+  isDue: false,
+  leaseId: "",
   ...withoutFailure,
   deliveredAtMs: 0,
   droppedCount: 0,

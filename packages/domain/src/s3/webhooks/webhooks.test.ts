@@ -1,23 +1,22 @@
 import { asAccount, roles } from "@holdfast/base";
+import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { QueueAction } from "@holdfast/proto/webhooks/v1/model";
 import { beforeEach, expect, test } from "vitest";
-import { DomainWorld } from "../../testing/domain-world.ts";
+import { JobWorld } from "../../testing/job-world.ts";
 import { suspendAccess } from "../../accounts/suspension/suspend.ts";
 import { decide } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
-import { nextStep } from "./delivery.ts";
 import { queuedEventTable, queueOf, queueTable } from "./state.ts";
 
 const [ann, bob] = [1, 2] as const;
-const lease = { destinationId: 1, leaseId: "lease" };
-let world: DomainWorld;
+let world: JobWorld;
 let bucketId: number;
 
 // Both may use the destination. Ann owns the folder "bucket", and Bob manages it.
 beforeEach(() => {
-  world = new DomainWorld();
+  world = new JobWorld();
   for (const name of ["ann", "bob"]) world.user(`${name}@example.org`);
   bucketId = world.folder(ann, ann, "bucket");
   giveBob(roles.manager);
@@ -48,28 +47,18 @@ function trash(entryId: number): void {
   world.fold([{ kind: "entryTrashed", entryId, sourceParentId: entryOf(world.tables, entryId).parentId }]);
 }
 
-function runController(): void {
-  for (let step = nextStep(world.tables); step !== undefined; step = nextStep(world.tables)) world.fold([step.event]);
-}
-
 /** Delivers all waiting events. Only one event is reported at a time, so that every position is resumed from. */
 function deliver(): readonly string[] {
-  runController();
-  if (typeof world.run({ kind: "claimWebhookQueue", ...lease }) === "string") return [];
+  const lease = world.claim();
+  if (lease.name === "") return [];
   const lines: string[] = [];
   for (let isLast = false; !isLast;) {
     const page = world.ask({ kind: "cluster" }, "listWebhookEvents", lease);
     const [event] = page.events;
     if (event !== undefined) lines.push(`${event.eventType.split(":").at(-1)} ${event.key}`);
-    const { sequence = 0n, cursor = new Uint8Array(0) } = (event ?? page).end ?? {};
-    isLast = event === undefined && page.isLast;
-    world.must({
-      kind: "reportWebhookDelivery",
-      ...lease,
-      position: { sequence: Number(sequence), cursor },
-      error: "",
-      isLast,
-    });
+    const position = (event ?? page).end;
+    isLast = Number(position?.sequence) === queueOf(world.tables, 1).endSequence;
+    world.report(lease, isLast ? ReportPurpose.FINISH : ReportPurpose.SAVE, { position });
   }
   return lines;
 }
@@ -131,7 +120,7 @@ test("a removed destination leaves no rows, and its subscriptions do not pass to
   subscribe(ann);
   for (let number = 0; number < 250; number++) world.file(ann, bucketId, `${number}`);
   world.must({ kind: "removeWebhookDestination", name: "app" });
-  runController();
+  world.runControllers("webhooks");
   expect([world.tables.get(queueTable, [1]), world.tables.get(queuedEventTable, [1, 250])]).toEqual([
     undefined,
     undefined,

@@ -1,5 +1,6 @@
 import type { DomainEvent } from "../../kernel/events.ts";
 import { alertSampleEvents } from "./sample-alert-events.ts";
+import { jobSampleEvents } from "./sample-job-events.ts";
 import { stripeSampleEvents } from "./sample-stripe-events.ts";
 import { sampleRewindEvents } from "./sample-rewind-events.ts";
 import { commentSampleEvents, threadRestoredSample } from "./sample-comment-events.ts";
@@ -392,6 +393,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...safeguardSampleEvents,
   ...largeFileSampleEvents,
   { kind: "timeNoted" },
+  ...jobSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -2,8 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { decodePhrase, HoldfastError, joinSentences, must, phrase, type Phrase } from "@holdfast/base";
 import type { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { ExtractionCredentialSchema } from "@holdfast/proto/extraction/v1/job";
-import type { Extraction } from "@holdfast/proto/extraction/v1/model";
+import { ExtractionState, type Extraction } from "@holdfast/proto/extraction/v1/model";
 import type { ListedExtraction } from "@holdfast/proto/master/v1/extractions";
+import { ListJobsRequestSchema } from "@holdfast/proto/master/v1/jobs";
 import { isTimeZone } from "../../extraction/local-time.ts";
 import { messageIn } from "../../http/language.ts";
 import type { Call, Handlers } from "../call.ts";
@@ -31,21 +32,31 @@ export const extractionHandlers: Handlers<typeof ExtractionService> = {
     requires: "read",
     async handle({ extractionId }, call) {
       const [found] = (await call.query("listExtractions", { extractionId })).extractions;
-      return { extraction: withFailure(must(found, "the masters return the extraction"), call) };
+      return { extraction: await describe(must(found, "the masters return the extraction"), call) };
     },
   },
   listExtractions: {
     requires: "read",
     async handle(_request, call) {
       const { extractions } = await call.query("listExtractions", {});
-      return { extractions: extractions.map((listed) => withFailure(listed, call)) };
+      return { extractions: await Promise.all(extractions.map((listed) => describe(listed, call))) };
     },
   },
   cancelExtraction: { requires: "write", handle: (request, { execute }) => execute("cancelExtraction", request) },
 };
 
-function withFailure({ failure, ...listed }: ListedExtraction, { language }: Call): Extraction {
+/** Adds the current progress to a running extraction, and the translated message to a failed one. */
+async function describe(
+  { failure, ...listed }: ListedExtraction,
+  { language, gateway, scope }: Call,
+): Promise<Extraction> {
   const extraction = must(listed.extraction, "a listed extraction is in the answer");
+  if (extraction.state === ExtractionState.CHECKING || extraction.state === ExtractionState.EXTRACTING) {
+    const request = create(ListJobsRequestSchema, { jobId: `extraction-${extraction.extractionId}` });
+    const report = (await gateway.masters.jobs.listJobs(request, scope)).jobs[0]?.progress?.of;
+    if (report?.case === "extraction")
+      return { ...extraction, state: report.value.state, progress: report.value.progress };
+  }
   if (failure === undefined) return extraction;
   const message = joinSentences(decodePhrase(failure.phraseJson) ?? failure.message, consequenceOf(extraction));
   const translated = messageIn(language, new HoldfastError("precondition", message));

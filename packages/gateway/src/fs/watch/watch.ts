@@ -122,10 +122,8 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "upload":
     case "account":
     case "branding":
-    case "extractions":
     case "placement":
-    case "offsiteJobs":
-    case "webhooks":
+    case "jobs":
     case undefined:
       return false;
   }

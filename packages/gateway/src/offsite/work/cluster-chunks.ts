@@ -30,9 +30,9 @@ export class ClusterChunks {
 
   /** Keeps the chunks of a range of ids, or releases all chunks. Throws `ClusterError`. */
   async hold(hold: { readonly firstChunkId: bigint; readonly lastChunkId: bigint } | undefined): Promise<void> {
-    const { masters, job, signal } = this.#context;
+    const { masters, leaseId, signal } = this.#context;
     await masters.offsite
-      .holdChunks(messageOf(HoldChunksRequestSchema, { lease: job, hold }), { signal })
+      .holdChunks(messageOf(HoldChunksRequestSchema, { leaseId, hold }), { signal })
       .catch(blameCluster);
   }
 
@@ -70,9 +70,9 @@ export class ClusterChunks {
   }
 
   async #locate(chunks: readonly SnapshotChunk[]): Promise<readonly ChunkLayout[]> {
-    const { masters, job, signal } = this.#context;
+    const { masters, leaseId, signal } = this.#context;
     const request = messageOf(LocateChunksRequestSchema, {
-      lease: job,
+      leaseId,
       chunkIds: chunks.map(({ chunkId }) => chunkId),
     });
     return (await masters.offsite.locateChunks(request, { signal }).catch(blameCluster)).layouts;

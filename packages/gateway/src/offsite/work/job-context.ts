@@ -39,6 +39,7 @@ export interface JobContext
     Pick<
       JobOrder,
       | "job"
+      | "leaseId"
       | "settings"
       | "clusterId"
       | "recipient"

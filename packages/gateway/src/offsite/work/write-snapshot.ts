@@ -53,9 +53,13 @@ export async function writeSnapshot(context: JobContext): Promise<Snapshot> {
   return await writer.finish(summary);
 }
 
-async function* readSnapshot({ masters, job, signal }: JobContext): AsyncGenerator<ReadSnapshotResponse, undefined> {
+async function* readSnapshot({
+  masters,
+  leaseId,
+  signal,
+}: JobContext): AsyncGenerator<ReadSnapshotResponse, undefined> {
   try {
-    yield* masters.offsite.readSnapshot(messageOf(ReadSnapshotRequestSchema, { lease: job }), { signal });
+    yield* masters.offsite.readSnapshot(messageOf(ReadSnapshotRequestSchema, { leaseId }), { signal });
   } catch (error) {
     blameCluster(error);
   }

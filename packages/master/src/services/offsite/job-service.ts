@@ -2,28 +2,25 @@ import { create } from "@bufbuild/protobuf";
 import { gatewayActor, HoldfastError, minuteMs, must, ok } from "@holdfast/base";
 import {
   backupKeyTable,
-  decideClaim,
-  decideEndJob,
-  decideRenew,
   defaultSettings,
   findJob,
-  findLeased,
   isWritable,
+  jobIdOf,
   leasedJob,
   listTargets,
   noSuchJob,
+  offsiteJobs,
+  readJob,
   readJobIds,
   statusOf,
   targetOfJob,
   verificationDaysOf,
   type JobRow,
 } from "@holdfast/domain/cluster";
-import { clusterTable, queryError, type DecideResult } from "@holdfast/domain/kernel";
+import { clusterTable, queryError } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
-  ClaimJobResponseSchema,
-  EndJobRequestSchema,
-  EndJobResponseSchema,
+  GetOffsiteOrderResponseSchema,
   GetOffsiteJobResponseSchema,
   GetOffsiteStateResponseSchema,
   HandOverKeyResponseSchema,
@@ -32,39 +29,23 @@ import {
   LocateChunksRequestSchema,
   OffsiteJobService,
   ReadSnapshotResponseSchema,
-  RenewLeaseResponseSchema,
-  type ClaimJobResponse,
-  type JobLease,
+  type GetOffsiteOrderResponse,
 } from "@holdfast/proto/master/v1/offsite";
-import { JobKind, type JobProgress } from "@holdfast/proto/offsite/v1/model";
+import { JobKind } from "@holdfast/proto/offsite/v1/model";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
-import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
-import type { ReadGate } from "../../application/read-gate.ts";
-import type { Submitter } from "../../application/submission.ts";
+import type { Timers } from "@holdfast/runtime";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { openBackup, type BackupSources } from "../backup-service.ts";
 import { createPlaceRanker } from "../fleet/rank-places.ts";
+import type { JobServiceOptions } from "../job-service.ts";
 import { describeTargets } from "./describe-targets.ts";
 import { listNeededChunks, locateChunks, summarise } from "./read-chunks.ts";
 
-interface OffsiteJobServiceOptions {
+interface OffsiteJobServiceOptions extends JobServiceOptions {
   readonly backups: BackupSources;
-  readonly store: KeyValueStore;
-  readonly submitter: Submitter;
-  readonly gate: ReadGate;
   readonly observer: FleetObserver;
-  /** Leader time. */
-  readonly clock: Clock;
   readonly timers: Timers;
-}
-
-/** What the leader knows about jobs without the log. */
-interface Memory {
-  /** The last progress of each running job, by lease id. */
-  readonly progress: Map<string, JobProgress | undefined>;
-  /** The backup keys that administrators have entered, by job id. */
-  readonly backupKeys: Map<string, string>;
 }
 
 type Handlers = ServiceHandlers<typeof OffsiteJobService>;
@@ -73,20 +54,20 @@ const backupKeysMax = 32;
 
 /** Creates the service through which gateways run the jobs of off-site targets. */
 export function createOffsiteJobService(options: OffsiteJobServiceOptions): ServedService {
-  const memory: Memory = { progress: new Map(), backupKeys: new Map() };
-  return serve(OffsiteJobService, {
-    ...stateHandlers(options, memory),
-    ...leaseHandlers(options, memory),
-    ...chunkHandlers(options),
-  });
+  return serve(OffsiteJobService, { ...stateHandlers(options), ...chunkHandlers(options) });
 }
 
 function stateHandlers(
-  { store, gate, clock, timers }: OffsiteJobServiceOptions,
-  { progress, backupKeys }: Memory,
-): Pick<Handlers, "getOffsiteState" | "getOffsiteJob" | "handOverKey"> {
+  options: OffsiteJobServiceOptions,
+): Pick<Handlers, "getOffsiteState" | "getOffsiteJob" | "getOffsiteOrder" | "handOverKey"> {
+  const { store, gate, clock, timers, jobProgress } = options;
   const tables = readerOf(store);
-  const withProgress = (job: JobRow) => ({ ...job, progress: progress.get(job.leaseId) });
+  /** The backup keys that administrators have entered in the last minute, by job id. */
+  const backupKeys = new Map<string, string>();
+  const withProgress = (job: JobRow) => {
+    const report = jobProgress.get(readJob(tables, jobIdOf(offsiteJobs, job.jobId))?.leaseId ?? "")?.of;
+    return { ...job, progress: report?.case === "offsite" ? report.value.progress : undefined };
+  };
   return {
     async getOffsiteState(_request, { signal }) {
       await gate.pass({ atLeastIndex: 0, signal });
@@ -101,6 +82,11 @@ function stateHandlers(
       if (job === undefined) throw queryError(noSuchJob.error);
       return messageOf(GetOffsiteJobResponseSchema, { ...job, job: withProgress(job) });
     },
+    async getOffsiteOrder({ leaseId }, { signal }) {
+      await gate.pass({ atLeastIndex: 0, signal });
+      const job = requireLease(tables, leaseId);
+      return describeOrder(options, job, backupKeys.get(job.jobId));
+    },
     async handOverKey({ jobId, backupKey }, { signal }) {
       await gate.pass({ atLeastIndex: 0, signal });
       if (backupKeys.size >= backupKeysMax)
@@ -112,73 +98,30 @@ function stateHandlers(
   };
 }
 
-function leaseHandlers(
-  options: OffsiteJobServiceOptions,
-  memory: Memory,
-): Pick<Handlers, "claimJob" | "renewLease" | "endJob"> {
-  const tables = readerOf(options.store);
-  return {
-    async claimJob(request, { signal }) {
-      await commit(
-        options,
-        signal,
-        () => gatewayActor(request.machine),
-        (state, context) => decideClaim(state, request, context),
-      );
-      const job = findLeased(tables, request.leaseId);
-      return job === undefined
-        ? create(ClaimJobResponseSchema)
-        : describeClaim(options, job, memory.backupKeys.get(job.jobId));
-    },
-    async renewLease(request, { signal }) {
-      await commit(
-        options,
-        signal,
-        () => actorOf(tables, request.lease),
-        (state, context) => decideRenew(state, request, context),
-      );
-      memory.progress.set(request.lease?.leaseId ?? "", request.progress);
-      for (const leaseId of memory.progress.keys())
-        if (findLeased(tables, leaseId) === undefined) memory.progress.delete(leaseId);
-      return create(RenewLeaseResponseSchema);
-    },
-    async endJob(request, { signal }) {
-      const plain = plainOf(EndJobRequestSchema, request);
-      // The timeline names the administrator who has added a target or started a job.
-      const actor = (): string =>
-        request.isInterrupted ? actorOf(tables, request.lease) : requireLease(tables, request.lease).actor;
-      await commit(options, signal, actor, (state) => decideEndJob(state, plain));
-      if (!request.isInterrupted) memory.backupKeys.delete(request.lease?.jobId ?? "");
-      return create(EndJobResponseSchema);
-    },
-  };
-}
-
 function chunkHandlers(
   options: OffsiteJobServiceOptions,
 ): Pick<Handlers, "holdChunks" | "readSnapshot" | "locateChunks"> {
-  const { store, gate, observer, backups } = options;
+  const { store, gate, submitter, observer, backups } = options;
   const tables = readerOf(store);
   const rankPlaces = createPlaceRanker(() => observer.observedNodes());
   return {
     async holdChunks(request, { signal }) {
-      const { lease, hold } = plainOf(HoldChunksRequestSchema, request);
-      await commit(
-        options,
-        signal,
-        () => actorOf(tables, request.lease),
-        (state) => {
-          const job = leasedJob(state, lease);
+      const { leaseId, hold } = plainOf(HoldChunksRequestSchema, request);
+      await gate.pass({ atLeastIndex: 0, signal });
+      await submitter.submit({
+        actor: gatewayActor(requireLease(tables, leaseId).machine),
+        decide(state) {
+          const job = leasedJob(state, leaseId);
           return job.ok
             ? ok({ events: [{ kind: "offsiteChunksHeld", jobId: job.value.jobId, hold }], outcome: {} })
             : job;
         },
-      );
+      });
       return create(HoldChunksResponseSchema);
     },
-    async *readSnapshot({ lease }, { signal }) {
+    async *readSnapshot({ leaseId }, { signal }) {
       await using backup = await openBackup(backups, signal);
-      requireLease(tables, lease);
+      requireLease(tables, leaseId);
       const snapshot = must(backup.snapshot, "the backup has rows");
       yield await summarise(snapshot, Math.floor(backups.clock.wallMs()));
       for await (const metadata of backup.content) yield create(ReadSnapshotResponseSchema, { metadata });
@@ -187,47 +130,30 @@ function chunkHandlers(
     async locateChunks(request, { signal }) {
       await gate.pass({ atLeastIndex: 0, signal });
       // Without its lease, a job has no hold. It must not mistake a chunk that was deleted for one that is lost.
-      requireLease(tables, request.lease);
+      requireLease(tables, request.leaseId);
       return locateChunks(tables, plainOf(LocateChunksRequestSchema, request).chunkIds, rankPlaces);
     },
   };
 }
 
-function requireLease(tables: TableReader, lease: JobLease | undefined): JobRow {
-  const job = leasedJob(tables, lease);
+function requireLease(tables: TableReader, leaseId: string): JobRow {
+  const job = leasedJob(tables, leaseId);
   if (!job.ok) throw queryError(job.error);
   return job.value;
 }
 
-function actorOf(tables: TableReader, lease: JobLease | undefined): string {
-  return gatewayActor(requireLease(tables, lease).machine);
-}
-
-/** Commits a decision, or throws its refusal. Most calls change nothing, and are answered from the applied tables. */
-async function commit(
-  { store, gate, submitter, clock }: OffsiteJobServiceOptions,
-  signal: AbortSignal,
-  actor: () => string,
-  decide: (tables: TableReader, context: { readonly atMs: number }) => DecideResult,
-): Promise<void> {
-  await gate.pass({ atLeastIndex: 0, signal });
-  const expected = decide(readerOf(store), { atMs: Math.floor(clock.wallMs()) });
-  if (!expected.ok) throw queryError(expected.error);
-  if (expected.value.events.length > 0) await submitter.submit({ actor: actor(), decide });
-}
-
-function describeClaim(
+function describeOrder(
   { store, observer }: OffsiteJobServiceOptions,
   job: JobRow,
   backupKey: string | undefined,
-): ClaimJobResponse {
+): GetOffsiteOrderResponse {
   const tables = readerOf(store);
   const target = must(targetOfJob(tables, job), "a running job has a target");
   const disks = [...observer.observedNodes().keys()].flatMap(
     (nodeId) => observer.lastReport(nodeId)?.details?.disks ?? [],
   );
   const { openIds, endedIds } = readJobIds(tables);
-  return messageOf(ClaimJobResponseSchema, {
+  return messageOf(GetOffsiteOrderResponseSchema, {
     job,
     ownRunIds: [...openIds, ...endedIds].map((jobId) => `${findJob(tables, jobId)?.idFloor}-${jobId}`),
     // A job treats a suspended target like a read-only one, unless an administrator is confirming that target.

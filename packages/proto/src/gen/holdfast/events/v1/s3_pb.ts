@@ -634,6 +634,7 @@ export const WebhookQueueControlledSchema: GenMessage<WebhookQueueControlled> = 
 
 /**
  * A destination has waiting events, and any lease or delay has ended, so a gateway may claim them.
+ * Not written since feature level 11.
  *
  * @generated from message holdfast.events.v1.WebhookQueueFellDue
  */
@@ -653,6 +654,7 @@ export const WebhookQueueFellDueSchema: GenMessage<WebhookQueueFellDue> = /*@__P
 
 /**
  * A gateway received a lease on the events of a destination.
+ * Not written since feature level 11.
  *
  * @generated from message holdfast.events.v1.WebhookQueueClaimed
  */
@@ -711,14 +713,14 @@ export type WebhookDeliveryReported = Message<"holdfast.events.v1.WebhookDeliver
   error: string;
 
   /**
-   * Empty if the lease has ended.
+   * Empty since feature level 11.
    *
    * @generated from field: string lease_id = 5;
    */
   leaseId: string;
 
   /**
-   * The leader time at which the lease or the delay ends; 0 if there is neither.
+   * The leader time at which the delay after a failure ends, or 0.
    *
    * @generated from field: uint64 due_at_ms = 6;
    */

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/alerts.proto.
  */
 export const file_holdfast_master_v1_alerts: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvYWxlcnRzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiZQoLU2V0QWxlcnRVcmwSEgoKc2VhbGVkX3VybBgBIAEoDBIMCgRob3N0GAIgASgJEh4KEWZvcm1lcl9zZWFsZWRfdXJsGAMgASgMSACIAQFCFAoSX2Zvcm1lcl9zZWFsZWRfdXJsIloKFVJlcG9ydEFsZXJ0RGVsaXZlcmllcxIwCgpkZWxpdmVyaWVzGAEgAygLMhwuaG9sZGZhc3QuYWxlcnRzLnYxLkRlbGl2ZXJ5Eg8KB2ZhaWx1cmUYAiABKAkiRwoQR2V0QWxlcnRzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIbChN3aXRoX2FkbWluaXN0cmF0b3JzGAIgASgIIsABChFHZXRBbGVydHNSZXNwb25zZRIvCgZ1bnNlbnQYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuVW5zZW50QWxlcnQSEgoKc2VhbGVkX3VybBgCIAEoDBIQCgh1cmxfaG9zdBgDIAEoCRIYChBpc191cmxfc3VzcGVuZGVkGAQgASgIEjoKDmFkbWluaXN0cmF0b3JzGAUgAygLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFsZXJ0UmVjaXBpZW50IpQBCgtVbnNlbnRBbGVydBIOCgZudW1iZXIYASABKAQSEwoLZGF0ZWRfYXRfbXMYAiABKAQSKAoFYWxlcnQYAyABKAsyGS5ob2xkZmFzdC5hbGVydHMudjEuQWxlcnQSNgoKcmVjaXBpZW50cxgEIAMoCzIiLmhvbGRmYXN0Lm1hc3Rlci52MS5BbGVydFJlY2lwaWVudCI3Cg5BbGVydFJlY2lwaWVudBIUCgxyZWNpcGllbnRfaWQYASABKAQSDwoHYWRkcmVzcxgCIAEoCWIGcHJvdG8z", [file_holdfast_alerts_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvYWxlcnRzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiZQoLU2V0QWxlcnRVcmwSEgoKc2VhbGVkX3VybBgBIAEoDBIMCgRob3N0GAIgASgJEh4KEWZvcm1lcl9zZWFsZWRfdXJsGAMgASgMSACIAQFCFAoSX2Zvcm1lcl9zZWFsZWRfdXJsIlEKDEFsZXJ0c1JlcG9ydBIwCgpkZWxpdmVyaWVzGAEgAygLMhwuaG9sZGZhc3QuYWxlcnRzLnYxLkRlbGl2ZXJ5Eg8KB2ZhaWx1cmUYAiABKAkiRwoQR2V0QWxlcnRzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIbChN3aXRoX2FkbWluaXN0cmF0b3JzGAIgASgIIsABChFHZXRBbGVydHNSZXNwb25zZRIvCgZ1bnNlbnQYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuVW5zZW50QWxlcnQSEgoKc2VhbGVkX3VybBgCIAEoDBIQCgh1cmxfaG9zdBgDIAEoCRIYChBpc191cmxfc3VzcGVuZGVkGAQgASgIEjoKDmFkbWluaXN0cmF0b3JzGAUgAygLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFsZXJ0UmVjaXBpZW50IpQBCgtVbnNlbnRBbGVydBIOCgZudW1iZXIYASABKAQSEwoLZGF0ZWRfYXRfbXMYAiABKAQSKAoFYWxlcnQYAyABKAsyGS5ob2xkZmFzdC5hbGVydHMudjEuQWxlcnQSNgoKcmVjaXBpZW50cxgEIAMoCzIiLmhvbGRmYXN0Lm1hc3Rlci52MS5BbGVydFJlY2lwaWVudCI3Cg5BbGVydFJlY2lwaWVudBIUCgxyZWNpcGllbnRfaWQYASABKAQSDwoHYWRkcmVzcxgCIAEoCWIGcHJvdG8z", [file_holdfast_alerts_v1_model]);
 
 /**
  * Stores or removes the URL that receives alerts. Errors: invalidArgument.
@@ -52,11 +52,11 @@ export const SetAlertUrlSchema: GenMessage<SetAlertUrl> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_alerts, 0);
 
 /**
- * Reports the result of an attempt to send the unsent alerts.
+ * The result of an attempt to send the unsent alerts.
  *
- * @generated from message holdfast.master.v1.ReportAlertDeliveries
+ * @generated from message holdfast.master.v1.AlertsReport
  */
-export type ReportAlertDeliveries = Message<"holdfast.master.v1.ReportAlertDeliveries"> & {
+export type AlertsReport = Message<"holdfast.master.v1.AlertsReport"> & {
   /**
    * The deliveries that need no further attempt.
    *
@@ -73,10 +73,10 @@ export type ReportAlertDeliveries = Message<"holdfast.master.v1.ReportAlertDeliv
 };
 
 /**
- * Describes the message holdfast.master.v1.ReportAlertDeliveries.
- * Use `create(ReportAlertDeliveriesSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.AlertsReport.
+ * Use `create(AlertsReportSchema)` to create a new message.
  */
-export const ReportAlertDeliveriesSchema: GenMessage<ReportAlertDeliveries> = /*@__PURE__*/
+export const AlertsReportSchema: GenMessage<AlertsReport> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_alerts, 1);
 
 /**

@@ -8,7 +8,7 @@ import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { ErrorDetail } from "../../errors/v1/errors_pb.ts";
 import { file_holdfast_errors_v1_errors } from "../../errors/v1/errors_pb.ts";
-import type { ExtractionCredential, ExtractionOrder, ExtractionReport } from "../../extraction/v1/job_pb.ts";
+import type { ExtractionCredential, ExtractionOrder } from "../../extraction/v1/job_pb.ts";
 import { file_holdfast_extraction_v1_job } from "../../extraction/v1/job_pb.ts";
 import type { Extraction, ExtractionProgress } from "../../extraction/v1/model_pb.ts";
 import { file_holdfast_extraction_v1_model } from "../../extraction/v1/model_pb.ts";
@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/extractions.proto.
  */
 export const file_holdfast_master_v1_extractions: GenFile = /*@__PURE__*/
-  fileDesc("CiRob2xkZmFzdC9tYXN0ZXIvdjEvZXh0cmFjdGlvbnMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKkAQoPU3RhcnRFeHRyYWN0aW9uEhEKCWVudHJ5X2lkcxgBIAMoBBIRCglmb2xkZXJfaWQYAiABKAQSFgoOc3ViZm9sZGVyX3BhdGgYAyABKAkSEQoJdGltZV96b25lGAQgASgJEkAKCmNyZWRlbnRpYWwYBSABKAsyLC5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25DcmVkZW50aWFsIikKEENhbmNlbEV4dHJhY3Rpb24SFQoNZXh0cmFjdGlvbl9pZBgBIAEoBCI6Cg9DbGFpbUV4dHJhY3Rpb24SFQoNZXh0cmFjdGlvbl9pZBgBIAEoBBIQCghsZWFzZV9pZBgCIAEoCSJ1ChBSZXBvcnRFeHRyYWN0aW9uEhUKDWV4dHJhY3Rpb25faWQYASABKAQSEAoIbGVhc2VfaWQYAiABKAkSOAoGcmVwb3J0GAMgASgLMiguaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uUmVwb3J0IjIKGEdldE5leHRFeHRyYWN0aW9uUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBCK/AQoZR2V0TmV4dEV4dHJhY3Rpb25SZXNwb25zZRIVCg1leHRyYWN0aW9uX2lkGAEgASgEEjYKBW9yZGVyGAIgASgLMicuaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uT3JkZXISPAoIcHJvZ3Jlc3MYAyABKAsyKi5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25Qcm9ncmVzcxIVCg1zdGFydGVkX2F0X21zGAQgASgEIpABChZMaXN0RXh0cmFjdGlvbnNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhoKDWV4dHJhY3Rpb25faWQYAiABKARIAIgBARIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsQhAKDl9leHRyYWN0aW9uX2lkIlQKF0xpc3RFeHRyYWN0aW9uc1Jlc3BvbnNlEjkKC2V4dHJhY3Rpb25zGAEgAygLMiQuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZEV4dHJhY3Rpb24ifAoQTGlzdGVkRXh0cmFjdGlvbhI2CgpleHRyYWN0aW9uGAEgASgLMiIuaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uEjAKB2ZhaWx1cmUYAiABKAsyHy5ob2xkZmFzdC5lcnJvcnMudjEuRXJyb3JEZXRhaWwitgEKGkNoZWNrRXh0cmFjdGlvbkZpdHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhEKCWZvbGRlcl9pZBgCIAEoBBISCgpzaXplX2J5dGVzGAMgASgEEhIKCml0ZW1fY291bnQYBCABKA0SEwoLbGV2ZWxfY291bnQYBSABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCIdChtDaGVja0V4dHJhY3Rpb25GaXRzUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_errors_v1_errors, file_holdfast_extraction_v1_job, file_holdfast_extraction_v1_model, file_holdfast_master_v1_principal]);
+  fileDesc("CiRob2xkZmFzdC9tYXN0ZXIvdjEvZXh0cmFjdGlvbnMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKkAQoPU3RhcnRFeHRyYWN0aW9uEhEKCWVudHJ5X2lkcxgBIAMoBBIRCglmb2xkZXJfaWQYAiABKAQSFgoOc3ViZm9sZGVyX3BhdGgYAyABKAkSEQoJdGltZV96b25lGAQgASgJEkAKCmNyZWRlbnRpYWwYBSABKAsyLC5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25DcmVkZW50aWFsIikKEENhbmNlbEV4dHJhY3Rpb24SFQoNZXh0cmFjdGlvbl9pZBgBIAEoBCItChlHZXRFeHRyYWN0aW9uT3JkZXJSZXF1ZXN0EhAKCGxlYXNlX2lkGAEgASgJIsABChpHZXRFeHRyYWN0aW9uT3JkZXJSZXNwb25zZRIVCg1leHRyYWN0aW9uX2lkGAEgASgEEjYKBW9yZGVyGAIgASgLMicuaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uT3JkZXISPAoIcHJvZ3Jlc3MYAyABKAsyKi5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25Qcm9ncmVzcxIVCg1zdGFydGVkX2F0X21zGAQgASgEIpABChZMaXN0RXh0cmFjdGlvbnNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhoKDWV4dHJhY3Rpb25faWQYAiABKARIAIgBARIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsQhAKDl9leHRyYWN0aW9uX2lkIlQKF0xpc3RFeHRyYWN0aW9uc1Jlc3BvbnNlEjkKC2V4dHJhY3Rpb25zGAEgAygLMiQuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZEV4dHJhY3Rpb24ifAoQTGlzdGVkRXh0cmFjdGlvbhI2CgpleHRyYWN0aW9uGAEgASgLMiIuaG9sZGZhc3QuZXh0cmFjdGlvbi52MS5FeHRyYWN0aW9uEjAKB2ZhaWx1cmUYAiABKAsyHy5ob2xkZmFzdC5lcnJvcnMudjEuRXJyb3JEZXRhaWwitgEKGkNoZWNrRXh0cmFjdGlvbkZpdHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhEKCWZvbGRlcl9pZBgCIAEoBBISCgpzaXplX2J5dGVzGAMgASgEEhIKCml0ZW1fY291bnQYBCABKA0SEwoLbGV2ZWxfY291bnQYBSABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCIdChtDaGVja0V4dHJhY3Rpb25GaXRzUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_errors_v1_errors, file_holdfast_extraction_v1_job, file_holdfast_extraction_v1_model, file_holdfast_master_v1_principal]);
 
 /**
  * See holdfast.extraction.v1.ExtractionService. Outcome: extraction_id.
@@ -81,89 +81,29 @@ export const CancelExtractionSchema: GenMessage<CancelExtraction> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_extractions, 1);
 
 /**
- * Gives a gateway the lease on the extraction that GetNextExtraction returned. Errors: precondition (another gateway
- * was faster).
+ * Errors: precondition (the lease is lost).
  *
- * @generated from message holdfast.master.v1.ClaimExtraction
+ * @generated from message holdfast.master.v1.GetExtractionOrderRequest
  */
-export type ClaimExtraction = Message<"holdfast.master.v1.ClaimExtraction"> & {
+export type GetExtractionOrderRequest = Message<"holdfast.master.v1.GetExtractionOrderRequest"> & {
   /**
-   * @generated from field: uint64 extraction_id = 1;
-   */
-  extractionId: bigint;
-
-  /**
-   * 32 random hex digits.
-   *
-   * @generated from field: string lease_id = 2;
+   * @generated from field: string lease_id = 1;
    */
   leaseId: string;
 };
 
 /**
- * Describes the message holdfast.master.v1.ClaimExtraction.
- * Use `create(ClaimExtractionSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.GetExtractionOrderRequest.
+ * Use `create(GetExtractionOrderRequestSchema)` to create a new message.
  */
-export const ClaimExtractionSchema: GenMessage<ClaimExtraction> = /*@__PURE__*/
+export const GetExtractionOrderRequestSchema: GenMessage<GetExtractionOrderRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_extractions, 2);
 
 /**
- * Reports the state of a claimed extraction. CHECKING and EXTRACTING renew the lease, WAITING hands the extraction to
- * another gateway, and the other states end it. Errors: precondition (the lease has expired). Outcome:
- * is_extraction_cancelled.
- *
- * @generated from message holdfast.master.v1.ReportExtraction
+ * @generated from message holdfast.master.v1.GetExtractionOrderResponse
  */
-export type ReportExtraction = Message<"holdfast.master.v1.ReportExtraction"> & {
+export type GetExtractionOrderResponse = Message<"holdfast.master.v1.GetExtractionOrderResponse"> & {
   /**
-   * @generated from field: uint64 extraction_id = 1;
-   */
-  extractionId: bigint;
-
-  /**
-   * @generated from field: string lease_id = 2;
-   */
-  leaseId: string;
-
-  /**
-   * @generated from field: holdfast.extraction.v1.ExtractionReport report = 3;
-   */
-  report?: ExtractionReport | undefined;
-};
-
-/**
- * Describes the message holdfast.master.v1.ReportExtraction.
- * Use `create(ReportExtractionSchema)` to create a new message.
- */
-export const ReportExtractionSchema: GenMessage<ReportExtraction> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 3);
-
-/**
- * @generated from message holdfast.master.v1.GetNextExtractionRequest
- */
-export type GetNextExtractionRequest = Message<"holdfast.master.v1.GetNextExtractionRequest"> & {
-  /**
-   * If set, a follower may respond as soon as it has applied this log index.
-   *
-   * @generated from field: uint64 at_least_index = 1;
-   */
-  atLeastIndex: bigint;
-};
-
-/**
- * Describes the message holdfast.master.v1.GetNextExtractionRequest.
- * Use `create(GetNextExtractionRequestSchema)` to create a new message.
- */
-export const GetNextExtractionRequestSchema: GenMessage<GetNextExtractionRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 4);
-
-/**
- * @generated from message holdfast.master.v1.GetNextExtractionResponse
- */
-export type GetNextExtractionResponse = Message<"holdfast.master.v1.GetNextExtractionResponse"> & {
-  /**
-   * The extraction that has waited longest for a gateway, or 0 if there is none.
-   *
    * @generated from field: uint64 extraction_id = 1;
    */
   extractionId: bigint;
@@ -187,11 +127,11 @@ export type GetNextExtractionResponse = Message<"holdfast.master.v1.GetNextExtra
 };
 
 /**
- * Describes the message holdfast.master.v1.GetNextExtractionResponse.
- * Use `create(GetNextExtractionResponseSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.GetExtractionOrderResponse.
+ * Use `create(GetExtractionOrderResponseSchema)` to create a new message.
  */
-export const GetNextExtractionResponseSchema: GenMessage<GetNextExtractionResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 5);
+export const GetExtractionOrderResponseSchema: GenMessage<GetExtractionOrderResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_extractions, 3);
 
 /**
  * @generated from message holdfast.master.v1.ListExtractionsRequest
@@ -224,7 +164,7 @@ export type ListExtractionsRequest = Message<"holdfast.master.v1.ListExtractions
  * Use `create(ListExtractionsRequestSchema)` to create a new message.
  */
 export const ListExtractionsRequestSchema: GenMessage<ListExtractionsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 6);
+  messageDesc(file_holdfast_master_v1_extractions, 4);
 
 /**
  * @generated from message holdfast.master.v1.ListExtractionsResponse
@@ -243,7 +183,7 @@ export type ListExtractionsResponse = Message<"holdfast.master.v1.ListExtraction
  * Use `create(ListExtractionsResponseSchema)` to create a new message.
  */
 export const ListExtractionsResponseSchema: GenMessage<ListExtractionsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 7);
+  messageDesc(file_holdfast_master_v1_extractions, 5);
 
 /**
  * @generated from message holdfast.master.v1.ListedExtraction
@@ -267,7 +207,7 @@ export type ListedExtraction = Message<"holdfast.master.v1.ListedExtraction"> & 
  * Use `create(ListedExtractionSchema)` to create a new message.
  */
 export const ListedExtractionSchema: GenMessage<ListedExtraction> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 8);
+  messageDesc(file_holdfast_master_v1_extractions, 6);
 
 /**
  * Asks whether new files and folders fit into a folder without deleting older versions. Errors: notFound, denied,
@@ -318,7 +258,7 @@ export type CheckExtractionFitsRequest = Message<"holdfast.master.v1.CheckExtrac
  * Use `create(CheckExtractionFitsRequestSchema)` to create a new message.
  */
 export const CheckExtractionFitsRequestSchema: GenMessage<CheckExtractionFitsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 9);
+  messageDesc(file_holdfast_master_v1_extractions, 7);
 
 /**
  * @generated from message holdfast.master.v1.CheckExtractionFitsResponse
@@ -331,5 +271,5 @@ export type CheckExtractionFitsResponse = Message<"holdfast.master.v1.CheckExtra
  * Use `create(CheckExtractionFitsResponseSchema)` to create a new message.
  */
 export const CheckExtractionFitsResponseSchema: GenMessage<CheckExtractionFitsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_extractions, 10);
+  messageDesc(file_holdfast_master_v1_extractions, 8);
 

@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/offsite.proto.
  */
 export const file_holdfast_master_v1_offsite: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvb2Zmc2l0ZS5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIkwKE0NoYW5nZU9mZnNpdGVUYXJnZXQSNQoIc2V0dGluZ3MYASABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldFNldHRpbmdzIoQBChNSZXNlYWxPZmZzaXRlVGFyZ2V0EgwKBG5hbWUYASABKAkSJAocZm9ybWVyX3NlYWxlZF9yZXBvc2l0b3J5X2tleRgCIAEoDBIaChJzZWFsZWRfY3JlZGVudGlhbHMYAyABKAwSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAQgASgMIiMKE1JlbW92ZU9mZnNpdGVUYXJnZXQSDAoEbmFtZRgBIAEoCSKrAQoPU3RhcnRPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIuCghqb2Jfa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBI0CgljYW5kaWRhdGUYBCABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgFIAEoDCIiChBDYW5jZWxPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCSIYChZHZXRPZmZzaXRlU3RhdGVSZXF1ZXN0Io8BChdHZXRPZmZzaXRlU3RhdGVSZXNwb25zZRI5CgdsaXN0aW5nGAEgASgLMiguaG9sZGZhc3Qub2Zmc2l0ZS52MS5MaXN0VGFyZ2V0c1Jlc3BvbnNlEjkKDnN0b3JlZF90YXJnZXRzGAIgAygLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQiJgoUR2V0T2Zmc2l0ZUpvYlJlcXVlc3QSDgoGam9iX2lkGAEgASgJImEKFUdldE9mZnNpdGVKb2JSZXNwb25zZRIlCgNqb2IYASABKAsyGC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYhINCgVpbnB1dBgCIAEoDBISCgpjaGVja3BvaW50GAMgASgMIjgKEkhhbmRPdmVyS2V5UmVxdWVzdBIOCgZqb2JfaWQYASABKAkSEgoKYmFja3VwX2tleRgCIAEoCSIVChNIYW5kT3ZlcktleVJlc3BvbnNlIiwKCEpvYkxlYXNlEg4KBmpvYl9pZBgBIAEoCRIQCghsZWFzZV9pZBgCIAEoCSI0Cg9DbGFpbUpvYlJlcXVlc3QSDwoHbWFjaGluZRgBIAEoCRIQCghsZWFzZV9pZBgCIAEoCSKvAwoQQ2xhaW1Kb2JSZXNwb25zZRIrCgNqb2IYASABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZEpvYhIxCgZ0YXJnZXQYAiABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBISCgpjbHVzdGVyX2lkGAMgASgJEhEKCXJlY2lwaWVudBgEIAEoCRISCgpiYWNrdXBfa2V5GAUgASgJEisKCmRhdGFfZGlza3MYBiADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEjAKCGNvdmVyYWdlGOwTIAEoCzIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuQ292ZXJhZ2USGgoRdmVyaWZpY2F0aW9uX2RheXMY7RMgASgNEhQKDHRhcmdldF9uYW1lcxgHIAMoCRIcChRkYW1hZ2VkX3NuYXBzaG90X2lkcxgIIAMoCRI7Cg5rbm93bl9jb250ZW50cxgJIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMSFAoLb3duX3J1bl9pZHMY2BMgAygJIpwBChFSZW5ld0xlYXNlUmVxdWVzdBIrCgVsZWFzZRgBIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5Kb2JMZWFzZRIyCghwcm9ncmVzcxgCIAEoCzIgLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iUHJvZ3Jlc3MSFwoKY2hlY2twb2ludBgDIAEoDEgAiAEBQg0KC19jaGVja3BvaW50IhQKElJlbmV3TGVhc2VSZXNwb25zZSLwAQoNRW5kSm9iUmVxdWVzdBIrCgVsZWFzZRgBIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5Kb2JMZWFzZRIuCgZyZXN1bHQYAiABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlJlc3VsdBI1Cghjb250ZW50cxgDIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMSFgoOaXNfaW50ZXJydXB0ZWQYBCABKAgSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAUgASgMEhQKDGlzX3JlYWRfb25seRgGIAEoCCIQCg5FbmRKb2JSZXNwb25zZSJuChFIb2xkQ2h1bmtzUmVxdWVzdBIrCgVsZWFzZRgBIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5Kb2JMZWFzZRIsCgRob2xkGAIgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5DaHVua0hvbGQiFAoSSG9sZENodW5rc1Jlc3BvbnNlIkIKE1JlYWRTbmFwc2hvdFJlcXVlc3QSKwoFbGVhc2UYASABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuSm9iTGVhc2UikQEKFFJlYWRTbmFwc2hvdFJlc3BvbnNlEhAKCG1ldGFkYXRhGAEgASgMEjEKBmNodW5rcxgCIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5TbmFwc2hvdENodW5rEjQKB3N1bW1hcnkYAyABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuU25hcHNob3RTdW1tYXJ5IlAKD1NuYXBzaG90U3VtbWFyeRIVCg1jcmVhdGVkX2F0X21zGAEgASgEEhIKCmZpbGVfY291bnQYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBCJlCg1TbmFwc2hvdENodW5rEhAKCGNodW5rX2lkGAEgASgEEhQKDGxlbmd0aF9ieXRlcxgCIAEoDRIOCgZzaGEyNTYYAyABKAwSEgoFY3JjMzIYBCABKAdIAIgBAUIICgZfY3JjMzIiVQoTTG9jYXRlQ2h1bmtzUmVxdWVzdBIrCgVsZWFzZRgBIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5Kb2JMZWFzZRIRCgljaHVua19pZHMYAiADKAQiSAoUTG9jYXRlQ2h1bmtzUmVzcG9uc2USMAoHbGF5b3V0cxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua0xheW91dDLvBgoRT2Zmc2l0ZUpvYlNlcnZpY2USagoPR2V0T2Zmc2l0ZVN0YXRlEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVTdGF0ZVJlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZVN0YXRlUmVzcG9uc2USZAoNR2V0T2Zmc2l0ZUpvYhIoLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlSm9iUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlSm9iUmVzcG9uc2USXgoLSGFuZE92ZXJLZXkSJi5ob2xkZmFzdC5tYXN0ZXIudjEuSGFuZE92ZXJLZXlSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkhhbmRPdmVyS2V5UmVzcG9uc2USVQoIQ2xhaW1Kb2ISIy5ob2xkZmFzdC5tYXN0ZXIudjEuQ2xhaW1Kb2JSZXF1ZXN0GiQuaG9sZGZhc3QubWFzdGVyLnYxLkNsYWltSm9iUmVzcG9uc2USWwoKUmVuZXdMZWFzZRIlLmhvbGRmYXN0Lm1hc3Rlci52MS5SZW5ld0xlYXNlUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5SZW5ld0xlYXNlUmVzcG9uc2USTwoGRW5kSm9iEiEuaG9sZGZhc3QubWFzdGVyLnYxLkVuZEpvYlJlcXVlc3QaIi5ob2xkZmFzdC5tYXN0ZXIudjEuRW5kSm9iUmVzcG9uc2USWwoKSG9sZENodW5rcxIlLmhvbGRmYXN0Lm1hc3Rlci52MS5Ib2xkQ2h1bmtzUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5Ib2xkQ2h1bmtzUmVzcG9uc2USYwoMUmVhZFNuYXBzaG90EicuaG9sZGZhc3QubWFzdGVyLnYxLlJlYWRTbmFwc2hvdFJlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuUmVhZFNuYXBzaG90UmVzcG9uc2UwARJhCgxMb2NhdGVDaHVua3MSJy5ob2xkZmFzdC5tYXN0ZXIudjEuTG9jYXRlQ2h1bmtzUmVxdWVzdBooLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb2NhdGVDaHVua3NSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_content, file_holdfast_model_v1_model, file_holdfast_offsite_v1_model, file_holdfast_offsite_v1_offsite]);
+  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvb2Zmc2l0ZS5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIkwKE0NoYW5nZU9mZnNpdGVUYXJnZXQSNQoIc2V0dGluZ3MYASABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldFNldHRpbmdzIoQBChNSZXNlYWxPZmZzaXRlVGFyZ2V0EgwKBG5hbWUYASABKAkSJAocZm9ybWVyX3NlYWxlZF9yZXBvc2l0b3J5X2tleRgCIAEoDBIaChJzZWFsZWRfY3JlZGVudGlhbHMYAyABKAwSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAQgASgMIiMKE1JlbW92ZU9mZnNpdGVUYXJnZXQSDAoEbmFtZRgBIAEoCSKrAQoPU3RhcnRPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIuCghqb2Jfa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBI0CgljYW5kaWRhdGUYBCABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgFIAEoDCIiChBDYW5jZWxPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCSIYChZHZXRPZmZzaXRlU3RhdGVSZXF1ZXN0Io8BChdHZXRPZmZzaXRlU3RhdGVSZXNwb25zZRI5CgdsaXN0aW5nGAEgASgLMiguaG9sZGZhc3Qub2Zmc2l0ZS52MS5MaXN0VGFyZ2V0c1Jlc3BvbnNlEjkKDnN0b3JlZF90YXJnZXRzGAIgAygLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQiJgoUR2V0T2Zmc2l0ZUpvYlJlcXVlc3QSDgoGam9iX2lkGAEgASgJImEKFUdldE9mZnNpdGVKb2JSZXNwb25zZRIlCgNqb2IYASABKAsyGC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYhINCgVpbnB1dBgCIAEoDBISCgpjaGVja3BvaW50GAMgASgMIjgKEkhhbmRPdmVyS2V5UmVxdWVzdBIOCgZqb2JfaWQYASABKAkSEgoKYmFja3VwX2tleRgCIAEoCSIVChNIYW5kT3ZlcktleVJlc3BvbnNlIioKFkdldE9mZnNpdGVPcmRlclJlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkitgMKF0dldE9mZnNpdGVPcmRlclJlc3BvbnNlEisKA2pvYhgBIAEoCzIeLmhvbGRmYXN0Lm9mZnNpdGUudjEuU3RvcmVkSm9iEjEKBnRhcmdldBgCIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuU3RvcmVkVGFyZ2V0EhIKCmNsdXN0ZXJfaWQYAyABKAkSEQoJcmVjaXBpZW50GAQgASgJEhIKCmJhY2t1cF9rZXkYBSABKAkSKwoKZGF0YV9kaXNrcxgGIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkRpc2sSMAoIY292ZXJhZ2UY7BMgASgLMh0uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Db3ZlcmFnZRIaChF2ZXJpZmljYXRpb25fZGF5cxjtEyABKA0SFAoMdGFyZ2V0X25hbWVzGAcgAygJEhwKFGRhbWFnZWRfc25hcHNob3RfaWRzGAggAygJEjsKDmtub3duX2NvbnRlbnRzGAkgASgLMiMuaG9sZGZhc3Qub2Zmc2l0ZS52MS5UYXJnZXRDb250ZW50cxIUCgtvd25fcnVuX2lkcxjYEyADKAkihwIKDU9mZnNpdGVSZXBvcnQSMgoIcHJvZ3Jlc3MYASABKAsyIC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlByb2dyZXNzEhcKCmNoZWNrcG9pbnQYAiABKAxIAIgBARIuCgZyZXN1bHQYAyABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlJlc3VsdBI1Cghjb250ZW50cxgEIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAUgASgMEhQKDGlzX3JlYWRfb25seRgGIAEoCEINCgtfY2hlY2twb2ludCJTChFIb2xkQ2h1bmtzUmVxdWVzdBIQCghsZWFzZV9pZBgBIAEoCRIsCgRob2xkGAIgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5DaHVua0hvbGQiFAoSSG9sZENodW5rc1Jlc3BvbnNlIicKE1JlYWRTbmFwc2hvdFJlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkikQEKFFJlYWRTbmFwc2hvdFJlc3BvbnNlEhAKCG1ldGFkYXRhGAEgASgMEjEKBmNodW5rcxgCIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5TbmFwc2hvdENodW5rEjQKB3N1bW1hcnkYAyABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuU25hcHNob3RTdW1tYXJ5IlAKD1NuYXBzaG90U3VtbWFyeRIVCg1jcmVhdGVkX2F0X21zGAEgASgEEhIKCmZpbGVfY291bnQYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBCJlCg1TbmFwc2hvdENodW5rEhAKCGNodW5rX2lkGAEgASgEEhQKDGxlbmd0aF9ieXRlcxgCIAEoDRIOCgZzaGEyNTYYAyABKAwSEgoFY3JjMzIYBCABKAdIAIgBAUIICgZfY3JjMzIiOgoTTG9jYXRlQ2h1bmtzUmVxdWVzdBIQCghsZWFzZV9pZBgBIAEoCRIRCgljaHVua19pZHMYAiADKAQiSAoUTG9jYXRlQ2h1bmtzUmVzcG9uc2USMAoHbGF5b3V0cxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua0xheW91dDLWBQoRT2Zmc2l0ZUpvYlNlcnZpY2USagoPR2V0T2Zmc2l0ZVN0YXRlEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVTdGF0ZVJlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZVN0YXRlUmVzcG9uc2USZAoNR2V0T2Zmc2l0ZUpvYhIoLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlSm9iUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlSm9iUmVzcG9uc2USXgoLSGFuZE92ZXJLZXkSJi5ob2xkZmFzdC5tYXN0ZXIudjEuSGFuZE92ZXJLZXlSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkhhbmRPdmVyS2V5UmVzcG9uc2USagoPR2V0T2Zmc2l0ZU9yZGVyEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVPcmRlclJlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZU9yZGVyUmVzcG9uc2USWwoKSG9sZENodW5rcxIlLmhvbGRmYXN0Lm1hc3Rlci52MS5Ib2xkQ2h1bmtzUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5Ib2xkQ2h1bmtzUmVzcG9uc2USYwoMUmVhZFNuYXBzaG90EicuaG9sZGZhc3QubWFzdGVyLnYxLlJlYWRTbmFwc2hvdFJlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuUmVhZFNuYXBzaG90UmVzcG9uc2UwARJhCgxMb2NhdGVDaHVua3MSJy5ob2xkZmFzdC5tYXN0ZXIudjEuTG9jYXRlQ2h1bmtzUmVxdWVzdBooLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb2NhdGVDaHVua3NSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_content, file_holdfast_model_v1_model, file_holdfast_offsite_v1_model, file_holdfast_offsite_v1_offsite]);
 
 /**
  * Changes the schedule, retention or bandwidth limit of a target, and resumes it. Errors: notFound, invalidArgument.
@@ -274,59 +274,26 @@ export const HandOverKeyResponseSchema: GenMessage<HandOverKeyResponse> = /*@__P
   messageDesc(file_holdfast_master_v1_offsite, 10);
 
 /**
- * @generated from message holdfast.master.v1.JobLease
+ * @generated from message holdfast.master.v1.GetOffsiteOrderRequest
  */
-export type JobLease = Message<"holdfast.master.v1.JobLease"> & {
+export type GetOffsiteOrderRequest = Message<"holdfast.master.v1.GetOffsiteOrderRequest"> & {
   /**
-   * @generated from field: string job_id = 1;
-   */
-  jobId: string;
-
-  /**
-   * @generated from field: string lease_id = 2;
+   * @generated from field: string lease_id = 1;
    */
   leaseId: string;
 };
 
 /**
- * Describes the message holdfast.master.v1.JobLease.
- * Use `create(JobLeaseSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.GetOffsiteOrderRequest.
+ * Use `create(GetOffsiteOrderRequestSchema)` to create a new message.
  */
-export const JobLeaseSchema: GenMessage<JobLease> = /*@__PURE__*/
+export const GetOffsiteOrderRequestSchema: GenMessage<GetOffsiteOrderRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_offsite, 11);
 
 /**
- * @generated from message holdfast.master.v1.ClaimJobRequest
+ * @generated from message holdfast.master.v1.GetOffsiteOrderResponse
  */
-export type ClaimJobRequest = Message<"holdfast.master.v1.ClaimJobRequest"> & {
-  /**
-   * The name of the caller's machine.
-   *
-   * @generated from field: string machine = 1;
-   */
-  machine: string;
-
-  /**
-   * 32 random hex digits.
-   *
-   * @generated from field: string lease_id = 2;
-   */
-  leaseId: string;
-};
-
-/**
- * Describes the message holdfast.master.v1.ClaimJobRequest.
- * Use `create(ClaimJobRequestSchema)` to create a new message.
- */
-export const ClaimJobRequestSchema: GenMessage<ClaimJobRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 12);
-
-/**
- * All fields are absent if the caller has nothing to do.
- *
- * @generated from message holdfast.master.v1.ClaimJobResponse
- */
-export type ClaimJobResponse = Message<"holdfast.master.v1.ClaimJobResponse"> & {
+export type GetOffsiteOrderResponse = Message<"holdfast.master.v1.GetOffsiteOrderResponse"> & {
   /**
    * @generated from field: holdfast.offsite.v1.StoredJob job = 1;
    */
@@ -405,81 +372,43 @@ export type ClaimJobResponse = Message<"holdfast.master.v1.ClaimJobResponse"> & 
 };
 
 /**
- * Describes the message holdfast.master.v1.ClaimJobResponse.
- * Use `create(ClaimJobResponseSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.GetOffsiteOrderResponse.
+ * Use `create(GetOffsiteOrderResponseSchema)` to create a new message.
  */
-export const ClaimJobResponseSchema: GenMessage<ClaimJobResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 13);
+export const GetOffsiteOrderResponseSchema: GenMessage<GetOffsiteOrderResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_offsite, 12);
 
 /**
- * @generated from message holdfast.master.v1.RenewLeaseRequest
+ * The progress of a running job, or the result of a finished one.
+ *
+ * @generated from message holdfast.master.v1.OffsiteReport
  */
-export type RenewLeaseRequest = Message<"holdfast.master.v1.RenewLeaseRequest"> & {
+export type OffsiteReport = Message<"holdfast.master.v1.OffsiteReport"> & {
   /**
-   * @generated from field: holdfast.master.v1.JobLease lease = 1;
-   */
-  lease?: JobLease | undefined;
-
-  /**
-   * @generated from field: holdfast.offsite.v1.JobProgress progress = 2;
+   * @generated from field: holdfast.offsite.v1.JobProgress progress = 1;
    */
   progress?: JobProgress | undefined;
 
   /**
-   * Absent to keep the stored checkpoint. It is stored only when the lease is extended, so it can be some seconds old.
+   * Absent to keep the stored checkpoint. It is stored only when the lease is renewed, so it can be some seconds old.
    *
-   * @generated from field: optional bytes checkpoint = 3;
+   * @generated from field: optional bytes checkpoint = 2;
    */
   checkpoint?: Uint8Array | undefined;
-};
-
-/**
- * Describes the message holdfast.master.v1.RenewLeaseRequest.
- * Use `create(RenewLeaseRequestSchema)` to create a new message.
- */
-export const RenewLeaseRequestSchema: GenMessage<RenewLeaseRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 14);
-
-/**
- * @generated from message holdfast.master.v1.RenewLeaseResponse
- */
-export type RenewLeaseResponse = Message<"holdfast.master.v1.RenewLeaseResponse"> & {
-};
-
-/**
- * Describes the message holdfast.master.v1.RenewLeaseResponse.
- * Use `create(RenewLeaseResponseSchema)` to create a new message.
- */
-export const RenewLeaseResponseSchema: GenMessage<RenewLeaseResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 15);
-
-/**
- * @generated from message holdfast.master.v1.EndJobRequest
- */
-export type EndJobRequest = Message<"holdfast.master.v1.EndJobRequest"> & {
-  /**
-   * @generated from field: holdfast.master.v1.JobLease lease = 1;
-   */
-  lease?: JobLease | undefined;
 
   /**
-   * @generated from field: holdfast.offsite.v1.JobResult result = 2;
+   * Absent until the job has finished.
+   *
+   * @generated from field: holdfast.offsite.v1.JobResult result = 3;
    */
   result?: JobResult | undefined;
 
   /**
    * Absent if the job could not read the target.
    *
-   * @generated from field: holdfast.offsite.v1.TargetContents contents = 3;
+   * @generated from field: holdfast.offsite.v1.TargetContents contents = 4;
    */
   contents?: TargetContents | undefined;
-
-  /**
-   * Whether the job should be resumed, because it was interrupted for a reason other than its target.
-   *
-   * @generated from field: bool is_interrupted = 4;
-   */
-  isInterrupted: boolean;
 
   /**
    * For this field and the next, see StoredTarget. They are set by a CONNECT job that has succeeded.
@@ -495,33 +424,20 @@ export type EndJobRequest = Message<"holdfast.master.v1.EndJobRequest"> & {
 };
 
 /**
- * Describes the message holdfast.master.v1.EndJobRequest.
- * Use `create(EndJobRequestSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.OffsiteReport.
+ * Use `create(OffsiteReportSchema)` to create a new message.
  */
-export const EndJobRequestSchema: GenMessage<EndJobRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 16);
-
-/**
- * @generated from message holdfast.master.v1.EndJobResponse
- */
-export type EndJobResponse = Message<"holdfast.master.v1.EndJobResponse"> & {
-};
-
-/**
- * Describes the message holdfast.master.v1.EndJobResponse.
- * Use `create(EndJobResponseSchema)` to create a new message.
- */
-export const EndJobResponseSchema: GenMessage<EndJobResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 17);
+export const OffsiteReportSchema: GenMessage<OffsiteReport> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_offsite, 13);
 
 /**
  * @generated from message holdfast.master.v1.HoldChunksRequest
  */
 export type HoldChunksRequest = Message<"holdfast.master.v1.HoldChunksRequest"> & {
   /**
-   * @generated from field: holdfast.master.v1.JobLease lease = 1;
+   * @generated from field: string lease_id = 1;
    */
-  lease?: JobLease | undefined;
+  leaseId: string;
 
   /**
    * Absent to release all chunks.
@@ -536,7 +452,7 @@ export type HoldChunksRequest = Message<"holdfast.master.v1.HoldChunksRequest"> 
  * Use `create(HoldChunksRequestSchema)` to create a new message.
  */
 export const HoldChunksRequestSchema: GenMessage<HoldChunksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 18);
+  messageDesc(file_holdfast_master_v1_offsite, 14);
 
 /**
  * @generated from message holdfast.master.v1.HoldChunksResponse
@@ -549,16 +465,16 @@ export type HoldChunksResponse = Message<"holdfast.master.v1.HoldChunksResponse"
  * Use `create(HoldChunksResponseSchema)` to create a new message.
  */
 export const HoldChunksResponseSchema: GenMessage<HoldChunksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 19);
+  messageDesc(file_holdfast_master_v1_offsite, 15);
 
 /**
  * @generated from message holdfast.master.v1.ReadSnapshotRequest
  */
 export type ReadSnapshotRequest = Message<"holdfast.master.v1.ReadSnapshotRequest"> & {
   /**
-   * @generated from field: holdfast.master.v1.JobLease lease = 1;
+   * @generated from field: string lease_id = 1;
    */
-  lease?: JobLease | undefined;
+  leaseId: string;
 };
 
 /**
@@ -566,7 +482,7 @@ export type ReadSnapshotRequest = Message<"holdfast.master.v1.ReadSnapshotReques
  * Use `create(ReadSnapshotRequestSchema)` to create a new message.
  */
 export const ReadSnapshotRequestSchema: GenMessage<ReadSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 20);
+  messageDesc(file_holdfast_master_v1_offsite, 16);
 
 /**
  * @generated from message holdfast.master.v1.ReadSnapshotResponse
@@ -599,7 +515,7 @@ export type ReadSnapshotResponse = Message<"holdfast.master.v1.ReadSnapshotRespo
  * Use `create(ReadSnapshotResponseSchema)` to create a new message.
  */
 export const ReadSnapshotResponseSchema: GenMessage<ReadSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 21);
+  messageDesc(file_holdfast_master_v1_offsite, 17);
 
 /**
  * See holdfast.offsite.v1.Snapshot.
@@ -628,7 +544,7 @@ export type SnapshotSummary = Message<"holdfast.master.v1.SnapshotSummary"> & {
  * Use `create(SnapshotSummarySchema)` to create a new message.
  */
 export const SnapshotSummarySchema: GenMessage<SnapshotSummary> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 22);
+  messageDesc(file_holdfast_master_v1_offsite, 18);
 
 /**
  * @generated from message holdfast.master.v1.SnapshotChunk
@@ -660,16 +576,16 @@ export type SnapshotChunk = Message<"holdfast.master.v1.SnapshotChunk"> & {
  * Use `create(SnapshotChunkSchema)` to create a new message.
  */
 export const SnapshotChunkSchema: GenMessage<SnapshotChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 23);
+  messageDesc(file_holdfast_master_v1_offsite, 19);
 
 /**
  * @generated from message holdfast.master.v1.LocateChunksRequest
  */
 export type LocateChunksRequest = Message<"holdfast.master.v1.LocateChunksRequest"> & {
   /**
-   * @generated from field: holdfast.master.v1.JobLease lease = 1;
+   * @generated from field: string lease_id = 1;
    */
-  lease?: JobLease | undefined;
+  leaseId: string;
 
   /**
    * At most 256.
@@ -684,7 +600,7 @@ export type LocateChunksRequest = Message<"holdfast.master.v1.LocateChunksReques
  * Use `create(LocateChunksRequestSchema)` to create a new message.
  */
 export const LocateChunksRequestSchema: GenMessage<LocateChunksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 24);
+  messageDesc(file_holdfast_master_v1_offsite, 20);
 
 /**
  * @generated from message holdfast.master.v1.LocateChunksResponse
@@ -703,7 +619,7 @@ export type LocateChunksResponse = Message<"holdfast.master.v1.LocateChunksRespo
  * Use `create(LocateChunksResponseSchema)` to create a new message.
  */
 export const LocateChunksResponseSchema: GenMessage<LocateChunksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 25);
+  messageDesc(file_holdfast_master_v1_offsite, 21);
 
 /**
  * Only the leader responds. A request with a lease fails with precondition if the job no longer runs under that lease.
@@ -743,34 +659,14 @@ export const OffsiteJobService: GenService<{
     output: typeof HandOverKeyResponseSchema;
   },
   /**
-   * Starts the oldest job that the caller may run. Repeating the call with the same lease id returns the same job.
+   * Returns what a gateway needs to run the job that it has claimed from JobService.
    *
-   * @generated from rpc holdfast.master.v1.OffsiteJobService.ClaimJob
+   * @generated from rpc holdfast.master.v1.OffsiteJobService.GetOffsiteOrder
    */
-  claimJob: {
+  getOffsiteOrder: {
     methodKind: "unary";
-    input: typeof ClaimJobRequestSchema;
-    output: typeof ClaimJobResponseSchema;
-  },
-  /**
-   * Reports a job's progress, and extends its lease.
-   *
-   * @generated from rpc holdfast.master.v1.OffsiteJobService.RenewLease
-   */
-  renewLease: {
-    methodKind: "unary";
-    input: typeof RenewLeaseRequestSchema;
-    output: typeof RenewLeaseResponseSchema;
-  },
-  /**
-   * Ends a job, or returns it so that another machine can resume it.
-   *
-   * @generated from rpc holdfast.master.v1.OffsiteJobService.EndJob
-   */
-  endJob: {
-    methodKind: "unary";
-    input: typeof EndJobRequestSchema;
-    output: typeof EndJobResponseSchema;
+    input: typeof GetOffsiteOrderRequestSchema;
+    output: typeof GetOffsiteOrderResponseSchema;
   },
   /**
    * Replaces the range of chunks that are kept for a job. The hold ends with the lease.

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/watch.proto.
  */
 export const file_holdfast_master_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIuoGCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI/CgxvZmZzaXRlX2pvYnMYwAwgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLk9mZnNpdGVKb2JzQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIABI+CgtleHRyYWN0aW9ucxj0EiABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuRXh0cmFjdGlvbnNDaGFuZ2VkSAASOAoId2ViaG9va3MYuBIgASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLldlYmhvb2tzRmVsbER1ZUgAQggKBmNoYW5nZSI0ChNQZXJzb25hbExpc3RDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbGlzdBgCIAEoCSKIAQoPQ29tbWVudHNDaGFuZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhkKEW9wZW5fdGhyZWFkX2NvdW50GAIgASgNEhAKCG93bmVyX2lkGAMgASgEEhEKCXBhcmVudF9pZBgEIAEoBBISCgpzaGFyZWRfaWRzGAUgAygEEg8KB2xpbmtfaWQYBiABKAQiEQoPQnJhbmRpbmdDaGFuZ2VkIhIKEFBsYWNlbWVudENoYW5nZWQiFAoST2Zmc2l0ZUpvYnNDaGFuZ2VkIhQKEkV4dHJhY3Rpb25zQ2hhbmdlZCIRCg9XZWJob29rc0ZlbGxEdWUigAEKDEVudHJ5Q2hhbmdlZBInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSEgoKc2hhcmVkX2lkcxgDIAMoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCJdCglFbnRyeUdvbmUSEAoIZW50cnlfaWQYASABKAQSEQoJcGFyZW50X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIh0KCVRyYXNoR29uZRIQCghvd25lcl9pZBgBIAEoBCI0CgtOb2RlQ2hhbmdlZBIlCgRub2RlGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZSIjCgtTZXNzaW9uR29uZRIUCgx0b2tlbl9zaGEyNTYYASABKAwiIQoOQWNjb3VudENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBCIiCg1VcGxvYWRDaGFuZ2VkEhEKCXVwbG9hZF9pZBgBIAEoCSIjCg1BY2Nlc3NDaGFuZ2VkEhIKCmdyYW50ZWVfaWQYASABKAQyXgoMV2F0Y2hTZXJ2aWNlEk4KBVdhdGNoEiAuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVxdWVzdBohLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlc3BvbnNlMAFiBnByb3RvMw", [file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIuEFCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI4Cghjb21tZW50cxikDSABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuQ29tbWVudHNDaGFuZ2VkSAASMAoEam9icxjQFCABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuSm9ic0NoYW5nZWRIAEIICgZjaGFuZ2UiNAoTUGVyc29uYWxMaXN0Q2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEgwKBGxpc3QYAiABKAkiiAEKD0NvbW1lbnRzQ2hhbmdlZBIQCghlbnRyeV9pZBgBIAEoBBIZChFvcGVuX3RocmVhZF9jb3VudBgCIAEoDRIQCghvd25lcl9pZBgDIAEoBBIRCglwYXJlbnRfaWQYBCABKAQSEgoKc2hhcmVkX2lkcxgFIAMoBBIPCgdsaW5rX2lkGAYgASgEIhEKD0JyYW5kaW5nQ2hhbmdlZCISChBQbGFjZW1lbnRDaGFuZ2VkIg0KC0pvYnNDaGFuZ2VkIoABCgxFbnRyeUNoYW5nZWQSJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRIYChBzb3VyY2VfcGFyZW50X2lkGAIgASgEEhIKCnNoYXJlZF9pZHMYAyADKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiXQoJRW50cnlHb25lEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCIdCglUcmFzaEdvbmUSEAoIb3duZXJfaWQYASABKAQiNAoLTm9kZUNoYW5nZWQSJQoEbm9kZRgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLk5vZGUiIwoLU2Vzc2lvbkdvbmUSFAoMdG9rZW5fc2hhMjU2GAEgASgMIiEKDkFjY291bnRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQiIgoNVXBsb2FkQ2hhbmdlZBIRCgl1cGxvYWRfaWQYASABKAkiIwoNQWNjZXNzQ2hhbmdlZBISCgpncmFudGVlX2lkGAEgASgEMl4KDFdhdGNoU2VydmljZRJOCgVXYXRjaBIgLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlcXVlc3QaIS5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXNwb25zZTABYgZwcm90bzM", [file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.master.v1.WatchRequest
@@ -153,28 +153,16 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
     case: "branding";
   } | {
     /**
-     * @generated from field: holdfast.master.v1.OffsiteJobsChanged offsite_jobs = 1600;
-     */
-    value: OffsiteJobsChanged;
-    case: "offsiteJobs";
-  } | {
-    /**
      * @generated from field: holdfast.master.v1.CommentsChanged comments = 1700;
      */
     value: CommentsChanged;
     case: "comments";
   } | {
     /**
-     * @generated from field: holdfast.master.v1.ExtractionsChanged extractions = 2420;
+     * @generated from field: holdfast.master.v1.JobsChanged jobs = 2640;
      */
-    value: ExtractionsChanged;
-    case: "extractions";
-  } | {
-    /**
-     * @generated from field: holdfast.master.v1.WebhooksFellDue webhooks = 2360;
-     */
-    value: WebhooksFellDue;
-    case: "webhooks";
+    value: JobsChanged;
+    case: "jobs";
   } | { case: undefined; value?: undefined };
 };
 
@@ -199,7 +187,7 @@ export type PersonalListChanged = Message<"holdfast.master.v1.PersonalListChange
 
   /**
    * "starred", "recent", "notifications" or "appPasswords" (an app password was used). Gateways also receive
-   * "dueEmails" and "alertChannels", with the user id 0.
+   * "alertChannels", with the user id 0.
    *
    * @generated from field: string list = 2;
    */
@@ -297,49 +285,19 @@ export const PlacementChangedSchema: GenMessage<PlacementChanged> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_watch, 6);
 
 /**
- * A job for an off-site target may be waiting for a machine, or has ended. For gateways only.
+ * A job may be waiting for a gateway. For gateways only.
  *
- * @generated from message holdfast.master.v1.OffsiteJobsChanged
+ * @generated from message holdfast.master.v1.JobsChanged
  */
-export type OffsiteJobsChanged = Message<"holdfast.master.v1.OffsiteJobsChanged"> & {
+export type JobsChanged = Message<"holdfast.master.v1.JobsChanged"> & {
 };
 
 /**
- * Describes the message holdfast.master.v1.OffsiteJobsChanged.
- * Use `create(OffsiteJobsChangedSchema)` to create a new message.
+ * Describes the message holdfast.master.v1.JobsChanged.
+ * Use `create(JobsChangedSchema)` to create a new message.
  */
-export const OffsiteJobsChangedSchema: GenMessage<OffsiteJobsChanged> = /*@__PURE__*/
+export const JobsChangedSchema: GenMessage<JobsChanged> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 7);
-
-/**
- * An extraction may be waiting for a gateway. For gateways only.
- *
- * @generated from message holdfast.master.v1.ExtractionsChanged
- */
-export type ExtractionsChanged = Message<"holdfast.master.v1.ExtractionsChanged"> & {
-};
-
-/**
- * Describes the message holdfast.master.v1.ExtractionsChanged.
- * Use `create(ExtractionsChangedSchema)` to create a new message.
- */
-export const ExtractionsChangedSchema: GenMessage<ExtractionsChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 8);
-
-/**
- * The events of a webhook destination are waiting for a gateway. For gateways only.
- *
- * @generated from message holdfast.master.v1.WebhooksFellDue
- */
-export type WebhooksFellDue = Message<"holdfast.master.v1.WebhooksFellDue"> & {
-};
-
-/**
- * Describes the message holdfast.master.v1.WebhooksFellDue.
- * Use `create(WebhooksFellDueSchema)` to create a new message.
- */
-export const WebhooksFellDueSchema: GenMessage<WebhooksFellDue> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
  * An entry was created or changed.
@@ -378,7 +336,7 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
  * Use `create(EntryChangedSchema)` to create a new message.
  */
 export const EntryChangedSchema: GenMessage<EntryChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 10);
+  messageDesc(file_holdfast_master_v1_watch, 8);
 
 /**
  * An entry was deleted or moved to the trash.
@@ -416,7 +374,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
  * Use `create(EntryGoneSchema)` to create a new message.
  */
 export const EntryGoneSchema: GenMessage<EntryGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 11);
+  messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
  * A user's trash was emptied.
@@ -435,7 +393,7 @@ export type TrashGone = Message<"holdfast.master.v1.TrashGone"> & {
  * Use `create(TrashGoneSchema)` to create a new message.
  */
 export const TrashGoneSchema: GenMessage<TrashGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 12);
+  messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
  * A node was added or changed.
@@ -454,7 +412,7 @@ export type NodeChanged = Message<"holdfast.master.v1.NodeChanged"> & {
  * Use `create(NodeChangedSchema)` to create a new message.
  */
 export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 13);
+  messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
  * A session was signed out or an app password was revoked. Gateways remove it from their caches.
@@ -475,7 +433,7 @@ export type SessionGone = Message<"holdfast.master.v1.SessionGone"> & {
  * Use `create(SessionGoneSchema)` to create a new message.
  */
 export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 14);
+  messageDesc(file_holdfast_master_v1_watch, 12);
 
 /**
  * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
@@ -495,7 +453,7 @@ export type AccountChanged = Message<"holdfast.master.v1.AccountChanged"> & {
  * Use `create(AccountChangedSchema)` to create a new message.
  */
 export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 15);
+  messageDesc(file_holdfast_master_v1_watch, 13);
 
 /**
  * No longer sent.
@@ -514,7 +472,7 @@ export type UploadChanged = Message<"holdfast.master.v1.UploadChanged"> & {
  * Use `create(UploadChangedSchema)` to create a new message.
  */
 export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 16);
+  messageDesc(file_holdfast_master_v1_watch, 14);
 
 /**
  * The shares of a person or group have changed. Gateways reset the affected watches.
@@ -535,7 +493,7 @@ export type AccessChanged = Message<"holdfast.master.v1.AccessChanged"> & {
  * Use `create(AccessChangedSchema)` to create a new message.
  */
 export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 17);
+  messageDesc(file_holdfast_master_v1_watch, 15);
 
 /**
  * Streams changes.

@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/webhooks.proto.
  */
 export const file_holdfast_master_v1_webhooks: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvd2ViaG9va3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLsAQoVU2V0V2ViaG9va0Rlc3RpbmF0aW9uEgwKBG5hbWUYASABKAkSDgoGaXNfbmV3GAIgASgIEg8KB3VzZXJfaWQYAyABKAQSHAoPc2VhbGVkX2VuZHBvaW50GAQgASgMSACIAQESHAoPaXNfZm9yX2V2ZXJ5b25lGAUgASgISAGIAQESFgoOYWxsb3dlZF9lbWFpbHMYBiADKAkSGAoLYmFja2xvZ19tYXgYByABKA1IAogBAUISChBfc2VhbGVkX2VuZHBvaW50QhIKEF9pc19mb3JfZXZlcnlvbmVCDgoMX2JhY2tsb2dfbWF4ImEKGFJlc2VhbFdlYmhvb2tEZXN0aW5hdGlvbhIMCgRuYW1lGAEgASgJEh4KFmZvcm1lcl9zZWFsZWRfZW5kcG9pbnQYAiABKAwSFwoPc2VhbGVkX2VuZHBvaW50GAMgASgMIigKGFJlbW92ZVdlYmhvb2tEZXN0aW5hdGlvbhIMCgRuYW1lGAEgASgJIlwKE0NvbnRyb2xXZWJob29rUXVldWUSDAoEbmFtZRgBIAEoCRI3CgxxdWV1ZV9hY3Rpb24YAiABKA4yIS5ob2xkZmFzdC53ZWJob29rcy52MS5RdWV1ZUFjdGlvbiJdChBTZXRTdWJzY3JpcHRpb25zEg4KBmJ1Y2tldBgBIAEoCRI5Cg1zdWJzY3JpcHRpb25zGAIgAygLMiIuaG9sZGZhc3Qud2ViaG9va3MudjEuU3Vic2NyaXB0aW9uIj0KEUNsYWltV2ViaG9va1F1ZXVlEhYKDmRlc3RpbmF0aW9uX2lkGAEgASgNEhAKCGxlYXNlX2lkGAIgASgJIpYBChVSZXBvcnRXZWJob29rRGVsaXZlcnkSFgoOZGVzdGluYXRpb25faWQYASABKA0SEAoIbGVhc2VfaWQYAiABKAkSMwoIcG9zaXRpb24YAyABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuUXVldWVQb3NpdGlvbhINCgVlcnJvchgEIAEoCRIPCgdpc19sYXN0GAUgASgIIjEKDVF1ZXVlUG9zaXRpb24SEAoIc2VxdWVuY2UYASABKAQSDgoGY3Vyc29yGAIgASgMIlMKDEZvbGRlckN1cnNvchIvCgZsZXZlbHMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuRm9sZGVyTGV2ZWwSEgoKZmlsZV9jb3VudBgCIAEoBCJBCgtGb2xkZXJMZXZlbBIRCglmb2xkZXJfaWQYASABKAQSEAoIa2V5X3BhcnQYAiABKAkSDQoFYWZ0ZXIYAyABKAwiWwoXR2V0U3Vic2NyaXB0aW9uc1JlcXVlc3QSDgoGYnVja2V0GAEgASgJEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiVQoYR2V0U3Vic2NyaXB0aW9uc1Jlc3BvbnNlEjkKDXN1YnNjcmlwdGlvbnMYASADKAsyIi5ob2xkZmFzdC53ZWJob29rcy52MS5TdWJzY3JpcHRpb24iIAoeTGlzdFdlYmhvb2tEZXN0aW5hdGlvbnNSZXF1ZXN0Il4KH0xpc3RXZWJob29rRGVzdGluYXRpb25zUmVzcG9uc2USOwoMZGVzdGluYXRpb25zGAEgAygLMiUuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZERlc3RpbmF0aW9uIqoBChFMaXN0ZWREZXN0aW5hdGlvbhI3CgZzdG9yZWQYASABKAsyJy5ob2xkZmFzdC53ZWJob29rcy52MS5TdG9yZWREZXN0aW5hdGlvbhIWCg5hbGxvd2VkX2VtYWlscxgCIAMoCRI0CgZzdGF0dXMYAyABKAsyJC5ob2xkZmFzdC53ZWJob29rcy52MS5EZWxpdmVyeVN0YXR1cxIOCgZpc19kdWUYBCABKAgiRAoYTGlzdFdlYmhvb2tFdmVudHNSZXF1ZXN0EhYKDmRlc3RpbmF0aW9uX2lkGAEgASgNEhAKCGxlYXNlX2lkGAIgASgJIssBChlMaXN0V2ViaG9va0V2ZW50c1Jlc3BvbnNlEjwKC2Rlc3RpbmF0aW9uGAEgASgLMicuaG9sZGZhc3Qud2ViaG9va3MudjEuU3RvcmVkRGVzdGluYXRpb24SLwoGZXZlbnRzGAIgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk9iamVjdEV2ZW50Ei4KA2VuZBgDIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5RdWV1ZVBvc2l0aW9uEg8KB2lzX2xhc3QYBCABKAgiygIKC09iamVjdEV2ZW50EhIKCmV2ZW50X3R5cGUYASABKAkSDQoFYXRfbXMYAiABKAQSEQoJc2VxdWVuY2VyGAMgASgJEhgKEGNvbmZpZ3VyYXRpb25faWQYBCABKAkSDgoGYnVja2V0GAUgASgJEhAKCG93bmVyX2lkGAYgASgEEhIKCmNoYW5nZXJfaWQYByABKAQSCwoDa2V5GAggASgJEhIKCnZlcnNpb25faWQYCSABKAkSEgoKc2l6ZV9ieXRlcxgKIAEoBBIMCgRldGFnGAsgASgJEi4KB2hlYWRlcnMYDCADKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5OYW1lZFZhbHVlEi4KA2VuZBgNIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5RdWV1ZVBvc2l0aW9uEhIKCWlzX3ByZWZpeBjREyABKAhiBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_model_v1_objects, file_holdfast_webhooks_v1_model]);
+  fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvd2ViaG9va3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLsAQoVU2V0V2ViaG9va0Rlc3RpbmF0aW9uEgwKBG5hbWUYASABKAkSDgoGaXNfbmV3GAIgASgIEg8KB3VzZXJfaWQYAyABKAQSHAoPc2VhbGVkX2VuZHBvaW50GAQgASgMSACIAQESHAoPaXNfZm9yX2V2ZXJ5b25lGAUgASgISAGIAQESFgoOYWxsb3dlZF9lbWFpbHMYBiADKAkSGAoLYmFja2xvZ19tYXgYByABKA1IAogBAUISChBfc2VhbGVkX2VuZHBvaW50QhIKEF9pc19mb3JfZXZlcnlvbmVCDgoMX2JhY2tsb2dfbWF4ImEKGFJlc2VhbFdlYmhvb2tEZXN0aW5hdGlvbhIMCgRuYW1lGAEgASgJEh4KFmZvcm1lcl9zZWFsZWRfZW5kcG9pbnQYAiABKAwSFwoPc2VhbGVkX2VuZHBvaW50GAMgASgMIigKGFJlbW92ZVdlYmhvb2tEZXN0aW5hdGlvbhIMCgRuYW1lGAEgASgJIlwKE0NvbnRyb2xXZWJob29rUXVldWUSDAoEbmFtZRgBIAEoCRI3CgxxdWV1ZV9hY3Rpb24YAiABKA4yIS5ob2xkZmFzdC53ZWJob29rcy52MS5RdWV1ZUFjdGlvbiJdChBTZXRTdWJzY3JpcHRpb25zEg4KBmJ1Y2tldBgBIAEoCRI5Cg1zdWJzY3JpcHRpb25zGAIgAygLMiIuaG9sZGZhc3Qud2ViaG9va3MudjEuU3Vic2NyaXB0aW9uIlMKDVdlYmhvb2tSZXBvcnQSMwoIcG9zaXRpb24YASABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuUXVldWVQb3NpdGlvbhINCgVlcnJvchgCIAEoCSIxCg1RdWV1ZVBvc2l0aW9uEhAKCHNlcXVlbmNlGAEgASgEEg4KBmN1cnNvchgCIAEoDCJTCgxGb2xkZXJDdXJzb3ISLwoGbGV2ZWxzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkZvbGRlckxldmVsEhIKCmZpbGVfY291bnQYAiABKAQiQQoLRm9sZGVyTGV2ZWwSEQoJZm9sZGVyX2lkGAEgASgEEhAKCGtleV9wYXJ0GAIgASgJEg0KBWFmdGVyGAMgASgMIlsKF0dldFN1YnNjcmlwdGlvbnNSZXF1ZXN0Eg4KBmJ1Y2tldBgBIAEoCRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIlUKGEdldFN1YnNjcmlwdGlvbnNSZXNwb25zZRI5Cg1zdWJzY3JpcHRpb25zGAEgAygLMiIuaG9sZGZhc3Qud2ViaG9va3MudjEuU3Vic2NyaXB0aW9uIiAKHkxpc3RXZWJob29rRGVzdGluYXRpb25zUmVxdWVzdCJeCh9MaXN0V2ViaG9va0Rlc3RpbmF0aW9uc1Jlc3BvbnNlEjsKDGRlc3RpbmF0aW9ucxgBIAMoCzIlLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0ZWREZXN0aW5hdGlvbiKaAQoRTGlzdGVkRGVzdGluYXRpb24SNwoGc3RvcmVkGAEgASgLMicuaG9sZGZhc3Qud2ViaG9va3MudjEuU3RvcmVkRGVzdGluYXRpb24SFgoOYWxsb3dlZF9lbWFpbHMYAiADKAkSNAoGc3RhdHVzGAMgASgLMiQuaG9sZGZhc3Qud2ViaG9va3MudjEuRGVsaXZlcnlTdGF0dXMiLAoYTGlzdFdlYmhvb2tFdmVudHNSZXF1ZXN0EhAKCGxlYXNlX2lkGAIgASgJIssBChlMaXN0V2ViaG9va0V2ZW50c1Jlc3BvbnNlEjwKC2Rlc3RpbmF0aW9uGAEgASgLMicuaG9sZGZhc3Qud2ViaG9va3MudjEuU3RvcmVkRGVzdGluYXRpb24SLwoGZXZlbnRzGAIgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk9iamVjdEV2ZW50Ei4KA2VuZBgDIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5RdWV1ZVBvc2l0aW9uEg8KB2lzX2xhc3QYBCABKAgiygIKC09iamVjdEV2ZW50EhIKCmV2ZW50X3R5cGUYASABKAkSDQoFYXRfbXMYAiABKAQSEQoJc2VxdWVuY2VyGAMgASgJEhgKEGNvbmZpZ3VyYXRpb25faWQYBCABKAkSDgoGYnVja2V0GAUgASgJEhAKCG93bmVyX2lkGAYgASgEEhIKCmNoYW5nZXJfaWQYByABKAQSCwoDa2V5GAggASgJEhIKCnZlcnNpb25faWQYCSABKAkSEgoKc2l6ZV9ieXRlcxgKIAEoBBIMCgRldGFnGAsgASgJEi4KB2hlYWRlcnMYDCADKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5OYW1lZFZhbHVlEi4KA2VuZBgNIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5RdWV1ZVBvc2l0aW9uEhIKCWlzX3ByZWZpeBjREyABKAhiBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_model_v1_objects, file_holdfast_webhooks_v1_model]);
 
 /**
  * Adds or changes a destination. See holdfast.webhooks.v1.SetDestinationRequest for the fields and the errors.
@@ -168,77 +168,32 @@ export const SetSubscriptionsSchema: GenMessage<SetSubscriptions> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_webhooks, 4);
 
 /**
- * Gives the sender a lease on a destination whose events are due. Errors: versionConflict (they are not due, or
- * another gateway was faster), invalidArgument.
+ * The progress of the job that sends a destination's events.
  *
- * @generated from message holdfast.master.v1.ClaimWebhookQueue
+ * @generated from message holdfast.master.v1.WebhookReport
  */
-export type ClaimWebhookQueue = Message<"holdfast.master.v1.ClaimWebhookQueue"> & {
-  /**
-   * @generated from field: uint32 destination_id = 1;
-   */
-  destinationId: number;
-
-  /**
-   * Chosen at random by the gateway.
-   *
-   * @generated from field: string lease_id = 2;
-   */
-  leaseId: string;
-};
-
-/**
- * Describes the message holdfast.master.v1.ClaimWebhookQueue.
- * Use `create(ClaimWebhookQueueSchema)` to create a new message.
- */
-export const ClaimWebhookQueueSchema: GenMessage<ClaimWebhookQueue> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 5);
-
-/**
- * Removes delivered events from a queue, and renews or ends the lease. Errors: versionConflict (the lease has ended),
- * invalidArgument.
- *
- * @generated from message holdfast.master.v1.ReportWebhookDelivery
- */
-export type ReportWebhookDelivery = Message<"holdfast.master.v1.ReportWebhookDelivery"> & {
-  /**
-   * @generated from field: uint32 destination_id = 1;
-   */
-  destinationId: number;
-
-  /**
-   * @generated from field: string lease_id = 2;
-   */
-  leaseId: string;
-
+export type WebhookReport = Message<"holdfast.master.v1.WebhookReport"> & {
   /**
    * Everything before this position has been delivered. If it is absent, nothing new has been delivered.
    *
-   * @generated from field: holdfast.master.v1.QueuePosition position = 3;
+   * @generated from field: holdfast.master.v1.QueuePosition position = 1;
    */
   position?: QueuePosition | undefined;
 
   /**
-   * Why the next event could not be delivered. If it is set, the lease ends, and the next attempt is delayed.
+   * Why the next event could not be delivered. If it is set, the next job is delayed.
    *
-   * @generated from field: string error = 4;
+   * @generated from field: string error = 2;
    */
   error: string;
-
-  /**
-   * Whether the sender gives up its lease.
-   *
-   * @generated from field: bool is_last = 5;
-   */
-  isLast: boolean;
 };
 
 /**
- * Describes the message holdfast.master.v1.ReportWebhookDelivery.
- * Use `create(ReportWebhookDeliverySchema)` to create a new message.
+ * Describes the message holdfast.master.v1.WebhookReport.
+ * Use `create(WebhookReportSchema)` to create a new message.
  */
-export const ReportWebhookDeliverySchema: GenMessage<ReportWebhookDelivery> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 6);
+export const WebhookReportSchema: GenMessage<WebhookReport> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_webhooks, 5);
 
 /**
  * A position in the events of a destination.
@@ -266,7 +221,7 @@ export type QueuePosition = Message<"holdfast.master.v1.QueuePosition"> & {
  * Use `create(QueuePositionSchema)` to create a new message.
  */
 export const QueuePositionSchema: GenMessage<QueuePosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 7);
+  messageDesc(file_holdfast_master_v1_webhooks, 6);
 
 /**
  * How far the objects of a moved or deleted folder have been reported.
@@ -294,7 +249,7 @@ export type FolderCursor = Message<"holdfast.master.v1.FolderCursor"> & {
  * Use `create(FolderCursorSchema)` to create a new message.
  */
 export const FolderCursorSchema: GenMessage<FolderCursor> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 8);
+  messageDesc(file_holdfast_master_v1_webhooks, 7);
 
 /**
  * @generated from message holdfast.master.v1.FolderLevel
@@ -325,7 +280,7 @@ export type FolderLevel = Message<"holdfast.master.v1.FolderLevel"> & {
  * Use `create(FolderLevelSchema)` to create a new message.
  */
 export const FolderLevelSchema: GenMessage<FolderLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 9);
+  messageDesc(file_holdfast_master_v1_webhooks, 8);
 
 /**
  * @generated from message holdfast.master.v1.GetSubscriptionsRequest
@@ -349,7 +304,7 @@ export type GetSubscriptionsRequest = Message<"holdfast.master.v1.GetSubscriptio
  * Use `create(GetSubscriptionsRequestSchema)` to create a new message.
  */
 export const GetSubscriptionsRequestSchema: GenMessage<GetSubscriptionsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 10);
+  messageDesc(file_holdfast_master_v1_webhooks, 9);
 
 /**
  * @generated from message holdfast.master.v1.GetSubscriptionsResponse
@@ -368,7 +323,7 @@ export type GetSubscriptionsResponse = Message<"holdfast.master.v1.GetSubscripti
  * Use `create(GetSubscriptionsResponseSchema)` to create a new message.
  */
 export const GetSubscriptionsResponseSchema: GenMessage<GetSubscriptionsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 11);
+  messageDesc(file_holdfast_master_v1_webhooks, 10);
 
 /**
  * @generated from message holdfast.master.v1.ListWebhookDestinationsRequest
@@ -381,7 +336,7 @@ export type ListWebhookDestinationsRequest = Message<"holdfast.master.v1.ListWeb
  * Use `create(ListWebhookDestinationsRequestSchema)` to create a new message.
  */
 export const ListWebhookDestinationsRequestSchema: GenMessage<ListWebhookDestinationsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 12);
+  messageDesc(file_holdfast_master_v1_webhooks, 11);
 
 /**
  * @generated from message holdfast.master.v1.ListWebhookDestinationsResponse
@@ -400,7 +355,7 @@ export type ListWebhookDestinationsResponse = Message<"holdfast.master.v1.ListWe
  * Use `create(ListWebhookDestinationsResponseSchema)` to create a new message.
  */
 export const ListWebhookDestinationsResponseSchema: GenMessage<ListWebhookDestinationsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 13);
+  messageDesc(file_holdfast_master_v1_webhooks, 12);
 
 /**
  * @generated from message holdfast.master.v1.ListedDestination
@@ -420,13 +375,6 @@ export type ListedDestination = Message<"holdfast.master.v1.ListedDestination"> 
    * @generated from field: holdfast.webhooks.v1.DeliveryStatus status = 3;
    */
   status?: DeliveryStatus | undefined;
-
-  /**
-   * Whether a gateway may claim the events.
-   *
-   * @generated from field: bool is_due = 4;
-   */
-  isDue: boolean;
 };
 
 /**
@@ -434,19 +382,14 @@ export type ListedDestination = Message<"holdfast.master.v1.ListedDestination"> 
  * Use `create(ListedDestinationSchema)` to create a new message.
  */
 export const ListedDestinationSchema: GenMessage<ListedDestination> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 14);
+  messageDesc(file_holdfast_master_v1_webhooks, 13);
 
 /**
- * Errors: versionConflict (the lease has ended).
+ * Errors: precondition (the lease is lost).
  *
  * @generated from message holdfast.master.v1.ListWebhookEventsRequest
  */
 export type ListWebhookEventsRequest = Message<"holdfast.master.v1.ListWebhookEventsRequest"> & {
-  /**
-   * @generated from field: uint32 destination_id = 1;
-   */
-  destinationId: number;
-
   /**
    * @generated from field: string lease_id = 2;
    */
@@ -458,7 +401,7 @@ export type ListWebhookEventsRequest = Message<"holdfast.master.v1.ListWebhookEv
  * Use `create(ListWebhookEventsRequestSchema)` to create a new message.
  */
 export const ListWebhookEventsRequestSchema: GenMessage<ListWebhookEventsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 15);
+  messageDesc(file_holdfast_master_v1_webhooks, 14);
 
 /**
  * @generated from message holdfast.master.v1.ListWebhookEventsResponse
@@ -496,7 +439,7 @@ export type ListWebhookEventsResponse = Message<"holdfast.master.v1.ListWebhookE
  * Use `create(ListWebhookEventsResponseSchema)` to create a new message.
  */
 export const ListWebhookEventsResponseSchema: GenMessage<ListWebhookEventsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 16);
+  messageDesc(file_holdfast_master_v1_webhooks, 15);
 
 /**
  * A created or removed object.
@@ -600,5 +543,5 @@ export type ObjectEvent = Message<"holdfast.master.v1.ObjectEvent"> & {
  * Use `create(ObjectEventSchema)` to create a new message.
  */
 export const ObjectEventSchema: GenMessage<ObjectEvent> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_webhooks, 17);
+  messageDesc(file_holdfast_master_v1_webhooks, 16);
 

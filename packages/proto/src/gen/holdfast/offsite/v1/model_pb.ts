@@ -907,7 +907,7 @@ export type StoredJob = Message<"holdfast.offsite.v1.StoredJob"> & {
   machine: string;
 
   /**
-   * A random id, chosen by the gateway that runs the job. Empty unless the job is running.
+   * This field and the next have been unused since feature level 11.
    *
    * @generated from field: string lease_id = 9;
    */

@@ -1,0 +1,160 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, minuteMs, must, roles } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { ExtractionState } from "@holdfast/proto/extraction/v1/model";
+import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
+import { SubscriptionSchema } from "@holdfast/proto/webhooks/v1/model";
+import { followRealTime } from "@holdfast/runtime/sim";
+import { tarOf } from "../../../previews/src/testing/tar-archives.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
+import type { Message } from "../messages/messages.ts";
+import { apiOf, storeFile } from "./calls.ts";
+import { startSimulatedGateway } from "./simulated-gateway.ts";
+import { createBackupKey, SimulatedOffsite } from "./simulated-offsite.ts";
+// A gateway loads these modules on first use, and simulated time does not wait for the disk.
+import "../extraction/run-extraction.ts";
+import "../webhooks/destinations.ts";
+import "../webhooks/sender.ts";
+
+/** Makes the first caller of `pass` wait until `open` is called. */
+class Gate {
+  readonly #opened = Promise.withResolvers<void>();
+  readonly open = this.#opened.resolve;
+  isReached = false;
+
+  async pass(): Promise<void> {
+    if (this.isReached) return;
+    this.isReached = true;
+    await this.#opened.promise;
+  }
+}
+
+/** Starts a cluster with two gateways. Only the second, `runner`, claims jobs until `allowTakeover` is called. */
+export async function startJobScene() {
+  const [offsite, gate, sent] = [new SimulatedOffsite(), new Gate(), [] as string[]];
+  const send = (text: string) => gate.pass().then(() => void sent.push(text));
+  const edge = await startSimulatedGateway(
+    {},
+    {
+      createOffsiteWorker: offsite.createOffsiteWorker,
+      postWebhookOf:
+        () =>
+        ({ body }) =>
+          send((JSON.parse(body) as { Key: string }).Key).then(() => 200),
+      messageTransports: { email: { send: ({ subject }: Message) => send(subject), close: () => undefined } },
+    },
+  );
+  const { jobs } = edge.masters;
+  edge.masters.jobs = { ...jobs, claimJob: () => Promise.reject(new HoldfastError("precondition", "It is taken.")) };
+  let { caller } = await edge.signIn();
+  const files = () => edge.gateway.files(caller, edge.scope());
+  return {
+    ...edge,
+    offsite,
+    gate,
+    /** The keys of the webhook events and the subjects of the e-mails that have arrived. */
+    sent,
+    files,
+    runner: edge.addGateway(),
+    api: () => apiOf(edge.gateway, caller, edge.scope()),
+    allowTakeover: () => void (edge.masters.jobs = jobs),
+    signInAgain: async () => void ({ caller } = await edge.signIn()),
+    store(name: string, content: Uint8Array) {
+      const file = { parentId: 0n, name, conflict: ConflictPolicy.REPLACE, lengthBytes: content.length };
+      return edge.settle(storeFile(files(), { ...file, source: once(content) }));
+    },
+  };
+}
+
+export type JobScene = Awaited<ReturnType<typeof startJobScene>>;
+
+/** What a job has left behind. */
+type Outcome = readonly string[] | "cancelled" | "failed";
+
+/** A job of one kind, which reaches the scene's gate in the middle of its work. */
+export interface SampleJob {
+  readonly kind: string;
+  /** Causes the job, and returns a function that reads its outcome. */
+  readonly start: (scene: JobScene) => Promise<() => Promise<Outcome>>;
+  readonly done: readonly unknown[];
+  /** What is sent twice if the job loses its lease at the gate. */
+  readonly repeated?: readonly string[];
+  /** The outcome after a restore, for a kind whose work can be given up. */
+  readonly afterRestore?: Outcome;
+}
+
+const location = "s3://backups/holdfast";
+
+async function startBackup(scene: JobScene) {
+  const { api, settle, offsite, gate } = scene;
+  const backupKey = await createBackupKey(scene);
+  // Creating the repository uses the thread pool, for which simulated time does not wait.
+  const realTime = followRealTime(scene.world);
+  const credentials = { accessKeyId: "id", secretAccessKey: "secret" };
+  await api().addTarget({ settings: { name: "cloud", location, keepDaily: 1 }, credentials });
+  await realTime.stop();
+  await scene.store("private", new Uint8Array(70_000));
+  offsite.targetAt(location).before = ({ name }) => (name.startsWith("parts/") ? gate.pass() : undefined);
+  const { jobId } = await settle(api().startJob({ targetName: "cloud", kind: JobKind.BACKUP }));
+  return async (): Promise<Outcome> => {
+    const state = (await settle(api().getJob({ jobId }))).job?.state;
+    if (state !== JobState.SUCCEEDED) return state === JobState.CANCELLED ? "cancelled" : "failed";
+    return [...(await offsite.readNewest(location, backupKey)).keys()];
+  };
+}
+
+async function startExtraction({ api, settle, store, files, gate, runner }: JobScene) {
+  await store("private.tar", await tarOf({ a: "a", b: "b" }));
+  const { groups } = runner.bytes;
+  const execute = groups.execute.bind(groups);
+  groups.execute = (...call) => gate.pass().then(() => execute(...call));
+  const { entryId } = must((await settle(api().getEntry({ path: "/private.tar" }))).entry, "the archive exists");
+  const { extractionId } = await settle(api().startExtraction({ entryIds: [entryId], subfolderPath: "private" }));
+  return async (): Promise<Outcome> => {
+    const state = (await settle(api().getExtraction({ extractionId }))).extraction?.state;
+    if (state !== ExtractionState.DONE) return state === ExtractionState.CANCELLED ? "cancelled" : "failed";
+    return (await settle(files().listPage({ path: "/private" }))).entries.map(({ name }) => name);
+  };
+}
+
+async function startWebhooks({ api, settle, files, sent }: JobScene) {
+  const bucket = () => files().bucket("private");
+  await settle(api().setDestination({ name: "app", url: "http://app.example.org", isNew: true }));
+  await settle(bucket().create());
+  const rule = { arn: "arn:minio:sqs::app:webhook", eventTypes: ["s3:ObjectCreated:*"] };
+  await settle(bucket().subscribe([create(SubscriptionSchema, rule)]));
+  const parentId = BigInt((await settle(bucket().stat())).entryId);
+  for (const name of ["a", "b"]) await settle(api().createFolder({ parentId, name }));
+  return async () => sent;
+}
+
+async function startAlert({ cluster, world, gate, sent }: JobScene) {
+  must(cluster.nodes[0], "the cluster has a node").kill();
+  await world.runUntil(() => gate.isReached, 3 * minuteMs);
+  return async () => sent.filter((subject) => subject.includes("offline"));
+}
+
+async function startEmail({ api, settle, advanceDate, gate, runner, sent }: JobScene) {
+  // An e-mail counts as sent once it is claimed, so the gate comes before that.
+  const { queries } = runner.masters;
+  runner.masters.queries = {
+    ...queries,
+    listDueEmails: (...call) => queries.listDueEmails(...call).finally(() => gate.pass()),
+  };
+  await settle(api().createUser({ email: "bo@example.org", password: "a long and rare password" }));
+  const { entryId } = must((await settle(api().createFolder({ name: "private" }))).entry, "the folder exists");
+  await settle(api().setShares({ entryId, granteeNames: ["bo@example.org"], role: roles.viewer }));
+  await advanceDate(10 * minuteMs);
+  return async () => sent.map(() => "e-mail");
+}
+
+const alert = "[Holdfast] Warning: node-1 is offline";
+
+/** One sample of each kind. All of the user's files and folders are named "private". */
+export const sampleJobs: readonly SampleJob[] = [
+  { kind: "offsite", start: startBackup, done: ["private"], afterRestore: "cancelled" },
+  { kind: "extraction", start: startExtraction, done: ["a", "b"], afterRestore: "failed" },
+  { kind: "webhook", start: startWebhooks, done: ["private/a/", "private/b/"], repeated: ["private/a/"] },
+  { kind: "alerts", start: startAlert, done: [alert], repeated: [alert] },
+  { kind: "emails", start: startEmail, done: ["e-mail"] },
+];
