@@ -3,7 +3,9 @@ import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
+import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { WarningService } from "@holdfast/proto/rewind/v1/warnings";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
@@ -29,6 +31,8 @@ export interface EdgeClient {
   readonly rewinds: Client<typeof RewindService>;
   readonly warnings: Client<typeof WarningService>;
   readonly webhooks: Client<typeof WebhookService>;
+  readonly offsite: Client<typeof OffsiteService>;
+  readonly extractions: Client<typeof ExtractionService>;
   readonly rootId: bigint;
   /** Uploads a whole file. */
   put(name: string, bytes: Uint8Array, options?: PutOptions): Promise<Response>;
@@ -80,6 +84,8 @@ export async function signIn(
     rewinds: createClient(RewindService, transport),
     warnings: createClient(WarningService, transport),
     webhooks: createClient(WebhookService, transport),
+    offsite: createClient(OffsiteService, transport),
+    extractions: createClient(ExtractionService, transport),
     put(name, bytes, options = {}) {
       const query = new URLSearchParams({
         parent: String(options.parentId ?? rootId),

@@ -10,6 +10,7 @@ import { Violations } from "../workload/violations.ts";
 import { Workload } from "../workload/workload.ts";
 import { installBuild } from "./earlier-build.ts";
 import { checkOldFiles, writeOldFiles, type Holdfast } from "./old-files.ts";
+import { openJobs, type JobCheck } from "./open-jobs.ts";
 import { ThreeMachines } from "./three-machines.ts";
 
 interface UpgradeOptions {
@@ -21,8 +22,8 @@ interface UpgradeOptions {
 const load = { clients: 6, pauseMs: 80, epochMs: 15_000, keptBytesMax: 512 << 20 };
 
 /**
- * Fills three machines with an earlier build, kills them under load, and starts them with this build. The clients keep
- * retrying their requests throughout.
+ * Fills three machines with an earlier build, kills them under load and with running jobs, and starts them with this
+ * build. The clients keep retrying their requests throughout.
  */
 export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Promise<FigureReport> {
   await using cleanup = new AsyncDisposableStack();
@@ -37,17 +38,30 @@ export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Prom
     const goal = workload.history.length + count;
     return waitFor(`${count} more operations`, () => workload.history.length >= goal, 180_000);
   };
+  const jobChecks: JobCheck[] = [];
+  const killWithOpenJobs = async (name: string): Promise<void> => {
+    jobChecks.push(...(await openJobs(cluster, name, cleanup)));
+    await cluster.killEverything();
+    report(`all machines were killed with open jobs after ${workload.history.length} operations`);
+  };
   try {
     const holdfast = await cluster.create(earlier);
     const oldFiles = await writeOldFiles(workload.newSession());
     await workload.start();
     await work(600);
-    await cluster.killEverything();
-    report(`all machines were killed after ${workload.history.length} operations`);
-    await upgradeMachines(cluster, earlier, report);
+    await killWithOpenJobs("first");
+    if ((await protocolVersionOf(earlier)) !== (await protocolVersionOf(repository))) {
+      await startMixedCluster(cluster, earlier, report);
+      // The first master misses the events of these jobs, and has to apply them with this build.
+      await killWithOpenJobs("second");
+    }
+    await upgradeMachines(cluster);
+    report("all machines run this build");
     await waitFor("the newest level", async () => (await levelOf(holdfast)) === newestFeatureLevel, 30_000);
     await work(200);
     await workload.finish(60_000);
+    for (const check of jobChecks) await check();
+    report("the open backups, webhook deliveries and extractions have finished");
     await checkOldFiles(holdfast, oldFiles);
     report("old files were found, copied, and restored to earlier versions");
     await checkEverything({ cluster, workload, violations, report, healTimeoutMs: 120_000 });
@@ -67,30 +81,29 @@ export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Prom
   };
 }
 
-/** Starts the stopped machines with this build. If the protocols differ, it first checks that a mixed cluster is refused. */
-async function upgradeMachines(
+/** Starts the first machine with this build and the others with the earlier one, and checks that they refuse each other. */
+async function startMixedCluster(
   cluster: ThreeMachines,
   earlier: string,
   report: UpgradeOptions["report"],
 ): Promise<void> {
   const [first, second, third] = [cluster.machine(1), cluster.machine(2), cluster.machine(3)];
   first.start();
-  if ((await protocolVersionOf(earlier)) !== (await protocolVersionOf(repository))) {
-    second.start({ checkout: earlier });
-    for (const machine of [first, second]) await machine.untilPrinted("run incompatible versions of Holdfast");
-    report("both builds refused the mixed cluster");
-    third.start({ checkout: earlier });
-    for (const machine of [second, third]) await machine.untilReady();
-    report("the earlier build's majority kept working");
-    for (const machine of [second, third]) await machine.stop();
-  }
+  second.start({ checkout: earlier });
+  for (const machine of [first, second]) await machine.untilPrinted("run incompatible versions of Holdfast");
+  report("both builds refused the mixed cluster");
+  third.start({ checkout: earlier });
+  for (const machine of [second, third]) await machine.untilReady();
+  report("the earlier build's majority kept working");
+}
+
+/** Starts the stopped machines with this build. */
+async function upgradeMachines(cluster: ThreeMachines): Promise<void> {
   // This file makes one master rebuild its tables from the earlier build's log. The final check compares the result.
   const replaying = must(cluster.ofRole("master").at(-1), "the third machine has a master");
   await writeFile(cluster.dataPath(`${replaying}/damage.found`), "");
-  second.start();
-  third.start();
+  for (const machine of cluster.machines) machine.start();
   for (const machine of cluster.machines) await machine.untilReady();
-  report("all machines run this build");
 }
 
 /** Returns undefined for a build from before protocol versions. */

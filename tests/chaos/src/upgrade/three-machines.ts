@@ -27,6 +27,7 @@ export class ThreeMachines extends Cluster<LocalMachine> implements InspectedClu
   static async prepare(): Promise<ThreeMachines> {
     const [folder, port, basePort] = [await mkdtemp(clusterFolderPrefix()), await freePort(), await clusterBasePort()];
     const environment = { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password };
+    const s3Port = await freePort();
     const machines = [1, 2, 3].map((number) => {
       const [name, host] = [`m${number}`, `127.0.0.${number + 1}`];
       const flags = [
@@ -35,7 +36,7 @@ export class ThreeMachines extends Cluster<LocalMachine> implements InspectedClu
         `--base-port=${basePort + number * portsPerMachine}`,
       ];
       const dataPath = path.join(folder, name);
-      return new LocalMachine({ name, host, port, flags, environment, dataPath });
+      return new LocalMachine({ name, host, port, s3Port, flags, environment, dataPath });
     });
     return new ThreeMachines(folder, processDriver, machines);
   }
