@@ -13,16 +13,17 @@ import type { Tables } from "../store/tables.ts";
 const event = { ...unannounced, since: "first", describe: () => "The lease on a job has changed" } as const;
 const extractionLeaseMs = 15 * secondMs;
 
-/** The events of those leases. They need not set the fields that `convertLeases` resets. */
+/** The events of those leases. */
 export const leaseEvents = [
   defineEvent("offsiteJobClaimed", {
     ...event,
-    evolve: (tables, { jobId, machine }, { atMs }) => noteRunning(tables, jobId, machine, atMs),
+    evolve: (tables, { kind: _kind, ...lease }, { atMs }) =>
+      noteRunning(tables, lease.jobId, { ...lease, sinceMs: atMs }),
   }),
   defineEvent("offsiteLeaseRenewed", {
     ...event,
-    evolve: (tables, { jobId, checkpoint }) =>
-      changeJob(tables, jobId, (job) => ({ checkpoint: checkpoint ?? job.checkpoint })),
+    evolve: (tables, { jobId, leaseEndsAtMs, checkpoint }) =>
+      changeJob(tables, jobId, (job) => ({ leaseEndsAtMs, checkpoint: checkpoint ?? job.checkpoint })),
   }),
   defineEvent("offsiteJobInterrupted", {
     ...event,
@@ -40,8 +41,15 @@ export const leaseEvents = [
     ...event,
     evolve: (tables, { extractionId }) => update(tables, extractionOf(tables, extractionId), { isCancelled: true }),
   }),
-  defineEvent("webhookQueueFellDue", { ...event, evolve: () => undefined }),
-  defineEvent("webhookQueueClaimed", { ...event, evolve: () => undefined }),
+  defineEvent("webhookQueueFellDue", {
+    ...event,
+    evolve: (tables, { destinationId }) => changeQueue(tables, destinationId, { leaseId: "", dueAtMs: 0, isDue: true }),
+  }),
+  defineEvent("webhookQueueClaimed", {
+    ...event,
+    evolve: (tables, { destinationId, leaseId, leaseEndsAtMs }) =>
+      changeQueue(tables, destinationId, { leaseId, dueAtMs: leaseEndsAtMs, isDue: false }),
+  }),
 ];
 
 function releaseExtraction(

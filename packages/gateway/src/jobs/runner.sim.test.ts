@@ -28,7 +28,10 @@ function start(worker: Omit<JobWorker, "name">) {
     const { timers, random, clock } = world.machine(name).startProcess();
     const deps = {
       masters: { jobs, isBesideLeader: () => name === "first" },
-      feed: { listen: (listener: (message: object) => void) => wakes.push(() => listener({ isReset: true })) },
+      feed: {
+        whenReady: () => new Promise(() => undefined),
+        listen: (listener: (message: object) => void) => wakes.push(() => listener({ isReset: true })),
+      },
       clock: { monotonicMs: () => clock.monotonicMs() + time.skippedMs },
       ...{ timers, random, logger: silentLogger, signal: new AbortController().signal, machineName: () => name },
     };

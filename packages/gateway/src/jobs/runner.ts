@@ -14,7 +14,7 @@ const retryMs = 2 * secondMs;
 const yieldMs = secondMs / 2;
 
 interface RunnerDeps extends JobDeps {
-  readonly feed: Pick<ChangeFeed, "listen">;
+  readonly feed: Pick<ChangeFeed, "listen" | "whenReady">;
   /** Returns the current name of this machine in the cluster. */
   readonly machineName: () => string;
 }
@@ -29,17 +29,16 @@ export class JobRunner {
   /** The titles of the jobs that last failed here. This may be the only machine that cannot reach their services. */
   readonly #failedTitles = new Set<string>();
 
-  /** Create the runner before the feed starts, because it looks for jobs after the feed's first message. */
   constructor(deps: RunnerDeps, workers: readonly JobWorker[]) {
     this.#deps = deps;
     this.#workers = workers;
     this.#listing = new OnDemandWork({ ...deps, intervalMs: listIntervalMs }, () => this.#startWaiting());
     this.#listing.start(untilWoken);
-    let isFirst = true;
     deps.feed.listen(({ isReset, changes }) => {
-      if (isFirst || isReset || changes.some(({ change }) => change.case === "jobs")) this.#listing.wake();
-      isFirst = false;
+      if (isReset || changes.some(({ change }) => change.case === "jobs")) this.#listing.wake();
     });
+    // The feed reports only the jobs that are queued after it has connected.
+    void deps.feed.whenReady(deps.signal).then(() => this.#listing.wake(), ignoringKinds("cancelled", "unavailable"));
   }
 
   /** Resolves when all jobs have been handed back to the leader. Abort the signal first. */

@@ -17,12 +17,12 @@ export const webhookDefects: readonly Defect[] = [
     patches: [
       {
         file: "packages/domain/src/s3/webhooks/feature.ts",
-        find: "after: queueCreations",
-        replace: `after(tables, event, context) {
+        find: '{ events: "all", before: queueRemovals, after: queueCreations }',
+        replace: `{ events: "all", before: queueRemovals, after(tables, event, context) {
           queueCreations(tables, event, context);
           // The action 3 discards all waiting events.
           if (event.kind === "jobReleased") evolveQueueControlled(tables, { destinationId: 1, queueAction: 3 });
-        }`,
+        } }`,
       },
     ],
   },

@@ -74,13 +74,8 @@ export function changeJob(tables: Tables, jobId: string, change: (job: JobRow) =
 }
 
 /** Records that a machine has begun an attempt. */
-export function noteRunning(tables: Tables, jobId: string, machine: string, sinceMs: number): void {
-  changeJob(tables, jobId, (job) => ({
-    state: JobState.RUNNING,
-    sinceMs,
-    machine,
-    attemptCount: job.attemptCount + 1,
-  }));
+export function noteRunning(tables: Tables, jobId: string, attempt: Pick<JobRow, "machine" | "sinceMs">): void {
+  changeJob(tables, jobId, (job) => ({ ...attempt, state: JobState.RUNNING, attemptCount: job.attemptCount + 1 }));
 }
 
 /** Records that an attempt was interrupted, which ends its hold on chunks. */

@@ -90,7 +90,7 @@ export const offsiteFeature = [
       const { name, subject } = parseJobId(lease.jobId);
       // The report that comes with a release may have ended the job.
       if (name !== offsiteJobs.name || !readJobIds(tables).openIds.includes(subject)) return;
-      if (lease.kind === "jobClaimed") noteRunning(tables, subject, lease.machine, atMs);
+      if (lease.kind === "jobClaimed") noteRunning(tables, subject, { machine: lease.machine, sinceMs: atMs });
       else noteWaiting(tables, subject, atMs);
     },
   }),

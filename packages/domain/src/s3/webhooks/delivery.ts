@@ -68,7 +68,7 @@ export function evolveDeliveryReported(
   event: EventOf<"webhookDeliveryReported">,
   context: EvolveContext,
 ): void {
-  const { destinationId, sequence, cursor, error, dueAtMs } = event;
+  const { destinationId, sequence, cursor, error, leaseId, dueAtMs } = event;
   const queue = queueOf(tables, destinationId);
   const before = hasAdvanced(queue, event) ? { ...queue, ...withoutFailure, deliveredAtMs: dateOf(context) } : queue;
   const failure = error !== "" && {
@@ -76,7 +76,7 @@ export function evolveDeliveryReported(
     failingSinceMs: before.failingSinceMs || dateOf(context),
     lastError: error,
   };
-  changeQueue(tables, destinationId, { ...before, ...failure, sequence, cursor, dueAtMs });
+  changeQueue(tables, destinationId, { ...before, ...failure, sequence, cursor, leaseId, dueAtMs });
   deleteOldRows(tables, destinationId);
 }
 
