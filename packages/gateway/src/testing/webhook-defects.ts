@@ -7,8 +7,9 @@ export const webhookDefects: readonly Defect[] = [
     patches: [
       {
         file: "packages/gateway/src/webhooks/sender.ts",
-        find: 'if (error !== "") return error;',
-        replace: 'position = event.end; if (error !== "") return error;',
+        find: "await sendMessage({ ...deps, signal }, endpoint, messageOf(event))",
+        replace:
+          "await sendMessage({ ...deps, signal }, endpoint, messageOf(event)).finally(() => (position = event.end))",
       },
     ],
   },

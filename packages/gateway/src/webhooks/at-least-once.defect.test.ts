@@ -62,5 +62,7 @@ test("every event arrives, in order, although the leader and the senders are kil
 });
 
 test.each(webhookDefects)("the planted defect $name loses events", async ({ name }) => {
-  expect([...new Set(await withPlanted(name, deliverThroughFaults))]).not.toEqual(expected);
+  const accepted = [...new Set(await withPlanted(name, deliverThroughFaults))];
+  expect(accepted[0]).toBe(expected[0]);
+  expect(accepted).not.toEqual(expected);
 });

@@ -58,7 +58,7 @@ async function openBackup({ name, folder, machine, holdfast }: Site): Promise<Jo
   return async () => {
     await waitFor("the verification", async () => (await read(verificationId))?.result !== undefined, timeoutMs);
     const backup = await read(backupId);
-    assert.equal(backup?.state, JobState.SUCCEEDED, backup?.result?.error);
+    assert.equal(backup?.state, JobState.SUCCEEDED, `the backup failed: ${backup?.result?.error}`);
     assert.ok(backup.attemptCount > 1, "the backup was resumed");
     assert.equal(backup.result?.snapshot?.missingChunkCount, 0n);
     assert.deepEqual((await read(verificationId))?.result?.verification?.problems, []);
