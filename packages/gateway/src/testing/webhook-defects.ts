@@ -17,13 +17,11 @@ export const webhookDefects: readonly Defect[] = [
     name: "webhookLostLeaseDropsEvents",
     patches: [
       {
-        file: "packages/domain/src/s3/webhooks/feature.ts",
-        find: '{ events: "all", before: queueRemovals, after: queueCreations }',
-        replace: `{ events: "all", before: queueRemovals, after(tables, event, context) {
-          queueCreations(tables, event, context);
-          // The action 3 discards all waiting events.
-          if (event.kind === "jobReleased") evolveQueueControlled(tables, { destinationId: 1, queueAction: 3 });
-        } }`,
+        file: "packages/domain/src/s3/webhooks/enqueue.ts",
+        find: "creationBy(tables, event, context.index)",
+        replace: `event.kind === "jobReleased"
+          ? changeQueue(tables, 1, { sequence: queueOf(tables, 1).endSequence })
+          : creationBy(tables, event, context.index)`,
       },
     ],
   },
