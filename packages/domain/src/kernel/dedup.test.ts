@@ -9,7 +9,7 @@ import {
   evolveDedup,
   findOutcome,
 } from "./dedup.ts";
-import { counterTable } from "./state.ts";
+import { counterTable, setCounter } from "./state.ts";
 import { tablesOf } from "../store/tables.ts";
 
 const events = [{ kind: "originalConfirmed" }] as const;
@@ -42,6 +42,14 @@ function world(): {
 }
 
 describe("stored outcomes", () => {
+  it("share one ring at feature level 10, as they did on the masters that applied them before the upgrade", () => {
+    const tables = tablesOf(new MemoryView());
+    setCounter(tables, "featureLevel", 10);
+    const batch = { requestId: "a", actor: "test", atMs: 1, events: [], outcome: Uint8Array.of(1), sequence: 1 };
+    evolveDedup(tables, batch, { ...batch, index: 1 });
+    expect(tables.get(dedupRingTable, [0])?.requestId).toBe("a");
+  });
+
   it("are found by request id", () => {
     const { keep, view } = world();
     keep("a", 5);

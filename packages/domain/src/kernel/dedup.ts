@@ -3,6 +3,7 @@ import { idPart, textPart } from "../store/key-codec.ts";
 import { blob, later, optionalText, record, text, uint } from "../store/value-codec.ts";
 import type { EventBatch } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
+import { needsUpgrade } from "./feature-level.ts";
 import { addToCounter, readCounter } from "./state.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
@@ -78,8 +79,10 @@ export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveCo
   for (const { requestId, outcome } of outcomes)
     tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
   const isCheap = batch.events.length === 0 || linkIdOfActor(batch.actor) !== undefined;
-  // A refusal has an empty outcome.
-  const byRing = Map.groupBy(outcomes, ({ outcome }) => (isCheap || outcome.length === 0 ? cheapRing : mainRing));
+  // A refusal has an empty outcome. Feature level 10 had only one ring, and its entries must give the same rows here.
+  const byRing = Map.groupBy(outcomes, ({ outcome }) =>
+    (isCheap || outcome.length === 0) && !needsUpgrade(tables) ? cheapRing : mainRing,
+  );
   for (const [ring, added] of byRing) {
     const [requestId = "", ...further] = added.map((one) => one.requestId);
     const start = readCounter(tables, ring.nextCounter);
