@@ -913,6 +913,9 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/catalogue':
+        specifier: workspace:*
+        version: link:../catalogue
       '@holdfast/client':
         specifier: workspace:*
         version: link:../client

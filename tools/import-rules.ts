@@ -44,7 +44,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
     "master/stopped-masters",
     "chunkserver/stopped-nodes",
   ],
-  supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust", "client", "offsite"],
+  supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust", "client", "offsite", "catalogue/archive"],
 };
 
 /**
@@ -63,7 +63,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "audit",
     "controllers",
     "samples",
-    "recovery-records",
+    "archive",
     "services",
     "node",
     "recovery",

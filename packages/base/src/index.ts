@@ -45,8 +45,8 @@ export type {
   InitResult,
   MachineAwaitingUnlock,
   MasterKnowledge,
-  RecoveredCounts,
-  RestoredAccess,
+  RestoreReport,
+  RestoreRequest,
   RestoreStart,
   UnlockReview,
 } from "./formats/script-messages.ts";
@@ -119,6 +119,7 @@ export {
   describeOpenKeyFiles,
   copyAdvice,
   describeSuspension,
+  isPartialRestore,
   type SuspensionReason,
   type Advice,
 } from "./wording/advice.ts";
@@ -129,6 +130,7 @@ export {
   type PresetChoice,
   type PresetName,
 } from "./preset-names.ts";
+export { otherOccurrenceMs, parsePointInTime } from "./wording/parse-time.ts";
 export { isoSecondText, spanText, utcMinuteText } from "./wording/span-text.ts";
 export {
   fitsInReserve,

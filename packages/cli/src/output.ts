@@ -1,6 +1,5 @@
-import { withInstalledCommands } from "@holdfast/base";
+import { withInstalledCommands, otherOccurrenceMs } from "@holdfast/base";
 import { installedCommands } from "@holdfast/runtime/installation";
-import { otherOccurrenceMs } from "./time-value.ts";
 
 /** Prints a command's output, either as text for people or, with `--json`, as JSON. */
 export interface Output {

@@ -9,7 +9,7 @@ import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/featu
 import { unchanged } from "./kernel/refusals.ts";
 
 const rules = { since: "first", identify: () => [], decide: () => unchanged } as const;
-const event = { ...aboutFiles, since: "first", evolve() {}, describe: () => "", journal: "none" } as const;
+const event = { ...aboutFiles, since: "first", evolve() {}, describe: () => "" } as const;
 
 // `npm run check` compiles this file, and fails if one of these errors is gone.
 it("wrong declarations do not compile", () => {

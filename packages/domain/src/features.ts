@@ -93,7 +93,6 @@ import { checkGuestLockout } from "./kernel/guests.ts";
 import { queryError, refusalFor, unchanged, type Refused } from "./kernel/refusals.ts";
 import { grant, needsPresent, readsPast } from "./kernel/resources.ts";
 import { evolveWith } from "./reactions.ts";
-import { recordedRowsFeature } from "./recorded-rows.ts";
 import { retiredFeature } from "./retired/retired-events.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
@@ -156,7 +155,6 @@ const features = [
   ...alertsFeature,
   ...brandingFeature,
   ...suspensionFeature,
-  ...recordedRowsFeature,
 ];
 
 const featureEvents = features.flatMap((declaration) => (declaration.role === "event" ? [declaration.rules] : []));

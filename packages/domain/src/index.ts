@@ -18,4 +18,3 @@ export {
 } from "./features.ts";
 export { jobKinds } from "./job-kinds.ts";
 export { foldersInUse } from "./folders-in-use.ts";
-export { copiedPrefixes, recordedPrefixes, watchedPrefixes } from "./recorded-rows.ts";

@@ -2,7 +2,6 @@
 import { assert, must } from "@holdfast/base";
 import type { DomainEvent, EventKind } from "./kernel/events.ts";
 import type { Declared, MayDraft, RulesByRole } from "./kernel/feature.ts";
-import { journalling } from "./recorded-rows.ts";
 import type { TableReader } from "./store/tables.ts";
 
 type Reaction = RulesByRole["reaction"];
@@ -19,7 +18,6 @@ const reactionOrder = [
   "link-review",
   "carried-shares",
   "webhooks",
-  "change-journal",
   "history-restart",
   "upgrade",
   "history-window",
@@ -40,7 +38,7 @@ export function evolveWith(
     const isAccessChange = changesAccess(tables, event);
     const due = ordered.filter((reaction) => reactsTo(reaction, event.kind, isAccessChange));
     for (const { before } of due) before?.(tables, event, context, declared);
-    declared.rulesOfEvent(event).evolve(journalling(tables, context), event, context);
+    declared.rulesOfEvent(event).evolve(tables, event, context);
     for (const { after } of due) after?.(tables, event, context, declared);
   };
 }

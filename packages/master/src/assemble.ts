@@ -35,7 +35,8 @@ import { RestoreObserver } from "./observed/restore-observer.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
-import { RevocationTracker } from "./recovery-records/revocations.ts";
+import { followAccessIndex } from "./archive/access-index.ts";
+import { RevocationTracker } from "./archive/revocations.ts";
 import { RollbackGuard } from "./recovery/rollback-guard.ts";
 import { createBackupService } from "./services/backup-service.ts";
 import { ClientScheduler } from "./services/client-scheduler.ts";
@@ -150,7 +151,7 @@ function assembleControllers({ config, ports, store, copySets, raft }: Core, com
 function assembleServices(core: Core, common: Common, parts: Parts, search: ReplicaSearch) {
   const { config, ports, store, copySets, stateMachine, raft } = core;
   const { timers, random, logger } = ports;
-  const { clusterClock, clock, preset, leadership, machines, submitter, gate, staging, revocations } = common;
+  const { clusterClock, clock, preset, leadership, machines, submitter, gate, accessIndex, revocations } = common;
   const { joinGate, fleet, sendCommand, feed, progress, fleetProgress, guard, views } = parts;
   const { history, service: historyService } = recordHistory(core, {
     ...common,
@@ -179,7 +180,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createWatchService(feed),
     createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),
     createFsckService({ ...common, store, copySets, search, fleet, timers }),
-    createBackupService(backups),
+    createBackupService(backups, revocations),
     createJobService(jobs),
     createOffsiteJobService({ ...common, ...jobs, backups, timers }),
     createClusterRestoreService({ ...common, store }),
@@ -202,9 +203,10 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
       masters: views.masters,
       observer: common.observer,
       progress,
-      staging,
+      log: raft,
+      hashes: core.hashes,
+      accessIndex,
       revocations,
-      timers,
       random,
     }),
     historyService,
@@ -228,7 +230,8 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const commitTimes = new CommitTimes();
   // The guard and the command handler need each other, so the guard reaches the handler through this function.
   const submit: Submitter["submit"] = (submission) => submitter.submit(submission);
-  const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit });
+  const accessIndex = followAccessIndex(stateMachine);
+  const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit, accessIndex });
   const isHolding = (): boolean => rollbackGuard.isHolding || needsUpgrade(tables);
   raft.grantLeasesWhile(() => !isHolding());
   const submitter: CommandHandler = new CommandHandler({
@@ -260,6 +263,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     commitTimes,
     gate: new ReadGate(raft, isHolding),
     rollbackGuard,
+    accessIndex,
     revocations: new RevocationTracker({ ...ports, store }),
     scheduler: new ClientScheduler(ports),
     planInPlace: (skippedPackIds = []) =>

@@ -35,7 +35,7 @@ import type { ChangeFeed } from "./projections/change-feed.ts";
 import type { ClientScheduler } from "./services/client-scheduler.ts";
 import type { ListingSnapshots } from "./services/listing-snapshots.ts";
 import type { NameIndex } from "./projections/search/name-index.ts";
-import type { RevocationTracker } from "./recovery-records/revocations.ts";
+import type { RevocationTracker } from "./archive/revocations.ts";
 import type { FolderRollback, RollbackGuard } from "./recovery/rollback-guard.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 import type { UnlockRecorder } from "./services/encryption/unlock-recorder.ts";
@@ -91,6 +91,8 @@ export interface Common {
   readonly submitter: CommandHandler;
   readonly commitTimes: CommitTimes;
   readonly gate: ReadGate;
+  /** See `followAccessIndex`. */
+  readonly accessIndex: () => number;
   readonly revocations: RevocationTracker;
   readonly scheduler: ClientScheduler;
   readonly rollbackGuard: RollbackGuard;

@@ -1,6 +1,5 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { recordedPrefixes } from "@holdfast/domain";
 import { isProjectionTag, orderedFamily } from "@holdfast/domain/store";
 import { expect, test } from "vitest";
 
@@ -33,24 +32,4 @@ test("docs/reference/formats/table-bounds.md says what limits the size of every 
     !new RegExp(`^\\|[^|]*\`${name}\`[^|]*\\| \\S`, "m").test(section);
   expect(tables.map(({ name }) => name).filter(isMissingIn(ofTables))).toEqual([]);
   expect(Object.keys(orderedFamily).filter(isMissingIn(ofSets))).toEqual([]);
-});
-
-test("recovery records hold every table about accounts, shares and links, except those that grant no access", () => {
-  const recordedTags = new Set(recordedPrefixes.map(([tag]) => tag));
-  const unrecorded = tables.filter(
-    ({ file, tag }) =>
-      /^domain\/src\/(accounts\/|(?!cluster|kernel)\w+\/.*(link|share|sharing|versioning|protection))/.test(file) &&
-      !recordedTags.has(Number(tag)),
-  );
-  // Add a new table to the domain's `recorded-rows.ts` if a restore could otherwise bring back access that has been revoked.
-  expect(unrecorded.map(({ name }) => name).toSorted((one = "", other = "") => one.localeCompare(other))).toEqual([
-    "attempts",
-    "branding",
-    "changeTally",
-    "hiddenShares",
-    "keptMessage",
-    "linkVisits",
-    "sharedNames",
-    "warning",
-  ]);
 });

@@ -2,6 +2,7 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network, ServedService } from "@holdfast/rpc";
 import type { Clock, Disk, Random, Timers } from "@holdfast/runtime";
 import type { PeerView } from "./core/raft-core.ts";
+import type { ReadRange } from "./core/output.ts";
 import type { LogIndex, PeerId, Term } from "./core/types.ts";
 import type { RaftSettings } from "./node/settings.ts";
 
@@ -296,6 +297,11 @@ export interface RaftNode {
    * with exactly one outcome and never rejects.
    */
   propose(data: Uint8Array): Promise<ProposeOutcome>;
+  /**
+   * Reads consecutive entries that this node has applied, up to about `bytesMax`. Raft's own entries have empty data.
+   * The result is empty if the entries have been compacted or are damaged. Errors: `diskFailed`.
+   */
+  readApplied(range: ReadRange): Promise<readonly CommittedEntry[]>;
   /**
    * Returns an index for a linearizable read (dissertation §6.4). The call relies on the leader's lease if the lease is
    * valid, and otherwise waits for a round of heartbeats. When the promise resolves, this node has already applied the

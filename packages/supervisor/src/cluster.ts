@@ -59,6 +59,10 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);
   await waitUntilReady(machine, { origin: urls.own, runPath: data.runPath, ...options });
+  if (data.settings.restoreUntil !== "") {
+    const { reportLostContents } = await import("./cluster-restore/continue-restore.ts");
+    cleanup.defer(reportLostContents({ data, roles: machine.roles, report: options.report }));
+  }
   await reportStartWarnings(data, isFirstStart, options);
   const trust = data.settings.https === "private" ? await probeGateway(`${urls.own}/holdfast.crt`) : undefined;
   if (machine.roles.gateway !== undefined && data.settings.s3Port !== asked.values.s3Port)

@@ -1,25 +1,30 @@
 import {
   adviceText,
   copyAdvice,
+  counted,
   describeSuspension,
   hourMs,
   utcMinuteText,
-  type RecoveredCounts,
-  type RestoredAccess,
+  type RestoreReport,
 } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { helpPages } from "./help-pages.ts";
 
 /** The result of `restoreMaster` in packages/master. */
-export type Restored = BackupHeader & RecoveredCounts & RestoredAccess & { readonly restoredAtMs: number };
+export type Restored = BackupHeader & RestoreReport;
 
 /** Returns the lines that tell the administrator what a restore has recovered, and what it could not recover. */
-export function describeRestore(restored: Restored, hasRecoveryRecords: boolean): readonly string[] {
-  const lines = [describeFiles(restored), describeAccess(restored), ...warnAboutClock(restored)];
-  if (hasRecoveryRecords) return lines;
+export function describeRestore(restored: Restored): readonly string[] {
+  const { madeAtMs, replayedCount, completeThroughMs, warnings, suspension } = restored;
+  const [made, complete] = [Number(madeAtMs), completeThroughMs].map((atMs) => new Date(atMs).toISOString());
+  const replayed = replayedCount === 0 ? "" : `, and ${counted(replayedCount, "later change")} from the log archive`;
   return [
-    ...lines,
-    `This machine has no recovery records, so uploads, moves and deletions made after the backup were not restored. Other machines may have these records. See ${helpPages.recovery}.`,
+    `Restored the backup of ${made}${replayed}. The restore is complete up to ${complete}. Omit the restore flags from now on.`,
+    ...warnings.map((warning) => `Warning: ${warning}`),
+    ...(warnings.length > 0 ? [`Before you repeat a restore, see ${helpPages.recovery}.`] : []),
+    `Unused join tokens were revoked. ${copyAdvice}`,
+    ...(suspension === undefined ? [] : [adviceText(describeSuspension(suspension))]),
+    ...warnAboutClock(restored),
   ];
 }
 
@@ -29,33 +34,4 @@ export function warnAboutClock({ madeAtMs, restoredAtMs }: Restored): readonly s
   return [
     `Warning: This backup is dated ${utcMinuteText(Number(madeAtMs))} UTC, but this machine's clock shows ${utcMinuteText(restoredAtMs)} UTC. If this clock is wrong, correct it and repeat the restore. Otherwise, the cluster's clock was ahead, and a backup with an earlier date may be more recent.`,
   ];
-}
-
-function describeFiles(restored: Restored): string {
-  const { index, madeAtMs, fileCount, replacedCount, movedCount, deletedCount, damagedCount } = restored;
-  const origin =
-    restored.accessThroughMs === undefined
-      ? "Restored without a backup, so no account has a password. Use --recover-account to set one."
-      : "Restored from the recovery records alone, without a backup.";
-  const sentences = [
-    index > 0n ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.` : origin,
-    fileCount > 0 &&
-      `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
-    replacedCount + movedCount + deletedCount > 0 &&
-      `Changes made after the backup were reapplied: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
-    damagedCount > 0 &&
-      "Some recovery records on this machine are damaged, so some files may be missing, and deleted files were put in the trash. Other machines have their own records.",
-    "Omit --restore from now on.",
-  ];
-  return sentences.filter((sentence) => sentence !== false).join(" ");
-}
-
-function describeAccess({ suspension, accessThroughMs }: Restored): string {
-  const repeated =
-    accessThroughMs === undefined
-      ? "Changes to accounts, shares, links and keys after the backup are unknown."
-      : `Changes to accounts, shares, links and keys were reapplied up to ${new Date(accessThroughMs).toISOString()}, the last change that this machine recorded.`;
-  const advice = suspension && describeSuspension(suspension);
-  const suspended = advice === undefined ? "" : ` ${adviceText(advice)}`;
-  return `${repeated} Unused join tokens were revoked. ${copyAdvice}${suspended}`;
 }

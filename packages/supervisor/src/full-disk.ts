@@ -77,11 +77,12 @@ export function explainFullDisk(cause: unknown, dataPath: string): HoldfastError
 
 /**
  * Checks that a non-urgent write leaves the masters' reserved space untouched. Without that space the masters would
- * fail, and nobody could delete anything. Errors: `noSpace`, or a file system error.
+ * fail, and nobody could delete anything. An urgent write may use `reserveShare` of that space.
+ * Errors: `noSpace`, or a file system error.
  */
-export async function requireSpareRoom(folder: string, lengthBytes: number): Promise<void> {
+export async function requireSpareRoom(folder: string, lengthBytes: number, reserveShare = 0): Promise<void> {
   const { blocks, bavail, bsize } = await statfs(folder);
-  if (bavail * bsize - lengthBytes >= masterReserveBytes(blocks * bsize)) return;
+  if (bavail * bsize - lengthBytes >= (1 - reserveShare) * masterReserveBytes(blocks * bsize)) return;
   throw new HoldfastError(
     "noSpace",
     `The disk is nearly full. The remaining ${formatBytes(bavail * bsize)} are reserved for the masters.`,

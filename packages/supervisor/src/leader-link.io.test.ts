@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { createMetrics, silentLogger } from "@holdfast/observability";
-import { FetchLabelsResponseSchema, MachineService, ReportResponseSchema } from "@holdfast/proto/machines/v1/machines";
+import { FetchSegmentResponseSchema } from "@holdfast/proto/machines/v1/archive";
+import { MachineService, ReportResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { serve } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
@@ -25,11 +26,13 @@ it("fetches records from the master that responded to the report, even if the li
   cleanup.defer(() => network.close());
   const service = serve(MachineService, {
     report: async () => create(ReportResponseSchema),
-    async *fetchLabels() {
-      yield create(FetchLabelsResponseSchema, { throughVersionId: 7n });
+    async *fetchSegment() {
+      yield create(FetchSegmentResponseSchema, { end: { index: 7n } });
     },
     prepareJoin: () => expect.unreachable(),
     fetchBackup: () => expect.unreachable(),
+    fetchBase: () => expect.unreachable(),
+    fetchLabels: () => expect.unreachable(),
     inviteMachine: () => expect.unreachable(),
     awaitRevocation: () => expect.unreachable(),
     announceStop: () => expect.unreachable(),
@@ -45,7 +48,5 @@ it("fetches records from the master that responded to the report, even if the li
   await link.report({}, signal);
   addresses.unshift("127.0.0.1:1");
 
-  const versionIds: bigint[] = [];
-  for await (const response of link.fetchLabels({ versionId: 0 }, signal)) versionIds.push(response.throughVersionId);
-  expect(versionIds).toEqual([7n]);
+  expect((await link.fetchSegment({ epoch: 0, index: 1 }, signal)).end?.index).toBe(7);
 });

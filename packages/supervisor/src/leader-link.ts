@@ -1,11 +1,19 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { concatBytes, must } from "@holdfast/base";
+import type { ArchiveEnd } from "@holdfast/catalogue/archive";
 import { createMetrics, silentLogger } from "@holdfast/observability";
+import {
+  FetchBaseRequestSchema,
+  FetchBaseResponseSchema,
+  FetchSegmentRequestSchema,
+  FetchSegmentResponseSchema,
+  type FetchBaseResponse,
+  type FetchSegmentResponse,
+} from "@holdfast/proto/machines/v1/archive";
 import {
   AnnounceStopRequestSchema,
   AwaitRevocationRequestSchema,
   FetchBackupRequestSchema,
-  FetchLabelsRequestSchema,
-  type FetchLabelsResponse,
   InviteMachineRequestSchema,
   MachineService,
   PrepareJoinRequestSchema,
@@ -14,18 +22,13 @@ import {
   type ReportResponse,
   SendDiagnosticsRequestSchema,
 } from "@holdfast/proto/machines/v1/machines";
+import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { createLeaderCaller } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { clusterOfAuthority, ClusterTrust } from "@holdfast/trust";
 
 export type MachineReport = Omit<MessageInitShape<typeof ReportRequestSchema>, "secret" | "$typeName">;
-
-/** The position that a machine's recovery records have reached; see `FetchLabelsRequest`. */
-export interface RecoveryPosition {
-  readonly versionId: number;
-  readonly changeNumber?: number | undefined;
-}
 
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
@@ -37,18 +40,17 @@ export interface LeaderLink {
     readonly tokenSha256: Uint8Array;
     readonly name: string;
   }): Promise<void>;
-  /** This method and the next three call the master that responded to the last report. */
-  fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
-  fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
+  /** This method and the next four call the master that responded to the last report. */
+  fetchBackup(signal: AbortSignal): AsyncIterable<Uint8Array>;
+  fetchBase(signal: AbortSignal): AsyncIterable<PlainOf<FetchBaseResponse>>;
+  /** Returns a whole segment. */
+  fetchSegment(after: Partial<ArchiveEnd> | undefined, signal: AbortSignal): Promise<PlainOf<FetchSegmentResponse>>;
   sendDiagnostics(pseudonymKey: Uint8Array, files: Uint8Array, signal: AbortSignal): Promise<void>;
   /**
    * Resolves when the leader may have a revocation that is newer than the `recorded` position. The call is cancelled if
    * a different master responds to a report.
    */
-  awaitRevocation(
-    recorded: { readonly idFloor: number; readonly changeNumber: number },
-    signal: AbortSignal,
-  ): Promise<void>;
+  awaitRevocation(recorded: ArchiveEnd, signal: AbortSignal): Promise<void>;
   /** Reports that this machine has stopped its nodes. It gives up after a few seconds. */
   announceStop(): Promise<void>;
   close(): Promise<void>;
@@ -57,7 +59,7 @@ export interface LeaderLink {
 /**
  * The leader ends each `AwaitRevocation` call within a minute, so a longer wait means that the connection is broken.
  */
-const awaitRevocationTimeoutMs = 70_000;
+const archiveTimeoutMs = 70_000;
 /** Long enough to skip one master that is offline. A machine's stop takes this much longer if there is no leader. */
 const announceStopTimeoutMs = 2500;
 /** Long enough to try a dead master first, and then find the leader. */
@@ -77,15 +79,23 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
   // the position can refer to a different master. The address that responded to the last report is therefore kept here.
   let responding: string | undefined;
   const leaderAddress = (): string => responding ?? caller.leaderAddress();
-  let waiting: { readonly address: string; readonly cancel: AbortController } | undefined;
+  // A call to a leader that has frozen must not keep the archive from following the next leader.
+  let leaderChange = new AbortController();
+  const whileLeader = (signal: AbortSignal) => ({
+    signal: AbortSignal.any([signal, leaderChange.signal]),
+    timeoutMs: archiveTimeoutMs,
+  });
   return {
     async report(report, signal) {
       const request = create(ReportRequestSchema, { ...report, secret });
       const answer = await caller.call(MachineService, (client, options) => client.report(request, options), {
         signal,
       });
+      if (responding !== caller.leaderAddress()) {
+        leaderChange.abort();
+        leaderChange = new AbortController();
+      }
       responding = caller.leaderAddress();
-      if (waiting?.address !== responding) waiting?.cancel.abort();
       return answer;
     },
     prepareJoin(credential, signal) {
@@ -98,18 +108,23 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
         timeoutMs: inviteTimeoutMs,
       });
     },
-    async *fetchBackup(signal, isWithoutRows = false) {
+    async *fetchBackup(signal) {
       const client = network.client(MachineService, leaderAddress());
-      const request = create(FetchBackupRequestSchema, { secret, isWithoutRows });
+      const request = create(FetchBackupRequestSchema, { secret });
       for await (const { data } of client.fetchBackup(request, { signal })) yield data;
     },
-    fetchLabels({ versionId, changeNumber }, signal) {
-      const request = create(FetchLabelsRequestSchema, {
-        secret,
-        afterVersionId: BigInt(versionId),
-        afterChangeNumber: changeNumber === undefined ? undefined : BigInt(changeNumber),
-      });
-      return network.client(MachineService, leaderAddress()).fetchLabels(request, { signal });
+    async *fetchBase(signal) {
+      const client = network.client(MachineService, leaderAddress());
+      for await (const response of client.fetchBase(create(FetchBaseRequestSchema, { secret }), { signal }))
+        yield plainOf(FetchBaseResponseSchema, response);
+    },
+    async fetchSegment(after, signal) {
+      const client = network.client(MachineService, leaderAddress());
+      const request = messageOf(FetchSegmentRequestSchema, { secret, after });
+      const responses: FetchSegmentResponse[] = [];
+      for await (const response of client.fetchSegment(request, whileLeader(signal))) responses.push(response);
+      const first = plainOf(FetchSegmentResponseSchema, must(responses[0], "the leader sends at least one response"));
+      return { ...first, data: concatBytes(responses.map(({ data }) => data)) };
     },
     async sendDiagnostics(pseudonymKey, files, signal) {
       const request = create(SendDiagnosticsRequestSchema, { secret, pseudonymKey, files });
@@ -117,12 +132,10 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
         .client(MachineService, leaderAddress())
         .sendDiagnostics(request, { signal, timeoutMs: diagnosticsTimeoutMs });
     },
-    async awaitRevocation({ idFloor, changeNumber }, signal) {
-      const recorded = { idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) };
+    async awaitRevocation({ epoch, index }, signal) {
+      const recorded = { idFloor: BigInt(epoch), changeNumber: BigInt(index) };
       const request = create(AwaitRevocationRequestSchema, { secret, recorded });
-      waiting = { address: leaderAddress(), cancel: new AbortController() };
-      const options = { signal: AbortSignal.any([signal, waiting.cancel.signal]), timeoutMs: awaitRevocationTimeoutMs };
-      await network.client(MachineService, waiting.address).awaitRevocation(request, options);
+      await network.client(MachineService, leaderAddress()).awaitRevocation(request, whileLeader(signal));
     },
     async announceStop() {
       const request = create(AnnounceStopRequestSchema, { secret });

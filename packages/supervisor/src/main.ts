@@ -173,7 +173,15 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
   }
   if ((restartReasonOf(environment) ?? "") === "") return read;
   // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
-  const once = { restore: "", recoverAccount: "", rolledBack: false, newBackupKey: false, abandonRestore: false };
+  const once = {
+    restore: "",
+    restoreUntil: "",
+    restoreArchive: [],
+    recoverAccount: "",
+    rolledBack: false,
+    newBackupKey: false,
+    abandonRestore: false,
+  };
   return { ...read, values: { ...read.values, ...once }, given: { ...read.given, ...once } };
 }
 

@@ -21,7 +21,7 @@ import { resolveSettings, type GivenSettings } from "./machine/resolve-settings.
 import type { ClusterOptions } from "./machine/start-machine.ts";
 import { chooseS3Port, requireOwnAddress, requirePort } from "./ports.ts";
 import { repairFiles } from "./protected-files.ts";
-import { markRolledBack, refuseLostMasters, restoreBackup } from "./restore.ts";
+import { markRolledBack, parseRestoreSettings, refuseLostMasters, restoreBackup } from "./restore.ts";
 import { refuseRunning } from "./run-lock.ts";
 import { openSeeds, type OpenSeeds } from "./seeds/open-seeds.ts";
 import { untilOwnAddress } from "./seeds/own-address.ts";
@@ -92,6 +92,7 @@ async function claimAndJoin(
   await requireOwnAddress(settings.advertiseHost);
   const offsite = await findOffsiteRestore(settings, dataPath, callerDirectory);
   const restoresMasters = settings.restore !== "" && offsite === undefined;
+  const wanted = parseRestoreSettings(settings, { callerDirectory, restoresMasters });
   const isInvitationNeeded =
     seeds !== undefined && token === undefined && !restoresMasters && (await needsInvitation(dataPath));
   let invitation = isInvitationNeeded ? await seeds.machine.untilInvited(offsite !== undefined) : undefined;
@@ -118,9 +119,7 @@ async function claimAndJoin(
     }
     if (settings.rolledBack) await markRolledBack(dataPath, report);
     if (!restoresMasters) return snapshot === undefined ? refuseLostMasters(dataPath) : snapshot.restore();
-    const backupPath = path.resolve(callerDirectory, settings.restore);
-    const keyFile = settings.restoreKeyFile === "" ? "" : path.resolve(callerDirectory, settings.restoreKeyFile);
-    return restoreBackup(dataPath, { backupPath, keyFile, masters, host: settings.advertiseHost, report });
+    return restoreBackup(dataPath, { ...wanted, masters, host: settings.advertiseHost, report });
   });
   try {
     // Joining stores defaults for this machine, so the settings have to be resolved again.

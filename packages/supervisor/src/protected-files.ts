@@ -59,7 +59,7 @@ async function repair(dataPath: string, names: readonly string[], report: Report
 
 /**
  * Throws `dataLoss` if a key is damaged, or is `required` and missing. Generating a replacement would lock out the
- * other machines, and make the recovery records and all encrypted data unreadable.
+ * other machines, and make the log archive and all encrypted data unreadable.
  */
 export async function requireSoundKeys(dataPath: string, required: readonly string[]): Promise<void> {
   for (const [name, isSound] of Object.entries(keyFiles)) {

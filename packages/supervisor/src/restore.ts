@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, globSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import {
@@ -14,9 +14,12 @@ import {
   metadataBackupName,
   nodeFolderNames,
   parseObject,
+  parsePointInTime,
   runFolderNames,
   splitAddress,
+  type RestoreRequest,
 } from "@holdfast/base";
+import { findArchives } from "@holdfast/catalogue/archive";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { decodeSpare, isVolumeFolder, sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
@@ -25,13 +28,18 @@ import type { ClusterIdentity } from "./data-directory.ts";
 import { describeRestore, type Restored } from "./describe-restore.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
 import { helpPages } from "./help-pages.ts";
+import type { ClusterSettings } from "./settings.ts";
 
 /** The program that builds a master's folder from a backup. Run it with `askScript`. */
 export const recoveryScript = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
 
 export interface RestoreOptions {
-  /** The folder of a backup, its file, or the folder of a node with recovery records. */
+  /** See `isMetadataBackup`. */
   readonly backupPath: string;
+  /** Additional folders with log archives. The archives in the data directory are always used. */
+  readonly archivePaths: readonly string[];
+  /** Changes after this time, in milliseconds since 1970, are not restored. */
+  readonly untilMs: number | undefined;
   /**
    * The file with the backup key. If this is empty, Holdfast looks for `backup.key` next to the backup, and then in the
    * data directory.
@@ -44,27 +52,50 @@ export interface RestoreOptions {
   readonly report: (line: string) => void;
 }
 
+/** Returns the options that the settings give a restore of the masters. Errors: `invalidArgument`. */
+export function parseRestoreSettings(
+  { restore, restoreKeyFile, restoreArchive, restoreUntil }: ClusterSettings,
+  { callerDirectory, restoresMasters }: { readonly callerDirectory: string; readonly restoresMasters: boolean },
+): Omit<RestoreOptions, "masters" | "host" | "report"> {
+  if (!restoresMasters && (restoreUntil !== "" || restoreArchive.length > 0))
+    throw new HoldfastError(
+      "invalidArgument",
+      "--restore-until and --restore-archive require --restore with a metadata backup or a log archive. For an off-site backup, use --restore-snapshot.",
+    );
+  const untilMs = parsePointInTime(restoreUntil, Date.now());
+  if (restoreUntil !== "" && untilMs === undefined)
+    throw new HoldfastError(
+      "invalidArgument",
+      `--restore-until must be a time such as "2026-12-30 14:00" or 2h, not "${restoreUntil}".`,
+    );
+  const resolve = (file: string): string => file && path.resolve(callerDirectory, file);
+  return {
+    backupPath: resolve(restore),
+    keyFile: resolve(restoreKeyFile),
+    archivePaths: restoreArchive.map(resolve),
+    untilMs,
+  };
+}
+
 /**
  * Recreates master-1 and the cluster's secrets from a backup, in a locked data directory that has no masters. The
  * master's folder is renamed into place last, so the restore can be repeated after a crash. Errors: `precondition`,
  * `denied` (wrong key), `dataLoss`.
  */
 export async function restoreBackup(dataPath: string, options: RestoreOptions): Promise<void> {
-  const { backupPath, masters, host, report } = options;
-  const { file, keyFile, isNodeFolder } = locateBackup(dataPath, options);
+  const { masters, host, report } = options;
   const [master] = await mastersIn(dataPath);
   if (master !== undefined)
     refuse(
       `${dataPath} already contains ${master}, which may have been created by a start without --restore. To restore, move the masters' folders away first. Otherwise, start without --restore.`,
     );
-  if (!existsSync(keyFile))
-    refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
+  const request = await locateSources(dataPath, options);
+  const { keyFile } = request;
   const presentKeys = await readPresentKeys(dataPath);
   const unfinished = path.join(dataPath, dataFolderNames.run, "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const records = await recoveryFilesIn(dataPath, isNodeFolder ? backupPath : undefined);
-    const parameters = ["restore", unfinished, file, keyFile, String(masters), ...records.slice(0, 1)];
+    const parameters = ["restore", unfinished, String(masters), JSON.stringify(request)];
     const header = (await askScript(recoveryScript, parameters)) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
@@ -84,7 +115,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);
-    for (const line of describeRestore(header, records.length > 0)) report(line);
+    for (const line of describeRestore(header)) report(line);
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
         `File contents are stored on the nodes, and ${dataPath} has no node folders. Waiting for the nodes of other machines to connect to ${addresses.join(", ")}.`,
@@ -124,23 +155,43 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   );
 }
 
-/** Whether a path is a metadata backup, its folder, or the folder of a node with recovery records. */
+/** Whether a path is a metadata backup, its folder, a log archive, or a folder of a node or a machine. */
 export function isMetadataBackup(backupPath: string): boolean {
   if (!existsSync(backupPath)) return false;
-  const names = [metadataBackupName, path.join(nodeFolderNames.recoveryRecords, "keys.age")];
-  return statSync(backupPath).isFile() || names.some((name) => existsSync(path.join(backupPath, name)));
+  const { identity, archive, archivePosition, recoveryRecords } = nodeFolderNames;
+  const names = [metadataBackupName, identity, archivePosition, recoveryRecords, path.join("node-1", archive)];
+  if (statSync(backupPath).isFile() || names.some((name) => existsSync(path.join(backupPath, name)))) return true;
+  return globSync(`{.,${archive}}/base-*/${metadataBackupName}`, { cwd: backupPath }).length > 0;
 }
 
-/** Returns the encrypted file and the key file that the options refer to. Neither is checked for existence. */
-function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions) {
-  const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
-  const keysOfNode = path.join(backupPath, nodeFolderNames.recoveryRecords, "keys.age");
-  const isNodeFolder = existsSync(keysOfNode);
-  const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, metadataBackupName);
+/** Finds the backup, the key and the archives that the options refer to. Errors: `precondition`. */
+async function locateSources(dataPath: string, options: RestoreOptions): Promise<RestoreRequest> {
+  const { backupPath, archivePaths, untilMs } = options;
+  const file = statSync(backupPath).isFile() ? backupPath : path.join(backupPath, metadataBackupName);
   const beside = path.join(path.dirname(file), dataFolderNames.backupKey);
   const own = [dataFolderNames.backupKey, backupKeyCopyName].map((name) => path.join(dataPath, name));
-  const defaultKeyFile = [beside, ...own].find(existsSync) ?? beside;
-  return { file, keyFile: keyFile || defaultKeyFile, isNodeFolder };
+  const keyFile = options.keyFile || ([beside, ...own].find(existsSync) ?? beside);
+  if (!existsSync(keyFile))
+    refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
+  const nodes = [backupPath, ...(await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node))];
+  const found = new Set<string>();
+  for (const folder of [...nodes, ...archivePaths]) {
+    const archives = await findArchives(folder).catch((error: unknown) =>
+      refuse(
+        `The log archive in ${folder} cannot be read (${errorMessageOf(error)}). Make it readable, or move it away.`,
+      ),
+    );
+    if (archives.length === 0 && archivePaths.includes(folder)) refuse(`${folder} does not contain a log archive.`);
+    for (const archive of archives) found.add(archive.path);
+  }
+  return {
+    backupFile: existsSync(file) ? file : undefined,
+    keyFile,
+    archivePaths: [...found],
+    chosenPath: backupPath,
+    recordsPath: nodes.map((node) => path.join(node, nodeFolderNames.recoveryRecords)).find(existsSync),
+    untilMs,
+  };
 }
 
 /**
@@ -208,18 +259,6 @@ async function readClusterId(file: string): Promise<string | undefined> {
   } catch (error) {
     return ignoreSystemError(error);
   }
-}
-
-/**
- * Lists the existing files of recovery records. The file of `namedNode` comes first, followed by the files in the data
- * directory, newest first.
- */
-async function recoveryFilesIn(dataPath: string, namedNode: string | undefined): Promise<readonly string[]> {
-  const filesOfNodes = (nodes: readonly string[]) =>
-    nodes.map((node) => path.join(node, nodeFolderNames.recoveryRecords, "files")).filter(existsSync);
-  const own = filesOfNodes((await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node)));
-  own.sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
-  return [...filesOfNodes(namedNode === undefined ? [] : [namedNode]), ...own];
 }
 
 /** The encryption keys in the data directory; empty if it has none. Errors: `precondition` if they are unreadable. */

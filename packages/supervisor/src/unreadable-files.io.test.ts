@@ -20,7 +20,15 @@ const createUnreadable = (name: string): Promise<void> => symlink(name, path.joi
 async function restore(): Promise<void> {
   const backupPath = path.join(dataPath, "metadata.age");
   await writeFile(backupPath, "");
-  await restoreBackup(dataPath, { backupPath, keyFile: backupPath, masters: 1, host: "127.0.0.1", report });
+  await restoreBackup(dataPath, {
+    backupPath,
+    keyFile: backupPath,
+    archivePaths: [],
+    untilMs: undefined,
+    masters: 1,
+    host: "127.0.0.1",
+    report,
+  });
 }
 
 it("a restore does not overwrite encryption keys that it cannot read", async () => {

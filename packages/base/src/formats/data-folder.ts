@@ -28,12 +28,15 @@ export const masterFolderNames = {
   rollbackMarker: "rolled-back",
 } as const;
 
-/** The names in a node's folder. `recordsPosition` is inside the folder `recoveryRecords`. */
+/** The names in a node's folder. `archivePosition` is inside the folder `archive`. */
 export const nodeFolderNames = {
   identity: "node.json",
   highestTerm: "term.json",
+  archive: "archive",
+  archivePosition: "position.json",
+  earlierArchivePrefix: "archive-before-",
+  /** Builds up to b56f2c7a kept this folder instead of an archive. */
   recoveryRecords: "labels",
-  recordsPosition: "position.json",
 } as const;
 
 /** The file in a role's folder that contains its certificate and private key. */

@@ -16,25 +16,32 @@ export interface RestoreStart {
   readonly backupRecipient: string;
 }
 
-/** Counts what the recovery records added to a backup. A moved or deleted folder may be counted as a single item. */
-export interface RecoveredCounts {
-  /** The number of files that the backup lacked. */
-  readonly fileCount: number;
-  readonly replacedCount: number;
-  readonly movedCount: number;
-  readonly deletedCount: number;
-  /** The number of recovery records that could not be read. */
-  readonly damagedCount: number;
+/** What to restore the masters from. All paths are absolute. */
+export interface RestoreRequest {
+  /** The encrypted file of a metadata backup. It is undefined if only archives are restored. */
+  readonly backupFile: string | undefined;
+  readonly keyFile: string;
+  /** The folders of log archives. */
+  readonly archivePaths: readonly string[];
+  /** The value of `--restore`. If it is one of the archives, that archive's epoch is restored. */
+  readonly chosenPath: string;
+  /** The folder with the recovery records of an earlier build, if there is one. */
+  readonly recordsPath: string | undefined;
+  /** Changes after this time, in milliseconds since 1970, are not restored. */
+  readonly untilMs: number | undefined;
 }
 
-/** Describes what a restore has done about accounts, credentials and shares. */
-export interface RestoredAccess {
+/** The outcome of a restore of the masters. Times are in milliseconds since 1970. */
+export interface RestoreReport {
+  readonly restoredAtMs: number;
+  /** The number of log entries that were applied after the backup or base. */
+  readonly replayedCount: number;
+  /** The time up to which no change is missing. */
+  readonly completeThroughMs: number;
+  /** Sentences about damage, and about changes that were not restored. */
+  readonly warnings: readonly string[];
   /** The reason why the restore suspended all credentials, or undefined if nothing was suspended. */
   readonly suspension: SuspensionReason | undefined;
-  /**
-   * The time up to which access changes were replayed, in milliseconds since 1970, or undefined if none were replayed.
-   */
-  readonly accessThroughMs: number | undefined;
 }
 
 /** A summary of the data that a master has in its log and tables. */

@@ -39,3 +39,11 @@ export function requireSupportedTables(tables: TableReader, source: string): voi
 export function tooOldError(source: string): HoldfastError {
   return new HoldfastError("invalidArgument", describeTooOldData(source));
 }
+
+/** Returns the error for data that only a later build can read. `source` names it, such as "This backup". */
+export function tooNewError(source: string): HoldfastError {
+  return new HoldfastError(
+    "invalidArgument",
+    `${source} was created by a newer version of Holdfast. Use that version.`,
+  );
+}

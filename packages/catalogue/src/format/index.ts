@@ -3,8 +3,10 @@ export {
   formerEmptyDataFormat,
   requireSupportedLevel,
   requireSupportedTables,
+  tooNewError,
   tooOldError,
 } from "./data-format.ts";
+export { readBackup } from "./read-backup.ts";
 export { checksumOfRow, RowChecksums } from "./row-checksums.ts";
 export { rowsIn, RowWriter } from "./snapshot-rows.ts";
 export { digestKey, isDigestKey, TableDigest } from "./table-digest.ts";

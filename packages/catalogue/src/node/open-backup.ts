@@ -1,7 +1,4 @@
-import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { dataFormat, HoldfastError, oldestDataFormat } from "@holdfast/base";
-import { BackupRecordSchema } from "@holdfast/proto/master/v1/backup";
-import { tooOldError } from "../format/data-format.ts";
+import { readBackup } from "../format/read-backup.ts";
 import { Catalogue } from "../catalogue.ts";
 import { RowFile } from "./row-file.ts";
 
@@ -16,17 +13,6 @@ export async function openBackupCatalogue(
   content: AsyncIterable<Uint8Array>,
   temporaryFolder: string,
 ): Promise<Catalogue> {
-  return new Catalogue(await RowFile.write(piecesOf(content), temporaryFolder));
-}
-
-async function* piecesOf(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  for await (const { record } of sizeDelimitedDecodeStream(BackupRecordSchema, content)) {
-    if (record.case === "rows") yield record.value;
-    else if (record.case !== "header" || record.value.format > dataFormat)
-      throw new HoldfastError(
-        "invalidArgument",
-        "This backup was created by a newer version of Holdfast. Use that version to read it.",
-      );
-    else if (record.value.format < oldestDataFormat) throw tooOldError("This backup");
-  }
+  await using backup = await readBackup(content);
+  return new Catalogue(await RowFile.write(backup.pieces, temporaryFolder));
 }

@@ -15,6 +15,7 @@ const ownNames = new Set([
   "prepared",
   "trash",
   "quarantine",
+  nodeFolderNames.archive,
   nodeFolderNames.recoveryRecords,
   "log",
 ]);

@@ -2,8 +2,8 @@ export { isOpenProblem, readAlerts, type Alert, type AlertedProblem } from "../a
 export { alertUrlTable, findAdministrators } from "./alerts/recipients.ts";
 export { listSuspendedOutbound } from "./suspension/copies.ts";
 export {
-  ancestryTable,
   compareRecords,
+  descendsFrom,
   isLater,
   revokeJoinTokens,
   suspendAccess,

@@ -85,12 +85,6 @@ export interface CommandRules<C, R extends Resources> {
   ) => DecideResult;
 }
 
-/**
- * A change that the recovery records must learn about (ADR 34). It names either an entry whose record is now outdated
- * (0 for none) or an account that has emptied its trash.
- */
-export type JournalChange = { readonly entryId: number } | { readonly emptiedOwnerId: number };
-
 /** A line in the recent activity of an account. */
 export interface Incident {
   readonly userId: number;
@@ -152,11 +146,6 @@ export interface EventRules<E> {
    * after the event.
    */
   readonly changesAccess?: true | ((event: E, tables: TableReader) => boolean);
-  /**
-   * The record to add to the change journal. Events that move or delete entries must provide a record, because a
-   * restore would otherwise undo those events.
-   */
-  readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
   /** The line that the event adds to an account's recent activity. The web app must have a sentence for that line. */
   readonly incident: "none" | ((event: E) => Incident);
   /** How the event appears in the administrators' default timeline. Returning undefined hides this occurrence. */
@@ -187,14 +176,13 @@ export const aboutFiles = { incident: "none", timeline: "none", notifications: [
 export const aboutEntry = {
   ...aboutFiles,
   changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
-  journal: "none",
 } as const;
 
 /** The defaults for an event about chunks, nodes or machines. */
-export const aboutCluster = { journal: "none", incident: "none", activity: [], notifications: [] } as const;
+export const aboutCluster = { incident: "none", activity: [], notifications: [] } as const;
 
 /** The defaults for an event that concerns only its own feature. */
-export const unannounced = { ...aboutFiles, changes: "none", journal: "none", activity: [] } as const;
+export const unannounced = { ...aboutFiles, changes: "none", activity: [] } as const;
 
 type QueryMethods = (typeof QueryService)["method"];
 

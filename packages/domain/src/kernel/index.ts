@@ -62,7 +62,7 @@ export {
   type ClusterRecord,
   type ProgressRecord,
 } from "./state.ts";
-export { isCopy, isSuspended, suspensionTable, type Suspension } from "./suspension.ts";
+export { isCopy, mayRestoreAgain, isSuspended, suspensionTable, type Suspension } from "./suspension.ts";
 export {
   accountByEmail,
   personOf,

@@ -7,7 +7,7 @@ import { requiredFeatureLevel } from "@holdfast/base";
 import type { EventOf } from "../kernel/events.ts";
 import type { EvolveContext } from "../kernel/evolve-context.ts";
 import { needsUpgrade } from "../kernel/feature-level.ts";
-import { defineReaction } from "../kernel/feature.ts";
+import { defineEvent, defineReaction, unannounced } from "../kernel/feature.ts";
 import type { Tables } from "../store/tables.ts";
 import { convertClocks, retiredClocks } from "./clocks.ts";
 import { convertLeases, leaseEvents } from "./leases.ts";
@@ -20,6 +20,13 @@ const conversions: readonly ((tables: Tables, context: EvolveContext, event: Eve
 export const retiredFeature = [
   ...retiredClocks,
   ...leaseEvents,
+  // Restores applied this event without a log, so it appears only in the list of past events.
+  defineEvent("rowsRestored", {
+    ...unannounced,
+    since: "first",
+    evolve: () => undefined,
+    describe: () => "Access changes were restored from the recovery records",
+  }),
   defineReaction("upgrade", {
     events: ["featureLevelRaised"],
     before: (tables, event, context) => {

@@ -14,7 +14,6 @@ export { bucketSettingsTable } from "./buckets/buckets.ts";
 export { configurationCodec, lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
 export { weighRules } from "./entries/nested-rules.ts";
 export { delayedEndOf, protectionEndOf } from "./buckets/version-protection.ts";
-export { changeJournalTable, journalRowsMax, lastChangeNumber } from "./entries/change-journal.ts";
 export { childSortKey, nameSortKey } from "./entries/collation.ts";
 export { propertiesOf, type DeadProperty } from "./entries/dead-properties.ts";
 export { childrenSet, entryTable, trashSet, versionTable } from "./entries/entries.ts";

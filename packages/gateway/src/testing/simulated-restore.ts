@@ -5,8 +5,8 @@ import { once } from "../fs/limits/incoming-bytes.ts";
 import type { SimulatedGateway } from "./simulated-gateway.ts";
 
 /**
- * Creates a backup, and returns a function that destroys the master, restores the backup without any recovery records,
- * and starts the restored master. A restore without recovery records suspends all sessions, links and keys.
+ * Creates a backup, and returns a function that destroys the master, restores the backup without a log archive,
+ * and starts the restored master. A restore without an archive suspends all sessions, links and keys.
  */
 export async function backUp(simulated: SimulatedGateway): Promise<() => Promise<void>> {
   const backup = await simulated.readAll(simulated.masters.backup("", new AbortController().signal));
@@ -19,7 +19,7 @@ export async function backUp(simulated: SimulatedGateway): Promise<() => Promise
     const openStore = (path: string) => process.openStore(path);
     const removeStore = (path: string) => process.removeStore(path);
     const options = { data: "/data", disk, clock, random, openStore, removeStore, logger: silentLogger };
-    await simulated.settle(restoreMaster(options, once(backup), { masterCount: 1, records: async function* () {} }));
+    await simulated.settle(restoreMaster(options, { masterCount: 1, backup: () => once(backup), archives: [] }));
     process.crash();
     master.start();
   };

@@ -2,6 +2,7 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { replaceFile, type Clock } from "@holdfast/runtime";
+import { dropJournal } from "./drop-journal.ts";
 import { readProgress } from "./fold-entry.ts";
 import { ProjectionsStore, type ProjectionsPlace } from "./projections-store.ts";
 import { SnapshotFile } from "./snapshot-file.ts";
@@ -63,6 +64,7 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
   }
   if (damage !== undefined) await rebuild(options, snapshotFile, damage);
   projections ??= await ProjectionsStore.open(options, onDamage);
+  await dropJournal(projections);
   const repaired = await readDamage(options, repairedName);
   return { projections, snapshotFile, repaired, damaged, onDamage, settled: async () => noting };
 }

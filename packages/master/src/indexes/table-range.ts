@@ -22,14 +22,6 @@ export async function* tableRange<K extends readonly unknown[], V>(
     yield [parseTableKey(table, key), table.value.decode(value)];
 }
 
-/** Reads the encoded rows whose keys begin with `prefix`, in key order. */
-export function rowsWithPrefix(
-  store: Pick<KeyValueStore, "range">,
-  prefix: Uint8Array,
-): ReturnType<KeyValueStore["range"]> {
-  return store.range({ start: prefix, end: afterPrefix(prefix) });
-}
-
 /**
  * Returns the first key that sorts after all keys with this prefix. Such a key always exists, because table tags are
  * below 0xff.

@@ -1,6 +1,8 @@
+import { hkdfSync } from "node:crypto";
 import { open, readFile } from "node:fs/promises";
 import { ReadableStream as NodeStream } from "node:stream/web";
 import { HoldfastError } from "@holdfast/base";
+import type { ClusterSecrets } from "../services/backup-service.ts";
 
 /** The library is loaded on first use, so that masters start faster. */
 const age = () => import("age-encryption");
@@ -9,14 +11,29 @@ const otherBackups = "another backup. Every machine keeps several in the backups
 
 const streamOf = (source: AsyncIterable<Uint8Array>) => NodeStream.from(source) as ReadableStream<Uint8Array>;
 
+/** The bytes that precede an X25519 private key in the PKCS #8 format (RFC 8410). */
+const pkcs8Prefix = Buffer.from("302e020100300506032b656e04220420", "hex");
+
+/**
+ * Derives the second key of an archive's bases. With it, any backup of the cluster opens the archive, even if that
+ * backup has its own key or the cluster has no backup key.
+ */
+function identityOf({ authority, joinSecret }: ClusterSecrets) {
+  const key = Buffer.from(hkdfSync("sha256", authority.trim() + joinSecret, "", "holdfast archive bases 1", 32));
+  return crypto.subtle.importKey("pkcs8", Buffer.concat([pkcs8Prefix, key]), "X25519", false, ["deriveBits"]);
+}
+
 /** Implements `BackupPorts.encrypt` in the format of age (age-encryption.org/v1). */
 export async function* encryptBackup(
   recipient: string,
   content: AsyncIterable<Uint8Array>,
+  secrets?: ClusterSecrets,
 ): AsyncGenerator<Uint8Array> {
-  const encrypter = new (await age()).Encrypter();
+  const { Encrypter, identityToRecipient } = await age();
+  const encrypter = new Encrypter();
+  if (secrets !== undefined) encrypter.addRecipient(await identityToRecipient(await identityOf(secrets)));
   try {
-    encrypter.addRecipient(recipient);
+    if (secrets === undefined || recipient !== "") encrypter.addRecipient(recipient);
   } catch (cause) {
     throw new HoldfastError(
       "invalidArgument",
@@ -29,10 +46,15 @@ export async function* encryptBackup(
 
 /**
  * Decrypts a backup. Throws `denied` if the key is wrong, and `dataLoss` if the backup was modified or truncated.
- * Errors from opening the files are passed on.
+ * Errors from opening the files are passed on. `secrets` can replace the key for the base of an archive.
  */
-export async function* decryptBackup(file: string, keyFile: string): AsyncGenerator<Uint8Array> {
+export async function* decryptBackup(
+  file: string,
+  keyFile: string,
+  secrets?: ClusterSecrets,
+): AsyncGenerator<Uint8Array> {
   const decrypter = new (await age()).Decrypter();
+  if (secrets !== undefined) decrypter.addIdentity(await identityOf(secrets));
   const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];
   try {
     decrypter.addIdentity(key);

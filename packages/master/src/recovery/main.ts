@@ -1,7 +1,13 @@
-import { createReadStream, existsSync, statSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, nodeFolderNames, parseChecksummed, type RestoreStart } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoreSystemError,
+  metadataBackupName,
+  nodeFolderNames,
+  type RestoreRequest,
+  type RestoreStart,
+} from "@holdfast/base";
+import { readArchive, readRecordsPosition, readSegments } from "@holdfast/catalogue/archive";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -18,9 +24,9 @@ import { recoverMaster } from "./recover.ts";
 import { restoreMaster } from "./restore.ts";
 
 // The CLI and the supervisor run this script with `askScript`. Its arguments are `inspect DATA [DISCARD_FROM]`,
-// `recover DATA [DISCARD_FROM]`, `restore DATA FILE KEY_FILE MASTERS [RECORDS]` or
-// `restore-snapshot DATA MASTERS START`. For the last action, START is a `RestoreStart` as JSON, and the decrypted
-// metadata of an off-site snapshot comes from standard input.
+// `recover DATA [DISCARD_FROM]`, `restore DATA MASTERS REQUEST` or `restore-snapshot DATA MASTERS START`. REQUEST is a
+// `RestoreRequest` and START is a `RestoreStart`, both as JSON. For the last action, the decrypted metadata of an
+// off-site snapshot comes from standard input.
 const [action, data = "", ...operands] = process.argv.slice(2);
 const options = {
   data,
@@ -32,29 +38,32 @@ const options = {
   removeStore: removeLevelStore,
 };
 
-/** Reads the `position.json` in a folder of recovery records. The result is empty if the file is missing or damaged. */
-async function readPosition(
-  folder: string,
-): Promise<Partial<Record<"sizeBytes" | "idFloor" | "changeNumber", number>>> {
-  const file = path.join(folder, nodeFolderNames.recordsPosition);
-  return (existsSync(file) ? parseChecksummed(await readFile(file, "utf8")) : undefined) ?? {};
-}
-
-async function restore([file = "", keyFile = "", masterCount, recordsFile]: readonly string[]): Promise<object> {
-  async function* records(): AsyncGenerator<Uint8Array> {
-    if (recordsFile !== undefined) yield* createReadStream(recordsFile, { highWaterMark: 4 << 20 });
-  }
-  // A file that was truncated exactly between two records looks intact, so its size is compared with the saved size.
-  const { sizeBytes = 0 } = recordsFile === undefined ? {} : await readPosition(path.dirname(recordsFile));
-  const areRecordsCut = recordsFile !== undefined && statSync(recordsFile).size < sizeBytes;
-  const sources = { masterCount: Number(masterCount), records, areRecordsCut };
-  return restoreMaster(options, decryptBackup(file, keyFile), sources);
+async function restore([masterCount, request = ""]: readonly string[]): Promise<object> {
+  const { backupFile, keyFile, archivePaths, chosenPath, recordsPath, untilMs } = JSON.parse(request) as RestoreRequest;
+  const archives = await Promise.all(archivePaths.map(readArchive));
+  return restoreMaster(options, {
+    masterCount: Number(masterCount),
+    untilMs,
+    backup: backupFile === undefined ? undefined : () => decryptBackup(backupFile, keyFile),
+    archives: archives.map((archive) => ({
+      ...archive,
+      isChosen: archive.path === chosenPath,
+      readBase: (base, secrets) => decryptBackup(path.join(base.path, metadataBackupName), keyFile, secrets),
+      readSegments: (fromIndex) => readSegments(archive, fromIndex),
+    })),
+    records:
+      recordsPath === undefined ? undefined : { path: recordsPath, position: await readRecordsPosition(recordsPath) },
+  });
 }
 
 function restoreSnapshot([masterCount, start = ""]: readonly string[]): Promise<object> {
   const offsite = JSON.parse(start) as RestoreStart;
-  async function* noRecords(): AsyncGenerator<Uint8Array> {}
-  return restoreMaster(options, process.stdin, { masterCount: Number(masterCount), records: noRecords, offsite });
+  return restoreMaster(options, {
+    masterCount: Number(masterCount),
+    backup: () => process.stdin,
+    archives: [],
+    offsite,
+  });
 }
 
 async function recover(
@@ -62,11 +71,9 @@ async function recover(
   { isDryRun }: { readonly isDryRun: boolean },
 ): Promise<object> {
   const discardFrom = Number(firstDiscardedIndex ?? Infinity);
-  // A machine keeps its recovery records in the folder of its first node, next to the master's folder.
-  const { idFloor, changeNumber } = await readPosition(
-    path.join(data, "..", "node-1", nodeFolderNames.recoveryRecords),
-  );
-  const recorded = idFloor === undefined || changeNumber === undefined ? undefined : { idFloor, changeNumber };
+  // A machine keeps its archive in the folder of its first node. An unreadable archive counts as missing.
+  const archive = await readArchive(path.join(data, "..", "node-1", nodeFolderNames.archive)).catch(ignoreSystemError);
+  const recorded = archive?.end && { epoch: archive.end.epoch, index: archive.end.accessIndex };
   return recoverMaster(options, { isDryRun, discardFrom, recorded });
 }
 

@@ -5,6 +5,7 @@ import { lastIssuedId, recoveryPosition, timeOriginMs } from "@holdfast/domain/c
 import type { DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { LogIndex, PeerId, RaftPorts, Survivor, Term } from "@holdfast/raft";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
@@ -42,6 +43,26 @@ export async function openState(options: RecoveryOptions, cleanup: AsyncDisposab
     replacing: { begin: () => store.replace(), forget: () => undefined },
   });
   return { store, machine };
+}
+
+/** Applies events directly to the tables of a restored master, which has no log yet. */
+export function applyWithoutLog(
+  { store, machine }: { readonly store: KeyValueStore; readonly machine: ProjectionsStateMachine },
+  events: readonly DomainEvent[],
+  datedAtMs: number,
+): Promise<void> {
+  const { appliedIndex, leadTerm, leadSequence, atMs } = readProgress(readerOf(store));
+  const index = (appliedIndex + 1) as LogIndex;
+  const data = encodeBatch({
+    requestId: "",
+    actor: taskActors.recovery,
+    atMs,
+    datedAtMs,
+    events,
+    outcome: new Uint8Array(),
+    sequence: leadSequence + 1,
+  });
+  return machine.apply([{ index, term: leadTerm as Term, data }], index);
 }
 
 /** Returns the time of the last applied change, or 0 if there is none. */
@@ -92,7 +113,7 @@ export async function leadAlone(
     // clocks.
     atMs,
     datedAtMs: nowMs,
-    events: [...(await recoveryEvents(state.store, index, start)), ...events, ...verdict.events],
+    events: [...(await recoveryEvents(state.store, index, {})), ...events, ...verdict.events],
     outcome: new Uint8Array(),
     sequence: 1,
   });

@@ -12,7 +12,7 @@ interface RecoveryRequest {
   readonly isDryRun: boolean;
   /** The log entries from this index on are not applied. */
   readonly discardFrom?: number;
-  /** The log position at which the recovery records on the master's machine end. */
+  /** The last entry in the archive on the master's machine that may have revoked access. */
   readonly recorded?: LogPosition | undefined;
 }
 

@@ -1,37 +1,35 @@
-import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import {
-  dataFormat,
-  HoldfastError,
-  must,
-  oldestDataFormat,
-  type RestoredAccess,
-  type RestoreStart,
-} from "@holdfast/base";
-import { tooOldError } from "@holdfast/catalogue/format";
-import {
-  chunkTable,
-  decideStartRestore,
-  etagSuffixFor,
-  listAllMachines,
-  machineChanged,
-} from "@holdfast/domain/cluster";
-import { newestFeatureLevel, replicationOf, type DomainEvent } from "@holdfast/domain/kernel";
+import { HoldfastError, type RestoreReport, type RestoreStart } from "@holdfast/base";
+import type { RecordsPosition } from "@holdfast/catalogue/archive";
+import { chunkTable, decideStartRestore, listAllMachines, machineChanged } from "@holdfast/domain/cluster";
+import { clusterEpoch, readCounter, replicationOf, upgradeEvents, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
-import type { Label } from "@holdfast/proto/machines/v1/machines";
-import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
-import { openSurvivor, type LogIndex, type PeerId } from "@holdfast/raft";
+import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
+import { openSurvivor, type PeerId } from "@holdfast/raft";
+import { journalCounter } from "../application/drop-journal.ts";
+import { SegmentCipher } from "../archive/segment-cipher.ts";
 import { tableRange } from "../indexes/table-range.ts";
-import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
-import { judgeRestored } from "./judge-recovery.ts";
-import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
-import { type RecoveryOptions, type State, openState, requireClock, leadAlone } from "./offline-master.ts";
+import { installBase, type BaseSources } from "./install-base.ts";
+import { judgeRestored, positionOf } from "./judge-recovery.ts";
+import { judgeReplay } from "./judge-replay.ts";
+import {
+  applyWithoutLog,
+  leadAlone,
+  openState,
+  requireClock,
+  type RecoveryOptions,
+  type State,
+} from "./offline-master.ts";
+import { replayArchives } from "./replay-archives.ts";
 
-interface RestoreSources {
+/** The recovery records of an earlier build. Their position is undefined if it is unknown. */
+interface EarlierRecords {
+  readonly path: string;
+  readonly position: RecordsPosition | undefined;
+}
+
+export interface RestoreSources extends BaseSources {
   readonly masterCount: number;
-  /** Reads the file of recovery records. It is called once for each pass over the file. */
-  readonly records: () => AsyncIterable<Uint8Array>;
-  /** True if the recovery records file is shorter than its recorded size and has therefore been truncated. */
-  readonly areRecordsCut?: boolean;
+  readonly records?: EarlierRecords | undefined;
   /** Set if the backup is an off-site snapshot, in which case none of the cluster's machines exists any more. */
   readonly offsite?: RestoreStart;
 }
@@ -40,64 +38,71 @@ interface RestoreSources {
 const forgottenChunksMax = 512;
 
 /**
- * Creates master 1 in a new folder from a decrypted backup and a file of recovery records. The new master can become
- * leader without any other masters. The result's `replication` is the number of replicas that the restored cluster keeps.
+ * Creates master 1 in a new folder from a backup, from log archives or from both. The new master can become leader
+ * without any other masters. The result's `replication` is the number of replicas that the restored cluster keeps.
  *
- * Throws `invalidArgument` if the backup is too new or too old. May also throw `dataLoss`, `precondition` or any error
- * from reading `content`. After an error, the caller must remove the folder.
+ * Throws the errors of `installBase` and `replayArchives`. After an error, the caller must remove the folder.
  */
 export async function restoreMaster(
   options: RecoveryOptions,
-  content: AsyncIterable<Uint8Array>,
-  { masterCount, records, areRecordsCut = false, offsite }: RestoreSources,
-): Promise<BackupHeader & RecoveredFiles & RestoredAccess & { readonly restoredAtMs: number }> {
+  sources: RestoreSources,
+): Promise<BackupHeader & RestoreReport> {
+  const { masterCount, offsite } = sources;
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
-  const installation = await must(state.machine.snapshots, "the state can be replaced").begin();
-  let header: BackupHeader | undefined;
-  for await (const { record } of sizeDelimitedDecodeStream(BackupRecordSchema, content)) {
-    if (record.case === "rows") await installation.add({ data: record.value, lastKey: new Uint8Array() });
-    else if (record.case === "header" && record.value.format <= dataFormat) header = record.value;
-    else
-      throw new HoldfastError(
-        "invalidArgument",
-        "This backup was created by a newer version of Holdfast. Restore it with that version.",
-      );
-  }
-  if (header === undefined) throw new HoldfastError("dataLoss", "This file is not a Holdfast backup.");
-  if (header.format < oldestDataFormat) throw tooOldError("This backup");
-  const { clusterId, chunkSizeBytes, replication, joinSecret } = header;
+  const tables = readerOf(state.store);
+  const { header, flaw, ...report } = await restoreTables(state, sources);
+  const position = positionOf(tables);
   const nowMs = requireClock(options, Number(header.madeAtMs));
-  if (header.index > 0n) await installation.install(Number(header.index) as LogIndex);
-  else {
-    await installation.discard();
-    await applyWithoutLog(
-      state,
-      [
-        { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication, etagSuffix: etagSuffixFor(clusterId) },
-        { kind: "featureLevelRaised", level: newestFeatureLevel },
-        { kind: "backupKeyChanged", recipient: header.backupRecipient },
-      ],
-      nowMs,
-    );
-  }
-  const decrypted = async function* (): AsyncGenerator<Label | undefined> {
-    yield* decryptRecoveryRecords(records(), joinSecret);
-    // The missing end of a truncated file counts as one damaged record.
-    if (areRecordsCut) yield undefined;
-  };
-  const { access, ...recovered } = await recoverFiles(state, decrypted, nowMs);
+  const upgrade = upgradeEvents(tables);
+  if (upgrade.length > 0) await applyWithoutLog(state, upgrade, nowMs);
   const events = offsite === undefined ? releaseMasters(state) : await forgetOldMachines(state, offsite, nowMs);
-  const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
+  const place = { clusterId: header.clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());
-  const members = Array.from({ length: masterCount }, (_, position) => (position + 1) as PeerId);
-  const { knownVersionId } = recovered;
-  const judge = (tables: TableReader) => judgeRestored(tables, access);
-  const suspension = await leadAlone(options, state, survivor, { members, events, knownVersionId, judge });
-  const restored = { ...header, replication: replicationOf(readerOf(state.store)) };
-  return { ...restored, ...recovered, suspension, accessThroughMs: access.position.atMs, restoredAtMs: nowMs };
+  const members = Array.from({ length: masterCount }, (_, at) => (at + 1) as PeerId);
+  const judge = () => judgeRestored(tables, { position, flaw });
+  const suspension = await leadAlone(options, state, survivor, { members, events, judge });
+  return { ...header, ...report, replication: replicationOf(tables), suspension, restoredAtMs: nowMs };
+}
+
+/** Rebuilds the tables of the lost masters, without beginning a new epoch. `flaw` is set if changes may be missing. */
+export async function restoreTables(state: State, sources: Omit<RestoreSources, "masterCount">) {
+  const { backup, archives, records, untilMs } = sources;
+  const tables = readerOf(state.store);
+  if (records !== undefined && backup === undefined && archives.every(({ bases }) => bases.length === 0))
+    throw earlierBuildError(records);
+  const { header, archive, warnings } = await installBase(state, sources);
+  if (records !== undefined && lacksRecordedChanges(tables, records)) throw earlierBuildError(records);
+  const ordered = archives.toSorted((one, other) => Number(other === archive) - Number(one === archive));
+  const replay = await replayArchives(state, ordered, { cipher: new SegmentCipher(header.joinSecret), untilMs });
+  const findings = [...judgeReplay(tables, archives, replay)];
+  const flaws = findings.flatMap(({ flaw }) => flaw ?? []);
+  return {
+    header,
+    flaw: untilMs === undefined ? flaws[0] : ("restoredEarlier" as const),
+    replayedCount: state.machine.appliedIndex() - replay.baseIndex,
+    completeThroughMs: replay.changedAtMs || Number(header.madeAtMs),
+    warnings: [...warnings, ...findings.map(({ warning }) => warning)],
+  };
+}
+
+/** Whether the tables come from a backup of the earlier build, and its recovery records may be newer. */
+function lacksRecordedChanges(tables: TableReader, { position }: EarlierRecords): boolean {
+  if (upgradeEvents(tables).length === 0) return false;
+  if (position?.idFloor !== clusterEpoch(tables)) return true;
+  return (
+    position.versionId > readCounter(tables, "id:version") ||
+    position.changeNumber > readCounter(tables, journalCounter)
+  );
+}
+
+function earlierBuildError({ path }: EarlierRecords): HoldfastError {
+  return new HoldfastError(
+    "precondition",
+    `${path} contains changes that only the previous version of Holdfast can restore. Nothing was changed. Restore with that version, and upgrade afterwards. To restore a backup without these changes, move that folder out of the data folder.`,
+  );
 }
 
 /** The restored machines keep their roles. Each of them is assigned a new master when it next reports to the leader. */

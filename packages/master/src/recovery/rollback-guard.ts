@@ -51,6 +51,8 @@ export interface RollbackGuardOptions {
   readonly raft: RaftNode;
   readonly store: KeyValueStore;
   readonly stateMachine: Pick<ProjectionsStateMachine, "onApplied">;
+  /** See `followAccessIndex`. */
+  readonly accessIndex: () => number;
   readonly submit: Submitter["submit"];
   readonly network: Network;
   readonly clock: Clock;
@@ -228,7 +230,12 @@ export class RollbackGuard {
         const idFloor = nextIdFloor(this.#tables, clock.wallMs());
         const completeUntilMs = isCertain(evidence) ? 0 : Infinity;
         const epoch = hasEpoch ? [] : await recoveryEvents(store, idFloor, { completeUntilMs });
-        await commit((tables) => [...epoch, ...judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch })]);
+        // The routine entries since the start do not count, because lost revocations may have had the same indexes.
+        const knownIndex = Math.max(this.#startIndex, this.#options.accessIndex());
+        await commit((tables) => [
+          ...epoch,
+          ...judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch }, knownIndex),
+        ]);
       } finally {
         this.#isBeginningEpoch = false;
       }

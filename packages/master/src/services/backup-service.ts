@@ -11,6 +11,10 @@ import type { SnapshotSupport, StateSnapshot } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
 import type { ReadGate } from "../application/read-gate.ts";
+import type { RevocationTracker } from "../archive/revocations.ts";
+
+/** The secrets that every backup contains. Only machines with a master have both. */
+export type ClusterSecrets = Pick<BackupHeader, "authority" | "joinSecret">;
 
 export interface BackupPorts {
   /** The settings and keys that a backup needs besides the tables. */
@@ -18,8 +22,15 @@ export interface BackupPorts {
     BackupHeader,
     "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication" | "backupRecipient"
   >;
-  /** Encrypts a backup with the recipient's public key. Throws `invalidArgument` if `recipient` is not a public key. */
-  readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+  /**
+   * Encrypts a backup with the recipient's public key. Throws `invalidArgument` if `recipient` is not a public key. If
+   * `secrets` are given, they can decrypt the backup too, and `recipient` may be empty.
+   */
+  readonly encrypt: (
+    recipient: string,
+    content: AsyncIterable<Uint8Array>,
+    secrets?: ClusterSecrets,
+  ) => AsyncIterable<Uint8Array>;
 }
 
 export interface BackupSources {
@@ -31,71 +42,70 @@ export interface BackupSources {
 }
 
 /** Creates the service that streams backups to administrators. */
-export function createBackupService(sources: BackupSources): ServedService {
+export function createBackupService(
+  sources: BackupSources,
+  revocations: Pick<RevocationTracker, "untilRecorded">,
+): ServedService {
   return serve(BackupService, {
     async *backup({ recipient }, { signal }) {
       for await (const data of streamBackup(sources, recipient, signal)) yield create(BackupResponseSchema, { data });
+      // A restore suspends access if the archive ends before the backup does.
+      await revocations.untilRecorded();
     },
   });
 }
 
 /**
  * Streams a backup. The master encrypts the backup itself, so that the cluster's keys never travel unencrypted through
- * a gateway or over plain HTTP. If `withoutRows` is given, the backup consists only of a header, which includes the
- * fields of `withoutRows`. Throws `precondition`, or any error from `ReadGate.pass` or `BackupPorts.encrypt`.
+ * a gateway or over plain HTTP. Throws `precondition`, or any error from `ReadGate.pass` or `BackupPorts.encrypt`.
  */
 export async function* streamBackup(
   sources: BackupSources,
   recipient: string,
   signal: AbortSignal,
-  withoutRows?: HeaderWithoutRows,
 ): AsyncGenerator<Uint8Array> {
-  await using opened = await openBackup(sources, signal, withoutRows);
+  await using opened = await openBackup(sources, signal);
   yield* opened.encrypt(recipient, opened.content);
 }
-
-type HeaderWithoutRows = Pick<BackupHeader, "replication" | "backupRecipient">;
 
 /** The state of one moment, which is kept until the object is disposed. */
 interface OpenedBackup extends AsyncDisposable, Pick<BackupPorts, "encrypt"> {
   /** The unencrypted stream of `BackupRecord`s. */
   readonly content: AsyncIterable<Uint8Array>;
-  /** Undefined for a backup without rows. */
-  readonly snapshot: StateSnapshot | undefined;
+  readonly snapshot: StateSnapshot;
 }
 
 /** Opens a backup that contains every acknowledged change. Throws `precondition`, or any error from `ReadGate.pass`. */
 export async function openBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,
   signal: AbortSignal,
-  withoutRows?: HeaderWithoutRows,
 ): Promise<OpenedBackup> {
   if (backup === undefined || snapshots === undefined)
     throw new HoldfastError("precondition", "This cluster keeps its data in memory, so it cannot be backed up.");
   await gate.pass({ atLeastIndex: 0, signal });
   const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
-  const snapshot = withoutRows === undefined ? await snapshots.open() : undefined;
+  const snapshot = await snapshots.open();
   return {
-    content: contentOf(snapshot, { ...backup.cluster, masterAddresses, ...withoutRows }, clock.wallMs()),
+    content: contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs()),
     snapshot,
     encrypt: backup.encrypt,
-    [Symbol.asyncDispose]: async () => snapshot?.close(),
+    [Symbol.asyncDispose]: async () => snapshot.close(),
   };
 }
 
 async function* contentOf(
-  snapshot: StateSnapshot | undefined,
+  snapshot: StateSnapshot,
   cluster: BackupPorts["cluster"] & Pick<BackupHeader, "masterAddresses">,
   nowMs: number,
 ): AsyncGenerator<Uint8Array> {
   const header = {
     ...cluster,
     format: dataFormat,
-    index: BigInt(snapshot?.index ?? 0),
+    index: BigInt(snapshot.index),
     madeAtMs: BigInt(Math.floor(nowMs)),
   };
   yield encoded({ record: { case: "header", value: header } });
-  for await (const { data } of snapshot?.pieces(new Uint8Array()) ?? [])
+  for await (const { data } of snapshot.pieces(new Uint8Array()))
     yield encoded({ record: { case: "rows", value: data } });
 }
 

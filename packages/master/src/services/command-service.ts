@@ -36,7 +36,7 @@ import { fingerprintOf } from "../application/request-fingerprint.ts";
 import { budgetOf } from "../application/step-budget.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
-import { mayRevoke, type RevocationTracker } from "../recovery-records/revocations.ts";
+import { mayRevoke, type RevocationTracker } from "../archive/revocations.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { principalFromWire } from "../wire/principal.ts";
 import { AttemptFence } from "./attempt-fence.ts";

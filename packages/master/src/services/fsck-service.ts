@@ -18,7 +18,7 @@ import {
   type NodeRow,
 } from "@holdfast/domain/cluster";
 import { decideGiveUp } from "@holdfast/domain/files";
-import { readCounter } from "@holdfast/domain/kernel";
+import { mayRestoreAgain, readCounter } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { freedAtOnceMax, givenUpAtOnceMax } from "@holdfast/proto/fsck-paging";
 import {
@@ -125,6 +125,7 @@ async function getStatus(
     };
   });
   const view = {
+    mayRestoreAgain: mayRestoreAgain(tables),
     checkingNodeNames,
     hasUnreadableChunks,
     hasExposedChunks: hasExposedChunks(tables, await options.copySets.sets()),

@@ -8,27 +8,24 @@ import {
   decideReport,
   findMachineBySecret,
 } from "@holdfast/domain/cluster";
-import { idFloorCounter, readCounter, replicationOf, requestInteger, type DecideResult } from "@holdfast/domain/kernel";
+import { clusterEpoch, requestInteger, type DecideResult } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   AnnounceStopResponseSchema,
   AwaitRevocationResponseSchema,
   FetchBackupResponseSchema,
   InviteMachineResponseSchema,
-  LogPositionSchema,
   MachineService,
   ReportRequestSchema,
   SendDiagnosticsResponseSchema,
   type ReportRequest,
   type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
-import { plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Submitter } from "../application/submission.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
-import { RecentListings } from "../recovery-records/recent-listings.ts";
-import type { RevocationTracker } from "../recovery-records/revocations.ts";
+import type { RevocationTracker } from "../archive/revocations.ts";
 import { streamBackup } from "./backup-service.ts";
 import { answerDiskKey, prepareJoin, sealNewSecret } from "./encryption/answer-machines.ts";
 import type { UnlockSecrets } from "./encryption/unlock-secrets.ts";
@@ -37,9 +34,9 @@ import { hashSecret, openStream } from "./machines/admit-machine.ts";
 import { answerTo, orderBackupKey, type AnswerSources } from "./machines/answer-report.ts";
 import { judgeReadiness, type ReadinessSources } from "./machines/readiness/judge-readiness.ts";
 import type { DiagnosticsRequests } from "./machines/diagnostics-requests.ts";
-import { streamRecoveryRecords, type RecoveryRecordSources } from "./machines/stream-recovery-records.ts";
+import { streamBase, streamSegment, type ArchiveSources } from "./machines/stream-archive.ts";
 
-export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSources, ReadinessSources {
+export interface MachineServiceOptions extends AnswerSources, ArchiveSources, ReadinessSources {
   readonly submitter: Submitter;
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
@@ -56,7 +53,6 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   const { store, leadership, gate, clock } = options;
   const tables = readerOf(store);
   const streamCounts = new Map<number, number>();
-  const listings = new RecentListings();
   return serve(MachineService, {
     report: (report, { signal }) => answerReport(options, report, signal),
 
@@ -81,28 +77,35 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       return create(SendDiagnosticsResponseSchema);
     },
 
-    async *fetchLabels(request, { signal }) {
-      using _stream = openStream(tables, request.secret, streamCounts);
-      yield* streamRecoveryRecords(options, listings, request, signal);
+    async *fetchSegment({ secret, after }, { signal }) {
+      using _stream = openStream(tables, secret, streamCounts);
+      yield* streamSegment(options, after, signal);
+    },
+
+    async *fetchBase({ secret }, { signal }) {
+      using _stream = openStream(tables, secret, streamCounts);
+      yield* streamBase(options, signal);
+    },
+
+    fetchLabels() {
+      throw new HoldfastError("precondition", "The log archive has replaced the recovery records.");
     },
 
     async awaitRevocation({ secret, recorded }, { signal }) {
       requireLeader(leadership);
       using stream = openStream(tables, secret, streamCounts);
-      if (recorded?.idFloor !== BigInt(readCounter(tables, idFloorCounter)))
-        throw new HoldfastError("unavailable", "The machine's recovery records are from before the last recovery.");
-      const changeNumber = requestInteger(recorded.changeNumber, "change_number");
-      await options.revocations.awaitRevocation(stream.machineId, changeNumber, signal);
+      if (recorded?.idFloor !== BigInt(clusterEpoch(tables)))
+        throw new HoldfastError("unavailable", "The machine's log archive is from before the last recovery.");
+      const index = requestInteger(recorded.changeNumber, "change_number");
+      await options.revocations.awaitRevocation(stream.machineId, index, signal);
       return create(AwaitRevocationResponseSchema);
     },
 
-    async *fetchBackup({ secret, isWithoutRows }, { signal }) {
+    async *fetchBackup({ secret }, { signal }) {
       using _stream = openStream(tables, secret, streamCounts);
       const key = tables.get(backupKeyTable, []);
       if (key === undefined) throw new HoldfastError("precondition", "The cluster does not have a backup key yet.");
-      const replication = replicationOf(tables);
-      const withoutRows = isWithoutRows ? { replication, backupRecipient: key.recipient } : undefined;
-      for await (const data of streamBackup(options, key.recipient, signal, withoutRows))
+      for await (const data of streamBackup(options, key.recipient, signal))
         yield create(FetchBackupResponseSchema, { data });
     },
   });
@@ -131,7 +134,11 @@ async function answerReport(
   const row = must(findMachineBySecret(tables, secretSha256), "an admitted machine is in the tables");
   machines.note(row.machineId, report.condition, proof.isAdmitted ? report.backupKey : undefined);
   const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
-  if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
+  if (earlier !== undefined)
+    await submitComparison(options, secretSha256, {
+      epoch: Number(earlier.idFloor),
+      index: Number(earlier.changeNumber),
+    });
   const answer = answerTo(row, report.needsKeys, options);
   if (report.backupKey !== undefined && proof.isAdmitted && !answer.isRemoved)
     answer.backupKey = orderBackupKey(tables, row, report.backupKey, machines);
@@ -169,7 +176,7 @@ async function submitIfChanged(
 }
 
 /**
- * Compares the recovery records that a machine had before the last recovery with the recovered state, and commits the
+ * Compares the log archive that a machine had before the last recovery with the recovered state, and commits the
  * result.
  */
 async function submitComparison(

@@ -54,6 +54,9 @@ export class MemoryRaft implements RaftNode {
     return { kind: "applied", index: entry.index, term: entry.term };
   }
 
+  readonly readApplied: RaftNode["readApplied"] = async ({ fromIndex, toIndex }) =>
+    this.log.filter(({ index }) => fromIndex <= index && index <= toIndex);
+
   /** Inserts one of Raft's own entries before the next proposal. */
   skipIndex(): void {
     this.skippedCount += 1;

@@ -23,7 +23,8 @@ const fieldsByRule: Readonly<Record<FieldRule, string>> = {
   route: "helpPage method route",
   id: "answeredCluster chunkId clusterId id incidentId nodeUuid requestId",
   constant: "action cause readiness reason",
-  text: `address advice advertiseHost backupFailure caution cautions command detail error fault firstFullZone health host
+  text: `address advice advertiseHost archiveFailure backupFailure
+    caution cautions command detail error fault firstFullZone health host
     ip listen machine master masters message mustStayReason name nextStep node peers rack repairedDamage s3Address seeds
     sentence stoppedReason subject summary supervisor title waitingFor zone`,
   stack: "stack stderr",

@@ -39,6 +39,7 @@ function coreOf(state: RaftState): RaftCore {
     ticksToTimeout: () => ticksToTimeout(state),
     membershipAt: (index) => membershipAt(state, index),
     termAt: (index) => state.log.termAt(index),
+    readRecent: (range) => state.log.read(range),
     fork: (random) => {
       const copy = cloneState(state);
       if (random !== undefined) copy.random = random;

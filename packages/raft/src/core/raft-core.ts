@@ -1,6 +1,6 @@
-import type { Membership } from "./log/entries.ts";
+import type { Entry, Membership } from "./log/entries.ts";
 import type { Input } from "./input.ts";
-import type { Output } from "./output.ts";
+import type { Output, ReadRange } from "./output.ts";
 import type { ProgressState } from "./progress.ts";
 import type { Role } from "./role.ts";
 import type { LogIndex, PeerId, Random, Term } from "./types.ts";
@@ -72,6 +72,8 @@ export interface RaftCore {
   membershipAt(index: LogIndex): Membership | undefined;
   /** The term of an entry; undefined if it is compacted or does not exist. */
   termAt(index: LogIndex): Term | undefined;
+  /** Reads entries from memory; undefined if the first one is no longer there. */
+  readRecent(range: ReadRange): readonly Entry[] | undefined;
   /** Returns an independent copy. `random` replaces the source of random numbers. */
   fork(random?: Random): RaftCore;
   /** A hash of the state, without future random numbers. */

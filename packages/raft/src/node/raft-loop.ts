@@ -313,6 +313,8 @@ export class RaftLoop {
     return this.#core.view();
   }
 
+  readonly readRecent: RaftCore["readRecent"] = (range) => this.#core.readRecent(range);
+
   /** Number of proposals without an outcome. */
   get openProposals(): number {
     return this.#proposals.openCount;

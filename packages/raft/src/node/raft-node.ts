@@ -1,6 +1,15 @@
-import { assert, HoldfastError } from "@holdfast/base";
+import { assert, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { alignedInterval, type Timer } from "@holdfast/runtime";
-import type { MembershipRequest, ProposeOutcome, RaftEvent, RaftNode, RaftPeer, RaftStatus } from "../api.ts";
+import type {
+  CommittedEntry,
+  MembershipRequest,
+  ProposeOutcome,
+  RaftEvent,
+  RaftNode,
+  RaftPeer,
+  RaftStatus,
+} from "../api.ts";
+import type { ReadRange } from "../core/output.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { compactableIndex } from "./compaction.ts";
@@ -68,6 +77,24 @@ export class LocalRaftNode implements RaftNode {
     assert(data.length <= this.#opened.settings.entryBytesMax, "a proposal is within entryBytesMax");
     if (!this.#loop.isRunning) return Promise.resolve({ kind: "notLeader", leader: undefined });
     return this.#loop.propose(data);
+  }
+
+  async readApplied(range: ReadRange): Promise<readonly CommittedEntry[]> {
+    this.#requireRunning();
+    assert(range.toIndex <= this.#opened.stateMachine.appliedIndex(), "only applied entries are read");
+    try {
+      const entries = this.#loop.readRecent(range) ?? (await this.#opened.store.read(range));
+      if (entries === "compacted") return [];
+      return entries.map(({ index, term, payload }) => ({
+        index,
+        term,
+        data: payload.kind === "application" ? payload.data : new Uint8Array(),
+      }));
+    } catch (error) {
+      if (!isHoldfastError(error, "dataLoss")) throw error;
+      this.#opened.ports.logger.warn("raft.applied_entry_damaged", { message: error.message });
+      return [];
+    }
   }
 
   async readIndex(signal?: AbortSignal): Promise<LogIndex> {

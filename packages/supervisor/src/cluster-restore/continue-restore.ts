@@ -38,15 +38,47 @@ export interface ContinueOptions {
 }
 
 const printedFilesMax = 20;
+const listName = "not-restored.txt";
 const pollMs = 250;
 
 /** Copies the missing chunks back in the background. Returns a function that stops this; the next start resumes it. */
 export function continueRestore(options: ContinueOptions): () => Promise<void> {
+  return inBackground(
+    (signal) => run(options, signal),
+    (reason) => options.report(`The restore cannot continue. ${reason}`),
+  );
+}
+
+/**
+ * Names the files whose contents no longer exist after `--restore-until`. This is known only when the leader has
+ * searched every node and its trash, so it happens in the background. Returns a function that stops waiting.
+ */
+export function reportLostContents(options: Omit<ContinueOptions, "source">): () => Promise<void> {
+  const { data, report } = options;
+  const list = async (signal: AbortSignal): Promise<void> => {
+    await using cleanup = new AsyncDisposableStack();
+    const authority = await readFile(path.join(data.path, dataFolderNames.authorityKey), "utf8");
+    report(
+      "Files whose contents no longer exist will be listed when all nodes are online. If a node is lost, run: holdfast admin fsck",
+    );
+    const files = await listUnreadableFiles(connect(options, authority, signal, cleanup), Infinity);
+    if (files.length === 0) return report("The contents of all restored files still exist.");
+    await reportFiles(options, files, [
+      `Warning: The contents of ${counted(files.length, "restored file")} no longer exist.`,
+      "Upload them again, restore them from an off-site backup, or delete them with `holdfast admin fsck --give-up`.",
+    ]);
+  };
+  return inBackground(list, (reason) =>
+    report(`The restored files could not be checked. ${reason} Run: holdfast admin fsck`),
+  );
+}
+
+function inBackground(work: (signal: AbortSignal) => Promise<void>, onFailure: (reason: string) => void) {
   const stopping = new AbortController();
-  const running = run(options, stopping.signal).catch((error: unknown) => {
+  const running = work(stopping.signal).catch((error: unknown) => {
     if (stopping.signal.aborted) return;
     if (!isHoldfastError(error) && !isSystemError(error)) throw error;
-    options.report(`The restore cannot continue. ${errorMessageOf(error)}`);
+    onFailure(errorMessageOf(error));
   });
   return () => (stopping.abort(), running);
 }
@@ -89,20 +121,28 @@ async function announceEnd(
   files: readonly string[],
   failure: string,
 ): Promise<void> {
-  const listFile = path.join(data.runPath, "not-restored.txt");
   if (files.length === 0) {
-    await rm(listFile, { force: true });
+    await rm(path.join(data.runPath, listName), { force: true });
     return report(
       `The restore is complete. Off-site backups stay suspended until you resume them. For the remaining steps, see ${helpPages.restore}.`,
     );
   }
-  await writeFile(listFile, `${files.join("\n")}\n`, { mode: 0o600 });
-  const sentences = [
+  await reportFiles({ data, report }, files, [
     `Error: The restore has finished, but ${counted(files.length, "file")} could not be restored.`,
     failure,
     "All other files are intact. If you have another copy of the backup, restart with --restore and its location to fill the gaps.",
-    `The affected files are listed in ${listFile}.`,
-  ];
+  ]);
+}
+
+/** Saves the list of files, and prints its beginning after an introduction. */
+async function reportFiles(
+  { data, report }: Pick<ContinueOptions, "data" | "report">,
+  files: readonly string[],
+  introduction: readonly string[],
+): Promise<void> {
+  const listFile = path.join(data.runPath, listName);
+  await writeFile(listFile, `${files.join("\n")}\n`, { mode: 0o600 });
+  const sentences = [...introduction, `The affected files are listed in ${listFile}.`];
   // The output may go to the system's journal, which must not reveal the names in an encrypted data folder.
   const printed = hasDiskKeyFile(data.path) ? [] : files.slice(0, printedFilesMax);
   report([sentences.filter(Boolean).join(" "), ...printed].join("\n  "));
@@ -110,7 +150,7 @@ async function announceEnd(
 
 /** The supervisor has the authority's key, and issues its own certificate. */
 function connect(
-  { data, roles }: ContinueOptions,
+  { data, roles }: Pick<ContinueOptions, "data" | "roles">,
   authorityPem: string,
   signal: AbortSignal,
   cleanup: AsyncDisposableStack,
@@ -134,9 +174,12 @@ function connect(
 }
 
 /** Returns a line with the owner and the path of each file version and upload that cannot be read. */
-async function listUnreadableFiles({ leader, timers, signal }: ClusterLink): Promise<readonly string[]> {
+async function listUnreadableFiles(
+  { leader, timers, signal }: ClusterLink,
+  waitMsMax = minuteMs,
+): Promise<readonly string[]> {
   // The files on a node that is still starting cannot be read either, although they have been restored.
-  for (let waitedMs = 0; waitedMs < minuteMs; waitedMs += pollMs) {
+  for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += pollMs) {
     const request = create(GetFsckStatusRequestSchema);
     const status = await leader.call(FsckService, (client, call) => client.getFsckStatus(request, call), { signal });
     if (status.awayNodes.length + status.checkingNodes.length === 0) break;

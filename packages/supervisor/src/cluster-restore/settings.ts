@@ -6,12 +6,24 @@ export const restoreSettings = {
     type: "text",
     default: "",
     valueName: "BACKUP",
-    help: "restore the cluster from an off-site backup (a folder or s3://BUCKET/PREFIX), or its masters from a metadata backup",
+    help: "restore the cluster from an off-site backup (a folder or s3://BUCKET/PREFIX), or its masters from a metadata backup or a log archive",
   },
   restoreKeyFile: {
     type: "text",
     default: "",
     help: "the backup key; for a metadata backup, it defaults to backup.key in the backup",
+  },
+  restoreArchive: {
+    type: "list",
+    default: [],
+    valueName: "DIR,...",
+    help: "copies of other machines' log archives, which a restore of the masters combines with this machine's archive",
+  },
+  restoreUntil: {
+    type: "text",
+    default: "",
+    valueName: "TIME",
+    help: 'restore the masters as they were at this time, such as "2026-12-30 14:00" or 2h',
   },
   restoreSnapshot: {
     type: "text",

@@ -2,7 +2,7 @@ import { statfs } from "node:fs/promises";
 import { newestFeatureLevel } from "@holdfast/base";
 import { installation, readVersion } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
-import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
+import type { Archiver } from "../backups/archiver.ts";
 import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
 import { inspectProtection } from "../encryption/protection.ts";
 import { readJoinedNode } from "../join-files.ts";
@@ -32,7 +32,7 @@ export interface MachineParts {
   readonly nodes: LocalNodes;
   readonly processes: () => readonly Supervised[];
   readonly backups: Backups;
-  readonly records: RecoveryRecordStore;
+  readonly archiver: Archiver;
   readonly diskKey: ManagedDiskKey | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface MachineParts {
  * cached.
  */
 export function describeMachine(settings: ClusterSettings, deps: MachineParts): () => Promise<MachineReport> {
-  const { dataPath, files, roles, nodes, processes, backups, records, diskKey } = deps;
+  const { dataPath, files, roles, nodes, processes, backups, archiver, diskKey } = deps;
   // The version is read only once, because `git pull` can change it on disk while the old version is still running.
   const version = readVersion();
   const isCheckout = installation() === "checkout";
@@ -57,7 +57,7 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
     const joined = await files.remember("nodes", names, () =>
       Promise.all(names.map((name) => readJoinedNode(dataPath, name))),
     );
-    const earlier = await files.remember("records", [records.idFloor], () => records.earlierRecords());
+    const earlier = await files.remember("archives", [archiver.epoch], () => archiver.describeEarlier());
     const { changeCount } = files;
     if (changeCount !== keyFiles.changeCount || performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
       keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now(), changeCount };
@@ -82,8 +82,8 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
         certificateEndsAtMs: BigInt(certificateEndMs ?? 0),
         failing,
-        earlierLabelsVersionId: earlier && BigInt(earlier.versionId),
-        earlierLabelsPosition: earlier?.position,
+        ...archiver.condition(),
+        ...earlier,
         openKeyFiles: keyFiles.open,
         encryption: {
           ...inspectEncryption(),

@@ -8,7 +8,7 @@ import type { DiagnosticsRequest } from "@holdfast/proto/support/v1/support";
 import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
-import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
+import type { Archiver } from "../backups/archiver.ts";
 import type { Crashes } from "../processes/crashes.ts";
 import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
@@ -31,7 +31,7 @@ export interface ReporterOptions {
   readonly roles: Roles;
   readonly moves: PendingMoves;
   readonly backups: Backups;
-  readonly records: RecoveryRecordStore;
+  readonly archiver: Archiver;
   readonly crashes: Crashes;
   readonly diskKey: ManagedDiskKey | undefined;
   /** The secret of the join token that was passed to this start, or an empty string. */
@@ -150,10 +150,7 @@ export class Reporter {
     this.readiness = runningNodes &&
       answer.readiness && { verdict: answer.readiness, haveNodesJoined: !runningNodes.includes(undefined) };
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
-    this.#options.records.onAnswer(
-      { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },
-      signal,
-    );
+    this.#options.archiver.onAnswer({ epoch: Number(answer.idFloor), index: Number(answer.index) }, signal);
     const key = { recipient: answer.backupRecipient, needsKey: answer.needsBackupKey };
     await backups.onAnswer({ ...key, mayMakeKey: shape.joinSecretFile !== "" }, signal);
   }

@@ -6,7 +6,7 @@ import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfa
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
 import { Backups } from "../backups/backups.ts";
-import { RecoveryRecordStore } from "../backups/recovery-records.ts";
+import { Archiver } from "../backups/archiver.ts";
 import { Crashes, wholeCrash } from "../processes/crashes.ts";
 import type { DataDirectory } from "../data-directory.ts";
 import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
@@ -158,7 +158,7 @@ function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterO
 
 async function followLeader(
   settings: ClusterSettings,
-  deps: Omit<MachineParts, "backups" | "records" | "files"> &
+  deps: Omit<MachineParts, "backups" | "archiver" | "files"> &
     Pick<ReporterOptions, "crashes" | "report"> & { readonly seeds: Seeds | undefined },
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
@@ -183,18 +183,18 @@ async function followLeader(
     fetch: (signal) => link.fetchBackup(signal),
     report,
   });
-  const records = new RecoveryRecordStore(dataPath, link, report);
+  const archiver = new Archiver(dataPath, link, report);
   const folderNames = (): string[] => ["", "backups", ...deps.nodes.list().map(({ name }) => name)];
   const files = cleanup.use(new WatchedFiles(() => folderNames().map((name) => path.join(dataPath, name))));
-  const describe = describeMachine(settings, { ...deps, files, backups, records });
+  const describe = describeMachine(settings, { ...deps, files, backups, archiver });
   const wantsGateway = settings.gateway === "yes";
   const onDiagnosticsRequest = answerDiagnostics(settings, { dataPath, link, report });
   const runningNodes = settings.healthPort === 0 ? undefined : () => listRunningNodes(deps);
-  const parts = { ...deps, files, link, moves, records, backups, onDiagnosticsRequest };
+  const parts = { ...deps, files, link, moves, archiver, backups, onDiagnosticsRequest };
   const reporter = new Reporter({ ...parts, tokenSecret, describe, wantsGateway, runningNodes });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());
-  cleanup.defer(() => records.stop());
+  cleanup.defer(() => archiver.stop());
   cleanup.defer(() => reporter.stop());
   return reporter;
 }

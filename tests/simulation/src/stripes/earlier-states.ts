@@ -22,16 +22,14 @@ type Node = SimulatedHost<Chunkserver>;
 /** Replaces all masters with one that knows only the earlier state. The caller starts the nodes again. */
 export type GoBack = () => Promise<void>;
 
-/** Creates a metadata backup, and returns a function that restores it without recovery records. */
+/** Creates a metadata backup, and returns a function that restores it without a log archive. */
 export async function backUp(scene: StripeScene): Promise<GoBack> {
   const pieces = await scene.call(({ masters }, { signal }) => collect(masters.backup("", signal)));
   const content = async function* () {
     yield* pieces;
   };
   return () =>
-    goBack(scene, true, (options) =>
-      restoreMaster(options, content(), { masterCount: 1, records: async function* () {} }),
-    );
+    goBack(scene, true, (options) => restoreMaster(options, { masterCount: 1, backup: content, archives: [] }));
 }
 
 /** Stops one of three masters, and returns a function that loses the other two and recovers from the outdated one. */

@@ -71,7 +71,7 @@ async function untilDissolvingStops(scene: StripeScene): Promise<void> {
   check(await tryStore(scene), `an upload was refused when the disks were ${fill(scene)} full`);
 }
 
-/** The backup knows the files but not their stripes, as after a restore with recovery records. */
+/** The backup knows the files but not their stripes. */
 async function restoreWithoutMachine(scene: StripeScene): Promise<void> {
   const [lost, second, third, spare] = scene.cluster.nodes;
   await scene.command({ case: "pauseConversion", value: { isPaused: true } });

@@ -18,7 +18,7 @@ async function run(token: string, ...words: string[]) {
   return context;
 }
 
-test("after a restore without recovery records, access works only once it is confirmed", async () => {
+test("after a restore without a log archive, access works only once it is confirmed", async () => {
   const edge = await startHttpGateway();
   onTestFinished(() => edge.stop());
   onTestFinished(() => void vi.unstubAllEnvs());

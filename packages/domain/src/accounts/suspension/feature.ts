@@ -57,8 +57,7 @@ export const suspensionFeature = [
   defineEvent("recordsCompared", {
     ...suspensionEvent,
     evolve: evolveRecordsCompared,
-    describe: ({ areNewer }) =>
-      `A machine's recovery records are ${areNewer ? "newer" : "not newer"} than the recovery`,
+    describe: ({ areNewer }) => `A machine's log archive is ${areNewer ? "newer" : "not newer"} than the recovery`,
   }),
   defineEvent("accessSuspended", {
     ...suspensionEvent,

@@ -6,26 +6,25 @@ import { beginLostSharesPeriod, endLostSharesPeriod } from "../../tree/access/lo
 import { notificationCounter } from "../../tree/notifications.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { addToCounter, idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { addToCounter, clusterEpoch, readCounter } from "../../kernel/state.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
 import { isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, later, listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
 
-/** A point in the history of a cluster. Every recovery begins a new log with a higher `idFloor`. */
+/** A point in the history of a cluster. Every recovery begins a higher epoch. */
 export interface LogPosition {
-  readonly idFloor: number;
-  /** The number of a row in that log's change journal. */
-  readonly changeNumber: number;
+  readonly epoch: number;
+  readonly index: number;
 }
 
 interface Ancestry {
   /** The log positions from which past recoveries continued, oldest first. */
   readonly positions: readonly LogPosition[];
   /**
-   * The machines that ran a master before the last recovery, identified by the SHA-256 of their secrets. Their recovery
-   * records can show that the recovery lost a change. Once one such change is found, no more records have to be
+   * The machines that ran a master before the last recovery, identified by the SHA-256 of their secrets. Their log
+   * archives can show that the recovery lost a change. Once one such change is found, no more archives have to be
    * compared, so the list becomes empty.
    */
   readonly witnesses: readonly Uint8Array[];
@@ -39,12 +38,12 @@ interface Ancestry {
 const positionsMax = 100;
 
 /** The history of recoveries. The table's only row is created by the first recovery. */
-export const ancestryTable = defineTable({
+const ancestryTable = defineTable({
   name: "ancestry",
   tag: 0x95,
   keyParts: [],
   value: record<Ancestry>({
-    positions: listOf(nested<LogPosition>({ idFloor: uint, changeNumber: uint })),
+    positions: listOf(nested<LogPosition>({ epoch: uint, index: uint })),
     witnesses: listOf(blob),
     agreeing: listOf(blob),
     lossyIdFloor: later(optionalUint),
@@ -53,7 +52,7 @@ export const ancestryTable = defineTable({
 
 /** Returns the id floor of the current epoch, or undefined if there has been no recovery. */
 export function lastRecoveryIdFloor(tables: TableReader): number | undefined {
-  return tables.get(ancestryTable, []) === undefined ? undefined : readCounter(tables, idFloorCounter);
+  return tables.get(ancestryTable, []) === undefined ? undefined : clusterEpoch(tables);
 }
 
 /**
@@ -69,12 +68,18 @@ function markEpochAsLossy(tables: Tables): void {
   const ancestry = tables.get(ancestryTable, []);
   // The row is missing during the first restore, whose `recoveryNoted` event follows and marks the epoch.
   if (ancestry === undefined) return;
-  tables.set(ancestryTable, [], { ...ancestry, lossyIdFloor: readCounter(tables, idFloorCounter) });
+  tables.set(ancestryTable, [], { ...ancestry, lossyIdFloor: clusterEpoch(tables) });
 }
 
 /** Whether one position is later than another. */
 export function isLater(one: LogPosition, other: LogPosition): boolean {
-  return one.idFloor === other.idFloor ? one.changeNumber > other.changeNumber : one.idFloor > other.idFloor;
+  return one.epoch === other.epoch ? one.index > other.index : one.epoch > other.epoch;
+}
+
+/** Whether an earlier position is part of the history of these tables, which means that no recovery has lost it. */
+export function descendsFrom(tables: TableReader, { epoch, index }: LogPosition): boolean {
+  const { positions = [] } = tables.get(ancestryTable, []) ?? {};
+  return epoch === clusterEpoch(tables) || positions.some((kept) => kept.epoch === epoch && kept.index >= index);
 }
 
 /**
@@ -106,7 +111,7 @@ export function revokeJoinTokens(tables: TableReader): readonly DomainEvent[] {
 
 /**
  * Checks whether a machine knows of changes that the last recovery lost, and returns the resulting events. `recorded`
- * is the last log position that the machine recorded before the recovery. If it is later than the position from which
+ * is the last possible revocation that it archived before the recovery. If it is later than the position from which
  * the recovery continued, changes were lost, so access is suspended. If a majority of the master machines recorded no
  * later position, the suspension is lifted, because every committed change reached a majority of the masters.
  */
@@ -120,9 +125,9 @@ export function compareRecords(
   if (known === undefined || witnesses.length === 0) return [];
   if (isLater(recorded, known))
     return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
-  // A machine that has lost its current recovery records reports older records from an earlier recovery. Such a report
+  // A machine that has lost its current archive reports an older one from before an earlier recovery. Such a report
   // says nothing about whether changes were lost, so it is ignored.
-  if (recorded.idFloor < known.idFloor) return [];
+  if (recorded.epoch < known.epoch) return [];
   const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
   if (!isUnverified || !includes(witnesses, secretSha256) || includes(agreeing, secretSha256)) return [];
   const agreeingCount = witnesses.filter((one) => includes([...agreeing, secretSha256], one)).length;
@@ -140,7 +145,7 @@ export function evolveRecoveryNoted(
   { idFloor, changeNumber, witnesses, mayHaveLostChanges }: EventOf<"recoveryNoted">,
 ): void {
   const ancestry = tables.get(ancestryTable, []);
-  const positions = [...(ancestry?.positions ?? []), { idFloor, changeNumber }].slice(-positionsMax);
+  const positions = [...(ancestry?.positions ?? []), { epoch: idFloor, index: changeNumber }].slice(-positionsMax);
   tables.set(ancestryTable, [], { ...ancestry, positions, witnesses, agreeing: [] });
   if (mayHaveLostChanges === true) markEpochAsLossy(tables);
 }

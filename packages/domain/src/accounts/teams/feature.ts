@@ -84,7 +84,6 @@ export const teamsFeature = [
     ...teamEvent,
     evolve: evolveTeamFolderCreated,
     describe: ({ name }) => `Team folder "${name}" created`,
-    journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
   }),
   defineEvent("teamFolderChanged", {
     ...teamEvent,
@@ -95,7 +94,6 @@ export const teamsFeature = [
       { kind: "entry", entryId: teamOf(tables, teamId)?.rootEntryId ?? 0 },
       { kind: "access", granteeId: 0 },
     ],
-    journal: ({ teamId }, tables) => ({ entryId: teamOf(tables, teamId)?.rootEntryId ?? 0 }),
   }),
   defineEvent("editorLinksSet", {
     ...teamEvent,
@@ -126,7 +124,6 @@ export const teamsFeature = [
     describe: ({ name, heirId }, tables) =>
       `Team folder "${name}" deleted; ${heirId === 0 ? "it was empty" : `its files now belong to ${userName(tables, heirId)}`}`,
     changes: changesOfInheritance,
-    journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     changesAccess: true,
   }),
 

@@ -69,8 +69,8 @@ export function convertGuest(
 
 /**
  * Whether an account is in use, as opposed to being an invitation that was never accepted. An account can be in use
- * without having a password. For example, the user may use single sign-on, or the account may have been restored from
- * recovery records alone.
+ * without having a password. For example, the user may use single sign-on, or an earlier build may have restored the
+ * account without a backup.
  */
 export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
   return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);

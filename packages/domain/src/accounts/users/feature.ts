@@ -9,11 +9,9 @@ import {
   defineEvent,
   defineQuery,
   unannounced,
-  type JournalChange,
 } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { userName, usersTable } from "../../kernel/users.ts";
-import type { TableReader } from "../../store/tables.ts";
+import { userName } from "../../kernel/users.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { decideEndAccountShares, getAccountShares } from "./account-shares.ts";
 import { decideCountAttempts, evolveAttemptsCounted, forgetAttempts } from "./attempts.ts";
@@ -114,7 +112,6 @@ export const usersFeature = [
         ? `Account ${email} created${isAdmin ? " (administrator)" : ""}`
         : `Guest ${email} invited by ${userName(tables, invitedById)}`,
     changes: ({ userId }) => [{ kind: "account", userId }],
-    journal: journalRoot,
     incident: ofAccount,
     timeline: accountEvent,
   }),
@@ -124,7 +121,6 @@ export const usersFeature = [
     evolve: evolveUserReplaced,
     describe: (event, tables) => `Account ${userName(tables, event.userId)} overwritten`,
     changes: ({ userId }) => [{ kind: "account", userId }],
-    journal: journalRoot,
     incident: ofAccount,
     timeline: accountEvent,
     changesAccess: true,
@@ -144,7 +140,6 @@ export const usersFeature = [
     describe: (event, tables) =>
       `Account ${userName(tables, event.userId)} changed${event.isDisabled ? " (disabled)" : ""}`,
     changes: ({ userId }) => [{ kind: "account", userId }],
-    journal: journalRoot,
     timeline: accountEvent,
     changesAccess: true,
   }),
@@ -168,7 +163,6 @@ export const usersFeature = [
     evolve: evolveUserDisabled,
     describe: (event, tables) => `Account ${userName(tables, event.userId)} disabled`,
     changes: ({ userId }) => [{ kind: "account", userId }],
-    journal: journalRoot,
     timeline: accountEvent,
     changesAccess: true,
   }),
@@ -189,7 +183,6 @@ export const usersFeature = [
         ? "Account deleted (it had no files)"
         : `Account deleted; its files are now in the folder "${event.folderName}" of ${userName(tables, event.heirId)}`,
     changes: changesOfInheritance,
-    journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     timeline: accountEvent,
     notifications: [inheritanceNotification],
     changesAccess: true,
@@ -201,7 +194,6 @@ export const usersFeature = [
     describe: (event, tables) =>
       `${entryName(tables, event.entryId)} moved to the trash of ${userName(tables, event.ownerId)}`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],
-    journal: ({ entryId }) => ({ entryId }),
     activity: [],
   }),
   defineEvent("setupTokenIssued", {
@@ -293,11 +285,3 @@ export const usersFeature = [
     decide: (tables, { atMs }) => decideExpireSessions(tables, { atMs, eventsMax: batchCostMax }),
   }),
 ];
-
-/**
- * Returns the journal entry for a change to an account. It names the account's root folder, because the account's
- * details are stored in that folder's recovery record.
- */
-function journalRoot({ userId }: { readonly userId: number }, tables: TableReader): JournalChange {
-  return { entryId: tables.get(usersTable, [userId])?.rootEntryId ?? 0 };
-}

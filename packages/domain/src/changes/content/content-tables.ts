@@ -34,8 +34,8 @@ export const stagedSet: OrderedSet = { family: orderedFamily.staged, group: 0 };
 export const sparsePacksSet: OrderedSet = { family: orderedFamily.sparsePacks, group: 0 };
 
 /**
- * The packs that compaction has created and that are still in use. The key is taken from the sequence of version ids,
- * so that machines notice the new pack when they fetch the recovery records after a given version id.
+ * The packs that compaction has created and that are still in use. The key is taken from the sequence of version ids.
+ * Only earlier builds read this table. It is still written so that all masters have the same rows.
  */
 export const compactedTable = defineTable({
   name: "compacted",

@@ -123,7 +123,7 @@ function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number
   };
 }
 
-/** Encodes a version's row for a recovery record, without its content. */
+/** Encodes a version's row for the event that restores it, without its content. */
 export function encodeRecordedRow(version: VersionRecord): Uint8Array {
   const noBytes = new Uint8Array(0);
   return versionTable.value.encode({ ...version, sha256: noBytes, chunkIds: [], inlineContent: noBytes });

@@ -10,6 +10,8 @@ import {
 import type { PlainOf } from "@holdfast/proto/plain";
 import { textPart } from "../../store/key-codec.ts";
 import { message } from "../../store/message-codec.ts";
+import { clusterEpoch } from "../../kernel/state.ts";
+import { mayRestoreAgain } from "../../kernel/suspension.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, record, remembered, text } from "../../store/value-codec.ts";
 
@@ -103,7 +105,8 @@ export function isBlocked(open: readonly JobRow[], job: JobRow): boolean {
 
 /** Returns the ranges of chunks that running jobs still have to read. */
 export function listChunkHolds(tables: TableReader): readonly ChunkHold[] {
-  return listOpenJobs(tables).flatMap(({ hold }) => hold ?? []);
+  const ofJobs = listOpenJobs(tables).flatMap(({ hold }) => hold ?? []);
+  return mayRestoreAgain(tables) ? [...ofJobs, { firstChunkId: 0, lastChunkId: clusterEpoch(tables) }] : ofJobs;
 }
 
 /** Whether one of the holds covers a chunk. */

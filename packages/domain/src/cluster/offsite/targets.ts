@@ -43,7 +43,7 @@ export const offsiteTargetsTable = defineTable({
 
 const statusField = message<typeof TargetStatusSchema, Status>(TargetStatusSchema);
 
-/** The status of each target, by name. It is separate from the targets, because recovery records do not need it. */
+/** The status of each target, by name. */
 export const offsiteStatusTable = defineTable({
   name: "offsiteStatus",
   tag: 0xc1,
@@ -61,7 +61,7 @@ export function findTarget(tables: TableReader, name: string): TargetRow | undef
   return listTargets(tables).find(({ settings }) => settings.name === name);
 }
 
-/** Returns a target's status. It is empty for a target that a restore has taken from the recovery records. */
+/** Returns a target's status. It is empty for a target that an earlier build restored without its status. */
 export function statusOf(tables: TableReader, name: string): Status {
   return tables.get(offsiteStatusTable, [name])?.status ?? statusField.absent;
 }

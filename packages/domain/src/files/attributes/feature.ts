@@ -80,7 +80,6 @@ export const attributesFeature = [
     },
     describe: (event, tables) => `Attributes of ${entryName(tables, event.entryId)} set`,
     changes: (event) => (isVisible(event) ? [{ kind: "entry", entryId: event.entryId }] : []),
-    journal: ({ entryId, modifiedAtMs }) => ({ entryId: modifiedAtMs === undefined ? 0 : entryId }),
     activity: [],
     addsMetadata: true,
   }),

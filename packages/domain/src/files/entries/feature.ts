@@ -151,17 +151,14 @@ export const entriesFeature = [
     evolve: evolveFolderCreated,
     describe: (event) => `Folder "${event.name}" created`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
-    journal: ({ entryId }) => ({ entryId }),
     activity: [creationActivity],
   }),
-  // This event is not recorded in the change journal, because machines discover new files by their version ids.
   defineEvent("fileCreated", {
     ...aboutFiles,
     since: "first",
     evolve: evolveFileCreated,
     describe: (event) => `File "${event.name}" created`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
-    journal: "none",
     activity: [creationActivity],
   }),
   defineEvent("entryMoved", {
@@ -177,7 +174,6 @@ export const entriesFeature = [
         ? `"${event.sourceName}" renamed to "${event.targetName}"`
         : `"${event.sourceName}" moved to ${entryName(tables, event.targetParentId)} as "${event.targetName}"`,
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
-    journal: ({ entryId }) => ({ entryId }),
     activity: moveActivity,
     changesAccess({ sourceParentId, targetParentId }, tables) {
       const sharedAbove = (folderId: number) => locate(tables, folderId)?.sharedIds.join();
@@ -190,7 +186,6 @@ export const entriesFeature = [
     evolve: evolveEntryTrashed,
     describe: (event, tables) => `${entryName(tables, event.entryId)} moved to the trash`,
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
-    journal: ({ entryId }) => ({ entryId }),
     activity: [trashActivity],
   }),
   defineEvent("entryRestored", {
@@ -203,7 +198,6 @@ export const entriesFeature = [
     },
     describe: (event) => `"${event.targetName}" restored from the trash`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
-    journal: ({ entryId }) => ({ entryId }),
     activity: [restoreActivity],
     changesAccess: true,
   }),
@@ -215,7 +209,6 @@ export const entriesFeature = [
     evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event, context), context),
     describe: (event) => `Item ${event.entryId} deleted permanently`,
     changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
-    journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),
     activity: [purgeActivity],
   }),
   defineEvent("trashEmptied", {
@@ -224,7 +217,6 @@ export const entriesFeature = [
     evolve: evolveTrashEmptied,
     describe: (event, tables) => `Trash of ${userName(tables, event.ownerId)} emptied`,
     changes: ({ ownerId }) => [{ kind: "trashGone", ownerId }],
-    journal: ({ ownerId }) => ({ emptiedOwnerId: ownerId }),
     activity: [emptyTrashActivity],
   }),
 

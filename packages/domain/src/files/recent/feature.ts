@@ -58,7 +58,6 @@ export const recentFeature = [
     // The file is not named, because administrators should not learn what people read.
     describe: ({ userId }, tables) => `${userName(tables, userId)} opened a file`,
     changes: ({ userId }) => [{ kind: "personalList", userId, list: "recent" }],
-    journal: "none",
     activity: [],
   }),
 

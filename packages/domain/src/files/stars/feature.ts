@@ -93,7 +93,6 @@ export const starsFeature = [
     describe: ({ userId, entryId, isStarred }, tables) =>
       `${userName(tables, userId)} ${isStarred ? "starred" : "unstarred"} ${entryName(tables, entryId)}`,
     changes: ({ userId }) => [{ kind: "personalList", userId, list: "starred" }],
-    journal: "none",
     activity: [],
   }),
 

@@ -250,7 +250,6 @@ export const versionsFeature = [
     since: "first",
     evolve: evolveVersionResaved,
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
-    journal: ({ entryId }) => ({ entryId }),
     activity: [],
     addsMetadata: true,
   }),
@@ -270,7 +269,6 @@ export const versionsFeature = [
     evolve: (tables, event, context) =>
       releaseForVersions(tables, evolveVersionPurged(tables, event, context), context),
     describe: (event, tables) => `An older version of ${entryName(tables, event.entryId)} deleted`,
-    journal: ({ entryId }) => ({ entryId }),
     activity: [],
   }),
   defineEvent("versionsIndexed", {

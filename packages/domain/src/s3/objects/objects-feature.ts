@@ -195,7 +195,6 @@ export const objectsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveFolderMarked,
-    journal: ({ entryId }) => ({ entryId }),
     describe: ({ entryId, isImplied }, tables) =>
       `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "an ordinary"} folder`,
     addsMetadata: true,
@@ -204,7 +203,6 @@ export const objectsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveObjectMetadataSet,
-    journal: ({ entryId }) => ({ entryId }),
     describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
     addsMetadata: true,
   }),

@@ -143,7 +143,6 @@ export const publicBucketsFeature = [
     since: "first",
     passesLocks: true,
     evolve: evolveObjectAclSet,
-    journal: ({ entryId }) => ({ entryId }),
     describe: ({ entryId, publicLinkId }, tables) =>
       `${entryName(tables, entryId)} made ${publicLinkId === undefined ? "private" : "public"}`,
     activity: [

@@ -61,7 +61,6 @@ export const versioningFeature = [
       { kind: "entry", entryId, sourceParentId },
       { kind: "entryGone", entryId, ownerId },
     ],
-    journal: ({ entryId }) => ({ entryId }),
     activity: [hideActivity],
   }),
   defineEvent("fileRevealed", {
@@ -70,7 +69,6 @@ export const versioningFeature = [
     evolve: evolveFileRevealed,
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} is no longer hidden by a delete marker`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
-    journal: ({ entryId }) => ({ entryId }),
     activity: [revealActivity],
   }),
 ];

@@ -37,7 +37,7 @@ import { searchComments } from "./search.ts";
 const deletedAtOnceMax = 50;
 
 /** Locks protect a file's name and content, and comments change neither. */
-const aboutComments = { ...aboutFiles, since: "first", journal: "none", passesLocks: true } as const;
+const aboutComments = { ...aboutFiles, since: "first", passesLocks: true } as const;
 
 function accessToFile({ entryId }: { readonly entryId: number | bigint }) {
   return { commenter: commentedFile(idOrPath(entryId)) };

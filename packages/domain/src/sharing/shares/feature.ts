@@ -86,7 +86,6 @@ export const sharesFeature = [
     describe: ({ entryId, granteeId, role }, tables) =>
       `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleName(role)}`,
     changes: changesOfShare,
-    journal: "none",
     activity: [shareActivity],
     notifications: [shareNotification],
     addsMetadata: true,
@@ -103,7 +102,6 @@ export const sharesFeature = [
     describe: ({ entryId, granteeId }, tables) =>
       `${entryName(tables, entryId)} is no longer shared with ${profileName(tables, granteeId)}`,
     changes: changesOfShare,
-    journal: "none",
     activity: [unshareActivity],
     changesAccess: true,
   }),
@@ -114,7 +112,6 @@ export const sharesFeature = [
     describe: ({ userId, isHidden }, tables) =>
       `${userName(tables, userId)} ${isHidden ? "hid a share" : "unhid a share"}`,
     changes: ({ userId }) => [{ kind: "access", granteeId: userId }],
-    journal: "none",
     activity: [],
   }),
   defineEvent("shareHistoryExpired", {

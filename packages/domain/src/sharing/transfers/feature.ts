@@ -87,7 +87,6 @@ export const transfersFeature = [
         (granteeId) => ({ kind: "access", granteeId }) as const,
       ),
     ],
-    journal: ({ entryId }) => ({ entryId }),
     activity: transferActivity,
     notifications: transferNotifications,
     changesAccess: true,

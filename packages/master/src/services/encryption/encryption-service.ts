@@ -13,7 +13,7 @@ import { serve, type ServedService } from "@holdfast/rpc";
 import type { Submitter } from "../../application/submission.ts";
 import { requireLeader, type Leadership } from "../../observed/leadership.ts";
 import type { UnlockObserver } from "../../observed/unlock-observer.ts";
-import type { RevocationTracker } from "../../recovery-records/revocations.ts";
+import type { RevocationTracker } from "../../archive/revocations.ts";
 
 export interface EncryptionServiceOptions {
   readonly submitter: Submitter;

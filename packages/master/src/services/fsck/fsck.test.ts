@@ -8,7 +8,7 @@ import { entryTable, locateFolder, readVersion, uploadTable, versionsOf } from "
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
 import { expect, it } from "vitest";
-import { applyWithoutLog } from "../../recovery/recover-files.ts";
+import { applyWithoutLog } from "../../recovery/offline-master.ts";
 import { TestMaster } from "../../testing/test-master.ts";
 import { listUnreadable } from "./list-unreadable.ts";
 import { whyOrphansAreKept, type OrphansView } from "./orphans-kept.ts";
@@ -147,6 +147,7 @@ it("keeps orphans while a file may still be recovered from them", () => {
     awayNodeNames: [],
     machines: [machine],
     knownVersionId: 70,
+    mayRestoreAgain: false,
   };
   const why = (change: Partial<OrphansView>, includeAway = true) =>
     whyOrphansAreKept({ ...view, ...change }, includeAway);
@@ -154,6 +155,7 @@ it("keeps orphans while a file may still be recovered from them", () => {
   expect(why({ checkingNodeNames: ["node-1"] })).toContain("still checking node-1");
   expect(why({ hasUnreadableChunks: true })).toContain("can't be read");
   expect(why({ hasExposedChunks: true })).toContain("may contain their parity");
+  expect(why({ mayRestoreAgain: true })).toContain("confirm-original");
   expect(why({ knownVersionId: 69 })).toContain("attic has records of files that were not restored");
   expect(why({ machines: [{ ...machine, earlierLabelsVersionId: undefined }] })).toContain("has not yet reported");
   const away = { machines: [{ ...machine, isAway: true, earlierLabelsVersionId: undefined }] };

@@ -2,6 +2,8 @@ import { listWords } from "@holdfast/base";
 
 /** The facts that determine whether a file might still need the orphaned chunks. */
 export interface OrphansView {
+  /** See `mayRestoreAgain`. */
+  readonly mayRestoreAgain: boolean;
   readonly checkingNodeNames: readonly string[];
   readonly hasUnreadableChunks: boolean;
   /** True if some chunks have a single source left, and repair can still give them another. */
@@ -10,7 +12,7 @@ export interface OrphansView {
   readonly machines: readonly {
     readonly name: string;
     readonly isAway: boolean;
-    /** The newest file version in the recovery records that the machine had before the restore. */
+    /** The newest file version in the log archives that the machine had before the restore. */
     readonly earlierLabelsVersionId: number | undefined;
   }[];
   /** The id up to which the restore recovered every file version. */
@@ -35,8 +37,10 @@ export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): stri
     if (earlierLabelsVersionId === undefined)
       return `${name} has not yet reported which files it had recorded before the restore. Try again in a moment.`;
     if (earlierLabelsVersionId > view.knownVersionId)
-      return `${name} has records of files that were not restored. To recover them, restore again using the node-1/labels-before-TIME folders on that machine. If you do not need the files, delete those folders. See /help/administration/recover-from-a-failure in the web app.`;
+      return `${name} has records of files that were not restored. To recover them, restore again from the node-1/archive-before-TIME folder on that machine. If you do not need the files, delete that folder, and any node-1/labels folders of an earlier version. See /help/administration/recover-from-a-failure in the web app.`;
   }
+  if (view.mayRestoreAgain)
+    return "The restore skipped some changes, which may need these chunks. If you do not want to restore again, run: holdfast admin confirm-original";
   return "";
 }
 

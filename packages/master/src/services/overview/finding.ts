@@ -19,6 +19,7 @@ type FindingKind =
   | "backup_key_lost"
   | "backup_key_unconfirmed"
   | "backup_off"
+  | "archive_behind"
   | "backup_old"
   | "certificate_ending"
   | "checksum_wrong"

@@ -9,6 +9,7 @@ import { hasDiskFailed, isOffline, isResponding } from "./states.ts";
 /** A disk counts as nearly full if more than this fraction of it is used. */
 const diskShareMax = 0.85;
 const certificateWarningMs = 14 * dayMs;
+const archiveLagWarningMs = 60_000;
 /**
  * A master counts as behind if it lags by more than this many log entries. The margin is large because the other
  * masters' reports are up to a second old, so a busy leader always appears to be somewhat ahead of them.
@@ -257,6 +258,7 @@ function* checkSupervisorReport(machine: Machine, { nowMs }: OverviewInput): Gen
     yield { kind: "keys_readable", severity: "warning", subject, ...describeOpenKeyFiles(condition.openKeyFiles) };
   yield* checkCertificate(subject, condition, nowMs);
   yield* checkBackupAge(subject, condition, nowMs);
+  yield* checkArchive(subject, condition);
   yield* checkBackupKey(subject, condition);
 }
 
@@ -297,6 +299,19 @@ function* checkBackupAge(subject: string, condition: MachineCondition, nowMs: nu
     title: ageMs === undefined ? `${subject} has no backup` : `The last backup on ${subject} is ${spanText(ageMs)} old`,
     cause: backupFailure || "The machine was offline when a backup was due.",
     action: "Holdfast retries every minute. Check that the machine's `backups` folder has enough free space.",
+    helpPage: backupHelpPage,
+  };
+}
+
+function* checkArchive(subject: string, { archiveLagMs = 0n, archiveFailure }: MachineCondition): Generator<Finding> {
+  if (archiveLagMs < archiveLagWarningMs) return;
+  yield {
+    kind: "archive_behind",
+    severity: "warning",
+    subject,
+    title: `The log archive on ${subject} is ${spanText(Number(archiveLagMs))} behind`,
+    cause: `If all masters were lost now, this machine could not restore the latest changes. ${archiveFailure}`.trim(),
+    action: "Holdfast keeps trying. Check that the machine's disk works and has enough free space.",
     helpPage: backupHelpPage,
   };
 }

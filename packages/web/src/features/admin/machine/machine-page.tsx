@@ -9,7 +9,7 @@ import { RecentEvents } from "../events/event-list.tsx";
 import type { ClusterNode } from "../model/cluster.ts";
 import { protectionOf } from "../model/encryption.ts";
 import { heartbeatTimesOf, nodesOf, stateOf, type State } from "../model/snapshot.ts";
-import { backupText, modeNames, stateText } from "../model/state-words.ts";
+import { archiveText, backupText, modeNames, stateText } from "../model/state-words.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { NodeLink } from "../parts/links.tsx";
 import pages from "../parts/pages.module.css";
@@ -137,6 +137,7 @@ function Details({ machine, nodes }: { readonly machine: Machine; readonly nodes
           ],
           ["Version", condition?.version ?? notKnown],
           ["Metadata backups", isLive && condition !== undefined ? backupText(condition, nowMs()) : notKnown],
+          ["Log archive", isLive && condition !== undefined ? archiveText(condition) : notKnown],
         ]}
       />
     </Section>

@@ -52,3 +52,10 @@ export function backupText(condition: MachineCondition, nowMs: number): string {
   const failure = backupFailure === "" ? "" : ` The last attempt failed: ${backupFailure}`;
   return `Every ${formatDuration(Number(backupIntervalMs))}. ${last}${failure}`;
 }
+
+/** Describes how far a machine's log archive is behind the leader. */
+export function archiveText({ archiveLagMs, archiveFailure }: MachineCondition): string {
+  if (archiveLagMs === undefined) return "Not known yet.";
+  const lag = archiveLagMs === 0n ? "Up to date." : `${formatDuration(Number(archiveLagMs))} behind.`;
+  return archiveFailure === "" ? lag : `${lag} The last update failed: ${archiveFailure}`;
+}

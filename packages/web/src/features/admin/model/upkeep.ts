@@ -10,7 +10,7 @@ export function upkeepOf(
   { cluster, overview }: Pick<Snapshot, "cluster" | "overview">,
   fleet: Fleet | undefined,
   nowMs: number,
-): Record<"repair" | "balancing" | "scrub" | "backup" | "masters", string> {
+): Record<"repair" | "balancing" | "scrub" | "backup" | "archive" | "masters", string> {
   const shortCount = cluster.repair.waitingChunks + cluster.repair.activeChunks;
   const repairWork = shortCount === 0 ? "nothing to repair" : `${formatItems(shortCount, "chunk")} left`;
   return {
@@ -18,6 +18,7 @@ export function upkeepOf(
     balancing: fleet === undefined ? unknown : balancingText(fleet.balance, shortCount),
     scrub: scrubText(cluster.nodes),
     backup: backupText(overview.machines, nowMs),
+    archive: archiveText(overview.machines),
     masters: mastersText(cluster.masters, overview.commitLatency),
   };
 }
@@ -50,4 +51,14 @@ function backupText(machines: Snapshot["overview"]["machines"], nowMs: number): 
   if (timesMs.length === 0)
     return conditions.every(({ backupIntervalMs }) => backupIntervalMs === 0n) ? "off" : "none yet";
   return `${formatDuration(nowMs - Math.max(...timesMs))} ago, on ${formatItems(timesMs.length, "machine")}`;
+}
+
+/** Describes the archive that is furthest behind among the machines that are online. */
+function archiveText(machines: Snapshot["overview"]["machines"]): string {
+  const lagsMs = machines.flatMap(({ liveness, condition }) =>
+    liveness === "live" ? (condition?.archiveLagMs ?? []) : [],
+  );
+  if (lagsMs.length === 0) return unknown;
+  const lagMs = Math.max(...lagsMs.map(Number));
+  return lagMs === 0 ? `up to date on ${formatItems(lagsMs.length, "machine")}` : `${formatDuration(lagMs)} behind`;
 }

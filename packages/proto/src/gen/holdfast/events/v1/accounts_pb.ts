@@ -1770,7 +1770,7 @@ export type RecoveryNoted = Message<"holdfast.events.v1.RecoveryNoted"> & {
   idFloor: bigint;
 
   /**
-   * The last known row of the earlier log's change journal.
+   * The last known index of the earlier log. Below feature level 11, it was a row of the change journal.
    *
    * @generated from field: uint64 change_number = 2;
    */
@@ -1778,7 +1778,7 @@ export type RecoveryNoted = Message<"holdfast.events.v1.RecoveryNoted"> & {
 
   /**
    * Identifies the machines that ran the masters of the earlier log, by the SHA-256 of each machine's secret. Their
-   * recovery records are compared with this position. Empty if no comparison is needed.
+   * log archives are compared with this position. Empty if no comparison is needed.
    *
    * @generated from field: repeated bytes witnesses = 3;
    */
@@ -1801,7 +1801,7 @@ export const RecoveryNotedSchema: GenMessage<RecoveryNoted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_accounts, 50);
 
 /**
- * The recovery records that a machine kept from before the last recovery were compared with the position in
+ * The log archive that a machine kept from before the last recovery was compared with the position in
  * RecoveryNoted.
  *
  * @generated from message holdfast.events.v1.RecordsCompared
@@ -1815,7 +1815,7 @@ export type RecordsCompared = Message<"holdfast.events.v1.RecordsCompared"> & {
   secretSha256: Uint8Array;
 
   /**
-   * Whether the recovery records contain changes that the cluster does not have.
+   * Whether the archive contains changes that the cluster does not have.
    *
    * @generated from field: bool are_newer = 2;
    */

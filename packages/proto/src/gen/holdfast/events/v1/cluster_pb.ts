@@ -1365,8 +1365,7 @@ export type ClusterRecovered = Message<"holdfast.events.v1.ClusterRecovered"> & 
   grantedChunkIds: bigint[];
 
   /**
-   * The newest version that the recovered state knows of, from its tables or from recovery records. From feature level
-   * 3.
+   * The newest version that the recovered state knows of. From feature level 3.
    *
    * @generated from field: optional uint64 known_version_id = 270;
    */
@@ -2030,7 +2029,7 @@ export const ProcessCrashedSchema: GenMessage<ProcessCrashed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_cluster, 62);
 
 /**
- * A restore replaced rows of the backup with those in the recovery records (ADR 80).
+ * A restore replaced rows of the backup with those in the recovery records. No longer written.
  *
  * @generated from message holdfast.events.v1.RowsRestored
  */

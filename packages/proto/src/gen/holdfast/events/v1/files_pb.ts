@@ -548,7 +548,7 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   hasLegalHold?: boolean | undefined;
 
   /**
-   * Set only during a restore: the version's row from the recovery records or from an off-site snapshot. It overrides
+   * Set only during a restore: the version's row from an off-site snapshot. It overrides
    * the values that would be derived from the bucket's settings.
    *
    * @generated from field: optional bytes recorded_row = 125;

@@ -8,6 +8,8 @@ import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobu
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { ClusterEncryption, DiskKeyAnswer, DiskKeyReport, EncryptionCondition, MachineEncryption } from "../../encryption/v1/encryption_pb.ts";
 import { file_holdfast_encryption_v1_encryption } from "../../encryption/v1/encryption_pb.ts";
+import type { FetchBaseRequestSchema, FetchBaseResponseSchema, FetchSegmentRequestSchema, FetchSegmentResponseSchema } from "./archive_pb.ts";
+import { file_holdfast_machines_v1_archive } from "./archive_pb.ts";
 import type { GetClusterStatusResponse } from "../../master/v1/status_pb.ts";
 import { file_holdfast_master_v1_status } from "../../master/v1/status_pb.ts";
 import type { ClusterRestoreProgress } from "../../recovery/v1/cluster_restore_pb.ts";
@@ -20,7 +22,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiggUKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAgSOgoKYmFja3VwX2tleRjsCSABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5TdG9yZWRCYWNrdXBLZXkSOAoIZGlza19rZXkYkA0gASgLMiUuaG9sZGZhc3QuZW5jcnlwdGlvbi52MS5EaXNrS2V5UmVwb3J0Qg8KDV93YW50c19tYXN0ZXJCEAoOX3dhbnRzX2dhdGV3YXkiKAoSUHJlcGFyZUpvaW5SZXF1ZXN0EhIKCmNyZWRlbnRpYWwYASABKAkiagoTUHJlcGFyZUpvaW5SZXNwb25zZRIcChRpc19lbmNyeXB0aW9uX2luX3VzZRgBIAEoCBIYChBiYWNrdXBfcmVjaXBpZW50GAIgASgJEhsKE2lzX2JhY2t1cF9rZXlfc2F2ZWQYAyABKAgiSgoPU3RvcmVkQmFja3VwS2V5EhEKCXJlY2lwaWVudBgBIAEoCRIQCghpZGVudGl0eRgCIAEoCRISCgppc19kZWxldGVkGAMgASgIIrMBCg5CYWNrdXBLZXlPcmRlchI3CgRkdXR5GAEgASgOMikuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXIuRHV0eRIQCghpZGVudGl0eRgCIAEoCSJWCgREdXR5EhQKEERVVFlfVU5TUEVDSUZJRUQQABIVChFEVVRZX0RJU0NBUkRfQ09QWRABEhIKDkRVVFlfS0VFUF9DT1BZEAISDQoJRFVUWV9IT0xEEAMiQwoRUmVhZGluZXNzUXVlc3Rpb24SEgoKbm9kZV91dWlkcxgBIAMoCRIaChJmaXJzdF9uZXdfY2h1bmtfaWQYAiABKAQiSAoQUmVhZGluZXNzVmVyZGljdBIYChBub3RfcmVhZHlfcmVhc29uGAEgASgJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJeChRJbnZpdGVNYWNoaW5lUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSEgoKY3JlZGVudGlhbBgCIAEoCRIUCgx0b2tlbl9zaGEyNTYYAyABKAwSDAoEbmFtZRgEIAEoCSIXChVJbnZpdGVNYWNoaW5lUmVzcG9uc2UibAoFQ3Jhc2gSEAoIY3Jhc2hfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIOCgZyZWFzb24YAyABKAkSDQoFY291bnQYBCABKA0SFAoMaXNfcmVzdGFydGVkGAUgASgIEg4KBmFnZV9tcxgGIAEoBCIsCg1NYXN0ZXJBZGRyZXNzEgoKAmlkGAEgASgNEg8KB2FkZHJlc3MYAiABKAkiuAUKEE1hY2hpbmVDb25kaXRpb24SDwoHdmVyc2lvbhgBIAEoCRIXCg9kaXNrX3VzZWRfYnl0ZXMYAiABKAQSFwoPZGlza19mcmVlX2J5dGVzGAMgASgEEhoKEmlzX2dhdGV3YXlfcnVubmluZxgEIAEoCBIYChBnYXRld2F5X2ZlYXR1cmVzGAUgAygJEh4KFmNlcnRpZmljYXRlX2VuZHNfYXRfbXMYBiABKAQSFAoMYmFja3VwX2F0X21zGAcgASgEEhoKEmJhY2t1cF9pbnRlcnZhbF9tcxgIIAEoBBIWCg5iYWNrdXBfZmFpbHVyZRgJIAEoCRIYCg9kYW1hZ2VkX2JhY2t1cHMY7BMgAygJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIEiQKG2lzX2dhdGV3YXlfb25fYWxsX2FkZHJlc3NlcxjsCSABKAgSQAoKZW5jcnlwdGlvbhiQDSABKAsyKy5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLkVuY3J5cHRpb25Db25kaXRpb25CHAoaX2VhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQiLgoORmFpbGluZ1Byb2Nlc3MSDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAkiygUKDlJlcG9ydFJlc3BvbnNlEgwKBG5hbWUYASABKAkSEgoKaXNfcmVtb3ZlZBgCIAEoCBISCgptYXN0ZXJfaWRzGAMgAygNEhMKC2hhc19nYXRld2F5GAQgASgIEjQKB21hc3RlcnMYBSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYXN0ZXJBZGRyZXNzEhQKDGdhdGV3YXlfdXJscxgGIAMoCRIYChBjaHVua19zaXplX2J5dGVzGAcgASgNEg4KBnByZXNldBgIIAEoCRIeChBpc19wcmVzZXRfY2hvc2VuGIQCIAEoCEgAiAEBEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCRINCgVpbmRleBgNIAEoBBIQCghpZF9mbG9vchgOIAEoBBI2Cghyb2xsYmFjaxgPIAEoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJvbGxiYWNrTm90aWNlEjoKCXJlYWRpbmVzcxiACiABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZWFkaW5lc3NWZXJkaWN0EjkKCmJhY2t1cF9rZXkY7AkgASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXISGQoQbmVlZHNfYmFja3VwX2tleRjADCABKAgSRQoTZGlhZ25vc3RpY3NfcmVxdWVzdBi8CiABKAsyJy5ob2xkZmFzdC5zdXBwb3J0LnYxLkRpYWdub3N0aWNzUmVxdWVzdBI4CghkaXNrX2tleRiQDSABKAsyJS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLkRpc2tLZXlBbnN3ZXJCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSIlChNBbm5vdW5jZVN0b3BSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCSIWChRBbm5vdW5jZVN0b3BSZXNwb25zZSJOChZTZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIVCg1wc2V1ZG9ueW1fa2V5GAIgASgMEg0KBWZpbGVzGAMgASgMIhkKF1NlbmREaWFnbm9zdGljc1Jlc3BvbnNlIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYEChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeRI+CgplbmNyeXB0aW9uGJANIAEoCzIpLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuQ2x1c3RlckVuY3J5cHRpb24SPgoHcmVzdG9yZRjoDCABKAsyLC5ob2xkZmFzdC5yZWNvdmVyeS52MS5DbHVzdGVyUmVzdG9yZVByb2dyZXNzIkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNIu4CCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAkSGwoSdHJhc2hlZF9maWxlX2NvdW50GMACIAEoBEINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAkitwMKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBBIdChRpc19zdXBlcnZpc29yX3NpbGVudBjAAiABKAgSPgoKZW5jcnlwdGlvbhiQDSABKAsyKS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLk1hY2hpbmVFbmNyeXB0aW9uIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgioQEKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQSEAoHY29tbWFuZBjAAiABKAkSEgoJaGVscF9wYWdlGMECIAEoCTLGBgoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmIKC1ByZXBhcmVKb2luEiguaG9sZGZhc3QubWFjaGluZXMudjEuUHJlcGFyZUpvaW5SZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuUHJlcGFyZUpvaW5SZXNwb25zZRJoCg1JbnZpdGVNYWNoaW5lEiouaG9sZGZhc3QubWFjaGluZXMudjEuSW52aXRlTWFjaGluZVJlcXVlc3QaKy5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAESbgoPQXdhaXRSZXZvY2F0aW9uEiwuaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBotLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkF3YWl0UmV2b2NhdGlvblJlc3BvbnNlEmUKDEFubm91bmNlU3RvcBIpLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlcXVlc3QaKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bbm5vdW5jZVN0b3BSZXNwb25zZRJuCg9TZW5kRGlhZ25vc3RpY3MSLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5TZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuU2VuZERpYWdub3N0aWNzUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_encryption_v1_encryption, file_holdfast_master_v1_status, file_holdfast_recovery_v1_cluster_restore, file_holdfast_support_v1_support]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiggUKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAgSOgoKYmFja3VwX2tleRjsCSABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5TdG9yZWRCYWNrdXBLZXkSOAoIZGlza19rZXkYkA0gASgLMiUuaG9sZGZhc3QuZW5jcnlwdGlvbi52MS5EaXNrS2V5UmVwb3J0Qg8KDV93YW50c19tYXN0ZXJCEAoOX3dhbnRzX2dhdGV3YXkiKAoSUHJlcGFyZUpvaW5SZXF1ZXN0EhIKCmNyZWRlbnRpYWwYASABKAkiagoTUHJlcGFyZUpvaW5SZXNwb25zZRIcChRpc19lbmNyeXB0aW9uX2luX3VzZRgBIAEoCBIYChBiYWNrdXBfcmVjaXBpZW50GAIgASgJEhsKE2lzX2JhY2t1cF9rZXlfc2F2ZWQYAyABKAgiSgoPU3RvcmVkQmFja3VwS2V5EhEKCXJlY2lwaWVudBgBIAEoCRIQCghpZGVudGl0eRgCIAEoCRISCgppc19kZWxldGVkGAMgASgIIrMBCg5CYWNrdXBLZXlPcmRlchI3CgRkdXR5GAEgASgOMikuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXIuRHV0eRIQCghpZGVudGl0eRgCIAEoCSJWCgREdXR5EhQKEERVVFlfVU5TUEVDSUZJRUQQABIVChFEVVRZX0RJU0NBUkRfQ09QWRABEhIKDkRVVFlfS0VFUF9DT1BZEAISDQoJRFVUWV9IT0xEEAMiQwoRUmVhZGluZXNzUXVlc3Rpb24SEgoKbm9kZV91dWlkcxgBIAMoCRIaChJmaXJzdF9uZXdfY2h1bmtfaWQYAiABKAQiSAoQUmVhZGluZXNzVmVyZGljdBIYChBub3RfcmVhZHlfcmVhc29uGAEgASgJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJeChRJbnZpdGVNYWNoaW5lUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSEgoKY3JlZGVudGlhbBgCIAEoCRIUCgx0b2tlbl9zaGEyNTYYAyABKAwSDAoEbmFtZRgEIAEoCSIXChVJbnZpdGVNYWNoaW5lUmVzcG9uc2UibAoFQ3Jhc2gSEAoIY3Jhc2hfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIOCgZyZWFzb24YAyABKAkSDQoFY291bnQYBCABKA0SFAoMaXNfcmVzdGFydGVkGAUgASgIEg4KBmFnZV9tcxgGIAEoBCIsCg1NYXN0ZXJBZGRyZXNzEgoKAmlkGAEgASgNEg8KB2FkZHJlc3MYAiABKAkigwYKEE1hY2hpbmVDb25kaXRpb24SDwoHdmVyc2lvbhgBIAEoCRIXCg9kaXNrX3VzZWRfYnl0ZXMYAiABKAQSFwoPZGlza19mcmVlX2J5dGVzGAMgASgEEhoKEmlzX2dhdGV3YXlfcnVubmluZxgEIAEoCBIYChBnYXRld2F5X2ZlYXR1cmVzGAUgAygJEh4KFmNlcnRpZmljYXRlX2VuZHNfYXRfbXMYBiABKAQSFAoMYmFja3VwX2F0X21zGAcgASgEEhoKEmJhY2t1cF9pbnRlcnZhbF9tcxgIIAEoBBIWCg5iYWNrdXBfZmFpbHVyZRgJIAEoCRIYCg9kYW1hZ2VkX2JhY2t1cHMY7BMgAygJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBIcCg5hcmNoaXZlX2xhZ19tcxi8FCABKARIAIgBARIYCg9hcmNoaXZlX2ZhaWx1cmUYvRQgASgJEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESAGIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbhIUCgtpc19jaGVja291dBjUAiABKAgSJAobaXNfZ2F0ZXdheV9vbl9hbGxfYWRkcmVzc2VzGOwJIAEoCBJACgplbmNyeXB0aW9uGJANIAEoCzIrLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuRW5jcnlwdGlvbkNvbmRpdGlvbkIRCg9fYXJjaGl2ZV9sYWdfbXNCHAoaX2VhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQiLgoORmFpbGluZ1Byb2Nlc3MSDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAkiygUKDlJlcG9ydFJlc3BvbnNlEgwKBG5hbWUYASABKAkSEgoKaXNfcmVtb3ZlZBgCIAEoCBISCgptYXN0ZXJfaWRzGAMgAygNEhMKC2hhc19nYXRld2F5GAQgASgIEjQKB21hc3RlcnMYBSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYXN0ZXJBZGRyZXNzEhQKDGdhdGV3YXlfdXJscxgGIAMoCRIYChBjaHVua19zaXplX2J5dGVzGAcgASgNEg4KBnByZXNldBgIIAEoCRIeChBpc19wcmVzZXRfY2hvc2VuGIQCIAEoCEgAiAEBEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCRINCgVpbmRleBgNIAEoBBIQCghpZF9mbG9vchgOIAEoBBI2Cghyb2xsYmFjaxgPIAEoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJvbGxiYWNrTm90aWNlEjoKCXJlYWRpbmVzcxiACiABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZWFkaW5lc3NWZXJkaWN0EjkKCmJhY2t1cF9rZXkY7AkgASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXISGQoQbmVlZHNfYmFja3VwX2tleRjADCABKAgSRQoTZGlhZ25vc3RpY3NfcmVxdWVzdBi8CiABKAsyJy5ob2xkZmFzdC5zdXBwb3J0LnYxLkRpYWdub3N0aWNzUmVxdWVzdBI4CghkaXNrX2tleRiQDSABKAsyJS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLkRpc2tLZXlBbnN3ZXJCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSIlChNBbm5vdW5jZVN0b3BSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCSIWChRBbm5vdW5jZVN0b3BSZXNwb25zZSJOChZTZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIVCg1wc2V1ZG9ueW1fa2V5GAIgASgMEg0KBWZpbGVzGAMgASgMIhkKF1NlbmREaWFnbm9zdGljc1Jlc3BvbnNlIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYEChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeRI+CgplbmNyeXB0aW9uGJANIAEoCzIpLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuQ2x1c3RlckVuY3J5cHRpb24SPgoHcmVzdG9yZRjoDCABKAsyLC5ob2xkZmFzdC5yZWNvdmVyeS52MS5DbHVzdGVyUmVzdG9yZVByb2dyZXNzIkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNIu4CCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAkSGwoSdHJhc2hlZF9maWxlX2NvdW50GMACIAEoBEINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAkitwMKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBBIdChRpc19zdXBlcnZpc29yX3NpbGVudBjAAiABKAgSPgoKZW5jcnlwdGlvbhiQDSABKAsyKS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLk1hY2hpbmVFbmNyeXB0aW9uIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgioQEKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQSEAoHY29tbWFuZBjAAiABKAkSEgoJaGVscF9wYWdlGMECIAEoCTKPCAoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmIKC1ByZXBhcmVKb2luEiguaG9sZGZhc3QubWFjaGluZXMudjEuUHJlcGFyZUpvaW5SZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuUHJlcGFyZUpvaW5SZXNwb25zZRJoCg1JbnZpdGVNYWNoaW5lEiouaG9sZGZhc3QubWFjaGluZXMudjEuSW52aXRlTWFjaGluZVJlcXVlc3QaKy5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZwoMRmV0Y2hTZWdtZW50EikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hTZWdtZW50UmVxdWVzdBoqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoU2VnbWVudFJlc3BvbnNlMAESXgoJRmV0Y2hCYXNlEiYuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYXNlUmVxdWVzdBonLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFzZVJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAESbgoPQXdhaXRSZXZvY2F0aW9uEiwuaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBotLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkF3YWl0UmV2b2NhdGlvblJlc3BvbnNlEmUKDEFubm91bmNlU3RvcBIpLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlcXVlc3QaKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bbm5vdW5jZVN0b3BSZXNwb25zZRJuCg9TZW5kRGlhZ25vc3RpY3MSLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5TZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuU2VuZERpYWdub3N0aWNzUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_encryption_v1_encryption, file_holdfast_machines_v1_archive, file_holdfast_master_v1_status, file_holdfast_recovery_v1_cluster_restore, file_holdfast_support_v1_support]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -606,16 +608,30 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   isBackupKeyDamaged: boolean;
 
   /**
-   * The newest file version in the recovery records that the machine kept from before a recovery. The value is 0 if the
-   * machine has no such records, and absent while it is unknown.
+   * For how long a restore from the machine's log archive would have lacked changes. It is 0 while the archive keeps
+   * up, and absent while it is unknown.
+   *
+   * @generated from field: optional uint64 archive_lag_ms = 2620;
+   */
+  archiveLagMs?: bigint | undefined;
+
+  /**
+   * The reason why the archive cannot be updated; empty if there is none.
+   *
+   * @generated from field: string archive_failure = 2621;
+   */
+  archiveFailure: string;
+
+  /**
+   * The newest file version in the archives that the machine kept from before a recovery. The value is 0 if the machine
+   * has no such archives, and absent while it is unknown.
    *
    * @generated from field: optional uint64 earlier_labels_version_id = 270;
    */
   earlierLabelsVersionId?: bigint | undefined;
 
   /**
-   * The position in the log at which the machine's recovery records from before a recovery end. Absent if the machine
-   * has no such records, or while the position is unknown.
+   * The last entry in those archives that may have revoked access. Absent if there are none, or while it is unknown.
    *
    * @generated from field: holdfast.machines.v1.LogPosition earlier_labels_position = 125;
    */
@@ -869,7 +885,7 @@ export type AwaitRevocationRequest = Message<"holdfast.machines.v1.AwaitRevocati
   secret: string;
 
   /**
-   * Where the recovery records on the machine's disk end.
+   * Where the log archive on the machine's disk ends.
    *
    * @generated from field: holdfast.machines.v1.LogPosition recorded = 2;
    */
@@ -986,7 +1002,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
   secret: string;
 
   /**
-   * Request only the header, which contains the cluster's keys and has the index 0.
+   * No longer used.
    *
    * @generated from field: bool is_without_rows = 2;
    */
@@ -1020,27 +1036,22 @@ export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__P
   messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
+ * The messages about labels and listings are no longer used. They described the recovery records (ADR 20).
+ *
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
  */
 export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsRequest"> & {
   /**
-   * See ReportRequest.
-   *
    * @generated from field: string secret = 1;
    */
   secret: string;
 
   /**
-   * Return only files whose content is newer than this version. To request a full listing, send 0 and omit
-   * after_change_number.
-   *
    * @generated from field: uint64 after_version_id = 2;
    */
   afterVersionId: bigint;
 
   /**
-   * Also return the entries that were moved or deleted after this row of the change journal.
-   *
    * @generated from field: optional uint64 after_change_number = 3;
    */
   afterChangeNumber?: bigint | undefined;
@@ -1058,38 +1069,26 @@ export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PUR
  */
 export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsResponse"> & {
   /**
-   * The next bytes of the file of recovery records.
-   *
    * @generated from field: bytes data = 1;
    */
   data: Uint8Array;
 
   /**
-   * The newest version that the whole stream covers.
-   *
    * @generated from field: uint64 through_version_id = 2;
    */
   throughVersionId: bigint;
 
   /**
-   * The last row of the change journal that the whole stream covers. Absent if needs_full_listing is set, because the
-   * stream then includes no moves or deletions.
-   *
    * @generated from field: optional uint64 through_change_number = 3;
    */
   throughChangeNumber?: bigint | undefined;
 
   /**
-   * Whether the caller must request a full listing, because the change journal no longer goes back to
-   * after_change_number.
-   *
    * @generated from field: bool needs_full_listing = 4;
    */
   needsFullListing: boolean;
 
   /**
-   * Whether the stream includes table rows (see Label.row). They are included once the cluster has been created.
-   *
    * @generated from field: bool has_rows = 5;
    */
   hasRows: boolean;
@@ -1103,8 +1102,6 @@ export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__P
   messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
- * The decrypted content of one record in the file of recovery records.
- *
  * @generated from message holdfast.machines.v1.Labels
  */
 export type Labels = Message<"holdfast.machines.v1.Labels"> & {
@@ -1122,9 +1119,6 @@ export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
- * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
- * docs/reference/formats/recovery-records.md describes the other kinds.
- *
  * @generated from message holdfast.machines.v1.Label
  */
 export type Label = Message<"holdfast.machines.v1.Label"> & {
@@ -1154,8 +1148,6 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   isOwnerDisabled: boolean;
 
   /**
-   * The folders below the owner's root.
-   *
    * @generated from field: repeated string folders = 6;
    */
   folders: string[];
@@ -1166,8 +1158,6 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   name: string;
 
   /**
-   * For this field and the next four, see holdfast.events.v1.VersionCommitted.
-   *
    * @generated from field: uint64 size_bytes = 8;
    */
   sizeBytes: bigint;
@@ -1193,8 +1183,6 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   crc32?: number | undefined;
 
   /**
-   * In order.
-   *
    * @generated from field: repeated holdfast.machines.v1.LabelledChunk chunks = 13;
    */
   chunks: LabelledChunk[];
@@ -1205,24 +1193,16 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   offsetBytes?: number | undefined;
 
   /**
-   * Set if the record only states where compaction has moved a version. The id comes from the same counter as version
-   * ids.
-   *
    * @generated from field: uint64 compaction_id = 15;
    */
   compactionId: bigint;
 
   /**
-   * The log index of the entry's last change. For a deleted entry, it can also be a later index. In records from
-   * earlier releases, this field is 0 and the fields below are absent.
-   *
    * @generated from field: uint64 revision = 16;
    */
   revision: bigint;
 
   /**
-   * The entry's folder; with is_trashed, its former folder. 0 for a root folder.
-   *
    * @generated from field: uint64 parent_id = 17;
    */
   parentId: bigint;
@@ -1238,88 +1218,61 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   isFolder: boolean;
 
   /**
-   * The entry itself was put into the trash.
-   *
    * @generated from field: bool is_trashed = 20;
    */
   isTrashed: boolean;
 
   /**
-   * The file or a folder above it is in the trash.
-   *
    * @generated from field: bool is_in_trash = 21;
    */
   isInTrash: boolean;
 
   /**
-   * The older versions that the file still has.
-   *
    * @generated from field: repeated uint64 older_version_ids = 22;
    */
   olderVersionIds: bigint[];
 
   /**
-   * If set, this record only states that the entry and everything below it were deleted permanently.
-   *
    * @generated from field: bool is_deleted = 23;
    */
   isDeleted: boolean;
 
   /**
-   * If set, this record only states that the trash of owner_id was emptied at the log index in `revision`.
-   *
    * @generated from field: bool is_trash_emptied = 24;
    */
   isTrashEmptied: boolean;
 
   /**
-   * Set if the recovery record only marks the end of a listing.
-   *
    * @generated from field: holdfast.machines.v1.ListingEnd listing_end = 25;
    */
   listingEnd?: ListingEnd | undefined;
 
   /**
-   * If the owner is a team folder, this field holds its name and owner_email is not set.
-   *
    * @generated from field: optional string team_name = 435;
    */
   teamName?: string | undefined;
 
   /**
-   * Used with is_trashed. Whether an S3 delete marker hides the file, in which case emptying the trash does not delete
-   * it.
-   *
    * @generated from field: optional bool is_hidden = 800;
    */
   isHidden?: boolean | undefined;
 
   /**
-   * This field and the following fields are written from feature level 10. If this field is set, the record contains
-   * only a table row, which either controls access or holds a bucket's settings.
-   *
    * @generated from field: holdfast.machines.v1.LabelledRow row = 26;
    */
   row?: LabelledRow | undefined;
 
   /**
-   * The row of the version in table 09, without its content.
-   *
    * @generated from field: bytes version_row = 27;
    */
   versionRow: Uint8Array;
 
   /**
-   * If set, this record only describes an older version in a bucket. It then has only entry_id, version_id, version_row
-   * and the fields for the content.
-   *
    * @generated from field: bool is_older_version = 28;
    */
   isOlderVersion: boolean;
 
   /**
-   * This field and the next three are copied from the entry's row. The last three are only set for folders.
-   *
    * @generated from field: optional string spelling = 29;
    */
   spelling?: string | undefined;
@@ -1348,36 +1301,25 @@ export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
- * What a listing of recovery records covers.
- *
  * @generated from message holdfast.machines.v1.ListingEnd
  */
 export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
   /**
-   * See ReportResponse. Recovery records and a backup with the same value come from the same log.
-   *
    * @generated from field: uint64 id_floor = 1;
    */
   idFloor: bigint;
 
   /**
-   * The newest version at that time.
-   *
    * @generated from field: uint64 through_version_id = 2;
    */
   throughVersionId: bigint;
 
   /**
-   * If an entry has an id up to this value and is missing from a full listing, the entry has been deleted. The value is
-   * 0 if the listing is not a full listing.
-   *
    * @generated from field: uint64 complete_through_entry_id = 3;
    */
   completeThroughEntryId: bigint;
 
   /**
-   * Absent below feature level 10, and if the change journal did not go back far enough.
-   *
    * @generated from field: holdfast.machines.v1.ListedRows rows = 4;
    */
   rows?: ListedRows | undefined;
@@ -1391,8 +1333,6 @@ export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
- * A row as in docs/reference/formats/projections.md.
- *
  * @generated from message holdfast.machines.v1.LabelledRow
  */
 export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
@@ -1402,8 +1342,6 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
   key: Uint8Array;
 
   /**
-   * Absent if the row was deleted.
-   *
    * @generated from field: optional bytes value = 2;
    */
   value?: Uint8Array | undefined;
@@ -1417,8 +1355,6 @@ export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 28);
 
 /**
- * Describes the table rows in a listing, so that a reader can detect whether any are missing.
- *
  * @generated from message holdfast.machines.v1.ListedRows
  */
 export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
@@ -1428,9 +1364,6 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
   rowCount: number;
 
   /**
-   * The listing contains the table rows that changed after this position in the change journal. Absent if the listing
-   * contains all rows.
-   *
    * @generated from field: optional uint64 after_change_number = 2;
    */
   afterChangeNumber?: bigint | undefined;
@@ -1441,15 +1374,11 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
   throughChangeNumber: bigint;
 
   /**
-   * The time of the last change, in ms since 1970.
-   *
    * @generated from field: uint64 at_ms = 4;
    */
   atMs: bigint;
 
   /**
-   * The cluster's feature level, which determines the fields that the rows may have.
-   *
    * @generated from field: uint32 feature_level = 5;
    */
   featureLevel: number;
@@ -1476,7 +1405,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
   idFloor: bigint;
 
   /**
-   * A row of the change journal.
+   * A log index.
    *
    * @generated from field: uint64 change_number = 2;
    */
@@ -2099,7 +2028,27 @@ export const MachineService: GenService<{
     output: typeof FetchBackupResponseSchema;
   },
   /**
-   * Streams encrypted recovery records of files (docs/reference/formats/recovery-records.md). Errors: denied.
+   * Streams the next segment for the machine's log archive. Errors: denied.
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.FetchSegment
+   */
+  fetchSegment: {
+    methodKind: "server_streaming";
+    input: typeof FetchSegmentRequestSchema;
+    output: typeof FetchSegmentResponseSchema;
+  },
+  /**
+   * Streams a new base for the machine's log archive. Errors: denied.
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.FetchBase
+   */
+  fetchBase: {
+    methodKind: "server_streaming";
+    input: typeof FetchBaseRequestSchema;
+    output: typeof FetchBaseResponseSchema;
+  },
+  /**
+   * No longer used. It always fails with precondition.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.FetchLabels
    */
@@ -2109,9 +2058,9 @@ export const MachineService: GenService<{
     output: typeof FetchLabelsResponseSchema;
   },
   /**
-   * Reports how up to date the machine's recovery records are, and waits for a revocation that they do not contain yet.
-   * The call returns as soon as there is such a revocation, or after a minute. The leader acknowledges a revocation
-   * once most machines have recorded it (ADR 80). Errors: denied, unavailable (the records are from before a recovery).
+   * Reports where the machine's log archive ends, and waits for a revocation that it does not contain yet. The call
+   * returns as soon as there is such a revocation, or after a minute. The leader acknowledges a revocation once most
+   * machines have archived it (ADR 80). Errors: denied, unavailable (the archive is from another epoch).
    *
    * @generated from rpc holdfast.machines.v1.MachineService.AwaitRevocation
    */

@@ -148,15 +148,13 @@ export type BackupHeader = Message<"holdfast.master.v1.BackupHeader"> & {
   sealingKeys: string;
 
   /**
-   * The wanted number of replicas. Set only in a backup that contains no rows.
+   * This field and the next are no longer written.
    *
    * @generated from field: uint32 replication = 10;
    */
   replication: number;
 
   /**
-   * The public key for scheduled backups. Set only in a backup that contains no rows.
-   *
    * @generated from field: string backup_recipient = 11;
    */
   backupRecipient: string;

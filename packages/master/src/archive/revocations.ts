@@ -1,5 +1,5 @@
 /**
- * Delays the response to a revocation request until the revocation is in the recovery records, so that no restore can
+ * Delays the response to a revocation request until the revocation is in the log archives, so that no restore can
  * undo it (ADR 80).
  */
 import { minuteMs } from "@holdfast/base";
@@ -7,9 +7,10 @@ import { changesAccess } from "@holdfast/domain";
 import { listMachines } from "@holdfast/domain/cluster";
 import type { DomainCommand, DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
-import { bucketLinksOf, lastChangeNumber } from "@holdfast/domain/tree";
+import { bucketLinksOf } from "@holdfast/domain/tree";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
+import { readProgress } from "../application/fold-entry.ts";
 
 /**
  * The maximum time that a response waits for the machines to record a revocation. The revocation is already in force by
@@ -88,10 +89,7 @@ export interface RevocationTrackerOptions {
   readonly logger: Logger;
 }
 
-/**
- * Notifies machines of revocations, and tracks which machines have recorded them. A position is the number of a row in
- * the change journal.
- */
+/** Notifies machines of revocations, and tracks the log index up to which each machine has archived the log. */
 export class RevocationTracker {
   readonly #options: RevocationTrackerOptions;
   readonly #tables: TableReader;
@@ -112,14 +110,14 @@ export class RevocationTracker {
    */
   async untilRecorded(): Promise<void> {
     const { clock, logger } = this.#options;
-    const changeNumber = lastChangeNumber(this.#tables);
-    const isRecorded = (): boolean => this.#recordedByMajority() >= changeNumber;
+    const index = readProgress(this.#tables).appliedIndex;
+    const isRecorded = (): boolean => this.#recordedByMajority() >= index;
     if (isRecorded()) return;
-    this.#lastRevocation = changeNumber;
+    this.#lastRevocation = index;
     this.#notify();
     this.#stalledSinceMs ??= clock.monotonicMs();
     await this.#until(isRecorded, this.#stalledSinceMs + recordingMsMax - clock.monotonicMs());
-    if (!isRecorded()) logger.warn("master.revocation_not_recorded", { changeNumber });
+    if (!isRecorded()) logger.warn("master.revocation_not_recorded", { index });
   }
 
   /**
@@ -135,7 +133,7 @@ export class RevocationTracker {
   }
 
   /**
-   * Returns the highest change number that a majority of the machines has recorded. A machine has one vote for each of
+   * Returns the highest log index that a majority of the machines has recorded. A machine has one vote for each of
    * its masters, as in `compareRecords`. If no machine runs a master, the result is Infinity, so that callers do not
    * wait.
    */

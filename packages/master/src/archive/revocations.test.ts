@@ -1,17 +1,18 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { machineChanged } from "@holdfast/domain/cluster";
 import { DomainWorld } from "@holdfast/domain/testing/domain-world";
-import { lastChangeNumber } from "@holdfast/domain/tree";
 import { silentLogger } from "@holdfast/observability";
 import { expect, it, onTestFinished } from "vitest";
-import { History, machineWithId } from "../testing/recorded-history.ts";
+import { applyWithoutLog } from "../recovery/offline-master.ts";
+import { machineWithId } from "../testing/machine-row.ts";
+import { TestMaster } from "../testing/test-master.ts";
 import { mayRevoke, RevocationTracker } from "./revocations.ts";
 
 /** A leader whose cluster has machines with one master each. `fireTimers` lets all timeouts pass. */
 async function leaderOf(machineCount: number) {
-  const history = new History();
-  history.world.fold(Array.from({ length: machineCount }, (_, at) => machineChanged(machineWithId(at + 1), "joined")));
-  const { store, clock, tables } = await history.leader();
+  const { store, clock, stateMachine: machine } = new TestMaster();
+  const joins = Array.from({ length: machineCount }, (_, at) => machineChanged(machineWithId(at + 1), "joined"));
+  for (const events of [new DomainWorld().history, joins]) await applyWithoutLog({ store, machine }, events, 1);
   const callbacks: (() => void)[] = [];
   const after = (_delayMs: number, callback: () => void) => {
     callbacks.push(callback);
@@ -25,7 +26,7 @@ async function leaderOf(machineCount: number) {
   const stopping = new AbortController();
   onTestFinished(() => stopping.abort());
   const report = (machineId: number, lackingCount: number) =>
-    tracker.awaitRevocation(machineId, lastChangeNumber(tables) - lackingCount, stopping.signal);
+    tracker.awaitRevocation(machineId, machine.appliedIndex() - lackingCount, stopping.signal);
   return { tracker, report, fireTimers };
 }
 

@@ -1,0 +1,53 @@
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import type { ProjectionsStateMachine } from "../application/state-machine.ts";
+
+/**
+ * The frequent events of uploads and background work, whose loss cannot give access back. Every other event counts as
+ * a possible revocation, so a new feature is safe without being listed here.
+ */
+const routineEvents: ReadonlySet<DomainEvent["kind"]> = new Set([
+  "activityTidied",
+  "alertDeliveriesReported",
+  "alertIssued",
+  "chunkPlaced",
+  "chunksFreed",
+  "chunksGranted",
+  "extentsMoved",
+  "fileCreated",
+  "fileOpened",
+  "folderCreated",
+  "leaderElected",
+  "messageKept",
+  "nodeDown",
+  "nodeReported",
+  "nodeUp",
+  "processCrashed",
+  "repairBegan",
+  "repairEnded",
+  "replicaConfirmed",
+  "replicaLost",
+  "replicaPlaced",
+  "replicaTrimmed",
+  "stripeSealed",
+  "trimOrdered",
+  "uploadEnded",
+  "uploadPartStored",
+  "uploadStarted",
+  "versionChecksummed",
+  "versionCommitted",
+  "versionHashed",
+]);
+
+/**
+ * Returns a function that gives the log index after which no entry can have revoked access. The archives of different
+ * machines rarely end at the same entry, so a restore suspends access only if it lacks the entries up to this index.
+ */
+export function followAccessIndex(stateMachine: ProjectionsStateMachine): () => number {
+  // Any entry that this process has not applied itself may be a revocation.
+  let accessIndex: number = stateMachine.appliedIndex();
+  stateMachine.onReplaced((index) => (accessIndex = index));
+  stateMachine.onApplied(({ index, events }) => {
+    if (!events.every(({ kind }) => routineEvents.has(kind))) accessIndex = index;
+  });
+  return () => accessIndex;
+}

@@ -1,0 +1,64 @@
+import { compareRecords } from "@holdfast/domain/accounts";
+import { machineChanged, outJoinTokenIds } from "@holdfast/domain/cluster";
+import { isSuspended } from "@holdfast/domain/kernel";
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
+import { expect, it } from "vitest";
+import { machineWithId } from "../testing/machine-row.ts";
+import { judgeRestored, judgeSurvivor, positionOf } from "./judge-recovery.ts";
+
+/** A cluster of machines with one master each, and a join token. */
+function clusterOf(machineCount: number) {
+  const world = new DomainWorld();
+  world.fold(Array.from({ length: machineCount }, (_, at) => machineChanged(machineWithId(at + 1), "joined")));
+  const token = { joinTokenId: 1, tokenSha256: world.token(), expiresAtMs: 9e12, label: "", replacesNodeId: 0 };
+  world.fold([{ kind: "joinTokenIssued", ...token, givesKeys: false }]);
+  const position = positionOf(world.tables);
+  /** Applies a machine's report, and returns whether an existing credential is suspended as a result. */
+  const report = (machineId: number, aheadCount: number): boolean => {
+    const recorded = { ...position, index: position.index + aheadCount };
+    world.fold(compareRecords(world.tables, Uint8Array.of(machineId), recorded));
+    return isSuspended(world.tables, {});
+  };
+  const restore = () => world.fold(judgeRestored(world.tables, { position, flaw: undefined }).events);
+  return { world, position, report, restore };
+}
+
+it("suspends nothing on the only machine, but revokes join tokens", () => {
+  const { world, restore, report } = clusterOf(1);
+  restore();
+  expect([report(1, 0), outJoinTokenIds(world.tables)]).toEqual([false, []]);
+});
+
+it("suspends credentials until most machines agree, and again if one turns up with a newer archive", () => {
+  const { restore, report } = clusterOf(3);
+  restore();
+  expect([report(1, 0), report(1, 0), report(9, 0), report(2, -1), report(3, 1)]).toEqual([
+    true,
+    true,
+    true,
+    false,
+    true,
+  ]);
+});
+
+it("does not count a machine that has only an archive from before an earlier recovery", () => {
+  const { world } = clusterOf(3);
+  const position = { epoch: 1000, index: 5 };
+  world.fold(judgeRestored(world.tables, { position, flaw: undefined }).events);
+  world.fold(compareRecords(world.tables, Uint8Array.of(1), position));
+  world.fold(compareRecords(world.tables, Uint8Array.of(2), { epoch: 0, index: 5 }));
+  expect(isSuspended(world.tables, {})).toBe(true);
+});
+
+it("does not lift the suspension once a machine has shown a newer archive", () => {
+  const { restore, report } = clusterOf(3);
+  restore();
+  expect([report(3, 1), report(1, 0), report(2, 0)]).toEqual([true, true, true]);
+});
+
+it("suspends credentials when a surviving master is behind its machine's archive, or the machine has none", () => {
+  const { world, position } = clusterOf(1);
+  const ahead = { ...position, index: position.index + 1 };
+  const reasons = [position, ahead, undefined].map((recorded) => judgeSurvivor(world.tables, recorded).suspension);
+  expect(reasons).toEqual([undefined, "recordsNewer", "recordsMissing"]);
+});
