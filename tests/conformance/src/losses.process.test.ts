@@ -119,9 +119,11 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   await truncate(at("cut/metadata.age"), (await stat(at("cut/metadata.age"))).size - 100);
   expect(await refusedStart(at("new"), "--restore", at("cut"))).toContain("damaged");
 
-  // Restore the older backup first, as if by mistake. Without the recovery records, this restore cannot bring back the
+  // Restore the older backup first, as if by mistake. Without the log archive, this restore cannot bring back the
   // files that appear only in the newer backup, but it must not delete those files' chunks.
-  await rename(at("new/node-1/labels"), at("labels"));
+  await rename(at("new/node-1/archive"), at("archive"));
+  for (const name of await readdir(at("new/node-1")))
+    if (name.startsWith("archive-before-")) await rm(at(`new/node-1/${name}`), { recursive: true });
   const older = await start(at("new"), "--restore", at("monday"));
   await expectFiles(older.client, [...early, await store(older.client, "new", 5_000_000)]);
   for (const { entryId } of later) expect((await older.client.get(entryId)).status).toBe(404);
@@ -133,8 +135,8 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   await first.holdfast("admin", "new-sealing-key", "--data", at("new"));
   const keysIn = async (data: string) => (await readFile(at(`${data}/sealing.keys`), "utf8")).trim().split("\n");
   const keys = [...(await keysIn("new")), ...(await keysIn("data"))];
-  await rm(at("new/node-1/labels"), { recursive: true, force: true });
-  await rename(at("labels"), at("new/node-1/labels"));
+  await rm(at("new/node-1/archive"), { recursive: true, force: true });
+  await rename(at("archive"), at("new/node-1/archive"));
   const newer = await start(at("new"), ...restoreNewer);
   await expectFiles(newer.client, [...early, ...later]);
   const withToken = ({ token }: EdgeClient) =>

@@ -7,7 +7,7 @@ import { answerQuery, decide, evolveBatch, type DeclaredQuery } from "../feature
 import type { Writer } from "../tree/versions/version-retention.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, ObservedNode } from "../kernel/decision.ts";
-import type { DomainEvent } from "../kernel/events.ts";
+import type { DomainEvent, EventBatch } from "../kernel/events.ts";
 import { newestFeatureLevel } from "../kernel/feature-level.ts";
 import { DecodedRows } from "../store/decoded-rows.ts";
 import { tablesOf, type Tables } from "../store/tables.ts";
@@ -24,6 +24,8 @@ export class DomainWorld {
   readonly view = new MemoryView();
   readonly tables: Tables = tablesOf(this.view);
   readonly history: DomainEvent[] = [];
+  /** The log. The first batch has the index 1. */
+  readonly batches: EventBatch[] = [];
   /** Number of rows changed by the largest batch. Tests reset it to 0. */
   largestBatchRows = 0;
   atMs = 1_000;
@@ -110,13 +112,11 @@ export class DomainWorld {
     this.history.push(...events);
     const { actor } = this;
     const batch = { requestId, actor, changer, atMs: this.atMs, events, outcome: noBytes, sequence: this.index };
+    const dated = { ...batch, datedAtMs: this.atMs - this.behindMs };
+    this.batches.push(dated);
     const buffer = new WriteBuffer(this.view);
     const rows = new DecodedRows(tablesOf(buffer));
-    evolveBatch(
-      rows,
-      { ...batch, datedAtMs: this.atMs - this.behindMs },
-      { index: this.index, atMs: this.atMs, actor },
-    );
+    evolveBatch(rows, dated, { index: this.index, atMs: this.atMs, actor });
     rows.flush();
     buffer.copyTo(this.view);
     this.largestBatchRows = Math.max(this.largestBatchRows, buffer.rowCount());

@@ -5,7 +5,7 @@ import { runHostileCommands, type Coverage } from "./hostile-run.ts";
 test("no sequence of commands breaks a limit, stops a restarted master, gains access or destroys data", () => {
   const coverage: Coverage = new Map();
   fc.assert(
-    fc.property(fc.noShrink(fc.noBias(fc.nat())), (seed) => runHostileCommands(seed, 800, coverage)),
+    fc.property(fc.noShrink(fc.noBias(fc.nat())), (seed) => void runHostileCommands(seed, 800, coverage)),
     { numRuns: inject("isSoak") ? 200 : 10 },
   );
   // Refused commands prove little, so the test fails if the generator stops producing valid ones.

@@ -48,7 +48,7 @@ function isAdministrative(command: DomainCommand, world: DomainWorld): boolean {
 export type Coverage = Map<string, number>;
 
 /** Runs the sequence of a seed. Throws at the first violation, and names the command that caused it. */
-export function runHostileCommands(seed: number, commandCount: number, coverage: Coverage = new Map()): void {
+export function runHostileCommands(seed: number, commandCount: number, coverage: Coverage = new Map()): DomainWorld {
   const random = createSeededRandom(seed);
   const world = createWorld(random);
   const accepted = new Map<string, Accepted>();
@@ -79,6 +79,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       throw new Error(`Seed ${seed}, command ${number}: ${String(cause)}\n${request}`, { cause });
     }
   }
+  return world;
 }
 
 function shorten(_key: string, value: unknown): unknown {

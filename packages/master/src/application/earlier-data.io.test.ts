@@ -14,7 +14,6 @@ import { openStoredTables } from "./stored-tables.ts";
 
 interface RecordedLog {
   readonly index: LogIndex;
-  readonly stateHash: string;
   readonly entries: readonly (Omit<CommittedEntry, "data"> & { readonly data: string })[];
 }
 
@@ -25,6 +24,9 @@ interface RecordedLog {
 const recorded = JSON.parse(
   readFileSync(new URL("../../testdata/logs/b56f2c7a.json", import.meta.url), "utf8"),
 ) as RecordedLog;
+
+/** The digest of the rows that b56f2c7a computes from that log, without the rows of its change journal. */
+const recordedDigest = "0055e41c5bf7";
 
 /** Returns a master's folder in which the recorded log has been applied. */
 async function applyRecordedLog() {
@@ -65,10 +67,18 @@ async function applyRecordedLog() {
   return { run, disk, open, tables, machine, change };
 }
 
-test("a log that commit b56f2c7a wrote gives the same state hash, and raises its data format", async () => {
-  const { machine, tables } = await applyRecordedLog();
-  expect(toHex(machine.foldedState().stateHash)).toBe(recorded.stateHash);
+test("a log that commit b56f2c7a wrote gives the same rows, and raises its data format", async () => {
+  const { tables } = await applyRecordedLog();
+  expect(toHex(tables.projections.digest.sharedBytes())).toBe(recordedDigest);
   expect(tables.projections.format).toBe(15);
+});
+
+test("a master deletes the change journal when it opens its tables", async () => {
+  const { run, open, tables, change } = await applyRecordedLog();
+  await run(tables.projections.write([{ key: Uint8Array.of(0x2c, 1), value: Uint8Array.of(1) }]));
+  await change((rows) => rows.set(counterTable, ["journal:last"], { value: 1 }));
+  await run(tables.projections.close());
+  expect(toHex((await run(open())).projections.digest.sharedBytes())).toBe(recordedDigest);
 });
 
 test("masters whose hashes differ at level 10 have the same hash after the upgrade", async () => {

@@ -1,7 +1,8 @@
 import { compareRecords } from "@holdfast/domain/accounts";
-import { machineChanged, outJoinTokenIds } from "@holdfast/domain/cluster";
+import { decideContinuePurge } from "@holdfast/domain/changes";
+import { decideTrimGarbage, machineChanged, outJoinTokenIds } from "@holdfast/domain/cluster";
 import { isSuspended } from "@holdfast/domain/kernel";
-import { DomainWorld } from "@holdfast/domain/testing/domain-world";
+import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { expect, it } from "vitest";
 import { machineWithId } from "../testing/machine-row.ts";
 import { judgeRestored, judgeSurvivor, positionOf } from "./judge-recovery.ts";
@@ -62,3 +63,28 @@ it("suspends credentials when a surviving master is behind its machine's archive
   const reasons = [position, ahead, undefined].map((recorded) => judgeSurvivor(world.tables, recorded).suspension);
   expect(reasons).toEqual([undefined, "recordsNewer", "recordsMissing"]);
 });
+
+it.each(["recordsDamaged", "recordsNewer", "restoredEarlier"] as const)(
+  "after %s, no machine can give access back, and no chunk is freed until an administrator confirms",
+  (flaw) => {
+    const { world, position, report } = clusterOf(1);
+    const { userId, rootId: parentId } = world.user();
+    const chunks = world.written(1000);
+    const { entryId } = world.must(commitFile({ userId, parentId, sizeBytes: 1000, chunks }));
+    world.fold([
+      { kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] },
+      ...judgeRestored(world.tables, { position, flaw }).events,
+    ]);
+    world.must({ kind: "purgeEntry", userId, entryId });
+    while (world.apply(decideContinuePurge(world.tables, 10)) > 0);
+    const trims = () =>
+      decideTrimGarbage(
+        world.tables,
+        chunks.map(({ chunkId }) => chunkId),
+        world.context,
+      );
+    expect([report(1, 0), trims()]).toEqual([true, []]);
+    world.fold([{ kind: "originalConfirmed" }]);
+    expect(trims()).not.toEqual([]);
+  },
+);

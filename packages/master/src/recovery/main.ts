@@ -2,12 +2,11 @@ import path from "node:path";
 import {
   HoldfastError,
   ignoreSystemError,
-  metadataBackupName,
   nodeFolderNames,
   type RestoreRequest,
   type RestoreStart,
 } from "@holdfast/base";
-import { readArchive, readRecordsPosition, readSegments } from "@holdfast/catalogue/archive";
+import { readArchive } from "@holdfast/catalogue/archive";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -18,8 +17,8 @@ import {
   openLevelStore,
   removeLevelStore,
 } from "@holdfast/runtime/node";
-import { decryptBackup } from "../node/backup-encryption.ts";
 import { resetStartRecord } from "../node/start-record.ts";
+import { openSources } from "./node/open-sources.ts";
 import { recoverMaster } from "./recover.ts";
 import { restoreMaster } from "./restore.ts";
 
@@ -39,21 +38,8 @@ const options = {
 };
 
 async function restore([masterCount, request = ""]: readonly string[]): Promise<object> {
-  const { backupFile, keyFile, archivePaths, chosenPath, recordsPath, untilMs } = JSON.parse(request) as RestoreRequest;
-  const archives = await Promise.all(archivePaths.map(readArchive));
-  return restoreMaster(options, {
-    masterCount: Number(masterCount),
-    untilMs,
-    backup: backupFile === undefined ? undefined : () => decryptBackup(backupFile, keyFile),
-    archives: archives.map((archive) => ({
-      ...archive,
-      isChosen: archive.path === chosenPath,
-      readBase: (base, secrets) => decryptBackup(path.join(base.path, metadataBackupName), keyFile, secrets),
-      readSegments: (fromIndex) => readSegments(archive, fromIndex),
-    })),
-    records:
-      recordsPath === undefined ? undefined : { path: recordsPath, position: await readRecordsPosition(recordsPath) },
-  });
+  const sources = await openSources(JSON.parse(request) as RestoreRequest);
+  return restoreMaster(options, { ...sources, masterCount: Number(masterCount) });
 }
 
 function restoreSnapshot([masterCount, start = ""]: readonly string[]): Promise<object> {

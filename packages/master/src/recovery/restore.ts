@@ -83,7 +83,7 @@ export async function restoreTables(state: State, sources: Omit<RestoreSources, 
     header,
     flaw: untilMs === undefined ? flaws[0] : ("restoredEarlier" as const),
     replayedCount: state.machine.appliedIndex() - replay.baseIndex,
-    completeThroughMs: replay.changedAtMs || Number(header.madeAtMs),
+    completeThroughMs: (replay.hasReachedTime ? untilMs : replay.changedAtMs) || Number(header.madeAtMs),
     warnings: [...warnings, ...findings.map(({ warning }) => warning)],
   };
 }

@@ -61,7 +61,7 @@ export async function loseAllMasters(site: Site): Promise<undefined> {
   await site.users.write(9_000_000);
   await site.users.write(100);
   await restore(site, site.line("holdfast start --restore monday --restore-key-file holdfast.key"));
-  assert.match(attic.server.output(), /Files found on the nodes: 2\./);
+  assert.match(attic.server.output(), /later changes from the log archive\. The restore is complete up to/);
   await site.signInWhenPossible(attic);
   await site.untilAnyCanFail();
 }

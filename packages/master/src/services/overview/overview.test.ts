@@ -139,6 +139,7 @@ it.each([
   ["The scrub on n is overdue", { node: { name: "n", scrub: { isOverdue: true } } }],
   ["The machines run different versions", { condition: { version: "2" } }],
   ["The certificate of attic expires in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
+  ["The log archive on attic is 3 days behind", { condition: { archiveLagMs: 3n * dayMs } }],
   ["The last backup on attic is 3 days old", { condition: { backupAtMs: nowMs - 3n * dayMs } }],
   ["The backup key is lost, unless you have saved it", { view: { backupKeyLostWith: "shed" } }],
   ["node-1 on attic keeps failing", { condition: { failing: [{ name: "node-1", reason: "It ended 5 times." }] } }],

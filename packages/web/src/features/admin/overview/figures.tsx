@@ -181,12 +181,13 @@ export function ProtectionRows({ byReplicas, isPlain, hasMore, hasShort }: Prote
 
 function Upkeep(): ReactNode {
   const view = useAdmin();
-  const { repair, balancing, scrub, backup, masters } = upkeepOf(view, view.fleet, nowMs());
+  const { repair, balancing, scrub, backup, archive, masters } = upkeepOf(view, view.fleet, nowMs());
   const rows = [
     ["Repair", repair, "/admin/data"],
     ["Balancing", balancing, "/admin/data"],
     ["Scrub", scrub, "/admin/data"],
     ["Metadata backup", backup, "/admin/machines"],
+    ["Log archive", archive, "/admin/machines"],
     ["Masters", masters, "/admin/masters"],
   ] as const;
   return (
