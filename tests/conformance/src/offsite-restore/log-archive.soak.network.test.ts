@@ -4,7 +4,7 @@ import { globSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs
 import path from "node:path";
 import { callCommand, SeededCluster, signIn, untilShown, waitFor, type EdgeClient } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { saveBackupKey } from "./offsite-restore/site.ts";
+import { saveBackupKey } from "./site.ts";
 
 async function startSite() {
   const cluster = await SeededCluster.prepare(3);
@@ -31,10 +31,14 @@ async function startSite() {
     machines.map(({ dataPath }) => dataPath),
     cluster.folder,
   );
-  const holdfast = async (...words: readonly string[]) => (await callCommand(ada, ...words)).stdout();
+  const holdfast = async (...words: readonly string[]) =>
+    String(
+      (await cluster.commandLine.ok(words, { environment: { HOLDFAST_SERVER: ada.origin, HOLDFAST_TOKEN: ada.token } }))
+        .stdout,
+    );
   const save = async (name: string, sizeBytes: number): Promise<void> => {
     writeFileSync(path.join(cluster.folder, name), randomBytes(sizeBytes));
-    await holdfast("put", "--on-conflict", "replace", path.join(cluster.folder, name), "/");
+    await holdfast("put", path.join(cluster.folder, name), "/");
   };
   return {
     first,
@@ -134,7 +138,7 @@ test(
     expect(await site.restore()).toContain("The log archive is damaged or incomplete");
     expect(await isSignedIn(session)).toBe(false);
     await holdfast("admin", "fsck", "--give-up", "--yes").catch((error: unknown) =>
-      expect(error).toMatchObject({ exitCode: 12 }),
+      expect(String(error)).toContain("ended with 12"),
     );
     await site.loseMasters();
     await site.restore(
@@ -159,7 +163,7 @@ test(
     const check = await site.work("kept.bin");
     const time = new Date().toISOString();
     await site.save("later.bin", 300_000);
-    await holdfast("rm", "--forever", "--yes", "/gone.bin");
+    await holdfast("rm", "--forever", "/gone.bin");
     await waitFor("the chunk to be deleted", () => find(`m?/node-1/chunks/**/${chunkName}`).length === 0, 120_000);
     await site.loseMasters();
     for (const file of find("m?/node-1/trash/*")) rmSync(file, { recursive: true });
