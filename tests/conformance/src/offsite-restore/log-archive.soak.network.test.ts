@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { globSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { callCommand, SeededCluster, signIn, untilShown, waitFor, type EdgeClient } from "@holdfast/tests-harness";
+import { SeededCluster, signIn, untilShown, waitFor, type EdgeClient } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { saveBackupKey } from "./site.ts";
+import { commandsOf, saveBackupKey } from "./site.ts";
 
 async function startSite() {
   const cluster = await SeededCluster.prepare(3);
@@ -115,7 +115,7 @@ test(
     await holdfast("admin", "backup", backup);
     const checks = [await site.work("first.bin")];
     const revoked = await signIn(session.origin);
-    await callCommand(revoked, "logout");
+    await commandsOf(revoked, site.folder)("logout");
     await site.loseMasters();
     expect(await site.restore("--restore", backup)).not.toContain("Before you repeat");
     for (const check of checks) await check();
