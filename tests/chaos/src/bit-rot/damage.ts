@@ -2,7 +2,7 @@ import { readFile, rm, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
-import type { FileKind } from "./file-kinds.ts";
+import { isInArchive, type FileKind } from "./file-kinds.ts";
 import type { Fixture, StoredFile } from "./fixture.ts";
 
 /** The paths, in the data folder, of the files that a case damages. Throws if the fixture has none of that kind. */
@@ -10,7 +10,8 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
   const matching = fixture.paths.filter((file) => kind.pattern.test(file));
   if (matching.length === 0) throw new Error(`the data folder has no file of the kind ${kind.name}`);
   if (kind.isDisposable === true) return matching;
-  if (matching.every((file) => file.startsWith("backups/"))) return matching.slice(-1);
+  if (isInArchive(kind) || matching.every((file) => file.startsWith("backups/")))
+    return matching.toSorted(new Intl.Collator("en", { numeric: true }).compare).slice(-1);
   const packed = fixture.files.filter(({ storage }) => storage === "pack");
   const isPack = (bytes: Buffer): boolean => packed.filter((file) => bytes.includes(file.bytes)).length > 1;
   const patterns = kind.companion === undefined ? [kind.pattern] : [kind.pattern, kind.companion];

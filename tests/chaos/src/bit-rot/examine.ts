@@ -3,7 +3,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { signIn, waitFor } from "@holdfast/tests-harness";
 import { makeContent, sha256Of } from "../workload/contents.ts";
-import { storeFile, type Fixture, type StoredFile } from "./fixture.ts";
+import { storeFile, type Fixture } from "./fixture.ts";
 import type { RunningCluster } from "./running-cluster.ts";
 
 /** The observed behaviour of a cluster that was started with a damaged file. */
@@ -21,8 +21,6 @@ export interface Finding {
 export interface Expectation {
   /** Whether master-1 must be the leader while the files are read. This requires a separate process for each role. */
   readonly isFirstMasterLeading: boolean;
-  /** After a restore, files whose folder has a damaged record are in "Recovered". */
-  readonly isRestored: boolean;
   /** Throws while the damage is still on the disk. */
   readonly requireRepaired: () => Promise<void>;
 }
@@ -51,17 +49,17 @@ export async function examine(cluster: RunningCluster, fixture: Fixture, expecte
   for (;;) {
     try {
       requireRunning(cluster);
-      await checkFiles(cluster, fixture, expected);
-      if (expected.isFirstMasterLeading) await checkWithFirstMasterLeading(cluster, fixture, expected);
+      await checkFiles(cluster, fixture);
+      if (expected.isFirstMasterLeading) await checkWithFirstMasterLeading(cluster, fixture);
       await storeFile(cluster, 0n, writtenLater, makeContent(writtenLater, 10_000).bytes);
       await requireHealthy(cluster);
       await expected.requireRepaired();
       requireRunning(cluster);
       return { kind: "sound", text: "" };
     } catch (error) {
-      if (error instanceof Verdict) return { kind: error.kind, text: error.message };
       // A restore or a recovery that may have lost revocations signs everyone out.
       if (String(error).includes("You were signed out")) cluster.token = (await signIn(cluster.origin)).token;
+      else if (error instanceof Verdict) return { kind: error.kind, text: error.message };
       if (performance.now() > untilMs) return { kind: "deadEnd", text: `for ${patienceMs / 1000} s: ${String(error)}` };
     }
     await delay(cluster.isReady ? 500 : 50);
@@ -90,15 +88,13 @@ function findTrouble(cluster: RunningCluster): Finding | undefined {
   return cluster.state === "down" ? { kind: "deadEnd", text: `it ended without a reason: ${output}` } : undefined;
 }
 
-async function checkFiles(cluster: RunningCluster, fixture: Fixture, { isRestored }: Expectation): Promise<void> {
+async function checkFiles(cluster: RunningCluster, fixture: Fixture): Promise<void> {
   const listed = await listFiles(cluster, 0n, "");
   listed.delete(writtenLater);
-  const find = (file: StoredFile): Entry | undefined =>
-    listed.get(file.path) ?? (isRestored ? listed.get(`Recovered/${file.path}`) : undefined);
-  const absent = fixture.files.filter((file) => find(file) === undefined);
+  const absent = fixture.files.filter((file) => !listed.has(file.path));
   const errors: string[] = [];
   for (const file of fixture.files) {
-    const entry = find(file);
+    const entry = listed.get(file.path);
     if (entry === undefined) continue;
     const sha256 = sha256Of(file.bytes);
     if (Buffer.from(entry.sha256).toString("hex") !== sha256 || Number(entry.sizeBytes) !== file.bytes.length)
@@ -155,11 +151,7 @@ async function requireReplicas(cluster: RunningCluster, errors: readonly string[
  * Pauses the leader so that another master is elected. Throws if the new leader is not master-1, in which case the
  * caller retries.
  */
-async function checkWithFirstMasterLeading(
-  cluster: RunningCluster,
-  fixture: Fixture,
-  expected: Expectation,
-): Promise<void> {
+async function checkWithFirstMasterLeading(cluster: RunningCluster, fixture: Fixture): Promise<void> {
   const paused = await cluster.leader();
   if (paused !== "master-1") {
     const unready = await cluster.unreadyNames();
@@ -175,7 +167,7 @@ async function checkWithFirstMasterLeading(
     await waitFor("the old leader to follow", async () => (await cluster.raftGauge(paused, "is_leader")) === 0);
     if ((await cluster.leader()) !== "master-1") throw new Error("master-1 did not win the election");
   }
-  await checkFiles(cluster, fixture, expected);
+  await checkFiles(cluster, fixture);
   if ((await cluster.leader()) !== "master-1") throw new Error("master-1 did not stay leader");
 }
 
@@ -184,6 +176,7 @@ async function requireHealthy(cluster: RunningCluster): Promise<void> {
   if (unready.length > 0) throw new Error(`not ready: ${unready.join(", ")}`);
   const { problems, machines } = await cluster.overview.getOverview({});
   if (machines.length !== 1 || machines[0]?.condition === undefined) throw new Error("the machine has not reported");
+  if (machines[0].condition.archiveLagMs !== 0n) throw new Error("the log archive is behind");
   for (const { kind, severity, title, cause, action } of problems) {
     const text = `${title}. ${cause} ${action}`;
     if (lastingProblems.includes(kind)) throw new Verdict("complaint", text);

@@ -2,10 +2,8 @@
 export const damages = ["flip", "cut", "missing"] as const;
 export type Damage = (typeof damages)[number];
 
-/**
- * The source that `--restore` reads: either the newest backup plus the recovery records, or the recovery records alone.
- */
-export type RestoreSource = "backup" | "records";
+/** The source that `--restore` reads: either the newest backup plus the log archive, or the log archive alone. */
+export type RestoreSource = "backup" | "archive";
 
 /** A kind of file in a data folder, and how the sweep treats it. */
 export interface FileKind {
@@ -48,7 +46,6 @@ const lock = String.raw`^(master-\d+/raft|node-\d+)/lock/`;
 const tableFile = new RegExp(String.raw`${tables}\d+\.ldb$`);
 const snapshotFile = /^master-\d+\/snapshot$/;
 const backupFile = /^backups\/\d[^/]+\/metadata\.age$/;
-const recordKeysFile = /^node-1\/labels\/keys\.age$/;
 const hexDigits = /([0-9a-f]{64})/;
 const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
@@ -80,16 +77,10 @@ export const fileKinds: readonly FileKind[] = [
   { name: "node-certificate", pattern: /^node-\d+\/certificate\.pem$/, aim: pemBody },
   { name: "node-lock", pattern: /^node-\d+\/lock\/(CURRENT|MANIFEST-\d+)$/ },
 
-  // The recovery records and their keys are written anew together.
-  { name: "records", pattern: /^node-1\/labels\/files$/, replacement: recordKeysFile, restoreSource: "backup" },
-  {
-    name: "records-position",
-    pattern: /^node-1\/labels\/position\.json$/,
-    aim: /":(\d+)/,
-    replacement: recordKeysFile,
-    restoreSource: "backup",
-  },
-  { name: "records-keys", pattern: recordKeysFile, replacement: recordKeysFile, restoreSource: "records" },
+  { name: "archive-log", pattern: /^node-1\/archive\/log-/, restoreSource: "backup" },
+  { name: "archive-position", pattern: /^node-1\/archive\/position\.json$/, aim: /":(\d+)/, restoreSource: "backup" },
+  { name: "archive-base", pattern: /^node-1\/archive\/base-[^/]+\/metadata\.age$/, restoreSource: "archive" },
+  { name: "archive-checksum", pattern: /^node-1\/archive\/base-[^/]+\/SHA256SUMS$/ },
   { name: "backup", pattern: backupFile, replacement: backupFile, restoreSource: "backup" },
   // A missing checksum file does not count as damage, because earlier versions of Holdfast did not write one.
   {
@@ -137,7 +128,7 @@ export const fileKinds: readonly FileKind[] = [
         String.raw`/holdfast\.ballast$`,
         String.raw`^master-\d+/history(\.new)?$`,
         String.raw`^master-\d+/start-record$`,
-        String.raw`^node-1/labels-before-`,
+        String.raw`^node-1/archive-before-`,
         String.raw`^node-\d+/prepared/`,
         String.raw`${tables}(LOCK|LOG|LOG\.old)$`,
         String.raw`${lock}(LOCK|LOG|LOG\.old|\d+\.log)$`,
@@ -146,6 +137,11 @@ export const fileKinds: readonly FileKind[] = [
     isDisposable: true,
   },
 ];
+
+/** Whether a kind of file belongs to the log archive. */
+export function isInArchive({ name }: FileKind): boolean {
+  return name.startsWith("archive-");
+}
 
 /** Returns the paths that match no known kind of file. */
 export function unknownFiles(paths: readonly string[]): readonly string[] {

@@ -35,7 +35,7 @@ const timeoutMs = 120_000;
 
 /**
  * Fills a new data folder with test files. The "early" files are in LevelDB's tables and in the backups. The "late"
- * files are in LevelDB's journal and in no backup, so a restore has to find them in the recovery records.
+ * files are in LevelDB's journal and in no backup, so a restore has to find them in the log archive.
  */
 export async function prepareFixture(dataPath: string, shape: Shape, seed: number): Promise<Fixture> {
   let token = "";

@@ -6,6 +6,7 @@ import { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
 import { chooseFiles, damageFile } from "./damage.ts";
 import { examine, examineStart, type Finding } from "./examine.ts";
+import { isInArchive } from "./file-kinds.ts";
 import { listBackups, listPaths, removeMasters, type Fixture } from "./fixture.ts";
 import { httpsFlags, RunningCluster } from "./running-cluster.ts";
 
@@ -65,16 +66,17 @@ export async function runCase(
 async function judge(scene: Scene): Promise<{ readonly outcome: Outcome; readonly text: string }> {
   const { sweepCase, dataPath } = scene;
   const { kind, shape, restoreSource } = sweepCase;
-  const source = restoreSource === "records" ? path.join(dataPath, "node-1") : (await listBackups(dataPath)).at(-1);
+  const source = restoreSource === "archive" ? path.join(dataPath, "node-1") : (await listBackups(dataPath)).at(-1);
   const flags = restoreSource === undefined ? [] : await restoreFlags(dataPath, source);
   const first = await startAndExamine(scene, flags, () => requireRepaired(scene));
+  if (first.kind === "sound" && isInArchive(kind) && restoreSource === undefined) return judgeRepairedArchive(scene);
   if (first.kind === "sound") return { outcome: "healed", text: "" };
 
   const isOnlyReplica = kind.isReplica === true && shape.masterCount === 1;
   if (isOnlyReplica && first.kind === "complaint" && first.text.includes("admin fsck"))
     return { outcome: "reportedLoss", text: first.text };
-  const [warning] = /^.*(files may be missing|after the backup were not restored).*$/m.exec(first.output) ?? [];
-  if (kind.name === "records" && restoreSource !== undefined && first.kind === "absent" && warning !== undefined)
+  const [warning] = /^.*The log archive is damaged or incomplete.*$/m.exec(first.output) ?? [];
+  if (kind.name === "archive-log" && restoreSource !== undefined && first.kind === "absent" && warning !== undefined)
     return { outcome: "reportedLoss", text: `${first.text}; ${warning}` };
   if (first.kind !== "complaint") return { outcome: failureOf(first), text: first.text };
 
@@ -83,6 +85,18 @@ async function judge(scene: Scene): Promise<{ readonly outcome: Outcome; readonl
   const second = await startAndExamine(scene, nextFlags, async () => undefined);
   if (second.kind === "sound") return { outcome: "wayOut", text: first.text };
   return { outcome: failureOf(second), text: `${first.text} After that: ${second.text}` };
+}
+
+/** An archive counts as healed only if it can restore every file without a backup, and without a warning. */
+async function judgeRepairedArchive(scene: Scene): ReturnType<typeof judge> {
+  const flags = await restoreFlags(scene.dataPath, path.join(scene.dataPath, "node-1"));
+  const restored = await startAndExamine(scene, flags, async () => undefined);
+  const [warning = ""] = /^.*Warning: .*(archive|checksum).*$/m.exec(restored.output) ?? [];
+  if (restored.kind === "sound" && warning === "") return { outcome: "healed", text: "" };
+  return {
+    outcome: failureOf(restored),
+    text: `health was green, but a later restore gave: ${restored.text} ${warning}`,
+  };
 }
 
 async function requireRepaired({ sweepCase: { kind }, fixture, dataPath, damagedPaths, damagedAtMs }: Scene) {
@@ -121,8 +135,7 @@ async function startAndExamine(
     ...flags,
   ]);
   cluster.token = fixture.token;
-  const isRestored = flags.includes("--restore");
-  const finding = await examine(cluster, fixture, { isFirstMasterLeading, isRestored, requireRepaired });
+  const finding = await examine(cluster, fixture, { isFirstMasterLeading, requireRepaired });
   return { ...finding, output: cluster.output() };
 }
 

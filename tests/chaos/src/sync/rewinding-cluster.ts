@@ -14,10 +14,10 @@ import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
  */
 export const rewinds = [
   "rollback with --rolled-back",
-  "restore without recovery records",
+  "restore without the log archive",
   "rollback that is detected",
   "recovery from an old master",
-  "restore with recovery records",
+  "restore with the log archive",
   "start from a current copy",
 ] as const;
 export type Rewind = (typeof rewinds)[number];
@@ -103,7 +103,7 @@ export class RewindingCluster {
       return ["--rolled-back"];
     }
     for (const name of masterNames) await remove("data", name);
-    if (rewind === "restore without recovery records") await remove("data", "node-1", "labels");
+    if (rewind === "restore without the log archive") await remove("data", "node-1", "archive");
     if (rewind !== "recovery from an old master") return ["--restore", saved];
     const survivor = this.#at("data", "master-1");
     await rename(path.join(saved, "master-1"), survivor);
