@@ -119,7 +119,6 @@ export {
   describeOpenKeyFiles,
   copyAdvice,
   describeSuspension,
-  isPartialRestore,
   type SuspensionReason,
   type Advice,
 } from "./wording/advice.ts";

@@ -81,10 +81,8 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
   const leaderAddress = (): string => responding ?? caller.leaderAddress();
   // A call to a leader that has frozen must not keep the archive from following the next leader.
   let leaderChange = new AbortController();
-  const whileLeader = (signal: AbortSignal) => ({
-    signal: AbortSignal.any([signal, leaderChange.signal]),
-    timeoutMs: archiveTimeoutMs,
-  });
+  const whileLeader = (signal: AbortSignal) => AbortSignal.any([signal, leaderChange.signal]);
+  const leader = () => network.client(MachineService, leaderAddress());
   return {
     async report(report, signal) {
       const request = create(ReportRequestSchema, { ...report, secret });
@@ -109,33 +107,26 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       });
     },
     async *fetchBackup(signal) {
-      const client = network.client(MachineService, leaderAddress());
       const request = create(FetchBackupRequestSchema, { secret });
-      for await (const { data } of client.fetchBackup(request, { signal })) yield data;
+      for await (const { data } of leader().fetchBackup(request, { signal })) yield data;
     },
     async *fetchBase(signal) {
-      const client = network.client(MachineService, leaderAddress());
-      for await (const response of client.fetchBase(create(FetchBaseRequestSchema, { secret }), { signal }))
+      const request = create(FetchBaseRequestSchema, { secret });
+      for await (const response of leader().fetchBase(request, { signal: whileLeader(signal) }))
         yield plainOf(FetchBaseResponseSchema, response);
     },
-    async fetchSegment(after, signal) {
-      const client = network.client(MachineService, leaderAddress());
+    fetchSegment(after, signal) {
       const request = messageOf(FetchSegmentRequestSchema, { secret, after });
-      const responses: FetchSegmentResponse[] = [];
-      for await (const response of client.fetchSegment(request, whileLeader(signal))) responses.push(response);
-      const first = plainOf(FetchSegmentResponseSchema, must(responses[0], "the leader sends at least one response"));
-      return { ...first, data: concatBytes(responses.map(({ data }) => data)) };
+      return joinSegment(leader().fetchSegment(request, { signal: whileLeader(signal), timeoutMs: archiveTimeoutMs }));
     },
     async sendDiagnostics(pseudonymKey, files, signal) {
       const request = create(SendDiagnosticsRequestSchema, { secret, pseudonymKey, files });
-      await network
-        .client(MachineService, leaderAddress())
-        .sendDiagnostics(request, { signal, timeoutMs: diagnosticsTimeoutMs });
+      await leader().sendDiagnostics(request, { signal, timeoutMs: diagnosticsTimeoutMs });
     },
     async awaitRevocation({ epoch, index }, signal) {
       const recorded = { idFloor: BigInt(epoch), changeNumber: BigInt(index) };
       const request = create(AwaitRevocationRequestSchema, { secret, recorded });
-      await network.client(MachineService, leaderAddress()).awaitRevocation(request, whileLeader(signal));
+      await leader().awaitRevocation(request, { signal: whileLeader(signal), timeoutMs: archiveTimeoutMs });
     },
     async announceStop() {
       const request = create(AnnounceStopRequestSchema, { secret });
@@ -144,4 +135,11 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
     },
     close: () => network.close(),
   };
+}
+
+async function joinSegment(stream: AsyncIterable<FetchSegmentResponse>): Promise<PlainOf<FetchSegmentResponse>> {
+  const responses: FetchSegmentResponse[] = [];
+  for await (const response of stream) responses.push(response);
+  const first = plainOf(FetchSegmentResponseSchema, must(responses[0], "the leader sends at least one response"));
+  return { ...first, data: concatBytes(responses.map(({ data }) => data)) };
 }

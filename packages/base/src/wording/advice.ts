@@ -68,23 +68,15 @@ const suspensionCauses = {
  */
 export type SuspensionReason = keyof typeof suspensionCauses;
 
-/** Whether the reason shows that an archive has changes which a second restore could still bring back. */
-export function isPartialRestore(reason: SuspensionReason | undefined): boolean {
-  return reason === "recordsDamaged" || reason === "recordsNewer" || reason === "restoredEarlier";
-}
-
 /** Warns that credentials were suspended after a restore, a recovery or a rollback. */
 export function describeSuspension(reason: SuspensionReason): Advice {
   const automatic =
     reason === "unverified"
       ? "Start the other machines. The suspension ends automatically once a majority of the machines that ran a master confirm that nothing is missing. You can also end it manually. "
       : "";
-  const kept = isPartialRestore(reason)
-    ? " So that you can restore again, files from before the restore do not free their space until you confirm this cluster as the original."
-    : "";
   return {
     title: "Accounts, shares, links, app passwords and S3 keys were suspended, and everyone was signed out",
-    cause: `${suspensionCauses[reason]}, so access that was revoked could have been restored. Only the administrator with the oldest account can sign in. If that person is unavailable or must not have access, restart with --recover-account and the e-mail address of another administrator. Recent changes to administrators, groups and passwords may have been lost.${kept}`,
+    cause: `${suspensionCauses[reason]}, so access that was revoked could have been restored. Only the administrator with the oldest account can sign in. If that person is unavailable or must not have access, restart with --recover-account and the e-mail address of another administrator. Recent changes to administrators, groups and passwords may have been lost. So that you can restore again, deleting older files frees no space until you confirm this cluster as the original.`,
     action: `${automatic}Confirm the accounts that should still have access, and check on the People page that the right people are administrators. Afterwards, each user must confirm their own shares, links and keys. You can confirm on the Security page. To list what is suspended, run:`,
     command: "holdfast suspended ls",
     helpPage: "administration/recover-from-a-failure",

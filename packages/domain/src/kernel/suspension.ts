@@ -2,7 +2,7 @@
  * If revocations may have been lost in a restore, all credentials are suspended by writing a single row (ADR 80). Each
  * credential stores the epoch in which it was created or last confirmed, and works only if that epoch is recent enough.
  */
-import { isPartialRestore, type SuspensionReason } from "@holdfast/base";
+import type { SuspensionReason } from "@holdfast/base";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 import { later, optionalText, optionalUint, record, uint, type Field } from "../store/value-codec.ts";
 
@@ -72,11 +72,11 @@ export function isCopy(tables: TableReader): boolean {
 }
 
 /**
- * Whether a restore has skipped archived changes, and no administrator has accepted the result yet. The chunks from
+ * Whether a restore may have skipped changes, and no administrator has accepted the result yet. The chunks from
  * before the restore are then kept, because the skipped changes may have saved them from deletion.
  */
 export function mayRestoreAgain(tables: TableReader): boolean {
-  return isCopy(tables) && isPartialRestore(tables.get(suspensionTable, [])?.reason);
+  return isCopy(tables) && hasSuspension(tables);
 }
 
 /**

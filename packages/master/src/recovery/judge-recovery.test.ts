@@ -64,7 +64,7 @@ it("suspends credentials when a surviving master is behind its machine's archive
   expect(reasons).toEqual([undefined, "recordsNewer", "recordsMissing"]);
 });
 
-it.each(["recordsDamaged", "recordsNewer", "restoredEarlier"] as const)(
+it.each(["recordsMissing", "recordsDamaged", "recordsNewer", "restoredEarlier"] as const)(
   "after %s, no machine can give access back, and no chunk is freed until an administrator confirms",
   (flaw) => {
     const { world, position, report } = clusterOf(1);

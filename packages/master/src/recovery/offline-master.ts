@@ -113,7 +113,7 @@ export async function leadAlone(
     // clocks.
     atMs,
     datedAtMs: nowMs,
-    events: [...(await recoveryEvents(state.store, index, {})), ...events, ...verdict.events],
+    events: [...(await recoveryEvents(state.store, index, start)), ...events, ...verdict.events],
     outcome: new Uint8Array(),
     sequence: 1,
   });

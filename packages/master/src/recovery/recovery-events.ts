@@ -7,8 +7,6 @@ import { tableRange } from "../indexes/table-range.ts";
 
 /** How much of the lost state the tables contain. */
 export interface RecoveredExtent {
-  /** The id up to which no file version is missing. The default is the id of the newest version in the tables. */
-  readonly knownVersionId?: number;
   /** The date up to which no change is missing, or Infinity. It is never taken to be before the last log entry. */
   readonly completeUntilMs?: number;
 }
@@ -20,13 +18,14 @@ export interface RecoveredExtent {
 export async function recoveryEvents(
   store: KeyValueStore,
   idFloor: number,
-  { knownVersionId = readCounter(readerOf(store), "id:version"), completeUntilMs = 0 }: RecoveredExtent,
+  { completeUntilMs = 0 }: RecoveredExtent,
 ): Promise<readonly DomainEvent[]> {
   const grantedChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, grantedTable)) grantedChunkIds.push(chunkId);
   // Users enter times in whole seconds, and the end of this second is the first such time that includes the last change.
   const lastMs = Math.max(completeUntilMs, readProgress(readerOf(store)).atMs);
   const lostSinceMs = lastMs === Infinity ? undefined : (Math.floor(lastMs / 1000) + 1) * 1000;
+  const knownVersionId = readCounter(readerOf(store), "id:version");
   const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId, lostSinceMs }];
   // A replica that was surplus when the trim was ordered may now be the chunk's last replica, so close each pending
   // trim without sending it to the node. If the replica still exists, the node will report it again.

@@ -63,7 +63,8 @@ export async function restoreMaster(
   cleanup.defer(() => survivor.close());
   const members = Array.from({ length: masterCount }, (_, at) => (at + 1) as PeerId);
   const judge = () => judgeRestored(tables, { position, flaw });
-  const suspension = await leadAlone(options, state, survivor, { members, events, judge });
+  const completeUntilMs = report.completeThroughMs;
+  const suspension = await leadAlone(options, state, survivor, { members, events, judge, completeUntilMs });
   return { ...header, ...report, replication: replicationOf(tables), suspension, restoredAtMs: nowMs };
 }
 

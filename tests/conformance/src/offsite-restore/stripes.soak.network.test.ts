@@ -65,6 +65,7 @@ test("files in stripes survive a lost machine in every kind of backup and restor
   await restored.admin.changeFleet({ command: { command: { case: "failNode", value: { nodeId } } } });
   const isProtected = ({ status }: GetOverviewResponse) => status?.protection?.failuresLeft === 1;
   await untilShown(restored, "two replicas of everything", isProtected);
+  await commandsOf(restored, folder)("admin", "confirm-original", "--yes");
   await commandsOf(restored, folder)("admin", "fsck", "--give-up", "--include-offline", "--yes");
   expect(await checkDownloads(restored, files)).toEqual(intact);
   for (const number of [1, 2]) await cluster.machine(number).kill();

@@ -12,6 +12,7 @@ import {
 } from "@holdfast/proto/fsck/v1/fsck";
 import type { SimProcess } from "@holdfast/runtime/sim";
 import { collect } from "../../../../packages/gateway/src/fs/limits/incoming-bytes.ts";
+import { Requester } from "../../../../packages/gateway/src/fs/requester.ts";
 import { recoverMaster } from "../../../../packages/master/src/recovery/recover.ts";
 import { restoreMaster } from "../../../../packages/master/src/recovery/restore.ts";
 import type { SimulatedHost } from "../world/simulated-host.ts";
@@ -121,8 +122,10 @@ export async function listUnreadable(scene: StripeScene): Promise<readonly strin
   return paths.sort();
 }
 
-/** Frees all orphans as soon as `fsck` allows it, and returns their number. */
+/** Accepts the restore, frees all orphans as soon as `fsck` allows it, and returns their number. */
 export async function freeOrphans(scene: StripeScene): Promise<number> {
+  const { caller } = scene.administrator;
+  await scene.call(({ masters }, scope) => new Requester(masters, caller, scope).execute("confirmOriginal", {}));
   await scene.until("orphans may be freed", async () => (await awaitSearch(scene)).orphansKeptReason === "");
   const orphans = new Map<number, Awaited<ReturnType<typeof listAllOrphans>>>();
   for (const { nodeId } of (await awaitSearch(scene)).runningNodes) {

@@ -40,7 +40,7 @@ export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): stri
       return `${name} has records of files that were not restored. To recover them, restore again from the node-1/archive-before-TIME folder on that machine. If you do not need the files, delete that folder, and any node-1/labels folders of an earlier version. See /help/administration/recover-from-a-failure in the web app.`;
   }
   if (view.mayRestoreAgain)
-    return "The restore skipped some changes, which may need these chunks. If you do not want to restore again, run: holdfast admin confirm-original";
+    return "The restore may have skipped changes that need these chunks. If you do not want to restore again, run: holdfast admin confirm-original";
   return "";
 }
 

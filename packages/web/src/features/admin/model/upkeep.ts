@@ -18,7 +18,7 @@ export function upkeepOf(
     balancing: fleet === undefined ? unknown : balancingText(fleet.balance, shortCount),
     scrub: scrubText(cluster.nodes),
     backup: backupText(overview.machines, nowMs),
-    archive: archiveText(overview.machines),
+    archive: worstArchiveText(overview.machines),
     masters: mastersText(cluster.masters, overview.commitLatency),
   };
 }
@@ -54,7 +54,7 @@ function backupText(machines: Snapshot["overview"]["machines"], nowMs: number): 
 }
 
 /** Describes the archive that is furthest behind among the machines that are online. */
-function archiveText(machines: Snapshot["overview"]["machines"]): string {
+function worstArchiveText(machines: Snapshot["overview"]["machines"]): string {
   const lagsMs = machines.flatMap(({ liveness, condition }) =>
     liveness === "live" ? (condition?.archiveLagMs ?? []) : [],
   );
