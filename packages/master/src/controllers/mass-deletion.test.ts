@@ -106,8 +106,7 @@ describe("an emptied trash", () => {
     const [old] = Array.from({ length: 500 }, (_, number) => trash(`f ${number}`));
     world.largestBatchRows = 0;
     world.must({ kind: "emptyTrash", userId });
-    // Three rows for the trash, two for the change journal.
-    expect(world.largestBatchRows).toBe(5);
+    expect(world.largestBatchRows).toBe(3);
     expect(trashCount(world.tables, userId)).toBe(0);
     expect(world.run({ kind: "restoreEntry", entryId: old ?? 0, userId, targetParentId: 0 })).toBe("notFound");
     expect(world.run({ kind: "purgeEntry", entryId: old ?? 0, userId })).toBe("notFound");

@@ -105,6 +105,7 @@ test("after a restore with a lost node, fsck lists and deletes the lost files af
   const all = ["--give-up", "--include-away"];
   expect(await run(adminFsck, all)).toMatchObject({ code: 2, message: expect.stringContaining("--yes") });
   expect(await run(adminFsck, all, { answer: "no" })).toMatchObject({ code: 1 });
+  await session.admin.confirmOriginal({});
   const given = await run(adminFsck, all, { answer: "yes" });
   expect([given.code, given.documents.at(-1)]).toMatchObject([0, { deletedFileCount: 1, freedReplicaCount: 2 }]);
   await remove();
