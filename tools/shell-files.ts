@@ -37,7 +37,7 @@ function page(name: string, number: number, summary: string, parts: readonly str
 }
 
 function describeCommand(command: Command): readonly string[] {
-  const { name, summary, details, options = {}, arguments: positionals = {}, examples, aliases = [] } = command;
+  const { name, summary, details, options = {}, arguments: positionals = {}, examples } = command;
   return [
     `.SS "holdfast ${escaped(name)}"`,
     paragraph(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`),
@@ -46,7 +46,6 @@ function describeCommand(command: Command): readonly string[] {
     ...Object.entries(positionals).map(([key, argument]) => row([argumentName(key), explanationOf(argument)])),
     ...Object.entries(options).map(optionRow).map(row),
     example(examples),
-    ...aliases.map((alias) => paragraph(`Alias: holdfast ${alias}`)),
   ];
 }
 

@@ -76,7 +76,7 @@ import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
 import { encrypt, unlock } from "./commands/server/encrypt.ts";
 import { exportCommand } from "./commands/export.ts";
-import { extract, extractCancel, extractLs } from "./commands/extract.ts";
+import { extract } from "./commands/extract.ts";
 import { cat, get } from "./commands/get.ts";
 import {
   groupAddMember,
@@ -101,7 +101,7 @@ import { nodeStart } from "./commands/server/node.ts";
 import { adminMaxRetention, objectLockEnable } from "./commands/object-lock.ts";
 import { put } from "./commands/put.ts";
 import { ready } from "./commands/server/ready.ts";
-import { changes, rewind, rewindCancel, rewindLs, rewindUndo } from "./commands/rewind.ts";
+import { changes, rewind, rewindUndo } from "./commands/rewind.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/server/service.ts";
 import {
@@ -129,7 +129,7 @@ import { suspendedConfirm, suspendedLs } from "./commands/accounts/suspended.ts"
 import { teamAppoint, teamCreate, teamLs, teamDelete, teamSet } from "./commands/sharing/team.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { undo } from "./commands/undo.ts";
-import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
+import { jobsCancel, jobsLs } from "./commands/jobs.ts";
 import { df, du } from "./commands/usage.ts";
 import {
   userDisable,
@@ -148,29 +148,12 @@ import type { CommandGroup } from "./help.ts";
 
 /** All commands, in the groups and the order in which the help lists them. */
 export const commandGroups: readonly CommandGroup[] = [
-  {
-    title: "Signing in",
-    commands: [
-      login,
-      logout,
-      whoami,
-      appPasswordCreate,
-      appPasswordLs,
-      appPasswordRevoke,
-      s3KeyCreate,
-      s3KeyLs,
-      s3KeyRevoke,
-      keepReplaced,
-      objectLockEnable,
-      suspendedLs,
-      suspendedConfirm,
-    ],
-  },
+  { title: "Signing in", commands: [login, logout, whoami] },
   { title: "Browsing and searching", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
-  { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
+  { title: "Uploading and downloading", commands: [put, get, cat] },
   { title: "Importing", commands: [importS3, importWebdav] },
-  { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
-  { title: "Extracting archives", commands: [extract, extractLs, extractCancel] },
+  { title: "Organising", commands: [mkdir, mv, cp, rm, extract, star, unstar, locksLs, locksBreak, metadataClear] },
+  { title: "Jobs", commands: [jobsLs, jobsCancel] },
   { title: "Warnings about mass changes", commands: [warningsLs, warningsRewind, warningsDismiss] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },
   {
@@ -181,24 +164,19 @@ export const commandGroups: readonly CommandGroup[] = [
     title: "Comments",
     commands: [commentLs, commentAdd, commentReply, commentEdit, commentResolve, commentReopen, commentRm],
   },
-  { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
+  { title: "Ownership", commands: [shareTransfer, shareOffers, shareAccept, shareDecline] },
   {
     title: "Trash and versions",
     commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsPin, versionsRm],
   },
-  { title: "Undoing changes", commands: [undo, changes, rewind, rewindLs, rewindUndo, rewindCancel] },
+  { title: "Undoing changes", commands: [undo, changes, rewind, rewindUndo] },
   {
     title: "Public links",
-    commands: [
-      shareLink,
-      shareLinksLs,
-      shareLinksSet,
-      shareLinksTakeOver,
-      shareLinksRevoke,
-      shareLinksVisits,
-      sharePrivate,
-    ],
+    commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
   },
+  { title: "App passwords", commands: [appPasswordCreate, appPasswordLs, appPasswordRevoke] },
+  { title: "S3", commands: [s3KeyCreate, s3KeyLs, s3KeyRevoke, keepReplaced, objectLockEnable, sharePrivate] },
+  { title: "After a restore", commands: [suspendedLs, suspendedConfirm] },
   {
     title: "On this machine",
     commands: [
@@ -217,7 +195,6 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   {
     title: "Accounts",
-    isForAdministrators: true,
     commands: [
       userLs,
       userInvite,
@@ -232,47 +209,29 @@ export const commandGroups: readonly CommandGroup[] = [
       userDelete,
     ],
   },
-  { title: "Guests", isForAdministrators: true, commands: [guestLs, guestRemove, guestConvert, guestPolicy] },
+  { title: "Guests", commands: [guestLs, guestRemove, guestConvert, guestPolicy] },
   {
     title: "Public links of all users",
-    isForAdministrators: true,
     commands: [adminLinksLs, adminLinksRevoke, adminLinksRelease, adminLinksPolicy],
   },
   {
     title: "Groups",
-    isForAdministrators: true,
     commands: [groupLs, groupShow, groupCreate, groupRename, groupAddMember, groupRemoveMember, groupDelete],
   },
-  { title: "Team folders", isForAdministrators: true, commands: [teamCreate, teamSet, teamAppoint, teamDelete] },
-  { title: "Name and logo", isForAdministrators: true, commands: [adminBranding] },
+  { title: "Team folders", commands: [teamLs, teamCreate, teamSet, teamAppoint, teamDelete] },
   {
     title: "Health",
-    isForAdministrators: true,
     commands: [adminStatus, adminHealth, adminEvents, adminJobs, adminWhatIf, adminWeakest, adminMetricsToken],
   },
-  {
-    title: "Data",
-    isForAdministrators: true,
-    commands: [
-      adminBackup,
-      adminSupportBundle,
-      adminFsck,
-      adminRepair,
-      adminBalance,
-      adminReplication,
-      adminTrash,
-      adminMaxRetention,
-      adminChunk,
-    ],
-  },
+  { title: "Data", commands: [adminBackup, adminSupportBundle, adminFsck, adminRepair, adminBalance, adminChunk] },
   {
     title: "Storage classes",
-    isForAdministrators: true,
     commands: [
       adminStorageClassShow,
       adminStorageClassLs,
       adminStorageClassSet,
       adminStorageClassUnset,
+      adminReplication,
       adminStorageClassFolders,
       adminStorageClassPause,
       adminStorageClassResume,
@@ -280,7 +239,6 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   {
     title: "Off-site backups",
-    isForAdministrators: true,
     commands: [
       adminOffsiteAdd,
       adminOffsiteRun,
@@ -298,7 +256,6 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   {
     title: "Webhooks",
-    isForAdministrators: true,
     commands: [
       adminWebhookAdd,
       adminWebhookLs,
@@ -308,19 +265,10 @@ export const commandGroups: readonly CommandGroup[] = [
       adminWebhookRm,
     ],
   },
-  {
-    title: "Machines",
-    isForAdministrators: true,
-    commands: [adminMachineLs, adminMachineAdd, adminMachineSet, adminMachineRemove],
-  },
-  {
-    title: "Encryption at rest",
-    isForAdministrators: true,
-    commands: [adminEncryption, adminEncryptionApprove, adminEncryptionRefuse],
-  },
+  { title: "Machines", commands: [adminMachineLs, adminMachineAdd, adminMachineSet, adminMachineRemove] },
+  { title: "Encryption at rest", commands: [adminEncryption, adminEncryptionApprove, adminEncryptionRefuse] },
   {
     title: "Nodes",
-    isForAdministrators: true,
     commands: [
       adminNodeLs,
       adminNodeShow,
@@ -338,10 +286,7 @@ export const commandGroups: readonly CommandGroup[] = [
       adminJoinTokenRevoke,
     ],
   },
-  { title: "Failure drills", isForAdministrators: true, commands: [adminFaultStart, adminFaultStop, adminFaultLs] },
-  {
-    title: "Messages and keys",
-    isForAdministrators: true,
-    commands: [adminOutbox, adminTestMessage, adminAlertUrl, adminConfirmOriginal, adminNewEncryptionKey],
-  },
+  { title: "Failure drills", commands: [adminFaultStart, adminFaultStop, adminFaultLs] },
+  { title: "Messages", commands: [adminOutbox, adminTestMessage, adminAlertUrl, adminConfirmOriginal] },
+  { title: "Settings", commands: [adminBranding, adminTrash, adminMaxRetention, adminNewEncryptionKey] },
 ];

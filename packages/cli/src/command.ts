@@ -13,14 +13,10 @@ export interface CommandContext {
 
 /** Everything that the parser, the help, shell completion and the reference page know about a command. */
 interface Declaration extends Syntax {
-  /** Additional names for the command, such as its names in earlier versions. */
-  readonly aliases?: readonly string[];
   /** The description in the list of commands. Write it in lower case, without a full stop, and keep it to one line. */
   readonly summary: string;
   /** Additional sentences that `holdfast help COMMAND` shows. */
   readonly details?: string;
-  /** Set if the program that the command runs answers `--help` itself. */
-  readonly hasOwnHelp?: true;
   /** Set if the command must run with the Node options of a server, which halve the processor time for large files. */
   readonly needsBulkOptions?: true;
   /** Complete command lines, which may end with a "# comment". A test checks that every example can be parsed. */

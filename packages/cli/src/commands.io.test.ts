@@ -96,6 +96,7 @@ test("put replaces a file's content by default, and refuses with --no-clobber", 
 });
 
 test("commands exit with the documented exit codes", async () => {
+  expect(await codeOf("jobs", "cancel", "rewind", "--all")).toBe(2);
   expect(await codeOf("frobnicate")).toBe(2);
   expect(await codeOf("ls", "/relative/../path")).toBe(2);
   expect(await codeOf("ls", "relative/path")).toBe(3);
@@ -146,6 +147,8 @@ test("an app password can be limited to reading one folder", async () => {
   expect(await contentOf("/a.txt")).toBe("picture");
   expect(await codeOf("cat", "/Frame/a.txt")).toBe(3);
   expect(await codeOf("rm", "/a.txt")).toBe(5);
+  expect((await run(["jobs", "ls"])).documents).toEqual([{ extractions: [] }]);
+  expect(await codeOf("jobs", "ls", "rewind")).toBe(5);
   expect(await codeOf("admin", "status")).toBe(5);
   useToken(token);
   expect(await linesOf("app-password", "ls")).toMatch(/Photo frame +\/Frame, read only/);

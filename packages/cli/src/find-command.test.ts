@@ -1,10 +1,12 @@
+import { readFileSync } from "node:fs";
 import { commandNamesOf, helpColumns, withInstalledCommands } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
+import { aliases } from "./aliases.ts";
 import { parseWords } from "./arguments.ts";
 import { commandGroups } from "./command-table.ts";
 import { UsageError } from "./exit-code.ts";
-import { helpFor, requireCommand } from "./find-command.ts";
-import { commandHelp } from "./help.ts";
+import { helpFor, lookUp, requireCommand } from "./find-command.ts";
+import { commandHelp, familySummaries } from "./help.ts";
 import { splitLine } from "./shell-words.ts";
 
 const commands = commandGroups.flatMap((group) => group.commands);
@@ -39,8 +41,21 @@ describe("the help", () => {
   });
 
   it("names every command as a checkout runs it", () => {
-    for (const name of commands.flatMap((command) => [command.name, ...(command.aliases ?? [])]))
+    for (const { name } of commands)
       expect(withInstalledCommands(`holdfast ${name}`, commandNamesOf("checkout"))).toBe(`npx holdfast ${name}`);
+  });
+
+  it("fits on a screen, and so does the help of each group", () => {
+    const families = commands.map(({ name }) => name.split(" ").slice(0, -1).join(" "));
+    for (const family of new Set(families))
+      expect(helpFor(family.match(/\S+/g) ?? []).split("\n").length, family).toBeLessThanOrEqual(45);
+  });
+
+  it("names only commands that exist, and lists all of them on request", () => {
+    for (const name of [...familySummaries.keys()].flatMap((term) => term.split(", ")))
+      expect(lookUp(name.split(" ")).name).toBe(name);
+    const all = helpFor(["--all"]);
+    for (const { name } of commands) expect(all).toContain(`\n  ${name}`);
   });
 
   it("fits into 80 columns", () => {
@@ -48,6 +63,23 @@ describe("the help", () => {
     const lines = [...new Set(topics)].flatMap((topic) => helpFor(topic.match(/\S+/g) ?? []).split("\n"));
     expect(helpColumns).toBe(80);
     expect(lines.filter((line) => line.length > helpColumns)).toEqual([]);
+  });
+});
+
+describe("the command names", () => {
+  it("use one verb for each action", () => {
+    expect(
+      commands.map(({ name }) => name).filter((name) => /\b(remove|delete|change|update|list)\b/.test(name)),
+    ).toEqual([]);
+  });
+
+  it("of b56f2c7a all still work", () => {
+    const names = readFileSync(new URL("testing/commands-of-b56f2c7a.txt", import.meta.url), "utf8");
+    for (const name of names.trim().split("\n")) {
+      // The last word of a name must not be mistaken for a path, as in "extract ls".
+      const { command, rest } = requireCommand(name.split(" "));
+      if (rest.length > 0) expect([command.name, ...rest].join(" "), name).toBe(aliases.get(name));
+    }
   });
 });
 
@@ -64,20 +96,25 @@ describe("a command line", () => {
     ["admin health --timeout 2m", { timeout: 120_000 }],
     ["join --port 81 --data d", { data: "d" }],
     ["app-password end a", { command: "app-password revoke", name: "a" }],
-    ["s3-key rm a", { command: "s3-key revoke" }],
-    ["share links rm 1", { command: "share links revoke" }],
-    ["admin links rm 1", { command: "admin links revoke" }],
+    ["s3-key rm a", { command: "s3 key revoke" }],
+    ["share links rm 1", { command: "link revoke" }],
+    ["admin links rm 1", { command: "admin link revoke" }],
     ["versions keep /a 1", { command: "versions pin" }],
-    ["group remove a", { command: "group delete" }],
-    ["team remove a", { command: "team delete" }],
-    ["user remove a --shares end", { command: "user delete", shares: "revoke" }],
+    ["group remove a", { command: "group rm" }],
+    ["team remove a", { command: "team rm" }],
+    ["user remove a --shares end", { command: "user rm", shares: "revoke" }],
     ["user revoke-sessions a", { command: "user sign-out" }],
     ["user set a --max-entries 5", { maxItems: 5 }],
     ["team set a --max-entries 5", { maxItems: 5 }],
     ["admin fsck --give-up --include-away", { includeOffline: true }],
     ["user codes a --lost-app", { command: "user two-factor", removeAuthenticator: true }],
     ["extract Dropbox.zip", { command: "extract" }],
-    ["admin node join-token create --ttl 1m", { command: "admin node join-token", ttl: 60_000 }],
+    ["admin node join-token --ttl 1m", { command: "admin node join-token create", ttl: 60_000 }],
+    ["admin storage-class --wait", { command: "storage-class show", wait: true }],
+    ["--json admin --json offsite change a", { command: "backup set", name: "a" }],
+    ["admin replication --yes 1", { command: "storage-class replicas", count: 1 }],
+    ["rewind cancel --yes 7", { command: "jobs cancel", kind: "rewind", id: ["7"] }],
+    ["share link ls", { command: "link create", path: "/ls" }],
   ])("%s is understood", (line, expected) => {
     expect(read(line)).toMatchObject(expected);
   });
@@ -85,7 +122,9 @@ describe("a command line", () => {
   it.each([
     ["lss", 'There is no command "lss". Did you mean "ls"?'],
     ["upload a", 'Did you mean "put"?'],
-    ["extract photos", 'If it is a path, write "/photos".'],
+    ["admin offsite lss", 'Did you mean "backup ls"?'],
+    ["link rm 1", 'Did you mean "link revoke"?'],
+    ["rewind photos", 'If it is a path, write "/photos".'],
     ["status", 'Did you mean "admin status"?'],
     ["admin node darin a", 'Did you mean "admin node drain"?'],
     ["admin node join-token lss", 'Did you mean "admin node join-token ls"?'],

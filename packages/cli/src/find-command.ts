@@ -1,13 +1,13 @@
 import { closestWords } from "@holdfast/base";
+import { aliases } from "./aliases.ts";
 import { commandGroups } from "./command-table.ts";
 import type { Command } from "./command.ts";
 import { UsageError } from "./exit-code.ts";
-import { commandHelp, familyHelp, overviewHelp } from "./help.ts";
+import { commandHelp, familyHelp, familySummaries, isWithin, overviewHelp } from "./help.ts";
 
 const commands = commandGroups.flatMap((group) => group.commands);
-const byName = new Map(
-  commands.flatMap((command) => [command.name, ...(command.aliases ?? [])].map((name) => [name, command])),
-);
+const byName = new Map(commands.map((command) => [command.name, command]));
+const isKnown = (words: string): boolean => commands.some(({ name }) => isWithin(name, words));
 
 /** The result of looking up the first words of a command line among the command names. */
 interface Lookup {
@@ -18,29 +18,41 @@ interface Lookup {
   readonly rest: readonly string[];
 }
 
+/** Replaces the longest former name at the start of a command line. */
+function withoutAlias(words: readonly string[]): readonly string[] {
+  let [name, result] = ["", words];
+  for (const [position, word] of words.entries()) {
+    if (word === "--json") continue;
+    name = `${name} ${word}`.trimStart();
+    const current = aliases.get(name);
+    if (current !== undefined && !isKnown(name)) result = [...current.split(" "), ...words.slice(position + 1)];
+    if (!aliases.keys().some((alias) => isWithin(alias, name))) break;
+  }
+  return result;
+}
+
 /** Matches as many leading words as possible against the command names. `--json` is allowed between the words. */
-export function lookUp(words: readonly string[]): Lookup {
+export function lookUp(typed: readonly string[]): Lookup {
+  const words = withoutAlias(typed);
   let name = "";
   let count = 0;
   for (const word of words) {
     const longer = `${name} ${word}`.trimStart();
-    const isKnown = word !== "" && [...byName.keys()].some((known) => `${known} `.startsWith(`${longer} `));
-    if (isKnown) name = longer;
+    if (word !== "" && isKnown(longer)) name = longer;
     else if (word !== "--json") break;
     count++;
   }
   return { name, command: byName.get(name), rest: words.slice(count) };
 }
 
-/**
- * Returns the subcommands of `name`, each with its summary. The summary is empty if the subcommand is only a prefix of
- * other commands, as "node" is in "admin node".
- */
+/** Returns the subcommands of `name`, each with its summary, which may be empty for a family of commands. */
 export function subcommandsOf(name: string): ReadonlyMap<string, string> {
   const prefix = name === "" ? "" : `${name} `;
   const names = commands.map((command) => command.name).filter((known) => known.startsWith(prefix));
   const words = names.map((known) => known.slice(prefix.length).replace(/ .*/, ""));
-  return new Map(words.map((word) => [word, byName.get(prefix + word)?.summary ?? ""]));
+  return new Map(
+    words.map((word) => [word, byName.get(prefix + word)?.summary ?? familySummaries.get(prefix + word) ?? ""]),
+  );
 }
 
 /** Returns the command that a command line names, and the words after the command's name. Errors: `UsageError`. */
@@ -56,6 +68,8 @@ export function requireCommand(words: readonly string[]): {
   if (word !== undefined && subcommands.length > 0 && !(takesPath && /[/.]/.test(word)))
     throw unknownCommand(name, word, takesPath ? ` If it is a path, write "/${word}".` : "");
   if (command !== undefined) return { command, rest };
+  const implied = byName.get(aliases.get(name) ?? "");
+  if (implied !== undefined) return { command: implied, rest };
   if (name === "") throw new UsageError("Put the command before its options. To list the commands, run: holdfast help");
   throw new UsageError(
     `"${name}" requires a subcommand: ${subcommands.join(", ")}.\nFor details, run: holdfast help ${name}`,
@@ -65,7 +79,9 @@ export function requireCommand(words: readonly string[]): {
 /** Returns the help for the command or the family of commands that the words name. Errors: `UsageError`. */
 export function helpFor(words: readonly string[]): string {
   const { name, command, rest } = lookUp(words);
-  const family = name === "" ? overviewHelp(commandGroups) : familyHelp(commandGroups, name);
+  const showsAll = words.includes("--all");
+  const family =
+    name === "" && !showsAll ? overviewHelp([...subcommandsOf("").keys()]) : familyHelp(commandGroups, name, showsAll);
   if (command !== undefined)
     return [commandHelp(command), ...(subcommandsOf(name).size > 0 ? [family] : [])].join("\n\n");
   if (rest[0]?.startsWith("-") === false) throw unknownCommand(name, rest[0]);
@@ -82,10 +98,13 @@ const synonyms = new Map([
   ["move", ["mv"]],
   ["rename", ["mv"]],
   ["copy", ["cp"]],
-  ["delete", ["rm", "remove", "revoke"]],
+  ["delete", ["rm", "revoke"]],
   ["remove", ["rm", "revoke"]],
-  ["rm", ["remove", "delete", "revoke"]],
+  ["rm", ["revoke", "cancel"]],
   ["add", ["create"]],
+  ["create", ["add"]],
+  ["change", ["set"]],
+  ["edit", ["set"]],
   ["empty", ["purge"]],
 ]);
 

@@ -1,5 +1,6 @@
 import type { ErrorKind } from "@holdfast/base";
 import { toHoldfastError } from "./call-errors.ts";
+import { becomeSupervisor } from "./commands/server/start.ts";
 import { answerShell } from "./completion.ts";
 import { exitCodeOf, exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
 import { helpFor, lookUp, requireCommand } from "./find-command.ts";
@@ -32,9 +33,8 @@ async function main(words: readonly string[]): Promise<number> {
     });
   }
   try {
-    const asksHelp = (hasOption(words, "--help") || hasOption(words, "-h")) && !lookUp(words).command?.hasOwnHelp;
-    if (words.length === 0 || words[0] === "help" || asksHelp) {
-      process.stdout.write(`${withOwnCommands(helpFor(words.filter((word) => word !== "help")))}\n`);
+    if (words.length === 0 || words[0] === "help" || hasOption(words, "--help") || hasOption(words, "-h")) {
+      await printHelp(words.filter((word) => word !== "help"));
       return exitCodes.ok;
     }
     const { command, rest } = requireCommand(words);
@@ -50,6 +50,14 @@ async function main(words: readonly string[]): Promise<number> {
     else output.note(thrown instanceof ExitSignal ? error.message : `error: ${error.message}`);
     return code;
   }
+}
+
+async function printHelp(words: readonly string[]): Promise<void> {
+  const { name } = lookUp(words);
+  // Only the supervisor knows all settings of a machine.
+  if (name === "start" || (name === "join" && words.includes("--all")))
+    await becomeSupervisor(["--help", ...words], {});
+  process.stdout.write(`${withOwnCommands(helpFor(words))}\n`);
 }
 
 /** Whether the command line contains an option. Words after "--" are arguments, even if they look like options. */

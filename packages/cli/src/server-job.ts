@@ -5,6 +5,12 @@ import { pause, withRetries } from "./transfer/retry.ts";
 /** A small job ends almost immediately, so the pauses between polls start short and then grow. */
 const pollMsMin = 20;
 
+/** The jobs of one kind, both for `--json` and as a table. */
+export interface JobListing {
+  readonly documents: readonly unknown[];
+  readonly table: string;
+}
+
 /** Work that runs on the server, and that continues if the command is interrupted. */
 export interface ServerJob<State> {
   /** Requests the current state. The request is retried after temporary errors. */

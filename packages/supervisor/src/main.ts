@@ -143,7 +143,7 @@ function refuseSettings(problems: readonly string[]): number {
 async function prepareStart(environment: EnvironmentSettings, directory: string): Promise<StartSettings | number> {
   const read = readStartSettings(process.argv.slice(2), environment, directory);
   if (read.kind === "help") {
-    output.write(`${startHelp()}\n`);
+    output.write(`${startHelp(process.argv.includes("--all"))}\n`);
     return exitCodes.ok;
   }
   if (read.kind === "problems") return refuseSettings(read.problems);

@@ -3,11 +3,17 @@ import { expect, test } from "vitest";
 import { clusterSettings, gatewayFlags, startHelp } from "./settings.ts";
 
 test("the help fits into 80 columns, and its examples are valid", () => {
-  const lines = startHelp(commandNamesOf("checkout")).split("\n");
+  const lines = startHelp(true, commandNamesOf("checkout")).split("\n");
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   const examples = lines.flatMap((line) => /^ {2}npm start -- ([^#]+)/.exec(line)?.[1]?.trim() ?? []);
   const kinds = examples.map((example) => clusterSettings.parse({ argv: example.split(" "), env: {} }).kind);
   expect(new Set(kinds)).toEqual(new Set(["values"]));
+});
+
+test("the help lists 15 settings, and the others on request", () => {
+  expect(startHelp(false).match(/^ {2}--/gm)).toHaveLength(15);
+  expect(startHelp(false)).toContain("--help --all");
+  expect(startHelp(true).match(/^ {2}--/gm)).toHaveLength(Object.keys(clusterSettings.table).length);
 });
 
 test("an empty groups claim is passed to the gateway, whose default is not empty", () => {

@@ -203,16 +203,34 @@ export const clusterSettings = defineSettings({
   ...traceSettings,
 });
 
-/** Returns the text that `--help` prints. */
-export function startHelp({ start } = installedCommands()): string {
+const commonSettings = [
+  "data",
+  "port",
+  "host",
+  "publicUrl",
+  "https",
+  "trustedProxies",
+  "s3Port",
+  "advertiseHost",
+  "moreData",
+  "small",
+  "encrypt",
+  "restore",
+  "recoverAccount",
+  "config",
+  "check",
+];
+
+/** Returns the text that `--help` prints. It lists only the common settings, unless `showsAll` is set. */
+export function startHelp(showsAll: boolean, { start } = installedCommands()): string {
   return `Runs a Holdfast cluster on this machine until you press Ctrl+C.
 
 Usage: ${start} [SETTINGS]
 
-${withInstalledCommands(clusterSettings.help(), installedCommands())}
+${withInstalledCommands(clusterSettings.help(showsAll ? undefined : commonSettings), installedCommands())}
 
 In the configuration file, write --some-name VALUE as "some-name = VALUE".
-For details, see /help/reference/settings in the web app.
+${showsAll ? "For details, see /help/reference/settings in the web app." : `To list all settings, run: ${start} --help --all`}
 
 Examples:
   ${start} --port 8081 --data /srv/holdfast

@@ -5,12 +5,12 @@ import { ExtractionState, NoticeReason, type Extraction } from "@holdfast/proto/
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
-import { awaitServerJob } from "../server-job.ts";
+import { awaitServerJob, type JobListing } from "../server-job.ts";
 import { formatTable, formatTime, isoTime, isoTimeIfSet, printable } from "../output.ts";
 import { childrenOf, entryAt, findEntry, folderAt, isFolder, remoteEntry, splitPath } from "../remote-path.ts";
 import { edgeClient, openSession, type Session } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
-import { anyText, wholeNumber } from "../values.ts";
+import { anyText } from "../values.ts";
 
 type Extractions = Client<typeof ExtractionService>;
 type Reason = readonly [name: string, explanation: string];
@@ -63,48 +63,30 @@ export const extract = defineCommand({
   },
 });
 
-export const extractLs = defineCommand({
-  name: "extract ls",
-  summary: "list your unfinished and recent extractions, newest first",
-  examples: ["holdfast extract ls"],
-  async run(_given, { output, signal }) {
-    const all = await listAll(edgeClient(ExtractionService, (await openSession()).profile), signal);
-    output.document({ extractions: all.map(documentOf) });
-    if (all.length === 0) return output.line("There are no recent extractions.");
-    const rows = all.map((one) => [
-      String(one.extractionId),
-      formatTime(one.startedAtMs),
-      archivesOf(one),
-      printable(one.folderPath) || "a deleted folder",
-      one.endedAtMs === 0n ? progressOf(one) : `${nameOf(one.state)}: ${printable(one.failure) || filesOf(one)}`,
-    ]);
-    output.line(formatTable(["ID", "STARTED", "ARCHIVES", "FOLDER", "STATE"], rows));
-  },
-});
+/** Lists the unfinished and recent extractions, newest first. */
+export async function extractionListing(session: Session, signal: AbortSignal): Promise<JobListing> {
+  const all = await listAll(edgeClient(ExtractionService, session.profile), signal);
+  const rows = all.map((one) => [
+    String(one.extractionId),
+    formatTime(one.startedAtMs),
+    archivesOf(one),
+    printable(one.folderPath) || "a deleted folder",
+    one.endedAtMs === 0n ? progressOf(one) : `${nameOf(one.state)}: ${printable(one.failure) || filesOf(one)}`,
+  ]);
+  return { documents: all.map(documentOf), table: formatTable(["ID", "STARTED", "ARCHIVES", "FOLDER", "STATE"], rows) };
+}
 
-export const extractCancel = defineCommand({
-  name: "extract cancel",
-  summary: "stop an extraction",
-  details: "The files that have already been extracted stay until you delete them or undo the extraction.",
-  arguments: {
-    id: {
-      value: { ...wholeNumber(), name: "ID" },
-      isOptional: true,
-      help: "the extraction (default: the unfinished one)",
-    },
-  },
-  examples: ["holdfast extract cancel", "holdfast extract cancel 12"],
-  async run({ id }, context) {
-    const { output, signal } = context;
-    const extractions = edgeClient(ExtractionService, (await openSession()).profile);
-    const extractionId = id === undefined ? await onlyUnfinishedId(extractions, signal) : BigInt(id);
-    await sendChange(extractions.cancelExtraction, { extractionId }, signal);
-    const ended = await awaitEnd(extractions, extractionId, context);
-    if (ended.state !== ExtractionState.CANCELLED) return report(ended, context);
-    output.document(documentOf(ended));
-    output.line(`Extraction ${extractionId} was cancelled. It had extracted ${filesOf(ended)}.`);
-  },
-});
+/** Cancels an extraction, by default the only unfinished one, and waits until it has stopped. */
+export async function cancelExtraction(id: bigint | undefined, context: CommandContext): Promise<void> {
+  const { output, signal } = context;
+  const extractions = edgeClient(ExtractionService, (await openSession()).profile);
+  const extractionId = id ?? (await onlyUnfinishedId(extractions, signal));
+  await sendChange(extractions.cancelExtraction, { extractionId }, signal);
+  const ended = await awaitEnd(extractions, extractionId, context);
+  if (ended.state !== ExtractionState.CANCELLED) return report(ended, context);
+  output.document(documentOf(ended));
+  output.line(`Extraction ${extractionId} was cancelled. It had extracted ${filesOf(ended)}.`);
+}
 
 /** The last of several paths is the destination, unless it is an archive too. */
 async function resolvePaths(session: Session, paths: readonly string[]) {

@@ -16,7 +16,7 @@ import { uploadFile, uploadStream } from "../transfer/upload-file.ts";
 import { rm as remove } from "./change.ts";
 import { get } from "./get.ts";
 import { put } from "./put.ts";
-import { uploadsCancel, uploadsLs } from "./uploads.ts";
+import { jobsCancel, jobsLs } from "./jobs.ts";
 import { userSet } from "./accounts/user.ts";
 import path from "node:path";
 import { Readable } from "node:stream";
@@ -159,17 +159,17 @@ test("unfinished uploads are listed and cancelled, and the error at the limit ex
   const start = (name: string) => drive.startUpload({ uploadId: name.repeat(32), name });
   const listed = async () => {
     const context = recordedContext();
-    await uploadsLs.run([], context);
+    await jobsLs.run([], context);
     return (context.documents[0] as { uploads: { path: string }[] }).uploads.map((upload) => upload.path);
   };
   await run(userSet, ada.email, "--max-uploads", "3");
   for (const name of ["a", "b", "c"]) await start(name);
   await expect(start("d")).rejects.toThrow("holdfast uploads cancel");
-  await expect(run(uploadsCancel, "/a", "/x")).rejects.toMatchObject({ kind: "notFound" });
-  await expect(run(uploadsCancel)).rejects.toThrow(UsageError);
-  await run(uploadsCancel, "/b", "c".repeat(32));
+  await expect(run(jobsCancel, "upload", "/a", "/x")).rejects.toMatchObject({ kind: "notFound" });
+  await expect(run(jobsCancel, "upload")).rejects.toThrow(UsageError);
+  await run(jobsCancel, "upload", "/b", "c".repeat(32));
   expect(await listed()).toEqual(["/a"]);
-  await run(uploadsCancel, "--all");
+  await run(jobsCancel, "upload", "--all");
   expect(await listed()).toEqual([]);
 });
 

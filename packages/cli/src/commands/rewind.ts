@@ -10,11 +10,12 @@ import { changerDocument, changerId, deviceOf, findChanger, personOf } from "../
 import { awaitRewind, reportRewind } from "../rewind/follow.ts";
 import { changedCount, countsText, previewDocument, previewLines, sideEffectLines } from "../rewind/report.ts";
 import { rewindDocument, stateNames } from "../rewind/report.ts";
+import type { JobListing } from "../server-job.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { pastTime, timeHelp } from "../time-value.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
-import { anyText, wholeNumber, yesOption } from "../values.ts";
+import { anyText, wholeNumber } from "../values.ts";
 import { confirmAccessChange, consentOption, type ConfirmingContext } from "./consent.ts";
 
 /** The number of changes that are listed before the user is asked for confirmation. */
@@ -88,26 +89,22 @@ export async function confirmSideEffects(preview: PreviewRewindResponse, context
   return context.yes || publishes(preview);
 }
 
-export const rewindLs = defineCommand({
-  name: "rewind ls",
-  summary: "list recent rewinds, newest first",
-  details: "The list contains the rewinds that you started, and the rewinds of your files.",
-  examples: ["holdfast rewind ls"],
-  async run(_given, { output, signal }) {
-    const rewinds = await listRewinds(await openSession(), signal);
-    output.document({ rewinds: rewinds.map(rewindDocument) });
-    if (rewinds.length === 0) return output.line("There are no recent rewinds.");
-    const rows = rewinds.map((one) => [
-      String(one.rewindId),
-      formatExactTime(one.startedAtMs),
-      one.startedBy === undefined ? "" : personOf(one.startedBy),
-      printable(one.path) || "a deleted folder",
-      subjectOf(one),
-      `${stateNames[one.state]}: ${countsText(one.counts)}`,
-    ]);
-    output.line(formatTable(["ID", "STARTED", "STARTED BY", "FOLDER", "UNDOES", "RESULT"], rows));
-  },
-});
+/** Lists the recent rewinds, newest first. */
+export async function rewindListing(session: Session, signal: AbortSignal): Promise<JobListing> {
+  const rewinds = await listRewinds(session, signal);
+  const rows = rewinds.map((one) => [
+    String(one.rewindId),
+    formatExactTime(one.startedAtMs),
+    one.startedBy === undefined ? "" : personOf(one.startedBy),
+    printable(one.path) || "a deleted folder",
+    subjectOf(one),
+    `${stateNames[one.state]}: ${countsText(one.counts)}`,
+  ]);
+  return {
+    documents: rewinds.map(rewindDocument),
+    table: formatTable(["ID", "STARTED", "STARTED BY", "FOLDER", "UNDOES", "RESULT"], rows),
+  };
+}
 
 export const rewindUndo = defineCommand({
   name: "rewind undo",
@@ -128,24 +125,17 @@ export const rewindUndo = defineCommand({
   },
 });
 
-export const rewindCancel = defineCommand({
-  name: "rewind cancel",
-  summary: "stop a running rewind",
-  details: "The changes that the rewind has already made stay until you undo it.",
-  arguments: { id: { value: rewindIdValue, isOptional: true, help: "the rewind (default: the one that is running)" } },
-  options: { yes: { ...yesOption, help: "has no effect, because the command never asks for confirmation" } },
-  examples: ["holdfast rewind cancel"],
-  async run({ id }, { output, signal }) {
-    const session = await openSession();
-    const rewindId = id === undefined ? await runningRewindId(session, signal) : BigInt(id);
-    await sendChange(session.rewinds.cancelRewind, { rewindId }, signal);
-    const cancelled = (await withRetries(() => session.rewinds.getRewind({ rewindId }), signal)).rewind;
-    output.document(cancelled && rewindDocument(cancelled));
-    output.line(`Rewind ${rewindId} was cancelled. Changes so far: ${countsText(cancelled?.counts)}.`);
-    if (changedCount(cancelled?.counts) > 0)
-      output.line(withOwnCommands(`To undo these changes, run: holdfast rewind undo ${rewindId}`));
-  },
-});
+/** Cancels a rewind, by default the only running one. */
+export async function cancelRewind(id: bigint | undefined, { output, signal }: CommandContext): Promise<void> {
+  const session = await openSession();
+  const rewindId = id ?? (await runningRewindId(session, signal));
+  await sendChange(session.rewinds.cancelRewind, { rewindId }, signal);
+  const cancelled = (await withRetries(() => session.rewinds.getRewind({ rewindId }), signal)).rewind;
+  output.document(cancelled && rewindDocument(cancelled));
+  output.line(`Rewind ${rewindId} was cancelled. Changes so far: ${countsText(cancelled?.counts)}.`);
+  if (changedCount(cancelled?.counts) > 0)
+    output.line(withOwnCommands(`To undo these changes, run: holdfast rewind undo ${rewindId}`));
+}
 
 export const changes = defineCommand({
   name: "changes",

@@ -1,13 +1,13 @@
 import { counted, formatBytes, HoldfastError } from "@holdfast/base";
 import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
 import { forEachConcurrently } from "@holdfast/runtime";
-import { defineCommand } from "../command.ts";
+import type { CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../output.ts";
 import { joinPath } from "../remote-path.ts";
+import type { JobListing } from "../server-job.ts";
 import { openSession, type Session } from "../session.ts";
 import { pagesOf, withRetries } from "../transfer/retry.ts";
-import { anyText } from "../values.ts";
 
 const cancelsInFlightMax = 16;
 
@@ -26,68 +26,48 @@ function senderOf({ linkId, senderName = "a visitor" }: UnfinishedUpload): strin
   return linkId === undefined ? "you" : `${senderName} (link ${linkId})`;
 }
 
-export const uploadsLs = defineCommand({
-  name: "uploads ls",
-  summary: "list your unfinished uploads, oldest first",
-  details: "The list includes files that visitors are uploading through your upload-only links.",
-  examples: ["holdfast uploads ls"],
-  async run(_given, { output }) {
-    const all = await unfinished(await openSession());
-    output.document({
-      uploads: all.map((upload) => ({
-        uploadId: upload.uploadId,
-        path: pathOf(upload),
-        linkId: upload.linkId?.toString(),
-        senderName: upload.senderName,
-        sizeBytes: upload.sizeBytes === 0n ? undefined : Number(upload.sizeBytes),
-        storedBytes: Number(upload.storedBytes),
-        startedAt: isoTime(upload.startedAtMs),
-        expiresAt: isoTime(upload.expiresAtMs),
-      })),
-    });
-    const rows = all.map((upload) => [
-      upload.uploadId,
-      formatBytes(Number(upload.storedBytes)),
-      upload.sizeBytes === 0n ? "?" : formatBytes(Number(upload.sizeBytes)),
-      formatTime(upload.startedAtMs),
-      senderOf(upload),
-      pathOf(upload),
-    ]);
-    output.line(
-      all.length === 0
-        ? "There are no unfinished uploads."
-        : formatTable(["ID", "STORED", "TOTAL", "STARTED", "FROM", "PATH"], rows),
-    );
-  },
-});
+/** Lists the unfinished uploads, oldest first. */
+export async function uploadListing(session: Session): Promise<JobListing> {
+  const all = await unfinished(session);
+  const documents = all.map((upload) => ({
+    uploadId: upload.uploadId,
+    path: pathOf(upload),
+    linkId: upload.linkId?.toString(),
+    senderName: upload.senderName,
+    sizeBytes: upload.sizeBytes === 0n ? undefined : Number(upload.sizeBytes),
+    storedBytes: Number(upload.storedBytes),
+    startedAt: isoTime(upload.startedAtMs),
+    expiresAt: isoTime(upload.expiresAtMs),
+  }));
+  const rows = all.map((upload) => [
+    upload.uploadId,
+    formatBytes(Number(upload.storedBytes)),
+    upload.sizeBytes === 0n ? "?" : formatBytes(Number(upload.sizeBytes)),
+    formatTime(upload.startedAtMs),
+    senderOf(upload),
+    pathOf(upload),
+  ]);
+  return { documents, table: formatTable(["ID", "STORED", "TOTAL", "STARTED", "FROM", "PATH"], rows) };
+}
 
-export const uploadsCancel = defineCommand({
-  name: "uploads cancel",
-  summary: "cancel unfinished uploads and delete their stored parts",
-  arguments: {
-    upload: {
-      value: anyText(),
-      isRepeated: true,
-      isOptional: true,
-      help: 'an id or a path from "holdfast uploads ls"',
-    },
-  },
-  options: { all: { help: "cancel all unfinished uploads" } },
-  examples: ["holdfast uploads cancel /Videos/holiday.mp4", "holdfast uploads cancel --all"],
-  async run({ upload: named, all: isAll }, { output, signal }) {
-    const hasNames = named.length > 0;
-    if (isAll === hasNames) throw new UsageError("Specify either the uploads to cancel or --all.");
-    const session = await openSession();
-    const all = await unfinished(session);
-    const chosen = named.length === 0 ? all : [...new Set(named.flatMap((word) => uploadsNamed(all, word)))];
-    await forEachConcurrently(chosen, { concurrencyMax: cancelsInFlightMax, signal }, async (upload) => {
-      const { uploadId } = upload;
-      await withRetries(() => session.drive.abortUpload({ uploadId }), signal);
-      output.record({ uploadId, path: pathOf(upload) });
-    });
-    output.line(`Cancelled ${counted(chosen.length, "upload")}.`);
-  },
-});
+/** Cancels the uploads with the given ids or paths, or all uploads. Errors: `UsageError`, `notFound`. */
+export async function cancelUploads(
+  named: readonly string[],
+  isAll: boolean,
+  { output, signal }: CommandContext,
+): Promise<void> {
+  const hasNames = named.length > 0;
+  if (isAll === hasNames) throw new UsageError("Specify either the uploads to cancel or --all.");
+  const session = await openSession();
+  const all = await unfinished(session);
+  const chosen = named.length === 0 ? all : [...new Set(named.flatMap((word) => uploadsNamed(all, word)))];
+  await forEachConcurrently(chosen, { concurrencyMax: cancelsInFlightMax, signal }, async (upload) => {
+    const { uploadId } = upload;
+    await withRetries(() => session.drive.abortUpload({ uploadId }), signal);
+    output.record({ uploadId, path: pathOf(upload) });
+  });
+  output.line(`Cancelled ${counted(chosen.length, "upload")}.`);
+}
 
 /** Finds the uploads with an id or a path. Several uploads can have the same path. Errors: `notFound`. */
 function uploadsNamed(all: readonly UnfinishedUpload[], word: string): readonly UnfinishedUpload[] {

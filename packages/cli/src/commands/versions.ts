@@ -132,7 +132,6 @@ export const versionsRestore = defineCommand({
 
 export const versionsPin = defineCommand({
   name: "versions pin",
-  aliases: ["versions keep"],
   summary: "pin a version so that it is never deleted automatically",
   arguments: versionArguments,
   options: { name: { value: anyText("NAME"), help: "give the version a name" }, off: { help: "unpin the version" } },

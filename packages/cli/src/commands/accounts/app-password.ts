@@ -79,7 +79,6 @@ export const appPasswordLs = defineCommand({
 
 export const appPasswordRevoke = defineCommand({
   name: "app-password revoke",
-  aliases: ["app-password end"],
   summary: "revoke an app password",
   details: "Public links that were created with this app password stop working until you take them over.",
   arguments: { name: { value: anyText("NAME", "appPassword"), help: "the name of the app password" } },
@@ -162,7 +161,6 @@ export const s3KeyLs = defineCommand({
 
 export const s3KeyRevoke = defineCommand({
   name: "s3-key revoke",
-  aliases: ["s3-key rm"],
   summary: "revoke an S3 key",
   arguments: { name: { value: anyText("NAME", "s3Key"), help: "the key's name, or its access key id" } },
   options: revokeOptions,

@@ -139,7 +139,6 @@ export const userSet = defineCommand({
 
 export const userTwoFactor = defineCommand({
   name: "user two-factor",
-  aliases: ["user codes"],
   summary: "change a user's two-factor authentication",
   arguments: emailArgument,
   options: {
@@ -224,7 +223,6 @@ export const userEnable = defineCommand({
 
 export const userDelete = defineCommand({
   name: "user delete",
-  aliases: ["user remove"],
   summary: "permanently delete an account",
   arguments: emailArgument,
   options: {
@@ -259,7 +257,6 @@ export const userDelete = defineCommand({
 
 export const userSignOut = defineCommand({
   name: "user sign-out",
-  aliases: ["user revoke-sessions", "user end-sessions"],
   summary: "sign a user out on all devices",
   arguments: emailArgument,
   examples: ["holdfast user sign-out ada@example.org"],

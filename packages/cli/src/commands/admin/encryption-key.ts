@@ -10,7 +10,6 @@ import { localFolder } from "../../values.ts";
 
 export const adminNewEncryptionKey = defineCommand({
   name: "admin new-encryption-key",
-  aliases: ["admin new-sealing-key"],
   summary: "create a new encryption key for authenticator app secrets",
   details: "Run this command on the machine that created the cluster. The new key takes effect at the next restart.",
   options: { data: { value: localFolder, help: `the data folder (${dataFolderDefault})` } },

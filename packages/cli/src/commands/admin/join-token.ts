@@ -13,7 +13,6 @@ import { anyText, wholeNumber } from "../../values.ts";
 const joinTokenIdMax = 999_999_999;
 export const adminJoinTokenCreate = defineCommand({
   name: "admin node join-token",
-  aliases: ["admin node join-token create"],
   summary: "create a token that lets one new node join",
   options: {
     ...joinTokenOptions,

@@ -34,7 +34,6 @@ export const adminLinksLs = defineCommand({
 
 export const adminLinksRevoke = defineCommand({
   name: "admin links revoke",
-  aliases: ["admin links rm"],
   summary: "permanently revoke any user's public link",
   arguments: { link: linkArgument },
   examples: ["holdfast admin links revoke 12"],

@@ -27,7 +27,6 @@ const ownerOption = {
 
 export const adminStorageClassShow = defineCommand({
   name: "admin storage-class show",
-  aliases: ["admin storage-class"],
   summary: "show the storage class, the disk space in use and the progress of the conversion",
   options: {
     wait: { help: "wait until the conversion is done, and exit with code 12 on timeout" },

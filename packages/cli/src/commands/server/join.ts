@@ -5,13 +5,13 @@ import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { localDataFolder } from "../../local/data-folder.ts";
 import { anyText, oneOf } from "../../values.ts";
-import { becomeSupervisor, machineOptions } from "./start.ts";
+import { addressOptions, becomeSupervisor, machineOptions } from "./start.ts";
 
 export const join = defineCommand({
   name: "join",
   summary: "join this machine to a cluster and run until Ctrl+C",
   details:
-    'This command accepts every setting that "holdfast start --help" lists. The most common settings are shown here.',
+    'This command accepts the same settings as "holdfast start". The most common ones are shown here, and "holdfast join --help --all" lists all of them.',
   arguments: {
     token: {
       value: anyText(),
@@ -21,6 +21,7 @@ export const join = defineCommand({
   },
   options: {
     ...machineOptions,
+    ...addressOptions,
     name: { value: anyText("NAME"), help: "this machine's name (default: its host name)" },
     zone: { value: anyText("ZONE"), help: "this machine's zone; replicas are spread across zones" },
     master: {

@@ -14,22 +14,26 @@ export const machineOptions = {
   data: { value: localFolder, help: `the data folder of this machine (${dataFolderDefault})` },
 } as const;
 
+/** The options that say how users and other machines reach a machine. */
+export const addressOptions = {
+  host: { value: anyText("HOST"), help: "the address on which the web app and S3 listen" },
+  port: { value: anyText("N"), help: "the port of the web app" },
+  advertiseHost: { value: anyText("HOST"), help: "the address that other machines use to reach this machine" },
+  publicUrl: { value: anyText("URL"), help: "the URL that users open" },
+} as const;
+
 export const start = defineCommand({
   name: "start",
   summary: "run this machine until Ctrl+C; the first start creates a cluster",
   details:
-    'Settings come from flags, then from environment variables, and then from the configuration file. The most common settings are shown here, and "holdfast start --help" lists all of them.',
+    'Settings come from flags, then from environment variables, and then from the configuration file. The most common settings are shown here, and "holdfast start --help --all" lists all of them.',
   options: {
     ...machineOptions,
     check: { help: "check the settings and the data folder without starting" },
     encrypt: { help: "encrypt the data folder at the first start" },
-    host: { value: anyText("HOST"), help: "the address on which the web app and S3 listen" },
-    port: { value: anyText("N"), help: "the port of the web app" },
-    advertiseHost: { value: anyText("HOST"), help: "the address that other machines use to reach this machine" },
-    publicUrl: { value: anyText("URL"), help: "the URL that users open" },
+    ...addressOptions,
   },
   passesWordsOn: true,
-  hasOwnHelp: true,
   examples: ["holdfast start --data /srv/holdfast --host 0.0.0.0", "holdfast start --config holdfast.conf --check"],
   run: (_given, _context, words) => becomeSupervisor(words, {}),
 });

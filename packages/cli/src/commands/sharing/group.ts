@@ -86,10 +86,10 @@ export const groupRename = defineCommand({
 
 function memberCommand(verb: string, summary: string, list: "addedIds" | "removedIds"): Command {
   return defineCommand({
-    name: `group ${verb}`,
+    name: `group member ${verb}`,
     summary,
     arguments: { group: groupArgument, email: membersArgument },
-    examples: [`holdfast group ${verb} Board jonna@example.org`],
+    examples: [`holdfast group member ${verb} Board jonna@example.org`],
     async run({ group: word, email: emails }, { output }) {
       const session = await openSession();
       const { groupId, name } = await findGroup(session, word);
@@ -102,14 +102,13 @@ function memberCommand(verb: string, summary: string, list: "addedIds" | "remove
 }
 
 /** Adds people to a group. Adding an existing member is not an error. */
-export const groupAddMember = memberCommand("add-member", "add users to a group", "addedIds");
+export const groupAddMember = memberCommand("add", "add users to a group", "addedIds");
 
 /** Removes people from a group. Removing someone who is not a member is not an error. */
-export const groupRemoveMember = memberCommand("remove-member", "remove users from a group", "removedIds");
+export const groupRemoveMember = memberCommand("rm", "remove users from a group", "removedIds");
 
 export const groupDelete = defineCommand({
   name: "group delete",
-  aliases: ["group remove"],
   summary: "delete a group and its shares",
   arguments: { group: groupArgument },
   options: { yes: yesOption },

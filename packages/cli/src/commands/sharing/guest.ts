@@ -73,7 +73,6 @@ function guestRow(guest: Guest): readonly string[] {
 
 export const guestRemove = defineCommand({
   name: "guest remove",
-  aliases: ["guest rm", "guest delete"],
   summary: "remove a guest and all their shares",
   details: "Files that the guest uploaded are kept. A user can invite the address again.",
   arguments: emailArgument,

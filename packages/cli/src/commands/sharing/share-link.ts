@@ -160,7 +160,6 @@ export const shareLinksTakeOver = defineCommand({
 
 export const shareLinksRevoke = defineCommand({
   name: "share links revoke",
-  aliases: ["share links rm"],
   summary: "permanently revoke a public link",
   arguments: { link: linkArgument },
   examples: ["holdfast share links revoke 12"],

@@ -104,7 +104,6 @@ export const shareAccept = defineCommand({
 
 export const shareDecline = defineCommand({
   name: "share decline",
-  aliases: ["share withdraw"],
   summary: "decline an ownership transfer, or withdraw your own offer",
   arguments: offerArgument,
   examples: ["holdfast share decline Trips"],

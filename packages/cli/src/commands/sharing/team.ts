@@ -155,7 +155,6 @@ export const teamAppoint = defineCommand({
 
 export const teamDelete = defineCommand({
   name: "team delete",
-  aliases: ["team remove"],
   summary: "delete a team folder and transfer its files to a manager",
   details:
     "The team folder becomes an ordinary folder of that manager, who also receives its trash. Members keep their access, and public links continue to work.",

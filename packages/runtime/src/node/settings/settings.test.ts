@@ -38,7 +38,7 @@ test("all errors are reported together, with their source", () => {
   expect(parsed).toEqual({
     kind: "problems",
     problems: [
-      "--colour: no such setting; --help lists them",
+      "--colour: no such setting; --help --all lists them",
       "--is-open: given more than once",
       "--data-dir (or HOLDFAST_DATA_DIR) is required: Where everything is kept",
       '--http-port: must be a whole number of port from 0 to 65535, not "70000"',

@@ -70,8 +70,8 @@ export interface Settings<T extends SettingsTable> {
   parse(source: SettingsSource): ParsedSettings<T>;
   /** Parses the text of one setting. Calls `onProblem` with the reason if the text is invalid. */
   parseValue(key: keyof T, text: string, onProblem: (reason: string) => void): unknown;
-  /** The text for `--help`. */
-  help(): string;
+  /** The text for `--help`. If `keys` is given, it lists only those settings, without their headings. */
+  help(keys?: readonly string[]): string;
   /** The values for the log, with secrets hidden. */
   printable(values: SettingsOf<T>): Readonly<Record<string, string>>;
 }
@@ -82,7 +82,7 @@ export function defineSettings<const T extends SettingsTable>(table: T): Setting
     table,
     parse: (source) => parseSettings(table, source),
     parseValue: (key, text, onProblem) => readValue(must(table[key], "the key is in the table"), text, onProblem),
-    help: () => helpText(table),
+    help: (keys) => helpText(table, keys),
     printable: (values) => {
       const shown: Record<string, string> = {};
       for (const [key, spec] of Object.entries(table))
@@ -118,9 +118,11 @@ export function helpSections(table: SettingsTable): readonly HelpSection[] {
   return sections;
 }
 
-function helpText(table: SettingsTable): string {
+function helpText(table: SettingsTable, keys?: readonly string[]): string {
+  const chosen = keys?.map((key) => helpRow(key, must(table[key], "the key is in the table")));
+  const sections = chosen === undefined ? helpSections(table) : [{ heading: "Common settings", rows: chosen }];
   return [
-    ...helpSections(table).map(({ heading, rows }) => `${heading}:\n${formatTerms(rows)}`),
+    ...sections.map(({ heading, rows }) => `${heading}:\n${formatTerms(rows)}`),
     wrapText(
       "You can also set each flag as an environment variable: --some-name becomes HOLDFAST_SOME_NAME. Flags take precedence.",
     ),
@@ -174,7 +176,7 @@ function readFlags(table: SettingsTable, argv: readonly string[], problems: stri
     const key = keyByFlag.get(flag);
     if (key === undefined) {
       const suggestion = flag.startsWith("-") ? didYouMean(flag, [...keyByFlag.keys()]) : "";
-      problems.push(`${flag}: no such setting${suggestion === "" ? "; --help lists them" : `.${suggestion}`}`);
+      problems.push(`${flag}: no such setting${suggestion === "" ? "; --help --all lists them" : `.${suggestion}`}`);
       // Skip the unknown flag's value, so that it is not reported as a second mistake.
       if (flag.startsWith("-") && inline.length === 0 && argv[index + 1]?.startsWith("-") === false) index++;
       continue;

@@ -1,0 +1,53 @@
+/**
+ * Maps former command names to the words that replace them, so that existing scripts continue to work. The help, the
+ * shell completion and the documentation never show these names.
+ *
+ * The longest matching name is replaced once, so the name of a group covers all of its commands. A name that is still
+ * a group is replaced only if no subcommand follows it.
+ */
+export const aliases: ReadonlyMap<string, string> = new Map([
+  ["admin backup", "admin metadata-backup"],
+  ["admin links", "admin link"],
+  ["admin links rm", "admin link revoke"],
+  ["admin machine remove", "admin machine rm"],
+  ["admin new-sealing-key", "admin new-encryption-key"],
+  ["admin node join-token", "admin node join-token create"],
+  ["admin node label", "admin node set"],
+  ["admin node remove", "admin node rm"],
+  ["admin offsite", "backup"],
+  ["admin offsite change", "backup set"],
+  ["admin replication", "storage-class replicas"],
+  ["admin storage-class", "storage-class"],
+  ["admin webhook change", "admin webhook set"],
+  ["app-password end", "app-password revoke"],
+  ["extract cancel", "jobs cancel extraction"],
+  ["extract ls", "jobs ls extraction"],
+  ["group add-member", "group member add"],
+  ["group delete", "group rm"],
+  ["group remove", "group rm"],
+  ["group remove-member", "group member rm"],
+  ["guest delete", "guest rm"],
+  ["guest remove", "guest rm"],
+  ["keep-replaced", "s3 keep-replaced"],
+  ["object-lock enable", "s3 object-lock enable"],
+  ["rewind cancel", "jobs cancel rewind"],
+  ["rewind ls", "jobs ls rewind"],
+  ["s3-key", "s3 key"],
+  ["s3-key rm", "s3 key revoke"],
+  ["share link", "link create"],
+  ["share links", "link"],
+  ["share links rm", "link revoke"],
+  ["share private", "s3 make-private"],
+  ["share withdraw", "share decline"],
+  ["storage-class", "storage-class show"],
+  ["team delete", "team rm"],
+  ["team remove", "team rm"],
+  ["uploads cancel", "jobs cancel upload"],
+  ["uploads ls", "jobs ls upload"],
+  ["user codes", "user two-factor"],
+  ["user delete", "user rm"],
+  ["user end-sessions", "user sign-out"],
+  ["user remove", "user rm"],
+  ["user revoke-sessions", "user sign-out"],
+  ["versions keep", "versions pin"],
+]);
