@@ -30,7 +30,7 @@ export const jobsLs = defineCommand({
       } catch (thrown) {
         // An app password cannot list every kind.
         const error = toHoldfastError(thrown);
-        if (only !== undefined || error.kind !== "permissionDenied") throw thrown;
+        if (only !== undefined || error.kind !== "denied") throw thrown;
         output.note(`The ${kind} jobs are not listed. ${error.message}`);
       }
     }

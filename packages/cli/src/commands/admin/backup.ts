@@ -24,7 +24,7 @@ export const adminBackup = defineCommand({
   name: "admin backup",
   summary: "create an encrypted backup of the cluster's metadata",
   details:
-    "The backup contains names, folders, accounts and keys, but not the contents of files. To back up everything, use admin offsite. See /help/administration/back-up-and-restore in the web app.",
+    "The backup contains names, folders, accounts and keys, but not the contents of files. To back up everything, use `holdfast backup`. See /help/administration/back-up-and-restore in the web app.",
   arguments: { target: { value: localEntry, help: "a new folder, or a new file whose name ends in .age" } },
   options: {
     keyFile: {

@@ -32,7 +32,7 @@ export const shareUrl = defineCommand({
   name: "share url",
   summary: "print the link to an item for people who already have access",
   details:
-    'The link gives nobody access, and keeps working if the item is renamed or moved. For a public link, use "share link".',
+    'The link gives nobody access, and keeps working if the item is renamed or moved. For a public link, use "holdfast link create".',
   arguments: { path: pathArgument },
   examples: ["holdfast share url /Trips"],
   async run({ path }, { output }) {
