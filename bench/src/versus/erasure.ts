@@ -98,7 +98,7 @@ async function startWithClass(storageClass: string, network: Network, place: Pla
   return { store, folder: place.folder, admin };
 }
 
-/** Does the same as `holdfast admin storage-class CLASS --now`. */
+/** Does the same as `holdfast storage-class CLASS --now`. */
 async function convertNow({ admin }: EdgeClient, storageClass: string): Promise<void> {
   const command = { command: { case: "setStorageClass", value: { storageClass, isImmediate: true } } } as const;
   await admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });

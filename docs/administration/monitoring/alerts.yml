@@ -29,7 +29,7 @@ groups:
         keep_firing_for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "The off-site backup to {{ $labels.target }} is overdue: see holdfast admin offsite ls"
+          summary: "The off-site backup to {{ $labels.target }} is overdue: see holdfast backup ls"
       - alert: HoldfastWebhookEventsDropped
         expr: max by (destination) (holdfast_webhook_dropped_events) > 0
         keep_firing_for: 2m

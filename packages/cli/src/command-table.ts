@@ -4,49 +4,50 @@ import { warningsDismiss, warningsLs, warningsRewind } from "./commands/accounts
 import { adminAlertUrl, adminConfirmOriginal } from "./commands/admin/alerts.ts";
 import { adminJobs } from "./commands/admin/jobs.ts";
 import { adminSupportBundle } from "./commands/admin/support-bundle.ts";
-import { adminBackup } from "./commands/admin/backup.ts";
+import { adminMetadataBackup } from "./commands/admin/backup.ts";
 import { adminBranding } from "./commands/admin/branding.ts";
 import { adminNewEncryptionKey } from "./commands/admin/encryption-key.ts";
 import { adminEncryption, adminEncryptionApprove, adminEncryptionRefuse } from "./commands/admin/encryption.ts";
 import { adminEvents } from "./commands/admin/events.ts";
 import { adminFaultLs, adminFaultStart, adminFaultStop } from "./commands/admin/fault.ts";
 import { adminFsck } from "./commands/admin/fsck.ts";
-import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin/housekeeping.ts";
+import {
+  adminBalance,
+  adminChunk,
+  adminRepair,
+  storageClassReplicas,
+  adminTrash,
+} from "./commands/admin/housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin/join-token.ts";
-import { adminLinksLs, adminLinksPolicy, adminLinksRelease, adminLinksRevoke } from "./commands/admin/links.ts";
-import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin/machine.ts";
+import { adminLinkLs, adminLinkPolicy, adminLinkRelease, adminLinkRevoke } from "./commands/admin/links.ts";
+import { adminMachineAdd, adminMachineLs, adminMachineRm, adminMachineSet } from "./commands/admin/machine.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin/messages.ts";
 import {
   adminNodeDrain,
   adminNodeFail,
   adminNodeMaintenance,
-  adminNodeRemove,
+  adminNodeRm,
   adminNodeUndrain,
 } from "./commands/admin/node-command.ts";
 import { adminNodeReplace } from "./commands/admin/node-replace.ts";
-import { adminNodeLabel, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin/node.ts";
-import {
-  adminOffsiteCancel,
-  adminOffsitePrune,
-  adminOffsiteRun,
-  adminOffsiteVerify,
-} from "./commands/admin/offsite-jobs.ts";
-import { adminOffsiteLs, adminOffsiteSnapshots } from "./commands/admin/offsite-list.ts";
-import { adminOffsiteAdd, adminOffsiteChange, adminOffsiteResume, adminOffsiteRm } from "./commands/admin/offsite.ts";
-import { adminOffsiteBrowse, adminOffsiteRestore } from "./commands/admin/offsite-restore.ts";
+import { adminNodeSet, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin/node.ts";
+import { backupCancel, backupPrune, backupRun, backupVerify } from "./commands/admin/offsite-jobs.ts";
+import { backupLs, backupSnapshots } from "./commands/admin/offsite-list.ts";
+import { backupAdd, backupSet, backupResume, backupRm } from "./commands/admin/offsite.ts";
+import { backupBrowse, backupRestore } from "./commands/admin/offsite-restore.ts";
 import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin/status.ts";
 import {
-  adminStorageClassFolders,
-  adminStorageClassLs,
-  adminStorageClassPause,
-  adminStorageClassResume,
-  adminStorageClassSet,
-  adminStorageClassShow,
-  adminStorageClassUnset,
+  storageClassFolders,
+  storageClassLs,
+  storageClassPause,
+  storageClassResume,
+  storageClassSet,
+  storageClassShow,
+  storageClassUnset,
 } from "./commands/admin/storage-class.ts";
 import {
   adminWebhookAdd,
-  adminWebhookChange,
+  adminWebhookSet,
   adminWebhookLs,
   adminWebhookQueueCommands,
   adminWebhookRm,
@@ -79,15 +80,15 @@ import { exportCommand } from "./commands/export.ts";
 import { extract } from "./commands/extract.ts";
 import { cat, get } from "./commands/get.ts";
 import {
-  groupAddMember,
+  groupMemberAdd,
   groupCreate,
   groupLs,
-  groupDelete,
-  groupRemoveMember,
+  groupRm,
+  groupMemberRm,
   groupRename,
   groupShow,
 } from "./commands/sharing/group.ts";
-import { guestConvert, guestLs, guestPolicy, guestRemove } from "./commands/sharing/guest.ts";
+import { guestConvert, guestLs, guestPolicy, guestRm } from "./commands/sharing/guest.ts";
 import { importS3 } from "./commands/import/s3.ts";
 import { importWebdav } from "./commands/import/webdav/command.ts";
 import { init } from "./commands/server/init.ts";
@@ -105,13 +106,13 @@ import { changes, rewind, rewindUndo } from "./commands/rewind.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/server/service.ts";
 import {
-  shareLink,
-  shareLinksLs,
-  shareLinksRevoke,
-  shareLinksSet,
-  shareLinksVisits,
-  sharePrivate,
-  shareLinksTakeOver,
+  linkCreate,
+  linkLs,
+  linkRevoke,
+  linkSet,
+  linkVisits,
+  s3MakePrivate,
+  linkTakeOver,
 } from "./commands/sharing/share-link.ts";
 import {
   shareRequest,
@@ -126,7 +127,7 @@ import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/s
 import { start } from "./commands/server/start.ts";
 import { star, unstar } from "./commands/stars.ts";
 import { suspendedConfirm, suspendedLs } from "./commands/accounts/suspended.ts";
-import { teamAppoint, teamCreate, teamLs, teamDelete, teamSet } from "./commands/sharing/team.ts";
+import { teamAppoint, teamCreate, teamLs, teamRm, teamSet } from "./commands/sharing/team.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { undo } from "./commands/undo.ts";
 import { jobsCancel, jobsLs } from "./commands/jobs.ts";
@@ -137,7 +138,7 @@ import {
   userInvite,
   userLs,
   userPasswordLink,
-  userDelete,
+  userRm,
   userSignOut,
   userSet,
   userShares,
@@ -172,10 +173,10 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Undoing changes", commands: [undo, changes, rewind, rewindUndo] },
   {
     title: "Public links",
-    commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
+    commands: [linkCreate, linkLs, linkSet, linkTakeOver, linkRevoke, linkVisits],
   },
   { title: "App passwords", commands: [appPasswordCreate, appPasswordLs, appPasswordRevoke] },
-  { title: "S3", commands: [s3KeyCreate, s3KeyLs, s3KeyRevoke, keepReplaced, objectLockEnable, sharePrivate] },
+  { title: "S3", commands: [s3KeyCreate, s3KeyLs, s3KeyRevoke, keepReplaced, objectLockEnable, s3MakePrivate] },
   { title: "After a restore", commands: [suspendedLs, suspendedConfirm] },
   {
     title: "On this machine",
@@ -206,52 +207,55 @@ export const commandGroups: readonly CommandGroup[] = [
       userShares,
       userDisable,
       userEnable,
-      userDelete,
+      userRm,
     ],
   },
-  { title: "Guests", commands: [guestLs, guestRemove, guestConvert, guestPolicy] },
+  { title: "Guests", commands: [guestLs, guestRm, guestConvert, guestPolicy] },
   {
     title: "Public links of all users",
-    commands: [adminLinksLs, adminLinksRevoke, adminLinksRelease, adminLinksPolicy],
+    commands: [adminLinkLs, adminLinkRevoke, adminLinkRelease, adminLinkPolicy],
   },
   {
     title: "Groups",
-    commands: [groupLs, groupShow, groupCreate, groupRename, groupAddMember, groupRemoveMember, groupDelete],
+    commands: [groupLs, groupShow, groupCreate, groupRename, groupMemberAdd, groupMemberRm, groupRm],
   },
-  { title: "Team folders", commands: [teamLs, teamCreate, teamSet, teamAppoint, teamDelete] },
+  { title: "Team folders", commands: [teamLs, teamCreate, teamSet, teamAppoint, teamRm] },
   {
     title: "Health",
     commands: [adminStatus, adminHealth, adminEvents, adminJobs, adminWhatIf, adminWeakest, adminMetricsToken],
   },
-  { title: "Data", commands: [adminBackup, adminSupportBundle, adminFsck, adminRepair, adminBalance, adminChunk] },
+  {
+    title: "Data",
+    commands: [adminMetadataBackup, adminSupportBundle, adminFsck, adminRepair, adminBalance, adminChunk],
+  },
   {
     title: "Storage classes",
     commands: [
-      adminStorageClassShow,
-      adminStorageClassLs,
-      adminStorageClassSet,
-      adminStorageClassUnset,
-      adminReplication,
-      adminStorageClassFolders,
-      adminStorageClassPause,
-      adminStorageClassResume,
+      storageClassShow,
+      storageClassLs,
+      storageClassSet,
+      storageClassUnset,
+      storageClassReplicas,
+      storageClassFolders,
+      storageClassPause,
+      storageClassResume,
     ],
   },
   {
     title: "Off-site backups",
     commands: [
-      adminOffsiteAdd,
-      adminOffsiteRun,
-      adminOffsiteLs,
-      adminOffsiteSnapshots,
-      adminOffsiteBrowse,
-      adminOffsiteRestore,
-      adminOffsiteVerify,
-      adminOffsitePrune,
-      adminOffsiteCancel,
-      adminOffsiteChange,
-      adminOffsiteResume,
-      adminOffsiteRm,
+      backupAdd,
+      backupRun,
+      backupLs,
+      backupSnapshots,
+      backupBrowse,
+      backupRestore,
+      backupVerify,
+      backupPrune,
+      backupCancel,
+      backupSet,
+      backupResume,
+      backupRm,
     ],
   },
   {
@@ -260,12 +264,12 @@ export const commandGroups: readonly CommandGroup[] = [
       adminWebhookAdd,
       adminWebhookLs,
       adminWebhookTest,
-      adminWebhookChange,
+      adminWebhookSet,
       ...adminWebhookQueueCommands,
       adminWebhookRm,
     ],
   },
-  { title: "Machines", commands: [adminMachineLs, adminMachineAdd, adminMachineSet, adminMachineRemove] },
+  { title: "Machines", commands: [adminMachineLs, adminMachineAdd, adminMachineSet, adminMachineRm] },
   { title: "Encryption at rest", commands: [adminEncryption, adminEncryptionApprove, adminEncryptionRefuse] },
   {
     title: "Nodes",
@@ -274,13 +278,13 @@ export const commandGroups: readonly CommandGroup[] = [
       adminNodeShow,
       adminNodeStart,
       adminNodeStop,
-      adminNodeLabel,
+      adminNodeSet,
       adminNodeDrain,
       adminNodeUndrain,
       adminNodeMaintenance,
       adminNodeFail,
       adminNodeReplace,
-      adminNodeRemove,
+      adminNodeRm,
       adminJoinTokenCreate,
       adminJoinTokenLs,
       adminJoinTokenRevoke,

@@ -121,7 +121,7 @@ function readinessOf(status: GetClusterStatusResponse, hadEnoughNodes: boolean):
   if (writable.length >= neededCount || (mayBeEnough && hadEnoughNodes)) return { isReady: true, reason: "ready" };
   if (mayBeEnough) return { isReady: false, reason: "The nodes have not reported to the new leader yet." };
   const hasAlternative = writable.length > 0 && !status.storageClass.startsWith("parity-");
-  const alternative = !hasAlternative ? "" : ", or store only one replica for now: holdfast admin replication 1";
+  const alternative = !hasAlternative ? "" : ", or store only one replica for now: holdfast storage-class replicas 1";
   const reason =
     `Uploads require ${neededCount === 1 ? "one online node" : `${neededCount} online nodes`}, but the cluster has ${writable.length}. ` +
     `Users can still sign in and read the files on online nodes. Start the missing nodes, or add a machine${alternative}`;

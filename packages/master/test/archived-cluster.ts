@@ -105,7 +105,7 @@ export async function leaderOf(world: DomainWorld) {
       await machine.apply([entry], entry.index);
     }
   };
-  /** Creates a backup with a key of its own, as `admin backup` does. */
+  /** Creates a backup with a key of its own, as `admin metadata-backup` does. */
   const backUp = async () => {
     const [folder, key] = [await newFolder(), await generateIdentity()];
     const files = { backupFile: path.join(folder, "metadata.age"), keyFile: path.join(folder, "key") };

@@ -125,7 +125,7 @@ async function announceReady(cluster: LocalCluster, { values, configFile }: Star
     );
   }
   if (cluster.s3Endpoint !== undefined)
-    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: ${holdfast} s3-key create NAME)\n`);
+    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: ${holdfast} s3 key create NAME)\n`);
   output.write(
     `Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`,
   );

@@ -34,7 +34,7 @@ export function describeOneDisk(replicaCount: number): Advice {
     cause: `If this disk fails, you will lose all files. ${protection}`,
     action:
       "Add two machines to protect your files, and back up all accounts and team folders to another disk or an S3 bucket:",
-    command: "holdfast admin offsite add NAME LOCATION",
+    command: "holdfast backup add NAME LOCATION",
     helpPage: "administration/back-up-and-restore",
   };
 }

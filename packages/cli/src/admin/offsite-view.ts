@@ -61,8 +61,7 @@ export async function readTarget(session: Session, name: string, signal: AbortSi
   const target = targets.find(({ settings }) => settings.name === name);
   if (target !== undefined) return target;
   const names = targets.map(({ settings }) => settings.name);
-  const hint =
-    names.length === 0 ? "Add one with `holdfast admin offsite add`." : `The cluster has ${listWords(names)}.`;
+  const hint = names.length === 0 ? "Add one with `holdfast backup add`." : `The cluster has ${listWords(names)}.`;
   throw new HoldfastError("notFound", `There is no off-site target "${name}". ${hint}`);
 }
 

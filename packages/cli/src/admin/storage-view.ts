@@ -47,7 +47,7 @@ export function storageSentence({ storageClass, fileBytes, storedBytes, diskUseP
 export function conversionSentence(conversion: Conversion | undefined): string {
   if (conversion === undefined) return "";
   const { state, isPaused, doneBytes, leftBytes, toReplicasBytes, bytesPerSecond, remainingMs } = conversion;
-  const resume = "To resume it, run: holdfast admin storage-class resume";
+  const resume = "To resume it, run: holdfast storage-class resume";
   if (state === "done") return isPaused ? `The conversion is paused, so new files keep their replicas. ${resume}` : "";
   if (leftBytes === 0n) return conversion.waitingReason;
   const amount = `${formatBytes(Number(doneBytes))} of ${formatBytes(Number(doneBytes + leftBytes))} done`;

@@ -59,7 +59,9 @@ export const extract = defineCommand({
     const { extractionId } = await sendChange(extractions.startExtraction, request, context.signal);
     if (!noWait) return report(await awaitEnd(extractions, extractionId, context), context);
     context.output.document({ extractionId });
-    context.output.note(`Extraction ${extractionId} has been started. To see its progress, run: holdfast extract ls`);
+    context.output.note(
+      `Extraction ${extractionId} has been started. To see its progress, run: holdfast jobs ls extraction`,
+    );
   },
 });
 
@@ -124,7 +126,7 @@ function awaitEnd(extractions: Extractions, extractionId: bigint, context: Comma
       progressOf: (state) => (state.endedAtMs === 0n ? `${archivesOf(state)}: ${progressOf(state)}` : undefined),
       // The gateway reports its progress twice a second.
       pollMsMax: 500,
-      interruptionMessage: `The extraction is still running on the server. To stop it, run: holdfast extract cancel ${extractionId}`,
+      interruptionMessage: `The extraction is still running on the server. To stop it, run: holdfast jobs cancel extraction ${extractionId}`,
     },
     context,
   );

@@ -6,7 +6,7 @@ import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf } from "../values.ts";
 
 export const keepReplaced = defineCommand({
-  name: "keep-replaced",
+  name: "s3 keep-replaced",
   summary: "show or set whether a folder keeps the files that S3 clients overwrite or delete",
   details:
     "In a bucket without versioning, a file that was stored through S3 is deleted permanently when an S3 client overwrites or deletes it, so a rewind cannot bring it back. With this setting, overwritten files become older versions and deleted files go to the trash. Both count towards your quota, and S3 clients do not list them. The setting also applies to subfolders.",
@@ -14,7 +14,7 @@ export const keepReplaced = defineCommand({
     path: { value: remoteFolderPath, help: "a folder that you own, or a folder in a team folder that you manage" },
     state: { value: oneOf("on", "off"), isOptional: true, help: "the new setting" },
   },
-  examples: ["holdfast keep-replaced /data on", "holdfast keep-replaced /data"],
+  examples: ["holdfast s3 keep-replaced /data on", "holdfast s3 keep-replaced /data"],
   async run({ path, state }, { output }) {
     const session = await openSession();
     const { entryId } = await folderAt(session, path);

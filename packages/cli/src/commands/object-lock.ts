@@ -10,7 +10,7 @@ import { sendChange } from "../transfer/retry.ts";
 import { oneOf, wholeNumber, yesOption } from "../values.ts";
 
 export const objectLockEnable = defineCommand({
-  name: "object-lock enable",
+  name: "s3 object-lock enable",
   summary: "turn on Object Lock for a folder, or change its default retention",
   details:
     "You cannot turn Object Lock off again. With a default retention, every file that is stored in the folder is locked for that period. In compliance mode, nobody can delete a locked file, including you. Without --days, new files are not locked by default.",
@@ -25,7 +25,7 @@ export const objectLockEnable = defineCommand({
     },
     yes: yesOption,
   },
-  examples: ["holdfast object-lock enable /vault --days 30 --mode compliance"],
+  examples: ["holdfast s3 object-lock enable /vault --days 30 --mode compliance"],
   async run({ path, days, mode, yes }, { output, terminal }) {
     if ((days === undefined) !== (mode === undefined)) throw new UsageError("Use --days and --mode together.");
     const session = await openSession();

@@ -164,7 +164,7 @@ test("unfinished uploads are listed and cancelled, and the error at the limit ex
   };
   await run(userSet, ada.email, "--max-uploads", "3");
   for (const name of ["a", "b", "c"]) await start(name);
-  await expect(start("d")).rejects.toThrow("holdfast uploads cancel");
+  await expect(start("d")).rejects.toThrow("holdfast jobs cancel upload");
   await expect(run(jobsCancel, "upload", "/a", "/x")).rejects.toMatchObject({ kind: "notFound" });
   await expect(run(jobsCancel, "upload")).rejects.toThrow(UsageError);
   await run(jobsCancel, "upload", "/b", "c".repeat(32));

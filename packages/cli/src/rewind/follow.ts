@@ -24,7 +24,7 @@ export async function awaitRewind(session: Session, rewindId: bigint, context: C
       progressOf: ({ rewind }) =>
         rewind?.state === RewindState.RUNNING ? `Rewinding, ${Math.floor(rewind.progress * 100)}% done` : undefined,
       pollMsMax: 500,
-      interruptionMessage: `The rewind is still running on the server. To stop it, run: holdfast rewind cancel ${rewindId}`,
+      interruptionMessage: `The rewind is still running on the server. To stop it, run: holdfast jobs cancel rewind ${rewindId}`,
     },
     context,
   );

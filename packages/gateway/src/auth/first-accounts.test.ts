@@ -184,7 +184,9 @@ describe("the first accounts", () => {
     await world.runFor(6000);
     expect(await settle(gateway.readiness.check())).toEqual({
       isReady: false,
-      reason: expect.stringMatching(/^Uploads require 2 online nodes, but the cluster has 1\..*admin replication 1$/),
+      reason: expect.stringMatching(
+        /^Uploads require 2 online nodes, but the cluster has 1\..*storage-class replicas 1$/,
+      ),
     });
   });
 });

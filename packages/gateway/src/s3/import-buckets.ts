@@ -25,7 +25,7 @@ export async function prepareBucket(next: NextBucket, request: PrepareBucketRequ
   if (present !== undefined && hasObjectLock && versioning?.hasObjectLock !== true)
     throw new HoldfastError(
       "precondition",
-      `The source has Object Lock, but the folder "${bucket}" in Holdfast does not. Turn it on with \`holdfast object-lock enable\`, or import into a new bucket.`,
+      `The source has Object Lock, but the folder "${bucket}" in Holdfast does not. Turn it on with \`holdfast s3 object-lock enable\`, or import into a new bucket.`,
     );
   if (!isDryRun) {
     if (present === undefined) await next().create({ hasObjectLock });

@@ -85,7 +85,7 @@ export async function removeMachine(site: Installation, number: number): Promise
   await site.upgrade({ replicaCount: number });
   await site.follow(
     `kubectl wait --for delete pod/holdfast-${number} --timeout 2m`,
-    `kubectl exec holdfast-0 -- holdfast admin machine remove holdfast-${number} --yes`,
+    `kubectl exec holdfast-0 -- holdfast admin machine rm holdfast-${number} --yes`,
     `kubectl delete pvc data-holdfast-${number}`,
   );
 }

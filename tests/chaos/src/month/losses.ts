@@ -6,7 +6,7 @@ import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
 
 const remove = (site: Site, { name }: Host) =>
-  site.admin("holdfast admin machine remove slip --force --yes", { slip: name });
+  site.admin("holdfast admin machine rm slip --force --yes", { slip: name });
 
 export function cutPowerInTurn(site: Site): Promise<Experience> {
   return site.users.during(async () => {
@@ -56,7 +56,7 @@ export async function loseTwoMachines(site: Site): Promise<undefined> {
 export async function loseAllMasters(site: Site): Promise<undefined> {
   const { attic, laptop } = site.hosts;
   await site.signIn(site.hosts.cellar);
-  await site.admin("holdfast admin backup monday --key-file holdfast.key");
+  await site.admin("holdfast admin metadata-backup monday --key-file holdfast.key");
   await cp(laptop.path("monday"), attic.path("monday"), { recursive: true });
   await site.users.write(9_000_000);
   await site.users.write(100);
@@ -89,10 +89,10 @@ export async function loseAllMachines(site: Site): Promise<undefined> {
   const { cellar, attic, slip, shelf, laptop } = site.hosts;
   const usb = { "/mnt/usb/holdfast": shelf.path("usb") };
   await site.signIn(cellar);
-  await site.admin("holdfast admin offsite add usb /mnt/usb/holdfast", usb);
+  await site.admin("holdfast backup add usb /mnt/usb/holdfast", usb);
   await addBucketOfOtherSite(site);
-  await site.admin("holdfast admin offsite run usb");
-  assert.match(await site.admin("holdfast admin offsite ls"), /cloud[^]*usb/);
+  await site.admin("holdfast backup run usb");
+  assert.match(await site.admin("holdfast backup ls"), /cloud[^]*usb/);
 
   for (const host of site.servers) await host.cutPower();
   for (const host of site.servers) await host.lose(/./);
@@ -119,7 +119,7 @@ async function addBucketOfOtherSite(site: Site): Promise<void> {
   await owner.drive.createFolder({ parentId: owner.rootId, name: "backups" });
   const key = await owner.devices.createS3Key({ name: "backups" });
   laptop.environment = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey };
-  await site.admin("holdfast admin offsite add cloud s3://backups/holdfast --endpoint https://s3.example.org", {
+  await site.admin("holdfast backup add cloud s3://backups/holdfast --endpoint https://s3.example.org", {
     "https://s3.example.org": `http://${loft.address}:9000`,
   });
   await loft.server.stop();
@@ -133,12 +133,12 @@ async function addBucketOfOtherSite(site: Site): Promise<void> {
 export async function rollBackAllMachines(site: Site): Promise<undefined> {
   const { cellar, attic, slip, laptop } = site.hosts;
   await laptop.run("holdfast mkdir /linked");
-  const url = (await laptop.run("holdfast share link /linked")).stdout.trim();
+  const url = (await laptop.run("holdfast link create /linked")).stdout.trim();
 
   await Promise.all(site.servers.map((host) => host.server.stop()));
   for (const host of site.servers) await cp(host.path("data"), host.path("snapshot"), { recursive: true });
   await Promise.all(site.servers.map((host) => site.restart(host)));
-  await laptop.run(`holdfast share links rm ${url}`);
+  await laptop.run(`holdfast link revoke ${url}`);
 
   await Promise.all(site.servers.map((host) => host.server.stop()));
   for (const host of site.servers) {

@@ -55,7 +55,7 @@ export async function changeMasters(site: Site): Promise<Experience> {
   });
   for (const host of [loft, shelf]) {
     await site.untilAnyCanFail();
-    await site.admin("holdfast admin machine remove slip --force --yes", { slip: host.name });
+    await site.admin("holdfast admin machine rm slip --force --yes", { slip: host.name });
     await site.until(`${host.name} to hear of its removal`, () =>
       host.server.output().includes("removed this machine"),
     );

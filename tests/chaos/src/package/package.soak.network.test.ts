@@ -174,19 +174,19 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
 
   test("backs up to a disk that is mounted later, and restores and exports files from it", async () => {
     await machine.run(`${logIn}; ${plugInDisk}; install -d -o holdfast /opt/elsewhere`);
-    const add = (folder: string) => machine.run(`holdfast admin offsite add usb ${folder}`);
+    const add = (folder: string) => machine.run(`holdfast backup add usb ${folder}`);
     await expect(add("/opt/elsewhere")).rejects.toThrow("The Debian service can only write below /mnt");
     await expect(add("/media/usb/holdfast")).rejects.toThrow("Give the user that runs Holdfast access");
     await machine.run("install -d -o holdfast -g holdfast -m 700 /media/usb/holdfast");
     await add("/media/usb/holdfast");
-    await machine.run(`holdfast admin offsite run usb; holdfast admin offsite verify usb
-      holdfast admin offsite restore usb ${testUser.email} /large.bin --name restored
+    await machine.run(`holdfast backup run usb; holdfast backup verify usb
+      holdfast backup restore usb ${testUser.email} /large.bin --name restored
       holdfast cat /restored/large.bin | cmp - large.bin
       holdfast export /media/usb/holdfast ./files --key-file /var/lib/holdfast/backup.key
       for name in large.bin notes.txt photo.heic; do cmp files/${testUser.email}/$name $name; done`);
     expect(await machine.run("find /var/lib/holdfast* /media/usb/holdfast ! -user holdfast")).toBe("");
     await machine.run("umount /media/usb");
-    await expect(machine.run("holdfast admin offsite run usb")).rejects.toThrow("mounted");
+    await expect(machine.run("holdfast backup run usb")).rejects.toThrow("mounted");
     expect(await machine.run("ls -A /media/usb")).toBe("");
   });
 
@@ -265,7 +265,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     expect(await readdir(machine.path("etc/systemd/system"))).not.toContain("holdfast.service");
     await untilReadyAfter(`cd /; ${install}`);
     expect(await machine.run("cat /etc/systemd/system/holdfast.service")).toBe(printed);
-    expect(await journal()).toContain("create a key: /opt/holdfast/bin/holdfast s3-key create");
+    expect(await journal()).toContain("create a key: /opt/holdfast/bin/holdfast s3 key create");
     await machine.run("ln -s /opt/holdfast/bin/holdfast /usr/local/bin; systemd-analyze verify holdfast.service");
     await expectFilesIntact();
   });
@@ -286,7 +286,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     const encryption = await machine.run("holdfast admin encryption");
     expect(encryption).toMatch(/encrypted by Holdfast +masters or backup key/);
     expect(encryption).not.toMatch(/Core dumps|needs attention/);
-    await machine.run(`${logIn}; ${plugInDisk}; holdfast admin offsite run usb`);
+    await machine.run(`${logIn}; ${plugInDisk}; holdfast backup run usb`);
     await machine.run("dpkg --purge holdfast; test -e /var/lib/holdfast.unlock/disk-key.json");
   });
 
@@ -301,6 +301,6 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     await expectFilesIntact();
     await machine.run("holdfast cat /restored/large.bin | cmp - large.bin");
     await untilReadyAfter("rm /etc/holdfast/restore.key; systemctl restart holdfast");
-    await machine.run("holdfast admin offsite resume usb; holdfast admin offsite run usb");
+    await machine.run("holdfast backup resume usb; holdfast backup run usb");
   });
 });

@@ -39,7 +39,7 @@ export function largeContent(shortFormMiB = 1): Buffer {
 
 /**
  * Returns a client's `prepare` function. That function creates an S3 key and a "data" folder in the Drive, sets the
- * environment variables that `holdfast s3-key create --allow-object-lock` prints, and puts `bin` first on the search
+ * environment variables that `holdfast s3 key create --allow-object-lock` prints, and puts `bin` first on the search
  * path.
  */
 export function prepareS3(bin: string): (workplace: Workplace) => Promise<void> {

@@ -75,7 +75,7 @@ test.for<[name: string, needed: string, scriptOf: () => string | Promise<string>
   [
     "rclone through S3",
     "/usr/bin/rclone",
-    () => `export $(holdfast s3-key create rclone --at now)
+    () => `export $(holdfast s3 key create rclone --at now)
       rclone sync :s3:data backup --s3-provider Other --s3-env-auth --s3-endpoint "$AWS_ENDPOINT_URL" --s3-list-chunk 50`,
   ],
   [

@@ -1,5 +1,5 @@
 /**
- * `user disable` and `user delete` use this module to show an account's shares and public links, and to ask whether to
+ * `user disable` and `user rm` use this module to show an account's shares and public links, and to ask whether to
  * revoke them.
  */
 import { counted, listWords } from "@holdfast/base";
@@ -15,7 +15,7 @@ import { profileLabel } from "../sharing/share-words.ts";
 
 const sharesChoice = oneOf("keep", "revoke");
 
-/** The `--shares` option of `user disable` and `user delete`. It also accepts "end", the former name of "revoke". */
+/** The `--shares` option of `user disable` and `user rm`. It also accepts "end", the former name of "revoke". */
 export const sharesOption = {
   value: { ...sharesChoice, parse: (text: string) => sharesChoice.parse(text === "end" ? "revoke" : text) },
   help: "whether to keep or revoke the shares and public links of the user's files (default: ask on a terminal, otherwise keep)",

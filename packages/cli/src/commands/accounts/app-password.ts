@@ -96,7 +96,7 @@ export const appPasswordRevoke = defineCommand({
 });
 
 export const s3KeyCreate = defineCommand({
-  name: "s3-key create",
+  name: "s3 key create",
   summary: "create a key for one S3 client, and print it once",
   details: `Your folders appear as buckets. The key is printed as the environment variables that most S3 clients read. ${snapshotHelp}`,
   arguments: { name: { value: anyText(), help: "a name that identifies the S3 client" } },
@@ -109,10 +109,10 @@ export const s3KeyCreate = defineCommand({
     },
   },
   examples: [
-    "holdfast s3-key create restic --folder /backups",
-    "holdfast s3-key create Kopia --allow-object-lock",
-    "holdfast s3-key create DuckDB --read-only --json",
-    'holdfast s3-key create Yesterday --at "yesterday 18:00"',
+    "holdfast s3 key create restic --folder /backups",
+    "holdfast s3 key create Kopia --allow-object-lock",
+    "holdfast s3 key create DuckDB --read-only --json",
+    'holdfast s3 key create Yesterday --at "yesterday 18:00"',
   ],
   async run(given, { output }) {
     const { session, request } = await prepareCreation(given);
@@ -141,9 +141,9 @@ export const s3KeyCreate = defineCommand({
 });
 
 export const s3KeyLs = defineCommand({
-  name: "s3-key ls",
+  name: "s3 key ls",
   summary: "list your S3 keys and when they were last used",
-  examples: ["holdfast s3-key ls"],
+  examples: ["holdfast s3 key ls"],
   async run(_given, { output }) {
     const s3Keys = await listWithSuspension("s3Keys");
     output.document({
@@ -160,11 +160,11 @@ export const s3KeyLs = defineCommand({
 });
 
 export const s3KeyRevoke = defineCommand({
-  name: "s3-key revoke",
+  name: "s3 key revoke",
   summary: "revoke an S3 key",
   arguments: { name: { value: anyText("NAME", "s3Key"), help: "the key's name, or its access key id" } },
   options: revokeOptions,
-  examples: ["holdfast s3-key revoke restic"],
+  examples: ["holdfast s3 key revoke restic"],
   async run({ name, pauseRules }, { output }) {
     const session = await openSession();
     const { s3Keys } = await listOwn(session);

@@ -221,8 +221,8 @@ export const userEnable = defineCommand({
   },
 });
 
-export const userDelete = defineCommand({
-  name: "user delete",
+export const userRm = defineCommand({
+  name: "user rm",
   summary: "permanently delete an account",
   arguments: emailArgument,
   options: {
@@ -233,7 +233,7 @@ export const userDelete = defineCommand({
     shares: sharesOption,
     yes: yesOption,
   },
-  examples: ["holdfast user delete bo@example.org --files-to ada@example.org"],
+  examples: ["holdfast user rm bo@example.org --files-to ada@example.org"],
   async run({ filesTo: newOwnerEmail, ...given }, context) {
     const { output, terminal } = context;
     const session = await openSession();

@@ -5,7 +5,7 @@ import { inspect } from "node:util";
 import { generateIdentity } from "age-encryption";
 import { expect, it } from "vitest";
 import type { CommandContext } from "../../command.ts";
-import { adminBackup } from "./backup.ts";
+import { adminMetadataBackup } from "./backup.ts";
 
 it("refuses a damaged backup key without revealing it", async () => {
   await using folder = await mkdtempDisposable(path.join(tmpdir(), "holdfast-backup-"));
@@ -14,7 +14,7 @@ it("refuses a damaged backup key without revealing it", async () => {
   await writeFile(keyFile, damaged);
 
   const words = [path.join(folder.path, "backup"), "--key-file", keyFile];
-  const error = await adminBackup.run(words, {} as CommandContext).catch((thrown: unknown) => thrown);
+  const error = await adminMetadataBackup.run(words, {} as CommandContext).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ kind: "invalidArgument", message: expect.stringContaining(keyFile) as unknown });
   expect(inspect(error)).not.toContain(damaged);
 });

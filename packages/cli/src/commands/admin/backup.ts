@@ -20,8 +20,8 @@ import { localEntry } from "../../values.ts";
 const age = () => import("age-encryption");
 const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
 
-export const adminBackup = defineCommand({
-  name: "admin backup",
+export const adminMetadataBackup = defineCommand({
+  name: "admin metadata-backup",
   summary: "create an encrypted backup of the cluster's metadata",
   details:
     "The backup contains names, folders, accounts and keys, but not the contents of files. To back up everything, use `holdfast backup`. See /help/administration/back-up-and-restore in the web app.",
@@ -32,7 +32,7 @@ export const adminBackup = defineCommand({
       help: "the backup key, which is created if it does not exist (default: backup.key next to the backup)",
     },
   },
-  examples: ["holdfast admin backup /mnt/usb/monday --key-file ~/backup.key"],
+  examples: ["holdfast admin metadata-backup /mnt/usb/monday --key-file ~/backup.key"],
   async run(given, { output, signal }) {
     const target = path.resolve(given.target);
     const file = target.endsWith(".age") ? target : path.join(target, metadataBackupName);

@@ -7,17 +7,11 @@ import type { Command } from "../../command.ts";
 import { exitCodeOf, exitCodes } from "../../exit-code.ts";
 import { recordedContext, type RecordedContext } from "../../testing/recorded-context.ts";
 import { adminFaultStart, adminFaultStop } from "./fault.ts";
-import { adminBalance, adminChunk, adminRepair, adminReplication } from "./housekeeping.ts";
+import { adminBalance, adminChunk, adminRepair, storageClassReplicas } from "./housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./join-token.ts";
-import {
-  adminNodeDrain,
-  adminNodeFail,
-  adminNodeMaintenance,
-  adminNodeRemove,
-  adminNodeUndrain,
-} from "./node-command.ts";
+import { adminNodeDrain, adminNodeFail, adminNodeMaintenance, adminNodeRm, adminNodeUndrain } from "./node-command.ts";
 import { adminNodeReplace } from "./node-replace.ts";
-import { adminNodeLabel, adminNodeShow, adminNodeStart, adminNodeStop } from "./node.ts";
+import { adminNodeSet, adminNodeShow, adminNodeStart, adminNodeStop } from "./node.ts";
 import { adminHealth, adminStatus } from "./status.ts";
 import { adminWeakest, adminWhatIf } from "./what-if.ts";
 
@@ -81,7 +75,7 @@ describe("commands that ask for confirmation", () => {
     ["drain", adminNodeDrain, "2 --reason disks", "drainNode", { nodeId: 2, reason: "disks" }],
     ["maintenance", adminNodeMaintenance, "2 --for 30m", "startMaintenance", { nodeId: 2, durationMs: 1_800_000n }],
     ["fail", adminNodeFail, "4 --force", "failNode", { nodeId: 4, isForced: true }],
-    ["remove", adminNodeRemove, "4", "removeNode", { nodeId: 4, isForced: false }],
+    ["remove", adminNodeRm, "4", "removeNode", { nodeId: 4, isForced: false }],
     [
       "drill",
       adminFaultStart,
@@ -89,7 +83,7 @@ describe("commands that ask for confirmation", () => {
       "startDrill",
       { kind: DrillKind.SLOW, durationMs: 60_000n, delayMs: 50 },
     ],
-    ["replication", adminReplication, "2", "setReplication", { replication: 2 }],
+    ["replication", storageClassReplicas, "2", "setReplication", { replication: 2 }],
   ])(
     "%s: without a terminal the prediction is shown and the command given",
     async (_name, command, words, kind, value) => {
@@ -129,7 +123,7 @@ describe("commands that ask for confirmation", () => {
 
   test("a command that the cluster would refuse fails before the question", async () => {
     const [name] = await storeFile();
-    const { code, refusal, questions } = await run(adminNodeRemove, `${name} --yes`, { answer: "y" });
+    const { code, refusal, questions } = await run(adminNodeRm, `${name} --yes`, { answer: "y" });
     expect([code, questions]).toEqual([exitCodes.conflict, []]);
     expect(refusal).toContain(`${name} still holds replicas of 1 chunk`);
     expect(commands).toEqual([]);
@@ -149,8 +143,8 @@ describe("commands that ask for confirmation", () => {
       [adminNodeMaintenance, "node-2", exitCodes.usage],
       [adminFaultStart, "node-2 --kind fire", exitCodes.usage],
       [adminFaultStop, "", exitCodes.usage],
-      [adminReplication, "0", exitCodes.usage],
-      [adminNodeLabel, "node-2", exitCodes.usage],
+      [storageClassReplicas, "0", exitCodes.usage],
+      [adminNodeSet, "node-2", exitCodes.usage],
       [adminWhatIf, "", exitCodes.usage],
       [adminWhatIf, "explode node-1", exitCodes.usage],
       [adminJoinTokenRevoke, "", exitCodes.usage],
@@ -212,8 +206,8 @@ describe("commands that show progress", () => {
 describe("other node commands", () => {
   test("undrain, label, drills and pauses are sent as typed", async () => {
     await run(adminNodeUndrain, "2");
-    await run(adminNodeLabel, "2 --zone attic");
-    await run(adminNodeLabel, "2 --rack r7");
+    await run(adminNodeSet, "2 --zone attic");
+    await run(adminNodeSet, "2 --rack r7");
     await run(adminFaultStop, "2");
     await run(adminFaultStop, "--all");
     await run(adminBalance, "pause");
@@ -287,7 +281,7 @@ describe("other node commands", () => {
     );
     expect((await run(adminChunk, "1")).documents).toMatchObject([{ placed, confirmed: placed }]);
     expect(commands).toEqual([]);
-    for (const name of placed) await run(adminNodeLabel, `${name} --zone cellar`);
+    for (const name of placed) await run(adminNodeSet, `${name} --zone cellar`);
     expect(await wordsOf("--zone cellar")).toContain("/kept.bin");
   });
 

@@ -68,14 +68,14 @@ export const adminRepair = defineCommand({
   },
 });
 
-export const adminReplication = defineCommand({
-  name: "admin replication",
+export const storageClassReplicas = defineCommand({
+  name: "storage-class replicas",
   summary: "set a number of replicas that may share a machine",
   details:
-    "A class such as replicas-3 requires a machine for each replica, but this command only requires enough nodes. The new number also applies to existing files. If the cluster has a parity class, use `holdfast admin storage-class set` instead.",
+    "A class such as replicas-3 requires a machine for each replica, but this command only requires enough nodes. The new number also applies to existing files. If the cluster has a parity class, use `holdfast storage-class set` instead.",
   arguments: { count: { value: replicaCount, help: `the number of replicas, from 1 to ${replicaCountMax}` } },
   options: { yes: yesOption },
-  examples: ["holdfast admin replication 2"],
+  examples: ["holdfast storage-class replicas 2"],
   async run({ count: replication, yes }, context) {
     const session = await openSession();
     const status = await readStatus(session);

@@ -12,14 +12,14 @@ import { anyText, wholeNumber } from "../../values.ts";
 /** The largest number with nine digits, which always fits the protocol's 32-bit token id. */
 const joinTokenIdMax = 999_999_999;
 export const adminJoinTokenCreate = defineCommand({
-  name: "admin node join-token",
+  name: "admin node join-token create",
   summary: "create a token that lets one new node join",
   options: {
     ...joinTokenOptions,
     label: { value: anyText(), help: "a label to show in the list of tokens" },
     rotate: { help: "revoke all earlier tokens first" },
   },
-  examples: ['holdfast admin node join-token --ttl 2h --label "new NAS"'],
+  examples: ['holdfast admin node join-token create --ttl 2h --label "new NAS"'],
   async run({ ttl, label = "", nodeOnly, rotate }, context) {
     const session = await openSession();
     if (rotate) await sendCommand(session, { case: "revokeJoinToken", value: { isAll: true } }, context);

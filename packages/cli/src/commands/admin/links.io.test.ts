@@ -2,9 +2,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { startHttpGateway } from "../../../../gateway/src/testing/http-gateway.ts";
 import { UsageError } from "../../exit-code.ts";
 import { recordedContext } from "../../testing/recorded-context.ts";
-import { adminLinksLs, adminLinksRevoke } from "./links.ts";
+import { adminLinkLs, adminLinkRevoke } from "./links.ts";
 import { mkdir } from "../change.ts";
-import { shareLink } from "../sharing/share-link.ts";
+import { linkCreate } from "../sharing/share-link.ts";
 
 test("an empty argument does not revoke any link", async () => {
   const cluster = await startHttpGateway();
@@ -15,10 +15,10 @@ test("an empty argument does not revoke any link", async () => {
   vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
   vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
   await mkdir.run(["/Trips"], recordedContext());
-  await shareLink.run(["/Trips"], recordedContext());
+  await linkCreate.run(["/Trips"], recordedContext());
 
-  await expect(adminLinksRevoke.run([""], recordedContext())).rejects.toThrow(UsageError);
+  await expect(adminLinkRevoke.run([""], recordedContext())).rejects.toThrow(UsageError);
   const listing = recordedContext();
-  await adminLinksLs.run([], listing);
+  await adminLinkLs.run([], listing);
   expect(listing.documents).toMatchObject([{ links: [{ name: "Trips" }] }]);
 });

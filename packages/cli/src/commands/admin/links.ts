@@ -10,10 +10,10 @@ import { linkDocument, settingsLabel, stateLabel } from "../sharing/link-words.t
 import { linkArgument, typedLinkId } from "../sharing/share-link.ts";
 import { profileLabel } from "../sharing/share-words.ts";
 
-export const adminLinksLs = defineCommand({
-  name: "admin links ls",
+export const adminLinkLs = defineCommand({
+  name: "admin link ls",
   summary: "list the public links of all users, without their URLs",
-  examples: ["holdfast admin links ls"],
+  examples: ["holdfast admin link ls"],
   async run(_given, { output }) {
     const session = await openSession();
     const links: Link[] = [];
@@ -32,11 +32,11 @@ export const adminLinksLs = defineCommand({
   },
 });
 
-export const adminLinksRevoke = defineCommand({
-  name: "admin links revoke",
+export const adminLinkRevoke = defineCommand({
+  name: "admin link revoke",
   summary: "permanently revoke any user's public link",
   arguments: { link: linkArgument },
-  examples: ["holdfast admin links revoke 12"],
+  examples: ["holdfast admin link revoke 12"],
   async run({ link }, { output, signal }) {
     const session = await openSession();
     const linkId = typedLinkId(link) ?? (await linkIdAt(session, link));
@@ -46,13 +46,13 @@ export const adminLinksRevoke = defineCommand({
   },
 });
 
-export const adminLinksRelease = defineCommand({
-  name: "admin links release",
+export const adminLinkRelease = defineCommand({
+  name: "admin link release",
   summary: "make an S3 bucket private, and let any account use its public name",
   details:
     "A public bucket name stays reserved for its owner, even after the bucket is deleted. After you release the name, the next account that uses it controls what its old URLs show.",
   arguments: { name: { value: anyText("NAME"), help: "the name of a public bucket" } },
-  examples: ["holdfast admin links release assets"],
+  examples: ["holdfast admin link release assets"],
   async run({ name }, { output, signal }) {
     const session = await openSession();
     await sendChange(session.linkAdmin.removeAnyLink, { bucketName: name }, signal);
@@ -69,13 +69,13 @@ async function linkIdAt(session: Session, address: string): Promise<bigint> {
   // A bucket can have several links, and revoking only the first could leave the URL working.
   if (link.bucket !== undefined)
     throw new UsageError(
-      `This URL belongs to the public bucket "${link.bucket.name}". Revoke its links by their numbers, which \`holdfast admin links ls\` shows.`,
+      `This URL belongs to the public bucket "${link.bucket.name}". Revoke its links by their numbers, which \`holdfast admin link ls\` shows.`,
     );
   return link.linkId;
 }
 
-export const adminLinksPolicy = defineCommand({
-  name: "admin links policy",
+export const adminLinkPolicy = defineCommand({
+  name: "admin link policy",
   summary: "show or change the requirements for public links",
   details:
     "A link that does not meet the requirements stops working immediately. It works again when it meets them, or when you remove the requirement.",
@@ -85,7 +85,7 @@ export const adminLinksPolicy = defineCommand({
     expiry: { value: oneOf("optional", "required"), help: "whether links require an expiry date" },
     maxDays: { value: orZero("any", wholeNumber(3650)), help: "require links to expire within this many days" },
   },
-  examples: ["holdfast admin links policy", "holdfast admin links policy --password required --max-days 30"],
+  examples: ["holdfast admin link policy", "holdfast admin link policy --password required --max-days 30"],
   async run({ links, password, expiry, maxDays }, { output, signal }) {
     if (expiry === "optional" && maxDays !== undefined && maxDays > 0)
       throw new UsageError("--max-days requires an expiry date, so you cannot combine it with --expiry optional.");
@@ -113,5 +113,5 @@ function policySentence(policy: Omit<LinkPolicy, "$typeName">): string {
   const expiry = days === 0 ? "an expiry date" : `an expiry date within ${counted(days, "day")}`;
   const required = [...(policy.requiresPassword ? ["a password"] : []), ...(policy.requiresExpiry ? [expiry] : [])];
   if (required.length === 0) return "Public links are allowed without restrictions.";
-  return `Public links require ${listWords(required)}. To see which links have stopped working, run: holdfast admin links ls`;
+  return `Public links require ${listWords(required)}. To see which links have stopped working, run: holdfast admin link ls`;
 }

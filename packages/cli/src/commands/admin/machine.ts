@@ -70,8 +70,8 @@ export const adminMachineSet = defineCommand({
   },
 });
 
-export const adminMachineRemove = defineCommand({
-  name: "admin machine remove",
+export const adminMachineRm = defineCommand({
+  name: "admin machine rm",
   summary: "remove a machine permanently",
   arguments: machineArgument,
   options: {
@@ -81,7 +81,7 @@ export const adminMachineRemove = defineCommand({
     timeout: timeoutOption,
     yes: yesOption,
   },
-  examples: ["holdfast admin machine remove attic"],
+  examples: ["holdfast admin machine rm attic"],
   async run(given, context) {
     const session = await openSession();
     const { machineId, name } = findMachineBySecret(await readOverview(session), given.machine);

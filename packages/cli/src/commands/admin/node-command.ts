@@ -76,12 +76,12 @@ export const adminNodeFail = defineCommand({
   },
 });
 
-export const adminNodeRemove = defineCommand({
-  name: "admin node remove",
+export const adminNodeRm = defineCommand({
+  name: "admin node rm",
   summary: "permanently remove a node after draining it",
   arguments: { node: nodeArgument },
   options: { force: { help: "remove the node even if it is not drained" }, yes: yesOption },
-  examples: ["holdfast admin node remove node-2"],
+  examples: ["holdfast admin node rm node-2"],
   async run({ force: isForced, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({ case: "removeNode", value: { nodeId, isForced } });
     const { name } = await changeNode(given, { describe: (node) => `permanently remove ${node}`, commandFor }, context);

@@ -44,15 +44,15 @@ export const adminNodeShow = defineCommand({
   },
 });
 
-export const adminNodeLabel = defineCommand({
-  name: "admin node label",
+export const adminNodeSet = defineCommand({
+  name: "admin node set",
   summary: "set a node's zone and rack",
   arguments: { node: nodeArgument },
   options: {
     zone: { value: anyText("ZONE"), help: "the node's zone; replicas are spread across zones" },
     rack: { value: anyText("RACK"), help: "the node's rack within its zone" },
   },
-  examples: ["holdfast admin node label node-2 --zone attic"],
+  examples: ["holdfast admin node set node-2 --zone attic"],
   async run(given, context) {
     if (given.zone === undefined && given.rack === undefined) throw new UsageError("Specify --zone, --rack or both.");
     const session = await openSession();

@@ -31,7 +31,7 @@ async function runJob(
   );
   if (isDetached) {
     output.document({ jobId });
-    return output.note("The job has been started. To see its progress, run: holdfast admin offsite ls");
+    return output.note("The job has been started. To see its progress, run: holdfast backup ls");
   }
   const job = await followJob(session, jobId, context);
   const { snapshot, verification } = job.result;
@@ -48,13 +48,13 @@ async function runJob(
   if (damagedCount > 0)
     throw new ExitSignal(
       exitCodes.checksum,
-      `${counted(damagedCount, "snapshot")} failed the verification. To list them, run: holdfast admin offsite snapshots ${name}`,
+      `${counted(damagedCount, "snapshot")} failed the verification. To list them, run: holdfast backup snapshots ${name}`,
       summary,
     );
   if ((verification?.problems.length ?? 0) > 0)
     throw new ExitSignal(
       exitCodes.checksum,
-      `The target had damaged or missing files. Check its disk or service, and then run: holdfast admin offsite verify ${name} --full`,
+      `The target had damaged or missing files. Check its disk or service, and then run: holdfast backup verify ${name} --full`,
       summary,
     );
   output.record(summary);
@@ -89,30 +89,30 @@ function* resultLines({
   if (affectedFileCount > affectedFiles.length) yield `  and ${Number(affectedFileCount) - affectedFiles.length} more`;
 }
 
-export const adminOffsiteRun = defineCommand({
-  name: "admin offsite run",
+export const backupRun = defineCommand({
+  name: "backup run",
   summary: "back up the cluster to a target now, and wait until the snapshot is complete",
   details:
     "The backup uploads only what the target lacks. It then verifies the next part of the target, and deletes expired snapshots. The command exits with code 8 if the cluster could not read some files, and with code 9 if it finds damage in the target.",
   arguments: { name: targetArgument },
   options: { noWait },
-  examples: ["holdfast admin offsite run usb"],
+  examples: ["holdfast backup run usb"],
   run: (given, context) => runJob({ ...given, kind: JobKind.BACKUP }, context),
 });
 
-export const adminOffsiteVerify = defineCommand({
-  name: "admin offsite verify",
+export const backupVerify = defineCommand({
+  name: "backup verify",
   summary: "check a target's snapshots, and repair them from the cluster",
   details:
     "The check finds every missing or truncated file, and reads back the data that was verified longest ago. A repair creates a new snapshot. The command exits with code 9 if it finds damage.",
   arguments: { name: targetArgument },
   options: { full: { help: "read all data instead of the next part" }, noWait },
-  examples: ["holdfast admin offsite verify usb --full"],
+  examples: ["holdfast backup verify usb --full"],
   run: (given, context) => runJob({ ...given, kind: given.full ? JobKind.VERIFY_FULL : JobKind.VERIFY }, context),
 });
 
-export const adminOffsitePrune = defineCommand({
-  name: "admin offsite prune",
+export const backupPrune = defineCommand({
+  name: "backup prune",
   summary: "delete expired snapshots from a target, and free up their space",
   details: "Every backup also does this.",
   arguments: { name: targetArgument },
@@ -125,7 +125,7 @@ export const adminOffsitePrune = defineCommand({
     yes: yesOption,
     noWait,
   },
-  examples: ["holdfast admin offsite prune usb", "holdfast admin offsite prune usb --snapshot 3f09c2a41b7e"],
+  examples: ["holdfast backup prune usb", "holdfast backup prune usb --snapshot 3f09c2a41b7e"],
   async run({ snapshot: snapshotIds, yes, ...given }, context) {
     if (snapshotIds.length > 0 && !yes) {
       if (!context.terminal.isInteractive)
@@ -136,12 +136,12 @@ export const adminOffsitePrune = defineCommand({
   },
 });
 
-export const adminOffsiteCancel = defineCommand({
-  name: "admin offsite cancel",
+export const backupCancel = defineCommand({
+  name: "backup cancel",
   summary: "cancel a target's running and waiting jobs",
   details: "The next backup reuses the data that has been uploaded.",
   arguments: { name: targetArgument },
-  examples: ["holdfast admin offsite cancel usb"],
+  examples: ["holdfast backup cancel usb"],
   async run({ name }, { output, signal }) {
     const session = await openSession();
     const jobIds = (await readTarget(session, name, signal)).jobs.map(({ jobId }) => jobId);

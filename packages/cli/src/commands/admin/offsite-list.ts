@@ -78,29 +78,29 @@ function targetLines(target: TargetView): string {
   return [`${settings.name}: ${placeText(settings)}${stateText(target)}`, ...lines].join("\n");
 }
 
-export const adminOffsiteLs = defineCommand({
-  name: "admin offsite ls",
+export const backupLs = defineCommand({
+  name: "backup ls",
   summary: "list the off-site targets, with their newest snapshots and running jobs",
   arguments: { name: { ...targetArgument, isOptional: true, help: "show only this target" } },
-  examples: ["holdfast admin offsite ls"],
+  examples: ["holdfast backup ls"],
   async run({ name }, { output, signal }) {
     const session = await openSession();
     const targets =
       name === undefined ? (await readTargets(session, signal)).targets : [await readTarget(session, name, signal)];
     output.document({ targets: targets.map(targetDocument) });
     if (targets.length > 0) output.line(targets.map(targetLines).join("\n\n"));
-    else if (!output.isJson) output.note("There are no off-site targets. Add one with `holdfast admin offsite add`.");
+    else if (!output.isJson) output.note("There are no off-site targets. Add one with `holdfast backup add`.");
   },
 });
 
-export const adminOffsiteSnapshots = defineCommand({
-  name: "admin offsite snapshots",
+export const backupSnapshots = defineCommand({
+  name: "backup snapshots",
   summary: "list the snapshots in a target",
   details:
     "The list shows the newest 200 snapshots that the last job found, so it also works while the target is offline.",
   arguments: { name: targetArgument },
   options: { refresh: { help: "read the list from the target first" } },
-  examples: ["holdfast admin offsite snapshots usb"],
+  examples: ["holdfast backup snapshots usb"],
   async run({ name, refresh }, context) {
     const { output, signal } = context;
     const session = await openSession();

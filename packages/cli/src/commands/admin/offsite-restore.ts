@@ -27,8 +27,8 @@ const kindNames: Readonly<Partial<Record<SnapshotItem_Kind, string>>> = {
   [SnapshotItem_Kind.FILE]: "file",
 };
 
-export const adminOffsiteBrowse = defineCommand({
-  name: "admin offsite browse",
+export const backupBrowse = defineCommand({
+  name: "backup browse",
   summary: "list the accounts, team folders or files in a snapshot",
   details:
     "Without OWNER, it lists the accounts and team folders. Listing an owner's files is recorded in the timeline.",
@@ -38,7 +38,7 @@ export const adminOffsiteBrowse = defineCommand({
     path: { value: anyText("PATH"), default: "/", help: "one of the owner's folders" },
   },
   options: { snapshot: snapshotOption },
-  examples: ["holdfast admin offsite browse usb", "holdfast admin offsite browse usb mia@example.org /Photos"],
+  examples: ["holdfast backup browse usb", "holdfast backup browse usb mia@example.org /Photos"],
   async run({ name: targetName, owner = "", path, snapshot = "" }, context) {
     const { output, signal } = context;
     const session = await openSession();
@@ -64,8 +64,8 @@ export const adminOffsiteBrowse = defineCommand({
   },
 });
 
-export const adminOffsiteRestore = defineCommand({
-  name: "admin offsite restore",
+export const backupRestore = defineCommand({
+  name: "backup restore",
   summary: "copy a folder, an account or a team folder from a snapshot into the cluster",
   details:
     "The files arrive in a new folder at the top of the owner's files, without their shares and links. In a team folder, all members can open them. Nothing is overwritten. Repeating the command adds only what is missing. It exits with code 8 if some files could not be restored. See /help/administration/restore-a-folder in the web app.",
@@ -83,8 +83,8 @@ export const adminOffsiteRestore = defineCommand({
     yes: { ...yesOption, help: "restore even if the files become public" },
   },
   examples: [
-    "holdfast admin offsite restore usb mia@example.org /Photos --snapshot 3f09c2a4",
-    "holdfast admin offsite restore usb tom@example.org --into mia@example.org",
+    "holdfast backup restore usb mia@example.org /Photos --snapshot 3f09c2a4",
+    "holdfast backup restore usb tom@example.org --into mia@example.org",
   ],
   async run(
     { target: targetName, owner, path, snapshot = "", into = "", name = "", noVersions, noWait, yes },
@@ -107,7 +107,7 @@ export const adminOffsiteRestore = defineCommand({
     );
     if (noWait) {
       output.document({ jobId });
-      return output.note("The restore has been started. To see its progress, run: holdfast admin offsite ls");
+      return output.note("The restore has been started. To see its progress, run: holdfast backup ls");
     }
     const job = await followJob(session, jobId, context);
     const report = fromBinary(FolderRestoreReportSchema, job.result.output);

@@ -97,13 +97,13 @@ function report(verb: string, target: TargetView, { output }: CommandContext): v
     );
   const schedule =
     nextBackupAtMs === 0n ? "It has no schedule." : `The next backup starts at ${formatTime(nextBackupAtMs)}.`;
-  if (!output.isJson) output.note(`${schedule} To back up now, run: holdfast admin offsite run ${settings.name}`);
+  if (!output.isJson) output.note(`${schedule} To back up now, run: holdfast backup run ${settings.name}`);
   if (status.contents?.isOnDataDisk === true)
     output.note("Warning: this directory is on the same disk as your files. If that disk fails, you lose both.");
 }
 
-export const adminOffsiteAdd = defineCommand({
-  name: "admin offsite add",
+export const backupAdd = defineCommand({
+  name: "backup add",
   summary: "add a directory or an S3 bucket to which the whole cluster is backed up",
   details:
     "The location must be empty, or contain an earlier backup. S3 credentials come from --credentials-file, or from the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. You need your backup key to restore anything. See /help/administration/back-up-and-restore in the web app.",
@@ -120,8 +120,8 @@ export const adminOffsiteAdd = defineCommand({
     keyFile: { value: localEntry, help: "the backup key, if the location already contains a backup" },
   },
   examples: [
-    "holdfast admin offsite add usb /mnt/usb/holdfast",
-    "holdfast admin offsite add nas s3://backups --endpoint https://nas.lan:9000",
+    "holdfast backup add usb /mnt/usb/holdfast",
+    "holdfast backup add nas s3://backups --endpoint https://nas.lan:9000",
   ],
   async run(given, context) {
     const { signal } = context;
@@ -164,14 +164,14 @@ async function changeTarget(
   return viewOf(target);
 }
 
-export const adminOffsiteChange = defineCommand({
-  name: "admin offsite change",
+export const backupSet = defineCommand({
+  name: "backup set",
   summary: "change a target's schedule, retention, bandwidth limit or credentials",
   details:
     "A job that is already running keeps its settings. Lowering the retention deletes snapshots after the next backup.",
   arguments: { name: targetArgument },
   options: changeOptions,
-  examples: ["holdfast admin offsite change usb --every 6h --keep-monthly 24"],
+  examples: ["holdfast backup set usb --every 6h --keep-monthly 24"],
   async run(given, context) {
     const { signal } = context;
     const { name } = given;
@@ -180,19 +180,19 @@ export const adminOffsiteChange = defineCommand({
     if (current.isSuspended)
       throw new HoldfastError(
         "precondition",
-        `The target ${name} has been suspended since the cluster was restored or copied, and changing it would resume its backups. Nothing was changed. If no other cluster writes to it, pass the same options to \`holdfast admin offsite resume ${name}\`.`,
+        `The target ${name} has been suspended since the cluster was restored or copied, and changing it would resume its backups. Nothing was changed. If no other cluster writes to it, pass the same options to \`holdfast backup resume ${name}\`.`,
       );
     report("Changed", await changeTarget(session, current, given, signal), context);
   },
 });
 
-export const adminOffsiteResume = defineCommand({
-  name: "admin offsite resume",
+export const backupResume = defineCommand({
+  name: "backup resume",
   summary: "resume the backups to a target after the cluster was restored",
   details: "Do not resume a target in a cluster that you have restored only as a test.",
   arguments: { name: targetArgument },
   options: changeOptions,
-  examples: ["holdfast admin offsite resume usb", "holdfast admin offsite resume usb --machine attic"],
+  examples: ["holdfast backup resume usb", "holdfast backup resume usb --machine attic"],
   async run(given, context) {
     const { signal } = context;
     const session = await openSession();
@@ -205,12 +205,12 @@ export const adminOffsiteResume = defineCommand({
   },
 });
 
-export const adminOffsiteRm = defineCommand({
-  name: "admin offsite rm",
+export const backupRm = defineCommand({
+  name: "backup rm",
   summary: "stop backing up to a target, without deleting its snapshots",
   arguments: { name: targetArgument },
   options: { yes: yesOption },
-  examples: ["holdfast admin offsite rm usb"],
+  examples: ["holdfast backup rm usb"],
   async run({ name, yes }, { output, terminal, signal }) {
     const session = await openSession();
     const { settings } = await readTarget(session, name, signal);

@@ -25,14 +25,14 @@ const ownerOption = {
   help: "the e-mail address or team folder whose files contain the folder (default: your own files)",
 } as const;
 
-export const adminStorageClassShow = defineCommand({
-  name: "admin storage-class show",
+export const storageClassShow = defineCommand({
+  name: "storage-class show",
   summary: "show the storage class, the disk space in use and the progress of the conversion",
   options: {
     wait: { help: "wait until the conversion is done, and exit with code 12 on timeout" },
     timeout: { value: duration, default: "1d", help: "the maximum time to wait with --wait" },
   },
-  examples: ["holdfast admin storage-class show", "holdfast admin storage-class show --wait --timeout 2h"],
+  examples: ["holdfast storage-class show", "holdfast storage-class show --wait --timeout 2h"],
   async run({ wait, timeout: timeoutMs }, { output, signal }) {
     const session = await openSession();
     const untilMs = performance.now() + timeoutMs;
@@ -52,10 +52,10 @@ export const adminStorageClassShow = defineCommand({
   },
 });
 
-export const adminStorageClassLs = defineCommand({
-  name: "admin storage-class ls",
+export const storageClassLs = defineCommand({
+  name: "storage-class ls",
   summary: "list the storage classes, with their disk use and protection on this cluster",
-  examples: ["holdfast admin storage-class ls"],
+  examples: ["holdfast storage-class ls"],
   async run(_given, { output }) {
     const storage = await readStorage(await openSession());
     const classes = storage.offers.map(
@@ -73,8 +73,8 @@ export const adminStorageClassLs = defineCommand({
   },
 });
 
-export const adminStorageClassSet = defineCommand({
-  name: "admin storage-class set",
+export const storageClassSet = defineCommand({
+  name: "storage-class set",
   summary: "choose between replicas and erasure coding",
   details:
     "The command first shows how much disk space the class needs and which failures it survives. In a terminal, it then asks for confirmation. Existing files are converted in the background. A folder keeps its former class for 30 days if the new class is weaker, unless you add --now.",
@@ -87,10 +87,10 @@ export const adminStorageClassSet = defineCommand({
     yes: yesOption,
   },
   examples: [
-    "holdfast admin storage-class set parity-1 --dry-run",
-    "holdfast admin storage-class set parity-2 --now",
-    "holdfast admin storage-class set parity-1 --folder /Videos --now",
-    "holdfast admin storage-class set replicas-3 --owner Accounting --folder /",
+    "holdfast storage-class set parity-1 --dry-run",
+    "holdfast storage-class set parity-2 --now",
+    "holdfast storage-class set parity-1 --folder /Videos --now",
+    "holdfast storage-class set replicas-3 --owner Accounting --folder /",
   ],
   async run({ class: storageClass, folder, owner, now: isImmediate, "dry-run": isDryRun, yes }, context) {
     if (folder !== undefined)
@@ -108,12 +108,12 @@ export const adminStorageClassSet = defineCommand({
     const { index } = await sendCommand(session, command, context);
     output.document({ storageClass, index });
     output.line(`The storage class is now ${storageClass}.`);
-    output.note("To follow the conversion, run: holdfast admin storage-class show");
+    output.note("To follow the conversion, run: holdfast storage-class show");
   },
 });
 
-export const adminStorageClassUnset = defineCommand({
-  name: "admin storage-class unset",
+export const storageClassUnset = defineCommand({
+  name: "storage-class unset",
   summary: "remove the storage class of a folder",
   details:
     "The folder gets the class of its parent folder or of the cluster again. If that class is weaker, the folder keeps its former class for 30 days, unless you add --now.",
@@ -124,15 +124,15 @@ export const adminStorageClassUnset = defineCommand({
     "dry-run": { help: "only show what would change" },
     yes: yesOption,
   },
-  examples: ["holdfast admin storage-class unset --folder /Videos"],
+  examples: ["holdfast storage-class unset --folder /Videos"],
   run: ({ folder, owner, now: isImmediate, "dry-run": isDryRun, yes }, context) =>
     changeFolderClass({ folder, owner, storageClass: "", isImmediate, isDryRun, yes }, context),
 });
 
-export const adminStorageClassFolders = defineCommand({
-  name: "admin storage-class folders",
+export const storageClassFolders = defineCommand({
+  name: "storage-class folders",
   summary: "list the folders that have their own storage class",
-  examples: ["holdfast admin storage-class folders"],
+  examples: ["holdfast storage-class folders"],
   async run(_given, { output }) {
     const session = await openSession();
     const { folders, isApplying } = await withRetries(() => session.fleet.listFolderClasses({}));
@@ -142,18 +142,18 @@ export const adminStorageClassFolders = defineCommand({
   },
 });
 
-export const adminStorageClassPause = defineCommand({
-  name: "admin storage-class pause",
+export const storageClassPause = defineCommand({
+  name: "storage-class pause",
   summary: "pause the conversion between replicas and stripes",
   details: "Repair continues, and so do the conversions that protect files after a failure or that free up space.",
-  examples: ["holdfast admin storage-class pause"],
+  examples: ["holdfast storage-class pause"],
   run: (_given, context) => setPaused(true, context),
 });
 
-export const adminStorageClassResume = defineCommand({
-  name: "admin storage-class resume",
+export const storageClassResume = defineCommand({
+  name: "storage-class resume",
   summary: "resume the conversion between replicas and stripes",
-  examples: ["holdfast admin storage-class resume"],
+  examples: ["holdfast storage-class resume"],
   run: (_given, context) => setPaused(false, context),
 });
 
@@ -200,6 +200,6 @@ async function changeFolderClass(change: FolderChange, context: CommandContext):
   output.note(
     isDelayed
       ? `Its files keep ${fromClass} for up to 30 days. To convert them now, repeat the command with --now.`
-      : "To follow the conversion, run: holdfast admin storage-class show",
+      : "To follow the conversion, run: holdfast storage-class show",
   );
 }

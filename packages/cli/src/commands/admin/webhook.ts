@@ -57,13 +57,13 @@ export const adminWebhookAdd = defineCommand({
   },
 });
 
-export const adminWebhookChange = defineCommand({
-  name: "admin webhook change",
+export const adminWebhookSet = defineCommand({
+  name: "admin webhook set",
   summary: "change a destination's URL, secrets, accounts or backlog limit",
   details: "Waiting events are kept, and are sent with the new settings.",
   arguments: { name: nameArgument },
   options: { url: { value: anyText("URL"), help: "the URL that receives the events" }, ...settingOptions },
-  examples: ["holdfast admin webhook change primary --allow ada@example.org,bob@example.org"],
+  examples: ["holdfast admin webhook set primary --allow ada@example.org,bob@example.org"],
   async run(given, { output, signal }) {
     const { name, url } = given;
     const session = await openSession();

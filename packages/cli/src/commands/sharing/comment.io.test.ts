@@ -4,7 +4,7 @@ import { startHttpGateway, type HttpGateway } from "../../../../gateway/src/test
 import type { Command } from "../../command.ts";
 import { recordedContext, type RecordedContext } from "../../testing/recorded-context.ts";
 import { commentAdd, commentEdit, commentLs, commentReply, commentResolve, commentRm } from "./comment.ts";
-import { shareLink, shareLinksSet } from "./share-link.ts";
+import { linkCreate, linkSet } from "./share-link.ts";
 import { shareAdd, shareLs } from "./share.ts";
 
 let cluster: HttpGateway;
@@ -59,8 +59,8 @@ test("a comment is pinned, mentions a commenter, and is answered, edited, resolv
 });
 
 test("a link allows comments until they are turned off", async () => {
-  const [link] = (await run(shareLink, "/clip.mp4", "--allow-comments")).documents as { linkId: string }[];
+  const [link] = (await run(linkCreate, "/clip.mp4", "--allow-comments")).documents as { linkId: string }[];
   expect(link).toMatchObject({ allowsComments: true });
-  const changed = await run(shareLinksSet, String(link?.linkId), "--no-comments");
+  const changed = await run(linkSet, String(link?.linkId), "--no-comments");
   expect(changed.documents).toMatchObject([{ allowsComments: false }]);
 });

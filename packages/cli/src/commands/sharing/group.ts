@@ -102,17 +102,17 @@ function memberCommand(verb: string, summary: string, list: "addedIds" | "remove
 }
 
 /** Adds people to a group. Adding an existing member is not an error. */
-export const groupAddMember = memberCommand("add", "add users to a group", "addedIds");
+export const groupMemberAdd = memberCommand("add", "add users to a group", "addedIds");
 
 /** Removes people from a group. Removing someone who is not a member is not an error. */
-export const groupRemoveMember = memberCommand("rm", "remove users from a group", "removedIds");
+export const groupMemberRm = memberCommand("rm", "remove users from a group", "removedIds");
 
-export const groupDelete = defineCommand({
-  name: "group delete",
+export const groupRm = defineCommand({
+  name: "group rm",
   summary: "delete a group and its shares",
   arguments: { group: groupArgument },
   options: { yes: yesOption },
-  examples: ["holdfast group delete Board"],
+  examples: ["holdfast group rm Board"],
   async run(given, { output, terminal }) {
     const session = await openSession();
     const group = await findGroup(session, given.group);

@@ -26,7 +26,7 @@ export async function confirmGuests(
   const { outsideEmails, newEmails, isOff, canSendEmails } = await withRetries(ask);
   if (newEmails.length === 0 || (isConfirmed && !isOff)) return outsideEmails;
   const unknown = `There is no account for ${listWords(newEmails)}.`;
-  const linkAdvice = `To send a public link instead, run: holdfast share link "${path}"`;
+  const linkAdvice = `To send a public link instead, run: holdfast link create "${path}"`;
   if (isOff)
     throw new HoldfastError(
       isConfirmed ? "precondition" : "notFound",
@@ -71,13 +71,13 @@ function guestRow(guest: Guest): readonly string[] {
   return [address, name, profileLabel(invitedBy), formatTime(invitedAtMs), seen, String(shareCount)];
 }
 
-export const guestRemove = defineCommand({
-  name: "guest remove",
+export const guestRm = defineCommand({
+  name: "guest rm",
   summary: "remove a guest and all their shares",
   details: "Files that the guest uploaded are kept. A user can invite the address again.",
   arguments: emailArgument,
   options: { yes: yesOption },
-  examples: ["holdfast guest remove client@example.com"],
+  examples: ["holdfast guest rm client@example.com"],
   async run(given, { output, terminal }) {
     const session = await openSession();
     const { userId, email, shareCount } = await findGuest(session, given.email);

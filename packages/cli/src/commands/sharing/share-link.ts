@@ -46,8 +46,8 @@ export function typedLinkId(typed: string): bigint | undefined {
   return /^[0-9]{1,15}$/.test(typed) ? BigInt(typed) : undefined;
 }
 
-export const shareLink = defineCommand({
-  name: "share link",
+export const linkCreate = defineCommand({
+  name: "link create",
   summary: "create a public link and print its URL",
   details:
     "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link.",
@@ -57,9 +57,9 @@ export const shareLink = defineCommand({
     ...settingOptions,
   },
   examples: [
-    "holdfast share link /Trips --expires 7d",
-    "holdfast share link /Contract.pdf --count 1 --password-stdin < password.txt",
-    "holdfast share link /Inbox --upload-only --max-size 2GB",
+    "holdfast link create /Trips --expires 7d",
+    "holdfast link create /Contract.pdf --count 1 --password-stdin < password.txt",
+    "holdfast link create /Inbox --upload-only --max-size 2GB",
   ],
   async run(
     { path, uploadOnly, allowComments, passwordStdin, expires = 0, count = 0, maxSize = 0 },
@@ -88,11 +88,11 @@ export const shareLink = defineCommand({
   },
 });
 
-export const shareLinksLs = defineCommand({
-  name: "share links ls",
+export const linkLs = defineCommand({
+  name: "link ls",
   summary: "list all your public links, or the links to one item",
   arguments: { path: { value: remoteEntry, isOptional: true, help: "a file or a folder" } },
-  examples: ["holdfast share links ls", "holdfast share links ls /Trips"],
+  examples: ["holdfast link ls", "holdfast link ls /Trips"],
   async run({ path }, { output }) {
     const session = await openSession();
     const links = await (path === undefined
@@ -103,8 +103,8 @@ export const shareLinksLs = defineCommand({
   },
 });
 
-export const shareLinksSet = defineCommand({
-  name: "share links set",
+export const linkSet = defineCommand({
+  name: "link set",
   summary: "change a public link's settings without changing its URL",
   details:
     "If you change the password, current visitors must enter the new password. To reactivate a link, extend its expiry date or raise its visitor limit.",
@@ -114,7 +114,7 @@ export const shareLinksSet = defineCommand({
     noPassword: { help: "remove the password" },
     noComments: { help: "stop visitors from reading and writing comments" },
   },
-  examples: ["holdfast share links set 12 --expires 30d", "holdfast share links set 12 --no-password --count any"],
+  examples: ["holdfast link set 12 --expires 30d", "holdfast link set 12 --no-password --count any"],
   async run(given, { output, terminal, signal }) {
     const { link: typed, passwordStdin, noPassword, allowComments, noComments, expires, count, maxSize } = given;
     if (allowComments && noComments) throw new UsageError("--allow-comments cannot be combined with --no-comments.");
@@ -141,13 +141,13 @@ export const shareLinksSet = defineCommand({
   },
 });
 
-export const shareLinksTakeOver = defineCommand({
-  name: "share links take-over",
+export const linkTakeOver = defineCommand({
+  name: "link take-over",
   summary: "take over a stopped public link so that it works again",
   details:
     "A link stops working when its creator loses permission to share the item, or when the app password that created it is revoked. Taking over a link makes you its creator. The URL does not change, so the former creator can still open it.",
   arguments: { link: linkArgument },
-  examples: ["holdfast share links take-over 12"],
+  examples: ["holdfast link take-over 12"],
   async run({ link: typed }, { output, signal }) {
     const session = await openSession();
     const linkId = await findLinkId(session, typed);
@@ -158,11 +158,11 @@ export const shareLinksTakeOver = defineCommand({
   },
 });
 
-export const shareLinksRevoke = defineCommand({
-  name: "share links revoke",
+export const linkRevoke = defineCommand({
+  name: "link revoke",
   summary: "permanently revoke a public link",
   arguments: { link: linkArgument },
-  examples: ["holdfast share links revoke 12"],
+  examples: ["holdfast link revoke 12"],
   async run({ link }, { output, signal }) {
     const session = await openSession();
     const linkId = await findLinkId(session, link);
@@ -172,12 +172,12 @@ export const shareLinksRevoke = defineCommand({
   },
 });
 
-export const sharePrivate = defineCommand({
-  name: "share private",
+export const s3MakePrivate = defineCommand({
+  name: "s3 make-private",
   summary: "end the public access to an S3 bucket, or to a file with the ACL public-read",
   details: "For a bucket, this removes its public policy and all public ACLs. Ordinary public links are not revoked.",
   arguments: { path: { value: remoteEntry, help: "a bucket's folder, or a file in it" } },
-  examples: ["holdfast share private /website", "holdfast share private /uploads/scan.pdf"],
+  examples: ["holdfast s3 make-private /website", "holdfast s3 make-private /uploads/scan.pdf"],
   async run({ path }, { output, signal }) {
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
@@ -189,19 +189,19 @@ export const sharePrivate = defineCommand({
     if (policy !== undefined)
       throw new HoldfastError(
         "precondition",
-        `${path} is still public, because the policy of the bucket "${policy.bucket?.name}" covers it. Move it, or delete the policy with: holdfast share links revoke ${policy.linkId}`,
+        `${path} is still public, because the policy of the bucket "${policy.bucket?.name}" covers it. Move it, or delete the policy with: holdfast link revoke ${policy.linkId}`,
       );
     output.document({ path, entryId: String(entryId), isPublic: false });
     output.line(`${path} is not public through S3.`);
   },
 });
 
-export const shareLinksVisits = defineCommand({
-  name: "share links visits",
+export const linkVisits = defineCommand({
+  name: "link visits",
   summary: "list the visits to a public link",
   details: "The last 50 visits are kept. Visitors who upload files enter their own names, which are not verified.",
   arguments: { link: linkArgument },
-  examples: ["holdfast share links visits 12"],
+  examples: ["holdfast link visits 12"],
   async run({ link }, { output }) {
     const session = await openSession();
     const linkId = await findLinkId(session, link);
@@ -271,6 +271,6 @@ async function findLinkId(session: Session, typed: string): Promise<bigint> {
   if (linkId !== undefined) return linkId;
   throw new HoldfastError(
     "notFound",
-    "This link does not point to any of your own files. If the item is in a team folder or shared with you, specify the link's number instead. To find it, run `holdfast share links ls PATH`.",
+    "This link does not point to any of your own files. If the item is in a team folder or shared with you, specify the link's number instead. To find it, run `holdfast link ls PATH`.",
   );
 }

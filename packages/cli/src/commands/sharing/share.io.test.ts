@@ -221,7 +221,7 @@ test("an outside address is invited only with --guest, and an administrator mana
   expect(await json("ada", "guest", "ls")).toEqual({ isOff: false, guests: [] });
   const { documents, notes } = await run("ada", "share", "add", "/Client", kim, lee, bob.email, "--guest");
   expect(documents[0]).toMatchObject({ invited: [kim, lee], isKeptInOutbox: true });
-  expect(notes.join()).toContain('holdfast share link "/Client"');
+  expect(notes.join()).toContain('holdfast link create "/Client"');
   expect((await lines("ada", "share", "ls", "/Client")).join()).toContain(`${kim} (guest)`);
   expect(await json("ada", "guest", "ls")).toMatchObject({
     guests: [{ email: kim, invitedBy: { email: ada.email }, shareCount: 1 }, { email: lee }],
@@ -232,7 +232,7 @@ test("an outside address is invited only with --guest, and an administrator mana
   expect(await json("ada", "share", "ls", "/Client")).toMatchObject({ shares: [{ email: bob.email }, { email: kim }] });
   await run("ada", "guest", "policy", "--off");
   expect(await json("ada", "guest", "ls")).toEqual({ isOff: true, guests: [] });
-  await expect(run("ada", "share", "add", "/Client", lee, "--guest")).rejects.toThrow("holdfast share link");
+  await expect(run("ada", "share", "add", "/Client", lee, "--guest")).rejects.toThrow("holdfast link create");
 });
 
 test("public S3 objects are shown with their URL, and can be made private", async () => {

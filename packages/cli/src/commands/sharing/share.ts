@@ -59,7 +59,7 @@ export const shareAdd = defineCommand({
       output.line(`${path} is shared with ${listWords(names)} as ${role}.`);
       if (isKeptInOutbox)
         output.note(
-          `No invitation was sent, because this server has no mail server. An administrator can pass on the invitation and the sign-in codes from \`holdfast admin outbox\`. To send a public link instead, run: holdfast share link "${path}"`,
+          `No invitation was sent, because this server has no mail server. An administrator can pass on the invitation and the sign-in codes from \`holdfast admin outbox\`. To send a public link instead, run: holdfast link create "${path}"`,
         );
       else if (invitedEmails.length > 0) output.line(`An invitation is being sent to ${listWords(invitedEmails)}.`);
     });

@@ -153,8 +153,8 @@ export const teamAppoint = defineCommand({
   },
 });
 
-export const teamDelete = defineCommand({
-  name: "team delete",
+export const teamRm = defineCommand({
+  name: "team rm",
   summary: "delete a team folder and transfer its files to a manager",
   details:
     "The team folder becomes an ordinary folder of that manager, who also receives its trash. Members keep their access, and public links continue to work.",
@@ -166,7 +166,7 @@ export const teamDelete = defineCommand({
     },
     yes: yesOption,
   },
-  examples: ["holdfast team delete Design --files-to ada@example.org"],
+  examples: ["holdfast team rm Design --files-to ada@example.org"],
   async run({ team: word, filesTo, yes }, { output, terminal }) {
     const session = await openSession();
     const { teamId, name } = await findTeam(session, word);

@@ -171,7 +171,7 @@ export function checkUnfinishedUploads(
   return refuseVerbatim(
     "quotaExceeded",
     phrase(
-      'Other unfinished uploads use {size}, which is more than the storage quota of {quota}, so this upload was not stored. Cancel them on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel", or ask an administrator for a larger quota. Unfinished uploads are deleted a week after they started.',
+      'Other unfinished uploads use {size}, which is more than the storage quota of {quota}, so this upload was not stored. Cancel them on the Storage page or with "holdfast jobs ls upload" and "holdfast jobs cancel upload", or ask an administrator for a larger quota. Unfinished uploads are deleted a week after they started.',
       { size: format(heldBytes), quota: format(quotaBytes) },
     ),
   );

@@ -60,7 +60,7 @@ export function checkConsent(
   if (writer.mayLockObjects === true || (isLockedBucket && writer.folderId === 0)) return undefined;
   return refuse(
     "denied",
-    `This S3 key needs the Object Lock permission to ${operation}. Create a key with that permission under Security, or with "holdfast s3-key create NAME --allow-object-lock".`,
+    `This S3 key needs the Object Lock permission to ${operation}. Create a key with that permission under Security, or with "holdfast s3 key create NAME --allow-object-lock".`,
   );
 }
 

@@ -37,7 +37,7 @@ export function decideReplication(tables: TableReader, request: AdminCommandOf<"
   if (cluster.usesParity === true)
     return refuseVerbatim(
       "precondition",
-      `The cluster uses the storage class ${clusterClassOf(tables)}, which has no fixed number of replicas. Nothing was changed. To convert all files back to replicas, change the storage class instead: holdfast admin storage-class set replicas-3`,
+      `The cluster uses the storage class ${clusterClassOf(tables)}, which has no fixed number of replicas. Nothing was changed. To convert all files back to replicas, change the storage class instead: holdfast storage-class set replicas-3`,
     );
   if (replication === cluster.replication) return unchanged;
   const active = listNodes(tables).filter((row) => row.intent === nodeIntent.active).length;

@@ -73,7 +73,7 @@ function checkWritable(tables: TableReader, target: TargetRow, jobKind: JobKind)
     "precondition",
     target.isReadOnly
       ? `The target ${name} is read-only, because it was added with a key that is not this cluster's backup key. Add an empty location for new backups.`
-      : `The target ${name} has been suspended since the cluster was restored or copied. If no other cluster writes to it, resume it with \`holdfast admin offsite resume ${name}\`.`,
+      : `The target ${name} has been suspended since the cluster was restored or copied. If no other cluster writes to it, resume it with \`holdfast backup resume ${name}\`.`,
   );
 }
 

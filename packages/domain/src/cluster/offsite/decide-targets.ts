@@ -21,8 +21,7 @@ const bytesPerSecondMin = 100_000;
 /** Refuses a request that names an unknown target. */
 export function noSuchTarget(tables: TableReader): Refused {
   const names = listTargets(tables).map(({ settings }) => settings.name);
-  const hint =
-    names.length === 0 ? "Add one with `holdfast admin offsite add`." : `The cluster has ${listWords(names)}.`;
+  const hint = names.length === 0 ? "Add one with `holdfast backup add`." : `The cluster has ${listWords(names)}.`;
   return refuse("notFound", `There is no off-site target with this name. ${hint}`);
 }
 

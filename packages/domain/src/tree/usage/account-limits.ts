@@ -154,7 +154,7 @@ export function checkUploadMetadata(tables: TableReader, userId: number): Refuse
   return refuseVerbatim(
     "quotaExceeded",
     phrase(
-      'The unfinished uploads of this account have too many parts or too much metadata, so this upload was not stored. Use larger parts, or cancel some uploads on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel".',
+      'The unfinished uploads of this account have too many parts or too much metadata, so this upload was not stored. Use larger parts, or cancel some uploads on the Storage page or with "holdfast jobs ls upload" and "holdfast jobs cancel upload".',
     ),
   );
 }
@@ -170,11 +170,11 @@ export function checkUploadLimit(tables: TableReader, userId: number): Refused |
     "quotaExceeded",
     uploadCount < uploadsMax
       ? phrase(
-          'The upload was not started because the cluster has too many unfinished uploads. This account has {count} of them. Cancel some on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel".',
+          'The upload was not started because the cluster has too many unfinished uploads. This account has {count} of them. Cancel some on the Storage page or with "holdfast jobs ls upload" and "holdfast jobs cancel upload".',
           { count: uploadCount },
         )
       : phrase(
-          'The upload was not started because this account has reached its limit of unfinished uploads ({limit}). Cancel some on the Storage page or with "holdfast uploads ls" and "holdfast uploads cancel".',
+          'The upload was not started because this account has reached its limit of unfinished uploads ({limit}). Cancel some on the Storage page or with "holdfast jobs ls upload" and "holdfast jobs cancel upload".',
           { limit: uploadsMax },
         ),
   );

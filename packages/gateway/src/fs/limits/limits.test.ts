@@ -101,7 +101,7 @@ test("unfinished uploads are limited and listed, and cancelling one allows anoth
       .files(caller, scope())
       .uploads.storePart({ uploadId: "2".repeat(32), part: 0, source: once(new Uint8Array(9)) }),
   );
-  await expect(start("3")).rejects.toMatchObject(refusal("holdfast uploads ls"));
+  await expect(start("3")).rejects.toMatchObject(refusal("holdfast jobs ls upload"));
   const first = await list(caller, 1);
   expect(first.uploads).toMatchObject([{ name: "1", folderPath: "/top/inner" }]);
   expect((await list(caller, 1, first.cursor)).uploads).toMatchObject([

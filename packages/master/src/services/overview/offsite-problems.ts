@@ -42,7 +42,7 @@ export function* checkOffsite(view: OffsiteView | undefined): Generator<Finding>
       title: "Your files have no off-site backup",
       cause: "Replicas do not protect your files against a fire, a theft or a mistake that affects every machine.",
       action: "Add a USB disk, a network share or an S3 bucket as a target:",
-      command: "holdfast admin offsite add NAME LOCATION",
+      command: "holdfast backup add NAME LOCATION",
       helpPage,
     };
   for (const target of own)
@@ -60,7 +60,7 @@ function* checkRuns(
   { settings: { name }, status, isSuspended, isOverdue, nextBackupAtMs }: DescribedTarget,
   view: OffsiteView,
 ): Generator<Finding> {
-  const runNow = `holdfast admin offsite run ${name}`;
+  const runNow = `holdfast backup run ${name}`;
   // `checkOutbound` reports all suspended services together.
   if (isSuspended) return;
   if (status.failure !== "")
@@ -87,7 +87,7 @@ function* checkRuns(
     action: isRunning
       ? "A backup is running. To see its progress, run:"
       : "Check that the target is reachable, and start a backup:",
-    command: isRunning ? "holdfast admin offsite ls" : runNow,
+    command: isRunning ? "holdfast backup ls" : runNow,
   };
 }
 
@@ -111,7 +111,7 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       cause: "Somebody other than this cluster has deleted files, or the target was replaced with an older copy.",
       action:
         "Find out who can change the target, and start a backup. Pruning is paused so that you can put the missing files back. To accept the loss, run:",
-      command: `holdfast admin offsite prune ${name}`,
+      command: `holdfast backup prune ${name}`,
     };
   const [damagedId, ...moreIds] = status.damagedSnapshotIds;
   const [problem] = status.verification?.problems ?? [];
@@ -122,7 +122,7 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       title: `${counted(moreIds.length + 1, "snapshot")} in ${name} cannot be restored completely`,
       cause: "Some data is missing or damaged in the target, and the cluster no longer has that data.",
       action: "Check the target's disk or service. Then delete the damaged snapshots, which this command marks:",
-      command: `holdfast admin offsite snapshots ${name}`,
+      command: `holdfast backup snapshots ${name}`,
     };
   else if (problem !== undefined && goneCount === 0)
     yield {
@@ -131,7 +131,7 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       title: `The last verification found damaged data in ${name}`,
       cause: `${problem} The remaining snapshots are intact again.`,
       action: "Check the target's disk or service, and then verify all of its data:",
-      command: `holdfast admin offsite verify ${name} --full`,
+      command: `holdfast backup verify ${name} --full`,
     };
 }
 
@@ -148,7 +148,7 @@ function* checkWriters({ settings: { name }, status }: DescribedTarget, { nowMs 
     cause: "The histories have diverged, so you must choose a snapshot when you restore or export this backup.",
     action:
       "If a copy of this cluster is running, remove the target from that copy. Then delete the diverged snapshots that you do not need. This command marks them:",
-    command: `holdfast admin offsite snapshots ${name}`,
+    command: `holdfast backup snapshots ${name}`,
   };
 }
 
@@ -161,7 +161,7 @@ function* checkVerification({ settings, status, isVerificationOverdue }: Describ
     title: `It is unknown whether the snapshots in ${settings.name} are intact`,
     cause: status.checkFailure || "Some of their data has not been read back within the verification period.",
     action: "Check that the target is connected, and verify it:",
-    command: `holdfast admin offsite verify ${settings.name}`,
+    command: `holdfast backup verify ${settings.name}`,
   };
 }
 
@@ -186,7 +186,7 @@ function* checkLocation(
       title: `The off-site target ${name} still needs the previous backup key`,
       cause: "The backup key has changed, and the target has not received the new key yet.",
       action: "Keep the previous key until this warning disappears. Check that the target is reachable, and run:",
-      command: `holdfast admin offsite snapshots ${name} --refresh`,
+      command: `holdfast backup snapshots ${name} --refresh`,
     };
   if (status.lockFailure !== "")
     yield {
@@ -195,7 +195,7 @@ function* checkLocation(
       title: `Object Lock does not fully protect the newest snapshot in ${name}`,
       cause: `The snapshot needs older files whose locks end earlier than its own. ${status.lockFailure}`,
       action: "Give the target's access key the permission s3:PutObjectRetention, and start a backup:",
-      command: `holdfast admin offsite run ${name}`,
+      command: `holdfast backup run ${name}`,
     };
   if (pruning !== undefined && pruning.obstacle !== "" && (contents?.missingSnapshotIds.length ?? 0) === 0)
     yield {

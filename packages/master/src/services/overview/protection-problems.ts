@@ -134,7 +134,7 @@ function describeShort(view: OverviewInput, under: bigint, converting: bigint): 
       title: "Files are being converted to a stronger storage class",
       cause: `${chunksHave(under)} the protection of the previous class until then.`,
       action: "To follow the conversion, run:",
-      command: "holdfast admin storage-class show",
+      command: "holdfast storage-class show",
       helpPage: classesHelpPage,
     };
   const alternative = hasOnlyReplicas ? "reduce the number of replicas" : "choose another storage class";

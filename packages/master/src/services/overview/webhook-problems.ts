@@ -41,7 +41,7 @@ function* checkDestination(tables: TableReader, destination: Destination, nowMs:
       title: `The backlog of the webhook destination ${name} is ${backlogCount < backlogMax ? "nearly " : ""}full`,
       cause: `It holds ${backlogCount} of at most ${backlogMax} events. New events are dropped while it is full.`,
       action: "Make sure that the destination accepts events quickly enough, or raise the limit:",
-      command: `holdfast admin webhook change ${name} --backlog-limit N`,
+      command: `holdfast admin webhook set ${name} --backlog-limit N`,
     };
   if (!isSuspended && lastError !== "")
     yield {
