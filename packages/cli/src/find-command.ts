@@ -26,7 +26,7 @@ function withoutAlias(words: readonly string[]): readonly string[] {
     name = `${name} ${word}`.trimStart();
     const current = aliases.get(name);
     if (current !== undefined && !isKnown(name)) result = [...current.split(" "), ...words.slice(position + 1)];
-    if (!aliases.keys().some((alias) => isWithin(alias, name))) break;
+    if (![...aliases.keys()].some((alias) => isWithin(alias, name))) break;
   }
   return result;
 }

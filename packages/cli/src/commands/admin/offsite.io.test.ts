@@ -250,7 +250,7 @@ test("after a restore, only resume resumes a target, and its newer snapshots are
   await vi.waitFor(async () => expect(await offsite("ls")).toMatchObject({ code: 5 }), { timeout: 30_000 });
   vi.stubEnv("HOLDFAST_TOKEN", (await edge.signIn()).token);
 
-  expect(await offsite("change usb --every off")).toMatchObject({ code: 4, message: containing("offsite resume usb") });
+  expect(await offsite("change usb --every off")).toMatchObject({ code: 4, message: containing("backup resume usb") });
   expect(await offsite("ls")).toMatchObject({
     text: expect.stringMatching(/suspended[^]*Stored: +unknown/) as unknown,
   });
