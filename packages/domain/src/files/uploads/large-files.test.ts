@@ -90,3 +90,8 @@ test("a large file that was written without an upload holds its chunks immediate
   world.must(commitFile({ userId, parentId: rootId, chunks, sizeBytes, inlineContent: new Uint8Array(0) }));
   checkChunks(world);
 });
+
+test("an upload into a shared folder that commit b56f2c7a stored is not mistaken for a committed one", () => {
+  const row = uploadTable.value.decode(Buffer.from("0303013100800801f28fb2a002000000000001010000000002", "hex"));
+  expect([row.hostId, row.firstChunkId]).toEqual([1, undefined]);
+});

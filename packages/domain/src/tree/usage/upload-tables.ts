@@ -116,8 +116,8 @@ export const uploadTable = defineTable({
     clientName: later(optionalText),
     isMultipart: later(optionalFlag),
     activeAtMs: later(optionalUint),
-    firstChunkId: later(optionalUint),
     hostId: later(optionalUint),
+    firstChunkId: later(optionalUint),
   }),
 });
 
