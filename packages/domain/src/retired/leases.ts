@@ -3,7 +3,7 @@ import { must, secondMs } from "@holdfast/base";
 import { ExtractionState } from "@holdfast/proto/extraction/v1/model";
 import { changeJob, noteRunning, noteWaiting } from "../cluster/offsite/evolve.ts";
 import { readJobIds } from "../cluster/offsite/jobs.ts";
-import { deadlineSet, evolveEnded, extractionOf, queueNext, update } from "../files/extractions/state.ts";
+import { deadlineSet, evolveEnded, extractionOf, queueNext, changeExtraction } from "../files/extractions/state.ts";
 import type { EvolveContext } from "../kernel/evolve-context.ts";
 import { defineEvent, unannounced } from "../kernel/feature.ts";
 import { changeQueue, queuesSet } from "../s3/webhooks/state.ts";
@@ -33,13 +33,17 @@ export const leaseEvents = [
     ...event,
     evolve(tables, { extractionId, leaseId, report }, { atMs }) {
       const lease = { leaseId, queuedAtMs: 0, dueAtMs: atMs + extractionLeaseMs };
-      update(tables, extractionOf(tables, extractionId), { ...lease, report: must(report, "a lease has a report") });
+      changeExtraction(tables, extractionOf(tables, extractionId), {
+        ...lease,
+        report: must(report, "a lease has a report"),
+      });
     },
   }),
   defineEvent("extractionReleased", { ...event, evolve: releaseExtraction }),
   defineEvent("extractionCancelled", {
     ...event,
-    evolve: (tables, { extractionId }) => update(tables, extractionOf(tables, extractionId), { isCancelled: true }),
+    evolve: (tables, { extractionId }) =>
+      changeExtraction(tables, extractionOf(tables, extractionId), { isCancelled: true }),
   }),
   defineEvent("webhookQueueFellDue", {
     ...event,
@@ -60,7 +64,7 @@ function releaseExtraction(
   const extraction = extractionOf(tables, extractionId);
   const report = { ...extraction.report, state: ExtractionState.WAITING };
   const expiredCount = extraction.expiredCount + (isExpired ? 1 : 0);
-  update(tables, extraction, { report, leaseId: "", dueAtMs: 0, expiredCount });
+  changeExtraction(tables, extraction, { report, leaseId: "", dueAtMs: 0, expiredCount });
   queueNext(tables, extraction.order.userId, context);
 }
 

@@ -4,7 +4,7 @@ import { ReportPurpose, type ClaimJobRequest, type ReportJobRequest } from "@hol
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { JobRunner } from "./runner.ts";
-import type { JobWorker } from "./worker.ts";
+import type { JobWorker, RunningJob } from "./worker.ts";
 
 /** Starts two runners for one job, which is waiting whenever neither has it. The first one is beside the leader. */
 function start(worker: Omit<JobWorker, "name">) {
@@ -77,4 +77,14 @@ test("a job is released after six hours without progress", async () => {
     await world.runFor(1000);
   }
   expect(failures).toEqual(["The job made no progress for six hours."]);
+});
+
+test("a lease is not fresh after a pause, until the leader has confirmed it again", async () => {
+  let running: RunningJob | undefined;
+  const { world, time, offer } = start({ run: (job) => new Promise(() => (running = job)) });
+  await offer();
+  time.skippedMs += 6000;
+  expect(running?.isLeaseFresh()).toBe(false);
+  await world.runFor(1000);
+  expect(running?.isLeaseFresh()).toBe(true);
 });

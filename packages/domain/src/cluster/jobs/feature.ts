@@ -59,7 +59,7 @@ export const jobsFeature = (kinds: readonly JobRules[]) => [
   defineEvent("jobEnded", {
     ...event,
     evolve: (tables, { jobId }) => writeJob(tables, jobId, undefined),
-    describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} has ended`,
+    describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} is no longer running`,
   }),
 
   defineController("jobs", {

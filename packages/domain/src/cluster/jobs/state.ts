@@ -80,7 +80,7 @@ const jobsTable = defineTable({
 });
 
 /** The refusal for a gateway that may not run a job. */
-export const noLease = refuseVerbatim("precondition", "The job has ended, or was given to another gateway.");
+export const noLease = refuseVerbatim("precondition", "The job is no longer running, or was given to another gateway.");
 
 /** Returns the id of the job for some work. */
 export function jobIdOf({ name }: JobRules, subject: string | number): string {

@@ -52,6 +52,7 @@ export function listExtractions(
 ): ListExtractionsResponse {
   const listed = (one: Extraction) => ({
     failure: one.report.failure,
+    jobId: jobIdOf(extractionJobs, one.extractionId),
     extraction: {
       extractionId: one.extractionId,
       archiveNames: one.order.archives.map(({ name }) => name),

@@ -113,13 +113,15 @@ export function evolveStarted(tables: Tables, event: EventOf<"extractionStarted"
 
 /** Stores the progress of an extraction. */
 export function evolveProgressSaved(tables: Tables, event: EventOf<"extractionProgressSaved">): void {
-  update(tables, extractionOf(tables, event.extractionId), { report: must(event.report, "the event has a report") });
+  changeExtraction(tables, extractionOf(tables, event.extractionId), {
+    report: must(event.report, "the event has a report"),
+  });
 }
 
 /** Stores the result of an extraction, and queues the account's next one. */
 export function evolveEnded(tables: Tables, event: EventOf<"extractionEnded">, context: EvolveContext): void {
   const extraction = extractionOf(tables, event.extractionId);
-  update(tables, extraction, {
+  changeExtraction(tables, extraction, {
     report: must(event.report, "an extraction ends with a report"),
     endedAtMs: dateOf(context),
     leaseId: "",
@@ -132,7 +134,7 @@ export function evolveEnded(tables: Tables, event: EventOf<"extractionEnded">, c
 /** Deletes the record of an extraction. */
 export function forgetExtraction(tables: Tables, { extractionId }: Pick<Extraction, "extractionId">): void {
   const extraction = extractionOf(tables, extractionId);
-  update(tables, extraction, { queuedAtMs: 0, dueAtMs: 0 });
+  changeExtraction(tables, extraction, { queuedAtMs: 0, dueAtMs: 0 });
   orderedRemove(tables, startedBySet(extraction.order.userId), idKey(extractionId));
   tables.delete(extractionTable, [extractionId]);
 }
@@ -150,11 +152,11 @@ export function extractionOf(tables: TableReader, extractionId: number): Extract
 /** Adds the oldest unfinished extraction of an account to `queueSet`, unless it is there already. */
 export function queueNext(tables: Tables, userId: number, { atMs }: EvolveContext): void {
   const next = extractionsOf(tables, userId).find(({ report }) => !isFinal(report.state));
-  if (next?.leaseId === "" && next.queuedAtMs === 0) update(tables, next, { queuedAtMs: Math.max(1, atMs) });
+  if (next?.leaseId === "" && next.queuedAtMs === 0) changeExtraction(tables, next, { queuedAtMs: Math.max(1, atMs) });
 }
 
 /** Changes a row, and moves it in the two sets that are ordered by its times. */
-export function update(
+export function changeExtraction(
   tables: Tables,
   { extractionId, ...before }: Extraction,
   changes: Partial<ExtractionRecord>,

@@ -47,12 +47,12 @@ export const extractionHandlers: Handlers<typeof ExtractionService> = {
 
 /** Adds the current progress to a running extraction, and the translated message to a failed one. */
 async function describe(
-  { failure, ...listed }: ListedExtraction,
+  { failure, jobId, ...listed }: ListedExtraction,
   { language, gateway, scope }: Call,
 ): Promise<Extraction> {
   const extraction = must(listed.extraction, "a listed extraction is in the answer");
   if (extraction.state === ExtractionState.CHECKING || extraction.state === ExtractionState.EXTRACTING) {
-    const request = create(ListJobsRequestSchema, { jobId: `extraction-${extraction.extractionId}` });
+    const request = create(ListJobsRequestSchema, { jobId });
     const report = (await gateway.masters.jobs.listJobs(request, scope)).jobs[0]?.progress?.of;
     if (report?.case === "extraction")
       return { ...extraction, state: report.value.state, progress: report.value.progress };
