@@ -34,7 +34,7 @@ import type { Messages } from "./messages/messages.ts";
 import type { Offsite } from "./offsite/offsite.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
-import type { Webhooks } from "./webhooks/webhooks.ts";
+import type { Destinations } from "./webhooks/destinations.ts";
 
 /** The services of a running gateway, which are shared by all protocols. `server.ts` builds them. */
 export interface Gateway {
@@ -83,7 +83,7 @@ export interface Gateway {
   readonly localNodes: LocalNodes;
   readonly startReplacement: StartReplacement;
   readonly offsite: Offsite;
-  readonly webhooks: Webhooks;
+  readonly webhooks: Destinations;
   readonly alertUrl: AlertUrl;
   readonly readiness: Readiness;
   readonly failures: FailureReporter;

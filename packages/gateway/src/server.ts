@@ -68,7 +68,8 @@ import { Pace } from "./search/pace.ts";
 import type { SearchIndex } from "./search/search-index.ts";
 import { ThumbnailCleaner } from "./thumbnail-cleaner.ts";
 import type { PostWebhook, WebhookDeps } from "./webhooks/deps.ts";
-import { Webhooks } from "./webhooks/webhooks.ts";
+import { Destinations } from "./webhooks/destinations.ts";
+import { sendQueue } from "./webhooks/sender.ts";
 
 /** Like `GatewayPorts`, but with clients for masters and nodes instead of a network. */
 export interface GatewayDeps {
@@ -211,7 +212,7 @@ function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, pa
   });
   feed.start();
   const offsite = new Offsite(deps);
-  const webhooks = new Webhooks(deps);
+  const webhooks = new Destinations(deps);
   const compaction = startCompaction(gatewayDeps, config.compactionIntervalMs, signal);
   const secrets = [
     linkSecrets,
@@ -229,7 +230,7 @@ function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, pa
   return { offsite, webhooks, alertUrl, jobs, stopped };
 }
 
-/** Returns the workers whose code is loaded on first use. */
+/** Returns the workers that not every gateway runs. The large ones are loaded on first use. */
 function* optionalWorkers(
   deps: ExtractionDeps & OffsiteDeps & WebhookDeps,
   config: GatewayConfig,
@@ -241,8 +242,7 @@ function* optionalWorkers(
     avoidsLeader: true,
     run: async (job) => (await import("./extraction/run-extraction.ts")).runExtraction(deps, job),
   };
-  if (postWebhook !== undefined)
-    yield { name: "webhook", run: async (job) => (await import("./webhooks/sender.ts")).sendQueue(deps, job) };
+  if (postWebhook !== undefined) yield { name: "webhook", run: (job) => sendQueue(deps, job) };
   if (offsiteWorker !== undefined)
     yield {
       name: "offsite",

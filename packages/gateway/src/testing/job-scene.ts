@@ -11,10 +11,8 @@ import type { Message } from "../messages/messages.ts";
 import { apiOf, storeFile } from "./calls.ts";
 import { startSimulatedGateway } from "./simulated-gateway.ts";
 import { createBackupKey, SimulatedOffsite } from "./simulated-offsite.ts";
-// A gateway loads these modules on first use, and simulated time does not wait for the disk.
+// A gateway loads this module on first use, and simulated time does not wait for the disk.
 import "../extraction/run-extraction.ts";
-import "../webhooks/destinations.ts";
-import "../webhooks/sender.ts";
 
 /** Makes the first caller of `pass` wait until `open` is called. */
 class Gate {

@@ -7,8 +7,6 @@ import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { webhookDefects } from "../testing/webhook-defects.ts";
 import type { PostWebhook } from "./deps.ts";
-// A gateway loads this module on first use, and simulated time does not wait for the disk.
-import "./sender.ts";
 
 const names = Array.from({ length: 6 }, (_, number) => `folder-${number}`);
 const expected = names.map((name) => `bucket/${name}/`);

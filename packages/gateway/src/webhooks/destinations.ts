@@ -1,7 +1,11 @@
 /** The parts of managing destinations that need their decrypted endpoints. */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, taskActors, webhookArnOf } from "@holdfast/base";
-import { ResealWebhookDestinationSchema, type ListedDestination } from "@holdfast/proto/master/v1/webhooks";
+import {
+  ListWebhookDestinationsRequestSchema,
+  ResealWebhookDestinationSchema,
+  type ListedDestination,
+} from "@holdfast/proto/master/v1/webhooks";
 import type { StoredDestination } from "@holdfast/proto/webhooks/v1/model";
 import { DestinationSchema, type Destination, type SetDestinationRequest } from "@holdfast/proto/webhooks/v1/webhooks";
 import { newRequestId } from "../fs/request-id.ts";
@@ -10,20 +14,18 @@ import type { WebhookDeps } from "./deps.ts";
 import { changeEndpoint, openEndpoint, sealEndpoint } from "./endpoint.ts";
 import { sendMessage } from "./message.ts";
 
-/** The destinations as they were listed at one moment. All methods can throw `unavailable`. */
+/** Manages the destinations of webhooks (ADR 114). All methods can throw `unavailable`. */
 export class Destinations {
   readonly #deps: WebhookDeps;
-  readonly #listed: readonly ListedDestination[];
 
-  constructor(deps: WebhookDeps, listed: readonly ListedDestination[]) {
+  constructor(deps: WebhookDeps) {
     this.#deps = deps;
-    this.#listed = listed;
   }
 
   /** Describes the destinations for an administrator, without their secrets. */
-  describe(): Promise<Destination[]> {
+  async describe(): Promise<Destination[]> {
     const { encryptor, signal } = this.#deps;
-    const described = this.#listed.map(async (listed) => {
+    const described = (await this.#list()).map(async (listed) => {
       const { name, isForEveryone, backlogMax } = storedOf(listed);
       const {
         url = "",
@@ -51,7 +53,7 @@ export class Destinations {
     const { name, isNew, url, token, signingSecret } = request;
     if (!isNew && [url, token, signingSecret].every((value) => value === undefined))
       return void (await execute("setWebhookDestination", request));
-    const present = isNew ? undefined : await openEndpoint(encryptor, this.#named(name), signal);
+    const present = isNew ? undefined : await openEndpoint(encryptor, await this.#named(name), signal);
     const sealedEndpoint = await sealEndpoint(encryptor, name, changeEndpoint(present, request), signal);
     await execute("setWebhookDestination", { ...request, sealedEndpoint });
   }
@@ -60,13 +62,13 @@ export class Destinations {
   async test(name: string): Promise<string> {
     const { encryptor, random, signal } = this.#deps;
     const message = { id: newRequestId(random), body: { EventName: "s3:TestEvent", Key: "", Records: [] } };
-    return sendMessage(this.#deps, await openEndpoint(encryptor, this.#named(name), signal), message);
+    return sendMessage(this.#deps, await openEndpoint(encryptor, await this.#named(name), signal), message);
   }
 
   /** Encrypts all endpoints with the newest key. One that no key can decrypt is left for an administrator to replace. */
   async reencrypt(): Promise<void> {
     const { masters, encryptor, random, signal } = this.#deps;
-    for (const stored of this.#listed.map(storedOf)) {
+    for (const stored of (await this.#list()).map(storedOf)) {
       const { name, sealedEndpoint: formerSealedEndpoint } = stored;
       const endpoint = await openEndpoint(encryptor, stored, signal);
       if (endpoint === undefined || (await encryptor.isCurrent(formerSealedEndpoint, signal))) continue;
@@ -77,8 +79,14 @@ export class Destinations {
     }
   }
 
-  #named(name: string): StoredDestination {
-    const found = this.#listed.map(storedOf).find((stored) => stored.name.toLowerCase() === name.toLowerCase());
+  async #list(): Promise<readonly ListedDestination[]> {
+    const { masters, signal } = this.#deps;
+    const request = create(ListWebhookDestinationsRequestSchema);
+    return (await masters.queries.listWebhookDestinations(request, { signal })).destinations;
+  }
+
+  async #named(name: string): Promise<StoredDestination> {
+    const found = (await this.#list()).map(storedOf).find((stored) => stored.name.toLowerCase() === name.toLowerCase());
     if (found === undefined) throw new HoldfastError("notFound", "There is no webhook destination with this name.");
     return found;
   }

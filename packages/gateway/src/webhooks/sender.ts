@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, must, secondMs } from "@holdfast/base";
+import { must, secondMs } from "@holdfast/base";
 import {
   ListWebhookEventsRequestSchema,
   type ListWebhookEventsResponse,
@@ -41,11 +41,7 @@ export async function sendQueue(deps: WebhookDeps, job: RunningJob): Promise<Job
     const untilMs = clock.monotonicMs() + pageMsMax;
     const request = create(ListWebhookEventsRequestSchema, { leaseId });
     const page = await masters.queries.listWebhookEvents(request, { signal });
-    const error = await sendPage(page, untilMs).catch((thrown: unknown) => {
-      // The endpoint cannot be decrypted, which an administrator has to fix.
-      if (isHoldfastError(thrown, "precondition")) return thrown.message;
-      throw thrown;
-    });
+    const error = await sendPage(page, untilMs);
     // A request that was interrupted here says nothing about the destination.
     signal.throwIfAborted();
     if (error !== "" || (page.isLast && position === page.end))

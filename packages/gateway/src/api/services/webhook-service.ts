@@ -9,12 +9,12 @@ export const webhookHandlers: Handlers<typeof WebhookService> = {
   listDestinations: {
     requires: "administrator",
     handle: async (_request, { gateway }) => ({
-      destinations: await (await gateway.webhooks.destinations()).describe(),
+      destinations: await gateway.webhooks.describe(),
     }),
   },
   setDestination: {
     requires: "confirmedAdministrator",
-    handle: async (request, { gateway, requester }) => (await gateway.webhooks.destinations()).set(requester, request),
+    handle: (request, { gateway, requester }) => gateway.webhooks.set(requester, request),
   },
   removeDestination: {
     requires: "confirmedAdministrator",
@@ -22,7 +22,7 @@ export const webhookHandlers: Handlers<typeof WebhookService> = {
   },
   testDestination: {
     requires: "administrator",
-    handle: async ({ name }, { gateway }) => ({ error: await (await gateway.webhooks.destinations()).test(name) }),
+    handle: async ({ name }, { gateway }) => ({ error: await gateway.webhooks.test(name) }),
   },
   controlQueue: {
     requires: "confirmedAdministrator",
