@@ -6,10 +6,7 @@ export { countStaged, decideStagedPacked, planStagedPack, type StagedFile } from
 export { contentOf, extentsOf, wholeChunk, type Extent } from "./content/version-content.ts";
 export { decideContinuePurge, freedAtOnceMax, purgeEvents, trashCount, versionPurged } from "./deletion/purge.ts";
 export { chooseName } from "./entries/new-entries.ts";
-export { runningCopies } from "./entries/running-copies.ts";
-export { historyOf, idText, keyIn } from "./objects/object-history.ts";
 export { metadataOf } from "./objects/object-metadata.ts";
 export { decideFileOfFolderCopy } from "./saving/commit.ts";
-export { encodeRecordedRow, recordedFields } from "./saving/evolve-versions.ts";
 export { isSponsor } from "./sharing/carried-shares.ts";
 export { decideRemoveOrphans } from "./sharing/sharing.ts";

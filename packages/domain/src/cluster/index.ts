@@ -188,12 +188,12 @@ export {
   decideStartRestore,
 } from "./restore/decide.ts";
 export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore/state.ts";
-export { decideInitialise, etagSuffixFor, replicationMax } from "./setup/initialise.ts";
+export { decideInitialise, replicationMax } from "./setup/initialise.ts";
 export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs, lastIssuedId } from "./setup/recovery.ts";
 export { readRetentionLimitDays } from "./setup/retention-limit.ts";
 export { describeRollback, isCertain, isCopiedFolder, rollbackTable, type Rollback } from "./setup/rollback.ts";
 export { readTrashRetention, trashRetentionTable } from "./setup/trash-retention.ts";
-export { elapsedMsAt, isAwaitingClasses } from "./stripes/class-pass.ts";
+export { elapsedMsAt } from "./stripes/class-pass.ts";
 export {
   decideFinishDissolving,
   decideGrantParity,

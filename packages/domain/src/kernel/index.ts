@@ -13,11 +13,9 @@ export { DerivedValues } from "./derived-values.ts";
 export type { DomainEvent, EventBatch } from "./events.ts";
 export { dateOf, type BatchTime, type EvolveContext } from "./evolve-context.ts";
 export {
-  checkFeatureLevel,
   eventsToReach,
   featureLevels,
   hasLevel,
-  isInitialised,
   needsUpgrade,
   newestFeatureLevel,
   oldestFeatureLevel,

@@ -3,7 +3,6 @@ export { idPart, uint8Part } from "./key-codec.ts";
 export {
   idsIn,
   orderedCount,
-  orderedCursorTable,
   orderedFamily,
   orderedIds,
   orderedInsert,

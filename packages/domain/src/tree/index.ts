@@ -11,8 +11,7 @@ export { allPlaced } from "./access/received-shares.ts";
 export { shareCounter, shareTable } from "./access/shares.ts";
 export { versioningTable } from "./buckets/bucket-versioning.ts";
 export { bucketSettingsTable } from "./buckets/buckets.ts";
-export { configurationCodec, lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
-export { weighRules } from "./entries/nested-rules.ts";
+export { lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
 export { delayedEndOf, protectionEndOf } from "./buckets/version-protection.ts";
 export { childSortKey, nameSortKey } from "./entries/collation.ts";
 export { propertiesOf, type DeadProperty } from "./entries/dead-properties.ts";
@@ -28,7 +27,7 @@ export {
 } from "./entries/entry-record.ts";
 export { etagOf, versionEtag } from "./entries/etags.ts";
 export { hasUnmeasuredFolders, heightOf } from "./entries/heights.ts";
-export { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden, type HiddenFile } from "./entries/hidden-set.ts";
+export { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "./entries/hidden-set.ts";
 export { memoised } from "./entries/ids.ts";
 export { keepBothName } from "./entries/keep-both.ts";
 export { ownerOf, resolveOwnerId } from "./entries/new-owners.ts";
@@ -51,7 +50,7 @@ export {
 } from "./storage-classes/folder-classes.ts";
 export { metadataBytesOf } from "./usage/account-limits.ts";
 export { folderMetadataBytes, rowBytes } from "./usage/metadata-bytes.ts";
-export { addAboveFile, addSums, noSums, noteFileSize, setSums, sumsOf } from "./usage/sums.ts";
+export { addAboveFile, addSums, noSums, noteFileSize, sumsOf } from "./usage/sums.ts";
 export { isCancelled, unfinishedTable, uploadMetadataTable, uploadTable } from "./usage/upload-tables.ts";
 export { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage/usage.ts";
 export { evictableSet } from "./versions/eviction-index.ts";
@@ -59,7 +58,6 @@ export { recentVersionsMax } from "./versions/version-retention.ts";
 export {
   modificationTime,
   modificationTimeOf,
-  nextFileIds,
   readVersion,
   versionsOf,
   versionWithId,
