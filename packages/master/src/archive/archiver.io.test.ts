@@ -158,3 +158,17 @@ it("archives a revocation during a slow download of a base, reports its lag, and
   await archiver.stop();
   await expectComplete();
 });
+
+it("archives entries that need several messages, and takes a new base when the log has outgrown the old one", async () => {
+  const { cluster, machine, expectComplete } = await archived();
+  for (let number = 0; number < 9; number++) {
+    cluster.world.fold([]);
+    // A batch without a request id does not store its outcome, so only the log grows.
+    Object.assign(must(cluster.world.batches.at(-1), "it exists"), { outcome: new Uint8Array(4 << 20) });
+    await cluster.commit().then(machine.follow);
+  }
+  await expectComplete();
+  await startMachine(cluster, machine.dataPath);
+  const { bases, logs } = await machine.list();
+  expect([bases.length, logs.length]).toEqual([2, 9]);
+});
