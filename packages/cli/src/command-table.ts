@@ -166,10 +166,8 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [commentLs, commentAdd, commentReply, commentEdit, commentResolve, commentReopen, commentRm],
   },
   { title: "Ownership", commands: [shareTransfer, shareOffers, shareAccept, shareDecline] },
-  {
-    title: "Trash and versions",
-    commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsPin, versionsRm],
-  },
+  { title: "Trash", commands: [trashLs, trashRestore, trashPurge] },
+  { title: "Versions", commands: [versionsLs, versionsGet, versionsRestore, versionsPin, versionsRm] },
   { title: "Undoing changes", commands: [undo, changes, rewind, rewindUndo] },
   {
     title: "Public links",

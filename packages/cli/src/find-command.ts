@@ -115,9 +115,11 @@ const synonyms = new Map([
 function unknownCommand(family: string, word: string, advice = ""): UsageError {
   const inFamily = (each: string): string => `${family} ${each}`.trimStart();
   const subcommands = [...subcommandsOf(family).keys(), ...(family === "" ? ["help"] : [])];
+  const similar = subcommands.filter((each) => synonyms.get(word)?.includes(each)).map(inFamily);
+  const nested = commands.flatMap(({ name }) => (name.startsWith(family) && name.endsWith(` ${word}`) ? [name] : []));
   const meant = [
-    subcommands.filter((each) => synonyms.get(word)?.includes(each)).map(inFamily),
-    commands.flatMap(({ name }) => (name.startsWith(family) && name.endsWith(` ${word}`) ? [name] : [])).slice(0, 3),
+    family === "" ? similar : [...similar, ...nested].slice(0, 3),
+    nested.slice(0, 3),
     closestWords(word, subcommands).map(inFamily),
   ].find((names) => names.length > 0);
   const question = meant === undefined ? "" : ` Did you mean "${meant.join('" or "')}"?`;

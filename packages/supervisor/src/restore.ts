@@ -68,6 +68,11 @@ export function parseRestoreSettings(
       "invalidArgument",
       `--restore-until must be a time such as "2026-12-30 14:00" or 2h, not "${restoreUntil}".`,
     );
+  if (untilMs !== undefined && untilMs > Date.now())
+    throw new HoldfastError(
+      "invalidArgument",
+      `--restore-until means ${new Date(untilMs).toISOString()}, which is in the future. Nothing was changed. Check the date and the time zone.`,
+    );
   const resolve = (file: string): string => file && path.resolve(callerDirectory, file);
   return {
     backupPath: resolve(restore),
@@ -99,6 +104,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     const header = (await askScript(recoveryScript, parameters)) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
+    await requireSameSecret(dataPath, header.joinSecret);
     const state = await readMachineState(dataPath);
     const own = (await readKnownAddresses(dataPath, [])).masters.filter(({ id }) => state?.masterIds.includes(id));
     const oldPorts = preferredPorts(own, addresses, host);
@@ -159,7 +165,14 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
 export function isMetadataBackup(backupPath: string): boolean {
   if (!existsSync(backupPath)) return false;
   const { identity, archive, archivePosition, recoveryRecords } = nodeFolderNames;
-  const names = [metadataBackupName, identity, archivePosition, recoveryRecords, path.join("node-1", archive)];
+  const names = [
+    metadataBackupName,
+    identity,
+    archivePosition,
+    recoveryRecords,
+    path.join("node-1", archive),
+    path.join("node-1", identity),
+  ];
   if (statSync(backupPath).isFile() || names.some((name) => existsSync(path.join(backupPath, name)))) return true;
   return globSync(`{.,${archive}}/base-*/${metadataBackupName}`, { cwd: backupPath }).length > 0;
 }
@@ -243,6 +256,16 @@ export async function requireSameCluster(dataPath: string, clusterId: string): P
     if (found !== undefined && found !== "" && found !== clusterId)
       refuse(`${file} and this backup belong to different clusters.`);
   }
+}
+
+/** A backup is encrypted but not signed, so it must not replace the secret that this machine still has. */
+async function requireSameSecret(dataPath: string, joinSecret: string): Promise<void> {
+  const file = path.join(dataPath, dataFolderNames.joinSecret);
+  const present = await readFile(file, "utf8").catch(ignoreMissingFile);
+  if (present !== undefined && present.trim() !== joinSecret.trim())
+    refuse(
+      `This backup has a different secret than ${file}, so it may be forged. If you trust the backup, move that file and ${sparePathOf(file)} away.`,
+    );
 }
 
 /**

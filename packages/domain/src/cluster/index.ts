@@ -189,7 +189,14 @@ export {
 } from "./restore/decide.ts";
 export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore/state.ts";
 export { decideInitialise, replicationMax } from "./setup/initialise.ts";
-export { knownVersionCounter, nextIdFloor, recoveryPosition, timeOriginMs, lastIssuedId } from "./setup/recovery.ts";
+export {
+  epochStartMs,
+  knownVersionCounter,
+  nextIdFloor,
+  recoveryPosition,
+  timeOriginMs,
+  lastIssuedId,
+} from "./setup/recovery.ts";
 export { readRetentionLimitDays } from "./setup/retention-limit.ts";
 export { describeRollback, isCertain, isCopiedFolder, rollbackTable, type Rollback } from "./setup/rollback.ts";
 export { readTrashRetention, trashRetentionTable } from "./setup/trash-retention.ts";

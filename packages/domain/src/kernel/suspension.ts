@@ -76,7 +76,8 @@ export function isCopy(tables: TableReader): boolean {
  * before the restore are then kept, because the skipped changes may have saved them from deletion.
  */
 export function mayRestoreAgain(tables: TableReader): boolean {
-  return isCopy(tables) && hasSuspension(tables);
+  // A suspension that was lifted counts too, because that proves only that no revocation is missing.
+  return isCopy(tables) && tables.get(suspensionTable, [])?.sinceMs !== 0;
 }
 
 /**

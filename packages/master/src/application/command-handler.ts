@@ -110,9 +110,8 @@ export class CommandHandler implements Submitter {
   }
 
   async submit(submission: Submission): Promise<SubmitResult> {
-    const { requestId, actor } = submission;
-    if (this.options.isHolding?.(actor) === true && submission.bypassesHold !== true)
-      throw notLeader(this.options.raft);
+    const { requestId, actor, bypassesHold = false } = submission;
+    if (!bypassesHold && this.options.isHolding?.(actor) === true) throw notLeader(this.options.raft);
     if (requestId === undefined) return this.decideAndPropose(submission);
     if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId))
       throw new HoldfastError(

@@ -3,6 +3,7 @@ import { errorMessageOf, HoldfastError, isHoldfastError, isSystemError, must } f
 import type { Archive, ArchiveBase, Segment } from "@holdfast/catalogue/archive";
 import { readBackup } from "@holdfast/catalogue/format";
 import { descendsFrom, isLater } from "@holdfast/domain/accounts";
+import { epochStartMs } from "@holdfast/domain/cluster";
 import { readerOf } from "@holdfast/domain/store";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import type { LogIndex } from "@holdfast/raft";
@@ -22,6 +23,7 @@ export interface ReadableArchive extends Archive {
 export interface BaseSources {
   /** Reads the decrypted backup that the administrator has named. Without archives, it is called only once. */
   readonly backup?: (() => AsyncIterable<Uint8Array>) | undefined;
+  /** The most trusted archive comes first. Without a backup, it says what the secrets of the cluster are. */
   readonly archives: readonly ReadableArchive[];
   /** Changes after this time, in milliseconds since 1970, are not restored. */
   readonly untilMs?: number | undefined;
@@ -48,27 +50,42 @@ export async function installBase(state: State, sources: BaseSources): Promise<I
   const { backup, archives, untilMs = Infinity } = sources;
   const tables = readerOf(state.store);
   const bases = listBases(archives);
-  const first = backup === undefined ? await readAnyHeader(bases) : await install(state, backup());
+  const first =
+    backup === undefined
+      ? await readAnyHeader(archives.flatMap((archive) => listBases([archive])))
+      : await install(state, backup());
   const named = backup !== undefined && first.madeAtMs <= untilMs ? positionOf(tables) : undefined;
-  const chosenEpoch = archives.find(({ isChosen }) => isChosen)?.reached?.epoch;
-  const isWanted = (base: Candidate): boolean =>
-    base.madeAtMs <= untilMs && base.epoch === (chosenEpoch ?? base.epoch) && (!named || isLater(base, named));
+  const epoch = requiredEpoch(sources);
+  const ofEpoch = bases.filter((base) => base.epoch === (epoch ?? base.epoch));
+  const isWanted = (base: Candidate): boolean => base.madeAtMs <= untilMs && (!named || isLater(base, named));
   const warnings: string[] = [];
   let isReplaced = false;
-  for (const { archive, ...base } of bases.filter(isWanted)) {
+  for (const { archive, ...base } of ofEpoch.filter(isWanted)) {
     const header = await install(state, archive.readBase(base, first)).catch((error: unknown) => {
       if (!isUnreadable(error)) throw error;
       warnings.push(`${base.path} is damaged or unreadable, and was not used.`);
     });
     if (header === undefined) continue;
-    if (header.clusterId !== first.clusterId)
+    // Anyone who knows the public backup key can write a base, but only the cluster knows its secret.
+    if (header.clusterId !== first.clusterId || header.joinSecret !== first.joinSecret)
       throw new HoldfastError("precondition", `${archive.path} belongs to another cluster. Nothing was changed.`);
     if (named === undefined || descendsFrom(tables, named))
       return { header: withKeysOf(first, header), archive, warnings };
     isReplaced = true;
   }
-  if (named === undefined || backup === undefined) throw noBaseError(warnings, [first, ...bases], untilMs);
+  if (named === undefined || backup === undefined)
+    throw noBaseError(warnings, backup === undefined ? ofEpoch : [first, ...ofEpoch], untilMs);
   return { header: isReplaced ? await install(state, backup()) : first, warnings };
+}
+
+/** Returns the epoch that the administrator has chosen, or else the one that was current at `untilMs`, if any. */
+function requiredEpoch({ archives, untilMs = -Infinity }: BaseSources): number | undefined {
+  const begun = archives
+    .flatMap(({ reached }) => reached?.epoch ?? [])
+    .filter((epoch) => epochStartMs(epoch) <= untilMs);
+  return (
+    archives.find(({ isChosen }) => isChosen)?.reached?.epoch ?? (begun.length > 0 ? Math.max(...begun) : undefined)
+  );
 }
 
 /** Lists the bases newest first. Within an epoch, an archive that was set aside may hold an abandoned history. */
@@ -124,7 +141,7 @@ function noBaseError(
   untilMs = Infinity,
 ): HoldfastError {
   const earliestMs = Math.min(...known.map(({ madeAtMs }) => Number(madeAtMs)));
-  if (untilMs < earliestMs)
+  if (known.length > 0 && untilMs < earliestMs)
     return new HoldfastError(
       "precondition",
       `The earliest time that can be restored from here is ${new Date(earliestMs).toISOString()}. Nothing was changed. Choose a later time, or pass an older backup to --restore.`,

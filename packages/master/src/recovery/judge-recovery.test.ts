@@ -1,7 +1,7 @@
 import { compareRecords } from "@holdfast/domain/accounts";
 import { decideContinuePurge } from "@holdfast/domain/changes";
 import { decideTrimGarbage, machineChanged, outJoinTokenIds } from "@holdfast/domain/cluster";
-import { isSuspended } from "@holdfast/domain/kernel";
+import { isSuspended, suspensionTable } from "@holdfast/domain/kernel";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { expect, it } from "vitest";
 import { machineWithId } from "../testing/machine-row.ts";
@@ -49,6 +49,21 @@ it("does not count a machine that has only an archive from before an earlier rec
   world.fold(compareRecords(world.tables, Uint8Array.of(1), position));
   world.fold(compareRecords(world.tables, Uint8Array.of(2), { epoch: 0, index: 5 }));
   expect(isSuspended(world.tables, {})).toBe(true);
+});
+
+it("notices a lost revocation after two restores in a row", () => {
+  const { world, restore, report } = clusterOf(3);
+  restore();
+  world.fold(judgeRestored(world.tables, { position: { epoch: 1000, index: 5 }, flaw: undefined }).events);
+  report(2, 1);
+  expect(world.tables.get(suspensionTable, [])?.reason).toBe("recordsNewer");
+});
+
+it("believes only machines that had a master, once the cluster has been confirmed", () => {
+  const { world, restore, report } = clusterOf(1);
+  restore();
+  world.fold([{ kind: "originalConfirmed" }]);
+  expect([report(9, 1), report(1, 1)]).toEqual([false, true]);
 });
 
 it("does not lift the suspension once a machine has shown a newer archive", () => {

@@ -34,7 +34,8 @@ export function* judgeReplay(
   if (replay.hasReachedTime) return;
   for (const archive of archives) {
     const { path, reached, end } = archive;
-    const choice = `To restore that history instead, repeat the restore with --restore ${path}`;
+    const ending = end === undefined ? "" : `It ends at ${new Date(end.atMs).toISOString()}. `;
+    const choice = `${ending}To restore that history instead, repeat the restore with --restore ${path}`;
     if (replay.diverged.has(archive) || (reached?.epoch ?? 0) > epoch)
       yield {
         flaw: "recordsNewer",

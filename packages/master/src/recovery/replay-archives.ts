@@ -26,6 +26,15 @@ export interface Replay {
   readonly diverged: Set<ReadableArchive>;
 }
 
+interface ReplayOptions {
+  readonly cipher: SegmentCipher;
+  /** The date of the installed base. */
+  readonly baseAtMs: number;
+  readonly untilMs: number | undefined;
+}
+
+type EntryTest = (entry: CommittedEntry) => boolean;
+
 /**
  * Applies entries until no archive has the next one, or until a change is dated after `untilMs`. The archive that
  * contains the base must come first, because it decides between logs that have diverged.
@@ -35,8 +44,9 @@ export interface Replay {
 export async function replayArchives(
   state: State,
   archives: readonly ReadableArchive[],
-  { cipher, untilMs }: { readonly cipher: SegmentCipher; readonly untilMs: number | undefined },
+  options: ReplayOptions,
 ): Promise<Replay> {
+  const { cipher } = options;
   const { epoch, index: baseIndex } = positionOf(readerOf(state.store));
   const ofEpoch = archives.filter(({ reached }) => reached?.epoch === epoch);
   const replay: Replay = {
@@ -47,6 +57,7 @@ export async function replayArchives(
     hasWrongDigest: false,
     diverged: new Set(),
   };
+  const isTooLate = await findCutOff(ofEpoch[0], baseIndex, options);
   let lastFingerprint: string | undefined;
   for await (const { archive, segment } of segmentsWhileAdvancing(state, ofEpoch)) {
     if (segment.epoch !== epoch) continue;
@@ -58,12 +69,31 @@ export async function replayArchives(
       replay.diverged.add(archive);
       continue;
     }
-    await applySegment(state, plain, replay, untilMs);
+    await applySegment(state, plain, replay, isTooLate);
     if (replay.hasReachedTime) break;
     lastFingerprint = cipher.fingerprintAt(plain, plain.throughIndex);
     for (const other of ofEpoch) if (endsDifferently(other, plain, cipher)) replay.diverged.add(other);
   }
   return replay;
+}
+
+/**
+ * Returns the test for the entry at which the replay stops. If the clocks were wrong for a while, the log crosses
+ * `untilMs` more than once. The replay therefore continues at least to the entry whose date comes closest to it.
+ */
+async function findCutOff(
+  archive: ReadableArchive | undefined,
+  baseIndex: number,
+  { cipher, baseAtMs, untilMs }: ReplayOptions,
+): Promise<EntryTest> {
+  if (untilMs === undefined) return () => false;
+  let closest = { index: baseIndex, dateMs: baseAtMs };
+  for await (const segment of archive?.readSegments(baseIndex) ?? [])
+    for (const entry of cipher.decrypt(segment)?.entries.filter(({ data }) => data.length > 0) ?? []) {
+      const dateMs = dateOfEntry(entry);
+      if (closest.dateMs < dateMs && dateMs <= untilMs) closest = { index: entry.index, dateMs };
+    }
+  return (entry) => entry.index > closest.index && dateOfEntry(entry) > untilMs;
 }
 
 /** Yields the segments of all archives repeatedly, because a segment that closes a gap makes later ones usable. */
@@ -76,9 +106,9 @@ async function* segmentsWhileAdvancing({ machine }: State, archives: readonly Re
 }
 
 /** Applies the entries of a segment that the tables lack, and notes the result in `replay`. */
-async function applySegment({ machine, store }: State, segment: PlainSegment, replay: Replay, untilMs?: number) {
+async function applySegment({ machine, store }: State, segment: PlainSegment, replay: Replay, isTooLate: EntryTest) {
   const batches = segment.entries.filter(({ index, data }) => index > machine.appliedIndex() && data.length > 0);
-  const tooLate = untilMs === undefined ? undefined : batches.find((entry) => dateOfEntry(entry) > untilMs);
+  const tooLate = batches.find(isTooLate);
   const throughIndex = tooLate === undefined ? segment.throughIndex : tooLate.index - 1;
   const wanted = batches.filter(({ index }) => index <= throughIndex);
   await machine.apply(wanted, throughIndex as LogIndex).catch((cause: unknown) => {

@@ -1,8 +1,9 @@
 import { mkdir, readFile, rename, rm, stat, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { must, stringifyChecksummed } from "@holdfast/base";
+import { dayMs, must, stringifyChecksummed } from "@holdfast/base";
 import { findArchives, frameSegment, segmentsIn } from "@holdfast/catalogue/archive";
 import { encodeBatch } from "@holdfast/domain";
+import { nextIdFloor, timeOriginMs } from "@holdfast/domain/cluster";
 import { readCounter } from "@holdfast/domain/kernel";
 import { createSeededRandom } from "@holdfast/runtime/sim";
 import fc from "fast-check";
@@ -137,6 +138,42 @@ it("restores an earlier time, even if the named backup and the newest base are l
     expect(restored.header.sealingKeys).toMatch(/^newer/);
   }
   await expect(restore([one], { untilMs: 5 })).rejects.toThrow("The earliest time");
+});
+
+it("restores an earlier time although the clocks were ahead before it, and behind after it", async () => {
+  const { cluster, one } = await archived();
+  const save = async (name: string, behindMs: number) => {
+    cluster.world.behindMs = behindMs;
+    await cluster.save(name);
+  };
+  await save("ahead", -400 * dayMs);
+  await save("wanted", 0);
+  const [rows, untilMs] = [await rowsOf(cluster.state), cluster.world.atMs];
+  await save("mistake", 0);
+  await save("behind", 500);
+  await one.follow();
+  expect((await restore([one], { untilMs })).rows).toEqual(rows);
+});
+
+it("does not fall back to an abandoned epoch if the current one has no base that is early enough", async () => {
+  const { cluster, one } = await archived();
+  const recovered = await startCluster();
+  const startMs = Math.max(cluster.world.atMs, timeOriginMs) + dayMs;
+  recovered.world.atMs = startMs + dayMs;
+  recovered.world.fold([
+    { kind: "clusterRecovered", idFloor: nextIdFloor(recovered.world.tables, startMs), grantedChunkIds: [] },
+  ]);
+  await recovered.save("later");
+  await startMachine(recovered, one.dataPath);
+  await expect(restore([one], { untilMs: startMs + 1000 })).rejects.toThrow("The earliest time");
+});
+
+it("refuses a newer base that has the cluster's id but not its secret", async () => {
+  const { cluster, one, other } = await archived();
+  cluster.secrets.joinSecret = "guessed";
+  await cluster.save("forged");
+  await other.update();
+  await expect(restore([one, other])).rejects.toThrow("belongs to another cluster");
 });
 
 it("names the time that leaves out an entry which cannot be applied", async () => {

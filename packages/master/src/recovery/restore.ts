@@ -77,7 +77,11 @@ export async function restoreTables(state: State, sources: Omit<RestoreSources, 
   const { header, archive, warnings } = await installBase(state, sources);
   if (records !== undefined && lacksRecordedChanges(tables, records)) throw earlierBuildError(records);
   const ordered = archives.toSorted((one, other) => Number(other === archive) - Number(one === archive));
-  const replay = await replayArchives(state, ordered, { cipher: new SegmentCipher(header.joinSecret), untilMs });
+  const replay = await replayArchives(state, ordered, {
+    cipher: new SegmentCipher(header.joinSecret),
+    baseAtMs: Number(header.madeAtMs),
+    untilMs,
+  });
   const findings = [...judgeReplay(tables, archives, replay)];
   const flaws = findings.flatMap(({ flaw }) => flaw ?? []);
   return {

@@ -7,7 +7,7 @@ import type { CoreEvent, FetchRequest, PersistRequest, Reply } from "../core/out
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { logEvent, toRaftEvent } from "./events.ts";
-import { joiningStart } from "./membership/bootstrap.ts";
+import { describeRolledBack, joiningStart } from "./membership/bootstrap.ts";
 import type { LoopOwner, NodeInput } from "./node-input.ts";
 import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-deps.ts";
 import { Proposals } from "./proposals.ts";
@@ -123,7 +123,7 @@ export class RaftLoop {
       case "snapshotInstalled":
         return this.#installed(input.snapshot);
       case "answered":
-        if (input.answer.peerStatus === "rolledBack") void this.setAside(rolledBack(input.peer));
+        if (input.answer.peerStatus === "rolledBack") void this.setAside(describeRolledBack(input.peer));
         if (this.deps.bootstrap.take(input.peer, input.answer)) this.deps.transport.hello();
         return this.beginLogWhenClear();
       case "happened":
@@ -393,8 +393,4 @@ export class RaftLoop {
       new HoldfastError("unavailable", "This master is stopping or has failed. Try another master."),
     );
   }
-}
-
-function rolledBack(peer: PeerId): string {
-  return `the log lacks votes or entries that member ${peer} received from this master, so it may have been restored from an old copy`;
 }

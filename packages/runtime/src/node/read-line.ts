@@ -7,10 +7,13 @@ export async function readLine(question: string, { isShown }: { readonly isShown
   const unseen = new Writable({ write: (_text, _encoding, done) => done() });
   const output = isShown ? process.stderr : unseen;
   const lines = createInterface({ input: process.stdin, output, terminal: process.stdin.isTTY });
+  // Without this signal, the question would never settle if the input ends before a line is complete.
+  const inputEnd = new AbortController();
+  lines.once("close", () => inputEnd.abort());
   try {
     // Print the prompt only now that `readline` has turned off the terminal's echo, so that no input is shown.
     if (!isShown) process.stderr.write(question);
-    return await lines.question(isShown ? question : "");
+    return await lines.question(isShown ? question : "", { signal: inputEnd.signal });
   } catch (cause) {
     throw new HoldfastError("cancelled", "Cancelled. Nothing was changed.", { cause });
   } finally {

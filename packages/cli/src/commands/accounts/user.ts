@@ -224,6 +224,7 @@ export const userEnable = defineCommand({
 export const userRm = defineCommand({
   name: "user rm",
   summary: "permanently delete an account",
+  details: "The command asks for confirmation only in a terminal.",
   arguments: emailArgument,
   options: {
     filesTo: {

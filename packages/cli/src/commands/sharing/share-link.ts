@@ -271,6 +271,6 @@ async function findLinkId(session: Session, typed: string): Promise<bigint> {
   if (linkId !== undefined) return linkId;
   throw new HoldfastError(
     "notFound",
-    "This link does not point to any of your own files. If the item is in a team folder or shared with you, specify the link's number instead. To find it, run `holdfast link ls PATH`.",
+    "This is not the URL of a link to one of your own files. Specify the link's number instead. To find it, run `holdfast link ls PATH`.",
   );
 }

@@ -7,7 +7,7 @@ import { notificationCounter } from "../../tree/notifications.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToCounter, clusterEpoch, readCounter } from "../../kernel/state.ts";
-import { suspensionTable } from "../../kernel/suspension.ts";
+import { isCopy, suspensionTable } from "../../kernel/suspension.ts";
 import { isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -123,12 +123,17 @@ export function compareRecords(
   const { positions = [], witnesses = [], agreeing = [] } = tables.get(ancestryTable, []) ?? {};
   const known = positions.at(-1);
   if (known === undefined || witnesses.length === 0) return [];
-  if (isLater(recorded, known))
+  // Once an administrator has accepted the recovery, a machine that had no master cannot suspend access any more.
+  if (!includes(witnesses, secretSha256) && !isCopy(tables)) return [];
+  const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
+  // After two restores in a row, the other machines report the epoch from before the first one.
+  const wasSkipped =
+    isUnverified && positions.some((kept) => kept.epoch === recorded.epoch && kept.index < recorded.index);
+  if (wasSkipped || isLater(recorded, known))
     return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
   // A machine that has lost its current archive reports an older one from before an earlier recovery. Such a report
   // says nothing about whether changes were lost, so it is ignored.
   if (recorded.epoch < known.epoch) return [];
-  const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
   if (!isUnverified || !includes(witnesses, secretSha256) || includes(agreeing, secretSha256)) return [];
   const agreeingCount = witnesses.filter((one) => includes([...agreeing, secretSha256], one)).length;
   const compared = { kind: "recordsCompared", secretSha256, areNewer: false } as const;

@@ -52,7 +52,7 @@ export function lastIssuedId(tables: TableReader): number {
  */
 export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
   const idFloor = clusterEpoch(tables);
-  return idFloor > 0 && atMs < timeOriginMs + idFloor / entriesPerMs + returnWindowMs;
+  return idFloor > 0 && atMs < epochStartMs(idFloor) + returnWindowMs;
 }
 
 /**
@@ -67,4 +67,9 @@ export function evolveClusterRecovered(
   setCounter(tables, idFloorCounter, idFloor);
   if (knownVersionId !== undefined) setCounter(tables, knownVersionCounter, knownVersionId);
   for (const chunkId of grantedChunkIds) endGrant(tables, chunkId);
+}
+
+/** Returns the Unix time at which a recovery began an epoch, according to the clock of the machine that did so. */
+export function epochStartMs(epoch: number): number {
+  return timeOriginMs + epoch / entriesPerMs;
 }

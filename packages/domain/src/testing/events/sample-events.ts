@@ -19,7 +19,7 @@ import { mailServerSampleEvents } from "./sample-mail-server-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { heightSampleEvents } from "./sample-height-events.ts";
-import { lifecycleSampleEvents, safeguardSampleEvents } from "./sample-lifecycle-events.ts";
+import { lifecycleSampleEvents, safeguardSampleEvents, warningSampleEvents } from "./sample-lifecycle-events.ts";
 import { linkSampleEvents, publicBucketSampleEvents } from "./sample-link-events.ts";
 import { offsiteSampleEvents } from "./sample-offsite-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
@@ -380,10 +380,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "editorLinksSet", teamId: 1760, entryId: 1760, editorsMayLink: true },
   ...historySampleEvents,
   ...sampleRewindEvents,
-  { kind: "warningRaised", warningId: 1, ownerId: 1, userId: 2, deviceId: 3, recipientIds: [1], warnsChanger: true },
-  { kind: "warningClosed", warningId: 1, isForOwner: true, isForChanger: false, mutedUntilMs: 9, audienceIds: [1, 2] },
-  { kind: "warningExpired", warningId: 1 },
-  { kind: "tallyReviewed", ownerId: 1, userId: 2, deviceId: 3, dueAtMs: 9, dropsChanges: true },
+  ...warningSampleEvents,
   ...stripeSampleEvents,
   ...extractionSampleEvents,
   ...webhookSampleEvents,

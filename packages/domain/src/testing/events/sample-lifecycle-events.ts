@@ -17,3 +17,11 @@ export const safeguardSampleEvents: readonly DomainEvent[] = [
   { kind: "moveRequested", entryId: 1760, targetParentId: 1 },
   { kind: "historyLeftInTrash", entryId: 1760, userId: 1 },
 ];
+
+/** The events of warnings about mass changes. */
+export const warningSampleEvents: readonly DomainEvent[] = [
+  { kind: "warningRaised", warningId: 1, ownerId: 1, userId: 2, deviceId: 3, recipientIds: [1], warnsChanger: true },
+  { kind: "warningClosed", warningId: 1, isForOwner: true, isForChanger: false, mutedUntilMs: 9, audienceIds: [1, 2] },
+  { kind: "warningExpired", warningId: 1 },
+  { kind: "tallyReviewed", ownerId: 1, userId: 2, deviceId: 3, dueAtMs: 9, dropsChanges: true },
+];

@@ -20,6 +20,7 @@ type FindingKind =
   | "backup_key_unconfirmed"
   | "backup_off"
   | "archive_behind"
+  | "restore_incomplete"
   | "backup_old"
   | "certificate_ending"
   | "checksum_wrong"

@@ -120,3 +120,8 @@ export class Bootstrap {
     return isNew;
   }
 }
+
+/** Explains why a log is set aside after a peer has answered with the status `rolledBack`. */
+export function describeRolledBack(peer: PeerId): string {
+  return `the log lacks votes or entries that member ${peer} received from this master, so it may have been restored from an old copy`;
+}

@@ -222,14 +222,15 @@ function Banner({ atMs, presentId, aboveName, onRewind }: BannerProps): ReactNod
   );
 }
 
-type Problem = "tooEarly" | "future" | "absent" | "notShared";
+type Problem = "tooEarly" | "lost" | "future" | "absent" | "notShared";
 
 /** Explains why the server refused to list the folder at a time. Other errors are shown by the list. */
 function problemWith(atMs: number, bounds: TimeRange | undefined, kind: ErrorKind | undefined): Problem | undefined {
   if (kind === "denied") return "notShared";
   if (kind === "notFound") return "absent";
   if (kind !== "invalidArgument" || bounds === undefined) return undefined;
-  return atMs > bounds.toMs ? "future" : "tooEarly";
+  if (atMs < bounds.fromMs) return "tooEarly";
+  return atMs > bounds.toMs ? "future" : "lost";
 }
 
 function TimeProblem({ problem, bounds }: { readonly problem: Problem; readonly bounds: TimeRange }): ReactNode {
@@ -238,6 +239,10 @@ function TimeProblem({ problem, bounds }: { readonly problem: Problem; readonly 
     tooEarly: {
       title: t("The history doesn’t go back that far"),
       text: t("The earliest time that you can see is {time}.", { time: formatMoment(bounds.fromMs) }),
+    },
+    lost: {
+      title: t("There is no history for this time"),
+      text: t("This can happen if the server was restored from a backup. Choose another time."),
     },
     future: { title: t("This time is in the future"), text: t("Choose an earlier time.") },
     absent: {
