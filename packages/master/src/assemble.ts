@@ -212,7 +212,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     historyService,
     fleet.service,
     common.rollbackGuard.service,
-    createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
+    createJoinService({ ...common, clusterId: config.clusterId, issuer, store, joinGate, logger }),
   ];
   return { services, history, listings, unlockRecorder };
 }

@@ -30,7 +30,10 @@ export interface JoinServiceOptions {
   readonly store: KeyValueStore;
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
+  /** Leader time, by which join tokens expire. */
   readonly clock: Clock;
+  /** The actual time, against which TLS checks certificates. Leader time is far behind it just after a long outage. */
+  readonly clusterClock: Pick<Clock, "wallMs">;
   readonly logger: Logger;
 }
 
@@ -39,7 +42,7 @@ export interface JoinServiceOptions {
  * been removed. Other masters serve only a gateway with the join secret, so that it can alert if there is no leader.
  */
 export function createJoinService(options: JoinServiceOptions): ServedService {
-  const { clusterId, issuer, store, leadership, joinGate, clock, logger } = options;
+  const { clusterId, issuer, store, leadership, joinGate, clock, clusterClock, logger } = options;
   const warn = limitWarnings(logger, clock);
   return serve(JoinService, {
     issueCertificate: async ({ role, id, publicKey, proof, credential }, { caller }) => {
@@ -54,7 +57,7 @@ export function createJoinService(options: JoinServiceOptions): ServedService {
       }
       // `decideCertificate` has already refused every other role.
       const identity: PeerIdentity = { clusterId, role: role === "node" ? "node" : "gateway", id };
-      const certificate = issuer.issue({ publicKey, proof }, identity, atMs);
+      const certificate = issuer.issue({ publicKey, proof }, identity, Math.floor(clusterClock.wallMs()));
       logger.info("fleet.certificate_issued", { role, id });
       return create(IssueCertificateResponseSchema, { certificate });
     },

@@ -114,7 +114,8 @@ export class ArchiveUpkeep {
     const base = archive.bases.at(-1);
     if (base === undefined || performance.now() < this.#restedAtMs) return false;
     const logBytes = this.#sizeOf(archive.logs.filter(({ index }) => index >= base.index));
-    const ageMs = (archive.end?.atMs ?? 0) - base.madeAtMs;
+    // A base that is dated in the future, because the clocks were ahead, must be replaced too.
+    const ageMs = Math.abs((archive.end?.atMs ?? base.madeAtMs) - base.madeAtMs);
     return logBytes > Math.max(renewal.logBytesMin, this.#sizeOf([base])) || ageMs > renewal.ageMsMax;
   }
 

@@ -197,5 +197,7 @@ export async function monitor(site: Site): Promise<undefined> {
   await runCommand(["promtool", "check", "config", laptop.path("prometheus.yml")]);
   assert.match(await site.admin("holdfast admin events --cluster"), /Machine slip joined/);
   assert.doesNotMatch(await site.admin("holdfast admin events --machine attic --kind failure"), /joined/);
+  assert.match(await site.admin("holdfast admin jobs"), /No jobs are running|LAST ERROR/);
+  await assert.rejects(site.admin("holdfast admin jobs cancel extraction-12"), /does not exist/);
   assert.match(await site.admin("holdfast service install --print"), /^UMask=0077$/m);
 }
