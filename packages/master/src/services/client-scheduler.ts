@@ -156,7 +156,7 @@ export class ClientScheduler {
 
   /**
    * Charges a client for the work that a large command causes after its decision. That work cannot be measured here:
-   * every master applies the events, and the indexes, the recovery records and all gateways process them too.
+   * every master applies the events, and the indexes, the log archives and all gateways process them too.
    */
   chargeForEvents(client: ClientId, eventCount: number): void {
     if (eventCount <= unchargedEventsMax) return;

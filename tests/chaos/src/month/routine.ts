@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { copyFile, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { exitCodes } from "@holdfast/base";
 import { repository, runCommand, testUser, waitFor } from "@holdfast/tests-harness";
 import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
@@ -198,6 +199,6 @@ export async function monitor(site: Site): Promise<undefined> {
   assert.match(await site.admin("holdfast admin events --cluster"), /Machine slip joined/);
   assert.doesNotMatch(await site.admin("holdfast admin events --machine attic --kind failure"), /joined/);
   assert.match(await site.admin("holdfast admin jobs"), /No jobs are running|LAST ERROR/);
-  await assert.rejects(site.admin("holdfast admin jobs cancel extraction-12"), /does not exist/);
+  await site.admin("holdfast admin jobs cancel extraction-12", {}, exitCodes.notFound);
   assert.match(await site.admin("holdfast service install --print"), /^UMask=0077$/m);
 }
