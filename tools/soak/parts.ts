@@ -85,8 +85,8 @@ function partsWithSeeds(settings: SoakSettings): readonly Part[] {
     faults("chaos", 2, "--driver", "process"),
     { ...faults("containers", 2, "--driver", "container"), ...withImage },
     faults("one-process", 2, "--driver", "machine"),
-    faults("parity-1", 30, "--class", "parity-1"),
-    faults("parity-2", 30, "--class", "parity-2"),
+    faults("parity-1", 28, "--class", "parity-1"),
+    faults("parity-2", 28, "--class", "parity-2"),
     waiting("sync", 10, chaos("--sync", "--seed", seed)),
   ];
 }

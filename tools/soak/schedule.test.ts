@@ -58,7 +58,7 @@ describe("the parts", () => {
 
   test("a shorter soak gives a part with seeds less time", () => {
     const parity = listParts({ ...settings, minutes: 9 }).find(({ name }) => name === "parity-1");
-    expect(parity?.command.slice(-2)).toEqual(["--minutes", "3"]);
+    expect(parity?.command.slice(-2)).toEqual(["--minutes", "2.8"]);
   });
 });
 

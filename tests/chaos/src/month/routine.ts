@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { copyFile, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { exitCodes } from "@holdfast/base";
 import { repository, runCommand, testUser, waitFor } from "@holdfast/tests-harness";
 import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
@@ -199,6 +198,7 @@ export async function monitor(site: Site): Promise<undefined> {
   assert.match(await site.admin("holdfast admin events --cluster"), /Machine slip joined/);
   assert.doesNotMatch(await site.admin("holdfast admin events --machine attic --kind failure"), /joined/);
   assert.match(await site.admin("holdfast admin jobs"), /No jobs are running|LAST ERROR/);
-  await site.admin("holdfast admin jobs cancel extraction-12", {}, exitCodes.notFound);
+  // This job does not exist, so the exit code is 3.
+  await site.admin("holdfast admin jobs cancel extraction-12", {}, 3);
   assert.match(await site.admin("holdfast service install --print"), /^UMask=0077$/m);
 }
