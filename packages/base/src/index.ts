@@ -30,6 +30,7 @@ export {
   roleCertificateName,
   roleFolderPattern,
   runFolderNames,
+  unknownArchivedVersionId,
 } from "./formats/data-folder.ts";
 export {
   dataFormat,

@@ -55,3 +55,6 @@ export const roleFolderPattern = /^(master|node)-\d+$/;
 export function areEncryptionKeys(text: string): boolean {
   return /^([0-9a-f]{64}\s+)+$/.test(`${text}\n`);
 }
+
+/** What a machine reports as the newest version in an archive whose end is unknown, and which may contain any version. */
+export const unknownArchivedVersionId = Number.MAX_SAFE_INTEGER;

@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { ignoreMissingFile, nodeFolderNames } from "@holdfast/base";
+import { ignoreMissingFile, nodeFolderNames, unknownArchivedVersionId } from "@holdfast/base";
 import { findArchives, readRecordsPosition } from "@holdfast/catalogue/archive";
 
 /**
@@ -23,8 +23,7 @@ export async function describeEarlierArchives(nodePath: string, epoch: number) {
     .sort((one, other) => one.epoch - other.epoch || one.accessIndex - other.accessIndex)
     .at(-1);
   return {
-    // An archive whose end is unknown may contain any version.
-    earlierLabelsVersionId: BigInt(Math.max(0, ...versionIds.map((id) => id ?? Number.MAX_SAFE_INTEGER))),
+    earlierLabelsVersionId: BigInt(Math.max(0, ...versionIds.map((id) => id ?? unknownArchivedVersionId))),
     earlierLabelsPosition: last && { idFloor: BigInt(last.epoch), changeNumber: BigInt(last.accessIndex) },
   };
 }

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { unknownArchivedVersionId } from "@holdfast/base";
 import { listChunkHolds } from "@holdfast/domain/cluster";
 import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { MachineSchema } from "@holdfast/proto/machines/v1/machines";
@@ -18,6 +19,7 @@ test("after a restore from a machine that was behind, the newer files are report
     return [...checkOutbound(world.tables, [machine])].map(({ kind }) => kind);
   };
   expect(problemsWith(19n)).toEqual(["copy_unconfirmed"]);
+  expect(problemsWith(BigInt(unknownArchivedVersionId))).toEqual(["copy_unconfirmed"]);
   expect(problemsWith(25n)).toEqual(["restore_incomplete", "copy_unconfirmed"]);
   expect(listChunkHolds(world.tables)).toHaveLength(1);
   world.fold([{ kind: "originalConfirmed" }]);

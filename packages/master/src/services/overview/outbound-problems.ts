@@ -1,4 +1,4 @@
-import { listWords } from "@holdfast/base";
+import { listWords, unknownArchivedVersionId } from "@holdfast/base";
 import { listSuspendedOutbound, readAlerts } from "@holdfast/domain/accounts";
 import { isCopiedFolder, knownVersionCounter, rollbackTable } from "@holdfast/domain/cluster";
 import { isCopy, mayRestoreAgain, readCounter, suspensionTable } from "@holdfast/domain/kernel";
@@ -42,7 +42,10 @@ export function* checkOutbound(tables: TableReader, machines: readonly Machine[]
 function* checkSkippedFiles(tables: TableReader, machines: readonly Machine[]): Generator<Finding> {
   if (!mayRestoreAgain(tables) || tables.get(suspensionTable, [])?.reason === "restoredEarlier") return;
   const knownVersionId = readCounter(tables, knownVersionCounter);
-  const newer = machines.filter(({ condition }) => (condition?.earlierLabelsVersionId ?? 0n) > knownVersionId);
+  const newer = machines.filter(({ condition }) => {
+    const versionId = Number(condition?.earlierLabelsVersionId ?? 0n);
+    return versionId > knownVersionId && versionId !== unknownArchivedVersionId;
+  });
   if (newer.length > 0)
     yield {
       kind: "restore_incomplete",
