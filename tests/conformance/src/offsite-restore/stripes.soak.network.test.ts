@@ -63,6 +63,8 @@ test("files in stripes survive a lost machine in every kind of backup and restor
   // Stripes wait ten minutes for an offline machine, unless the administrator says that it will not come back.
   const nodeId = (await restored.admin.getStatus({})).status?.nodes.find(({ name }) => name === "m3")?.nodeId ?? 0;
   await restored.admin.changeFleet({ command: { command: { case: "failNode", value: { nodeId } } } });
+  // The restore has brought back the pause, like every other change.
+  await commandsOf(restored, folder)("admin", "repair", "resume");
   const isProtected = ({ status }: GetOverviewResponse) => status?.protection?.failuresLeft === 1;
   await untilShown(restored, "two replicas of everything", isProtected);
   await commandsOf(restored, folder)("admin", "confirm-original", "--yes");
