@@ -10,7 +10,7 @@ test("after a restore from a machine that was behind, the newer files are report
   const world = new DomainWorld();
   world.fold([
     { kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [], knownVersionId: 19 },
-    { kind: "accessSuspended", reason: "unverified" },
+    { kind: "accessSuspended", reason: "unverified", exemptUserId: 0 },
     { kind: "markedAsCopy" },
     { kind: "accessResumed" },
   ]);
