@@ -87,7 +87,8 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       yield* streamBase(options, signal);
     },
 
-    fetchLabels() {
+    fetchLabels({ secret }) {
+      using _stream = openStream(tables, secret, streamCounts);
       throw new HoldfastError("precondition", "The log archive has replaced the recovery records.");
     },
 
