@@ -9,8 +9,8 @@ import { encodeBatch } from "@holdfast/domain";
 import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { silentLogger } from "@holdfast/observability";
 import {
-  ArchivePositionSchema,
   FetchBaseResponseSchema,
+  FetchSegmentRequestSchema,
   FetchSegmentResponseSchema,
 } from "@holdfast/proto/machines/v1/archive";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
@@ -116,14 +116,16 @@ export async function leaderOf(world: DomainWorld) {
   return { state, log, clock, controls, secrets, commit, backUp, link: { ...linkTo(sources), awaitRevocation } };
 }
 
-function linkTo(sources: ArchiveSources): Pick<LeaderLink, "fetchSegment" | "fetchBase"> {
+function linkTo(sources: ArchiveSources): Pick<LeaderLink, "fetchSegment" | "fetchLocalSegment" | "fetchBase"> {
+  const fetchSegment = async (after: Parameters<LeaderLink["fetchSegment"]>[0]) => {
+    const responses = [];
+    for await (const each of streamSegment(sources, messageOf(FetchSegmentRequestSchema, { after }), signal))
+      responses.push(plainOf(FetchSegmentResponseSchema, each));
+    return { ...must(responses[0], "there is a response"), data: concatBytes(responses.map(({ data }) => data)) };
+  };
   return {
-    async fetchSegment(after) {
-      const responses = [];
-      for await (const each of streamSegment(sources, after && messageOf(ArchivePositionSchema, after), signal))
-        responses.push(plainOf(FetchSegmentResponseSchema, each));
-      return { ...must(responses[0], "there is a response"), data: concatBytes(responses.map(({ data }) => data)) };
-    },
+    fetchSegment,
+    fetchLocalSegment: fetchSegment,
     async *fetchBase() {
       for await (const response of streamBase(sources, signal)) yield plainOf(FetchBaseResponseSchema, response);
     },
@@ -152,7 +154,7 @@ export async function startMachine({ link }: { readonly link: ReturnType<typeof 
     }
   };
   await update();
-  return { dataPath, nodePath, folder: log.folder, reports, follow, update, list, damageEntry };
+  return { dataPath, nodePath, log, folder: log.folder, reports, follow, update, list, damageEntry };
 }
 
 /** Restores the tables from the archives of these machines, by default with the cluster's backup key. */

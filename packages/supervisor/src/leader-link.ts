@@ -40,11 +40,20 @@ export interface LeaderLink {
     readonly tokenSha256: Uint8Array;
     readonly name: string;
   }): Promise<void>;
-  /** This method and the next four call the master that responded to the last report. */
+  /** The methods for backups, archives and diagnostics call the master that responded to the last report. */
   fetchBackup(signal: AbortSignal): AsyncIterable<Uint8Array>;
   fetchBase(signal: AbortSignal): AsyncIterable<PlainOf<FetchBaseResponse>>;
   /** Returns a whole segment. */
   fetchSegment(after: Partial<ArchiveEnd> | undefined, signal: AbortSignal): Promise<PlainOf<FetchSegmentResponse>>;
+  /**
+   * Returns a segment from this machine's own master, which saves the transfer. Returns undefined if there is no such
+   * master, if it fails, or if it does not apply `atLeastIndex` promptly.
+   */
+  fetchLocalSegment(
+    after: ArchiveEnd,
+    atLeastIndex: number,
+    signal: AbortSignal,
+  ): Promise<PlainOf<FetchSegmentResponse> | undefined>;
   sendDiagnostics(pseudonymKey: Uint8Array, files: Uint8Array, signal: AbortSignal): Promise<void>;
   /**
    * Resolves when the leader may have a revocation that is newer than the `recorded` position. The call is cancelled if
@@ -65,12 +74,19 @@ const announceStopTimeoutMs = 2500;
 /** Long enough to try a dead master first, and then find the leader. */
 const inviteTimeoutMs = 5000;
 const diagnosticsTimeoutMs = 20_000;
+/** A revocation can be delayed for this long by a local master that is behind. */
+const localSegmentTimeoutMs = 250;
 
 /**
  * Connects to the masters. The machine's secret is sent to a master only if its certificate was issued by `authority`,
- * which is a certificate in PEM format.
+ * which is a certificate in PEM format. `localAddress` returns the address of this machine's master, if it has one.
  */
-export function openLeaderLink(authority: string, secret: string, addresses: () => readonly string[]): LeaderLink {
+export function openLeaderLink(
+  authority: string,
+  secret: string,
+  addresses: () => readonly string[],
+  localAddress?: () => string | undefined,
+): LeaderLink {
   const ports = { clock: createNodeClock(), timers: createNodeTimers(), random: createNodeRandom() };
   const security = new ClusterTrust(clusterOfAuthority(authority), { authority });
   const network = createGrpcNetwork({ ...ports, logger: silentLogger, metrics: createMetrics(), security });
@@ -118,6 +134,14 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
     fetchSegment(after, signal) {
       const request = messageOf(FetchSegmentRequestSchema, { secret, after });
       return joinSegment(leader().fetchSegment(request, { signal: whileLeader(signal), timeoutMs: archiveTimeoutMs }));
+    },
+    async fetchLocalSegment(after, atLeastIndex, signal) {
+      const address = localAddress?.();
+      if (address === undefined) return undefined;
+      const request = messageOf(FetchSegmentRequestSchema, { secret, after, atLeastIndex });
+      const limits = { signal, timeoutMs: localSegmentTimeoutMs };
+      // The caller then asks the leader, whose errors are reported.
+      return joinSegment(network.client(MachineService, address).fetchSegment(request, limits)).catch(() => undefined);
     },
     async sendDiagnostics(pseudonymKey, files, signal) {
       const request = create(SendDiagnosticsRequestSchema, { secret, pseudonymKey, files });

@@ -6,7 +6,7 @@ import { segmentsIn } from "@holdfast/catalogue/archive";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Archiver } from "../../../supervisor/src/backups/archiver.ts";
 import { describeEarlierArchives } from "../../../supervisor/src/backups/earlier-archives.ts";
-import { restore, rowsOf, startCluster, startMachine } from "../../test/archived-cluster.ts";
+import { leaderOf, restore, rowsOf, startCluster, startMachine } from "../../test/archived-cluster.ts";
 import { SegmentCipher } from "./segment-cipher.ts";
 
 async function archived() {
@@ -52,6 +52,28 @@ it.each([
   expect((await machine.list()).bases).toHaveLength(baseCount);
   expect((await startMachine(cluster, machine.dataPath)).reports).toEqual([]);
 });
+
+it.each(["current", "compacted", "of another history"])(
+  "follows the log with a local master that is %s",
+  async (kind) => {
+    const cluster = await startCluster();
+    const local = await leaderOf(cluster.world);
+    const fetchSegment = vi.fn(cluster.link.fetchSegment);
+    const machine = await startMachine({
+      link: { ...cluster.link, fetchSegment, fetchLocalSegment: local.link.fetchLocalSegment },
+    });
+    await cluster.save("a");
+    await local.commit();
+    if (kind === "compacted") local.controls.firstIndex = local.log.length;
+    if (kind === "of another history") local.log.unshift(...local.log.slice(0, 1));
+    fetchSegment.mockClear();
+
+    await machine.log.follow({ epoch: 0, index: cluster.log.length }, new AbortController().signal);
+
+    expect(fetchSegment).toHaveBeenCalledTimes(kind === "current" ? 0 : 1);
+    expect(await restore([machine])).toMatchObject({ rows: await rowsOf(cluster.state), flaw: undefined });
+  },
+);
 
 it.each(["base", "log", "position", "folder"] as const)("replaces a deleted %s while it runs", async (part) => {
   const { machine, files, expectComplete } = await archived();

@@ -77,9 +77,9 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       return create(SendDiagnosticsResponseSchema);
     },
 
-    async *fetchSegment({ secret, after }, { signal }) {
-      using _stream = openStream(tables, secret, streamCounts);
-      yield* streamSegment(options, after, signal);
+    async *fetchSegment(request, { signal }) {
+      using _stream = openStream(tables, request.secret, streamCounts);
+      yield* streamSegment(options, request, signal);
     },
 
     async *fetchBase({ secret }, { signal }) {

@@ -30,8 +30,9 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.master.v1.JobService": steady,
   "holdfast.master.v1.OffsiteJobService": steady,
   "holdfast.recovery.v1.ClusterRestoreService": steady,
-  // Supervisors call this method frequently, but lack the certificate that the shared stream requires.
+  // Supervisors call these methods frequently, but lack the certificate that the shared stream requires.
   "holdfast.machines.v1.MachineService/Report": steady,
+  "holdfast.machines.v1.MachineService/FetchSegment": steady,
   // A machine that is stopping must not have to load grpc-js first.
   "holdfast.machines.v1.MachineService/AnnounceStop": steady,
   "holdfast.machines.v1.MachineService/PrepareJoin": steady,

@@ -14,7 +14,9 @@ const logBytesMax = 4 << 20;
 /** Segments may use this share of the masters' reserve, because deletions and revocations continue on a full disk. */
 const reserveShare = 0.5;
 
-/** Appends the leader's segments to the log files of an archive. It never overwrites or truncates a segment. */
+type SegmentSource = Pick<LeaderLink, "fetchSegment" | "fetchLocalSegment">;
+
+/** Appends the masters' segments to the log files of an archive. It never overwrites or truncates a segment. */
 export class ArchiveLog {
   readonly folder: string;
   /** The last entry on this disk. It is undefined until the leader has confirmed that the archive belongs to its log. */
@@ -23,13 +25,30 @@ export class ArchiveLog {
   headerId = "";
   /** How often the log has had to skip entries, or to begin anew, since this process started. */
   gapCount = 0;
-  readonly #link: Pick<LeaderLink, "fetchSegment">;
+  readonly #link: SegmentSource;
   readonly #lock = new Semaphore(1);
   #file: { readonly name: string; readonly sizeBytes: number } | undefined;
 
-  constructor(nodePath: string, link: Pick<LeaderLink, "fetchSegment">) {
+  constructor(nodePath: string, link: SegmentSource) {
     this.folder = path.join(nodePath, nodeFolderNames.archive);
     this.#link = link;
+  }
+
+  /**
+   * Durably appends at least the entries that the leader has announced. The local master supplies them if they simply
+   * continue the archive. Only the leader is believed about gaps, epochs and keys. Throws the errors of `catchUp`.
+   */
+  async follow(announced: Pick<ArchiveEnd, "epoch" | "index">, signal: AbortSignal): Promise<void> {
+    const isDone = await this.#lock.run(async () => {
+      if (this.end?.epoch !== announced.epoch || this.end.index > announced.index) return false;
+      while (this.end.index < announced.index) {
+        const segment = await this.#link.fetchLocalSegment(this.end, announced.index, signal);
+        if (segment?.end === undefined || segment.hasGap || segment.headerId !== this.headerId) return false;
+        await this.#append(segment.data, this.end, segment.end);
+      }
+      return true;
+    });
+    if (!isDone) await this.catchUp(signal);
   }
 
   /** Durably appends all committed entries, and returns the new end. Errors of the leader and the disk are passed on. */

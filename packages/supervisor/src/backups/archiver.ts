@@ -11,7 +11,7 @@ const lastUpdateTimeoutMs = 2000;
 /** The pause after a failed upkeep, which may have made the leader read all its tables. */
 const upkeepRetryMs = 30_000;
 
-type ArchiveSource = Pick<LeaderLink, "fetchSegment" | "fetchBase" | "awaitRevocation">;
+type ArchiveSource = Pick<LeaderLink, "fetchSegment" | "fetchLocalSegment" | "fetchBase" | "awaitRevocation">;
 type Task = "log" | "revocations" | "upkeep";
 
 /** Keeps the log archive in the folder of this machine's first node up to date (ADR 127). */
@@ -63,7 +63,7 @@ export class Archiver {
     this.#latest = latest;
     if (end === undefined && !existsSync(path.join(this.#nodePath, nodeFolderNames.identity))) return;
     this.#start("log", signal, async () => {
-      if (end?.epoch !== latest.epoch || end.index !== latest.index) await this.#log.catchUp(signal);
+      await this.#log.follow(latest, signal);
       this.#start("revocations", signal, () => this.#followRevocations(signal));
       const mayRetry = performance.now() - (this.#failures.get("upkeep")?.atMs ?? -Infinity) >= upkeepRetryMs;
       if (this.#upkeep.isDue && mayRetry) this.#start("upkeep", signal, () => this.#upkeep.run(signal));

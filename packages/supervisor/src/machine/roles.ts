@@ -56,6 +56,11 @@ export class Roles {
     return this.#addresses.map(({ address }) => address);
   }
 
+  /** The address of a master that runs on this machine, or undefined. */
+  get localMasterAddress(): string | undefined {
+    return this.#addresses.find(({ id }) => this.#state.masterIds.includes(id))?.address;
+  }
+
   /**
    * The current settings and addresses from which the flags of a process are built. Each access checks which key files
    * exist on disk.

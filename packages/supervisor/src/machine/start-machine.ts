@@ -172,7 +172,7 @@ async function followLeader(
   const addresses = () => [
     ...new Set([...roles.masterAddresses, ...tokenAddresses, ...(deps.seeds?.machine.masterAddresses ?? [])]),
   ];
-  const link = openLeaderLink(certificate, roles.state.secret, addresses);
+  const link = openLeaderLink(certificate, roles.state.secret, addresses, () => roles.localMasterAddress);
   const gatewayAddress = () => (roles.gateway ? joinAddress(settings.host, settings.port) : "");
   cleanup.use(await deps.diskKey?.announce({ secret: roles.state.secret, addresses, gatewayAddress }));
   const intervalMs = settings.backupIntervalSeconds * secondMs;

@@ -8,6 +8,7 @@ import {
   FetchSegmentResponseSchema,
   type ArchivePosition,
   type FetchBaseResponse,
+  type FetchSegmentRequest,
   type FetchSegmentResponse,
 } from "@holdfast/proto/machines/v1/archive";
 import { messageOf } from "@holdfast/proto/plain";
@@ -33,10 +34,10 @@ const pieceBytes = 256 << 10;
 /** Streams the segment that follows a position. Throws `precondition`, or any error from `ReadGate.pass`. */
 export async function* streamSegment(
   sources: ArchiveSources,
-  after: ArchivePosition | undefined,
+  { after, atLeastIndex }: FetchSegmentRequest,
   signal: AbortSignal,
 ): AsyncGenerator<FetchSegmentResponse> {
-  await sources.gate.pass({ atLeastIndex: 0, signal });
+  await sources.gate.pass({ atLeastIndex: requestInteger(atLeastIndex, "at_least_index"), signal });
   const { data = new Uint8Array(), ...fields } = (await buildSegment(sources, after)) ?? {};
   const response = messageOf(FetchSegmentResponseSchema, fields);
   for (let at = 0; at === 0 || at < data.length; at += pieceBytes)
