@@ -126,6 +126,12 @@ describe("tidy: each rule reports its violations", () => {
     expect(checkDocument(".", "SECURITY.md", "é".repeat(2_000))).toEqual([]);
     expect(checkDocument(".", "SECURITY.md", "é".repeat(2_001))[0]?.message).toContain("the limit is 4000");
   });
+  it.each(["tutorial", "how-to", "administration"])("refuses a guide in %s with more than 800 words", (folder) => {
+    const text = `<!-- keywords: list -->\n\`\`\`sh\nholdfast ls\n\`\`\`\n${"| word |\n".repeat(800)}`;
+    expect(checkDocument(".", `docs/${folder}/a.md`, text)).toEqual([]);
+    expect(checkDocument(".", `docs/${folder}/a.md`, `${text}more`)[0]?.message).toContain("801 words");
+    expect(checkDocument(".", "docs/reference/a.md", `${text}more`)).toEqual([]);
+  });
   it("refuses long files, vague names and exports without a docstring", () => {
     expect(messages("packages/rpc/src/a.ts", "\n".repeat(500))[0]).toContain("the limit is 400");
     expect(messages("packages/rpc/src/file-utils.ts", "")[0]).toContain("name it after what it does");

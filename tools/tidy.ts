@@ -269,7 +269,7 @@ function checkCatchBlocks(file: string, lines: readonly string[]): readonly Find
   );
 }
 
-/** Reports broken links and paths in a document, and a front page that is too long. */
+/** Reports broken links and paths in a document, and a front page or guide that is too long. */
 export function checkDocument(root: string, file: string, text: string): readonly Finding[] {
   const findings = [...checkPageSize(file, text)];
   text.split("\n").forEach((line, index) => {
@@ -334,7 +334,20 @@ const pageBytesMax: Readonly<Record<string, number>> = {
   "ARCHITECTURE.md": 24_768,
 };
 
+const guideWordsMax = 800;
+
+/** Counts the words of a page's text, including its headings and tables, but not its code blocks or comments. */
+function countWords(markdown: string): number {
+  const text = markdown.replaceAll(/```.*?```|<!--.*?-->/gs, "");
+  return text.split(/\s+/).filter((word) => /\p{L}/u.test(word)).length;
+}
+
 function checkPageSize(file: string, text: string): readonly Finding[] {
+  if (/^docs\/(tutorial|how-to|administration)\//.test(file)) {
+    const wordCount = countWords(text);
+    const message = `${wordCount} words; the limit is ${guideWordsMax}: delete what the task does not need`;
+    return wordCount > guideWordsMax ? [{ file, line: 1, message }] : [];
+  }
   const [bytes, limit = Infinity] = [Buffer.byteLength(text), pageBytesMax[file]];
   return bytes > limit
     ? [{ file, line: 1, message: `${bytes} bytes; the limit is ${limit}: move details to docs/` }]

@@ -1,4 +1,4 @@
-/** The limits for extracting archives. `docs/how-to/extract-archives.md` explains them to users. */
+/** The limits for extracting archives. `docs/reference/limits.md` explains them to users. */
 export const extractionLimits = {
   /** The number of archives in one extraction. */
   archivesMax: 200,

@@ -71,7 +71,7 @@ const guide = (heading: string) => guideSnippet(heading, "rewind-a-folder.md");
 const webDavPassword = "export RCLONE_WEBDAV_PASS=$(holdfast app-password create rclone --at now | rclone obscure -)";
 
 test.for<[name: string, needed: string, scriptOf: () => string | Promise<string>]>([
-  ["aws s3 sync, as in the guide", `${pythonBin}/aws`, () => guide("Back up a snapshot")],
+  ["aws s3 sync, as in the guide", `${pythonBin}/aws`, () => guide("Back up a point-in-time view")],
   [
     "rclone through S3",
     "/usr/bin/rclone",
@@ -99,7 +99,7 @@ test.for<[name: string, needed: string, scriptOf: () => string | Promise<string>
     "rclone and restic, as in the guide",
     "/usr/bin/restic",
     async () => `restic init
-      ${await guide("Back up a snapshot with restic")}
+      ${await guide("Back up a point-in-time view with restic")}
       restic restore latest --target restored && mv restored/copy backup`,
   ],
 ])("%s copies exactly the snapshot", { timeout: 240_000 }, async ([, needed, scriptOf], { skip }) => {

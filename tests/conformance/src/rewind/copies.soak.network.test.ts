@@ -1,6 +1,6 @@
 /**
  * Checks which programs update a local copy after a rewind. The section "Update your other copies after a rewind" in
- * docs/how-to/rewind-a-folder.md reports these results.
+ * docs/how-to/recover-from-ransomware.md reports these results.
  */
 import { existsSync } from "node:fs";
 import path from "node:path";

@@ -1,5 +1,5 @@
 /**
- * Replays the changes that real clients made for the table in docs/how-to/rewind-a-folder.md. Long runs are shortened to
+ * Replays the changes that real clients made in everyday work and in simulated attacks. Long runs are shortened to
  * just above the threshold. Keep the patterns and the table in agreement.
  */
 import { dayMs, hourMs } from "@holdfast/base";

@@ -16,7 +16,7 @@ import { checkWork } from "./work-problems.ts";
 
 /**
  * Returns the problems that need an administrator's attention, the most urgent first.
- * docs/administration/monitor-the-cluster.md lists their kinds.
+ * docs/reference/problems.md lists their kinds.
  */
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
   const singleDisk = [...checkSingleDisk(view)];

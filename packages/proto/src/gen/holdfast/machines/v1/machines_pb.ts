@@ -1905,7 +1905,7 @@ export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
  */
 export type Problem = Message<"holdfast.machines.v1.Problem"> & {
   /**
-   * One of the kinds in docs/administration/monitor-the-cluster.md, such as "master_away".
+   * One of the kinds in docs/reference/problems.md, such as "master_away".
    *
    * @generated from field: string kind = 1;
    */
