@@ -197,7 +197,7 @@ export const clusterSettings = defineSettings({
   rolledBack: {
     type: "boolean",
     default: false,
-    help: "use once after restoring the data folder or the machine from a snapshot, so that sync clients keep their newer files",
+    help: "use once after restoring the data folder or the machine from a disk image, so that sync clients keep their newer files",
   },
   ...encryptionSettings,
   ...traceSettings,

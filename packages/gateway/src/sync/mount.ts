@@ -45,13 +45,13 @@ function refuseForms({ request }: Exchange): void {
 }
 
 /**
- * A sync app would treat a snapshot as the current state, and would replace or delete its newer files. The message is
+ * A sync app would treat the past as the current state, and would replace or delete its newer files. The message is
  * also sent in the status line, because these apps do not show the body of a failed listing.
  */
-function refuseSyncOfSnapshot({ request, response }: Exchange, { access }: Caller): void {
+function refuseSyncOfPast({ request, response }: Exchange, { access }: Caller): void {
   if (access.isPinned !== true || !isSyncApp(request)) return;
   response.statusMessage =
-    "This app password shows a snapshot, so it cannot be used to sync. Use another app password.";
+    "This app password shows a point-in-time view, so it cannot be used to sync. Use another app password.";
   throw new HoldfastError("denied", response.statusMessage);
 }
 
@@ -75,7 +75,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       if (requires === "nobody") return undefined;
       refuseForms(exchange);
       const caller = await authenticateApp(gateway.sessions, exchange, requires === "byMethod" ? undefined : requires);
-      refuseSyncOfSnapshot(exchange, caller);
+      refuseSyncOfPast(exchange, caller);
       const name = userNameOf(header(exchange.request, "authorization"));
       // `authenticateApp` has already checked a user name that is an e-mail address. A user id such as "u7" is checked
       // here.

@@ -14,7 +14,7 @@ export class ApplyError extends HoldfastError {
     const reason = errorMessageOf(cause);
     super(
       "internal",
-      `This master cannot apply log entry ${index} (${eventKinds}): ${reason}. This is a bug in Holdfast, not a disk failure, and no data was deleted. See "A master cannot apply a log entry" at /help/administration/recover-from-a-failure in the web app.`,
+      `This master cannot apply log entry ${index} (${eventKinds}): ${reason}. This is a bug in Holdfast, not a disk failure, and no data was deleted. See "A master cannot apply a log entry" at /help/reference/recovery in the web app.`,
       { cause },
     );
     this.index = index;

@@ -16,7 +16,7 @@ const pinnedTime: Value<number> = {
   parse: (text) => (text.trim().toLowerCase() === "now" ? 0 : Math.max(1, pastTime.parse(text))),
 };
 
-const snapshotHelp = `With --at, it gives read-only access to a snapshot of your files for as long as the history includes that time. Use "--at now" for a consistent backup. ${timeHelp}`;
+const pointInTimeHelp = `With --at, it gives read-only access to a point-in-time view of your files for as long as the history includes that time. Use "--at now" for a consistent backup. ${timeHelp}`;
 
 /** The options that restrict an app password or an S3 key. */
 const limitOptions = {
@@ -34,7 +34,7 @@ const revokeOptions = {
 export const appPasswordCreate = defineCommand({
   name: "app-password create",
   summary: "create a password for one app, and print it once",
-  details: `An app password only gives access to files. Enter it as the password in the app, or set it as HOLDFAST_TOKEN for this command line. ${snapshotHelp}`,
+  details: `An app password only gives access to files. Enter it as the password in the app, or set it as HOLDFAST_TOKEN for this command line. ${pointInTimeHelp}`,
   arguments: { name: { value: anyText(), help: "a name that identifies the app or device" } },
   options: {
     ...limitOptions,
@@ -45,7 +45,7 @@ export const appPasswordCreate = defineCommand({
   examples: [
     "holdfast app-password create Backup",
     'holdfast app-password create "Photo frame" --read-only --folder /Trips',
-    "holdfast app-password create Snapshot --at now --expires 1d",
+    "holdfast app-password create Backup --at now --expires 1d",
   ],
   async run(given, { output }) {
     if (given.bypassTrash && !given.allowPermanentDelete)
@@ -98,7 +98,7 @@ export const appPasswordRevoke = defineCommand({
 export const s3KeyCreate = defineCommand({
   name: "s3 key create",
   summary: "create a key for one S3 client, and print it once",
-  details: `Your folders appear as buckets. The key is printed as the environment variables that most S3 clients read. ${snapshotHelp}`,
+  details: `Your folders appear as buckets. The key is printed as the environment variables that most S3 clients read. ${pointInTimeHelp}`,
   arguments: { name: { value: anyText(), help: "a name that identifies the S3 client" } },
   options: {
     ...limitOptions,
@@ -276,7 +276,7 @@ function rowOf(appPassword: OwnCredential): string[] {
     [
       where,
       isReadOnly && "read only",
-      appPassword.pinnedAtMs !== undefined && `snapshot of ${formatTime(appPassword.pinnedAtMs)}`,
+      appPassword.pinnedAtMs !== undefined && `files as of ${formatTime(appPassword.pinnedAtMs)}`,
       appPassword.isMomentExpired && "no longer in the history",
       appPassword.mayDeletePermanently && "may delete permanently",
       appPassword.bypassesTrash && "bypasses the trash",

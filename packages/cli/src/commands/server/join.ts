@@ -34,7 +34,7 @@ export const join = defineCommand({
     },
     encrypt: { help: "encrypt the data folder; this is the default if the cluster already uses encryption" },
     noEncrypt: { help: "join a cluster that uses encryption without encrypting this machine" },
-    rolledBack: { help: "use once after restoring this machine or its data folder from a snapshot" },
+    rolledBack: { help: "use once after restoring this machine or its data folder from a disk image" },
   },
   passesWordsOn: true,
   examples: [

@@ -108,7 +108,7 @@ export function checkNewCredential(
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
   const fields = { tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs };
   if (command.pinnedAtMs === undefined) return ok(fields);
-  if (!isReadOnly) return invalid(phrase("An app password or S3 key for a snapshot must be read-only."));
+  if (!isReadOnly) return invalid(phrase("An app password or S3 key for a point-in-time view must be read-only."));
   const pinned = decidePinnedDate(tables, { userId, folderId, pinnedAtMs: command.pinnedAtMs }, context.atMs);
   return pinned.ok ? ok({ ...fields, pinnedAtMs: pinned.value }) : pinned;
 }

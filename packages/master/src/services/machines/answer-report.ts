@@ -93,7 +93,7 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
   const { title, cause } = describeRollback(evidence);
   const consequence = isCertain(evidence)
     ? describeSuspension("rolledBack").title
-    : "If the data is from an older snapshot, start Holdfast once with --rolled-back";
+    : "If the data is from an older disk image, start Holdfast once with --rolled-back";
   const page = isCopiedFolder(evidence) ? "move-or-copy-a-server" : "recover-from-a-failure";
   const message = `${title}. ${cause}. ${consequence}. ${isCopy(tables) ? `${copyAdvice} ` : ""}See /help/administration/${page} in the web app.`;
   return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });

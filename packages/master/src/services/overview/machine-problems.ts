@@ -17,6 +17,7 @@ const archiveLagWarningMs = 60_000;
 const behindEntriesMax = 10_000n;
 const nodesHelpPage = "administration/manage-nodes-and-disks";
 const backupHelpPage = "administration/back-up-and-restore";
+const masterDamageHelpPage = "reference/recovery#damage-in-a-masters-folder";
 
 /** Finds the problems of each machine and of the masters, nodes and disks on it. */
 export function* checkMachines(view: OverviewInput): Generator<Finding> {
@@ -92,7 +93,7 @@ function* checkMasterMetadata(master: Master, machine: Machine, { nowMs }: Overv
       title: `The metadata on ${name} differs from another master's`,
       cause: "No majority of masters agrees on which metadata is correct, so users may see wrong data.",
       action: "Start all masters so that they can reach a majority. If the problem persists, recover the cluster.",
-      helpPage: recoveryHelpPage,
+      helpPage: masterDamageHelpPage,
     };
   const ageMs = nowMs - Number(repairedAtMs);
   if (repairedAtMs > 0n && ageMs < incidentShownMs)
@@ -103,7 +104,7 @@ function* checkMasterMetadata(master: Master, machine: Machine, { nowMs }: Overv
       title: `${name} found damage and rebuilt itself ${spanText(Math.max(0, ageMs))} ago`,
       cause: `Details: ${repairedDamage}.`,
       action: `Unless ${machine.name} lost power at that time, check its disk and memory for faults.`,
-      helpPage: recoveryHelpPage,
+      helpPage: masterDamageHelpPage,
     };
 }
 
@@ -193,7 +194,7 @@ function* checkRecordedSha256({ name, wrongSha256 }: Node, { nowMs }: OverviewIn
     title: `${name} copied data that does not match its SHA-256`,
     cause: `All available replicas of chunk ${wrongSha256.chunkId} were identical, so the data was kept. Faulty memory may have damaged the data or its checksum during the upload.`,
     action: "Test the memory of the machines that run a gateway, and look for damaged files.",
-    helpPage: recoveryHelpPage,
+    helpPage: "reference/recovery#data-that-does-not-match-its-sha-256",
   };
 }
 

@@ -122,7 +122,7 @@ function* checkRollback({ rollback, nowMs }: OverviewInput): Generator<Finding> 
         command: "holdfast admin fsck",
       }
     : {
-        action: "If you restored a snapshot, start Holdfast once with `--rolled-back`.",
+        action: "If you restored a disk image, start Holdfast once with `--rolled-back`.",
       };
   yield {
     kind: "rolled_back",

@@ -90,7 +90,9 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
         <p>
           {t("The changes started on {date}.", { date: formatMoment(safeInteger(warning.firstAtMs)) })}{" "}
           {adviceFor(warning)}{" "}
-          <HelpLink page="how-to/recover-from-ransomware#respond-to-a-warning-about-mass-changes">{t("Learn more")}</HelpLink>
+          <HelpLink page="how-to/recover-from-ransomware#respond-to-a-warning-about-mass-changes">
+            {t("Learn more")}
+          </HelpLink>
         </p>
         <div className={styles["actions"]}>
           <Button look="primary" onClick={rewind}>

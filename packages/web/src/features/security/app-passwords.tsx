@@ -123,7 +123,7 @@ function tagsOf(info: AppPasswordInfo): readonly string[] {
   return [
     describeScope(info),
     info.isReadOnly && t("Read-only"),
-    info.pinnedAtMs !== undefined && t("Snapshot of {when}", { when: formatExactDate(Number(info.pinnedAtMs)) }),
+    info.pinnedAtMs !== undefined && t("Files as of {when}", { when: formatExactDate(Number(info.pinnedAtMs)) }),
     info.isMomentExpired && t("No longer in the history"),
     info.mayDeletePermanently && t("Can delete permanently"),
     info.bypassesTrash && t("Bypasses the trash"),

@@ -15,7 +15,7 @@ import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
 import { SecretDialog } from "./secret-dialog.tsx";
 import { reloadSecurity } from "./security-queries.ts";
-import { SnapshotField } from "./snapshot-field.tsx";
+import { PointInTimeField } from "./point-in-time-field.tsx";
 
 /** The choices for the expiry, in days. The API takes a lifetime of 0 to mean that the password never expires. */
 const lifetimes = [
@@ -78,7 +78,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
     onSuccess: reloadSecurity,
   });
   const { kind: errorKind, title: problem = "" } = failureOf(error) ?? {};
-  const isAboutSnapshot = pinnedAtMs !== undefined && errorKind !== "nameTaken";
+  const isAboutTime = pinnedAtMs !== undefined && errorKind !== "nameTaken";
   // The form scrolls, so the error below the name may be out of view.
   useEffect(() => {
     if (errorKind === "nameTaken") first.current?.focus();
@@ -99,7 +99,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
         <Field
           label={t("Name")}
           hint={t("A name that helps you recognise the app later")}
-          problem={isAboutSnapshot ? "" : problem}
+          problem={isAboutTime ? "" : problem}
         >
           <input
             ref={first}
@@ -148,7 +148,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
             />
           )}
         </fieldset>
-        <SnapshotField problem={isAboutSnapshot ? problem : ""} onChange={setPinnedAtMs} />
+        <PointInTimeField problem={isAboutTime ? problem : ""} onChange={setPinnedAtMs} />
         <Field label={t("Expires")}>
           <select value={lifetimeMs} onChange={(event) => setLifetimeMs(Number(event.target.value))}>
             {lifetimes.map(([days, label]) => (

@@ -4,11 +4,11 @@ import { Field } from "./field.tsx";
 
 const choices = [
   ["current", t("Your current files")],
-  ["now", t("A snapshot of your files now")],
-  ["earlier", t("A snapshot from an earlier time")],
+  ["now", t("Your files at this moment only")],
+  ["earlier", t("Your files at an earlier time")],
 ] as const;
 
-interface SnapshotFieldProps {
+interface PointInTimeFieldProps {
   /** The error message for the choice, or an empty string. */
   readonly problem: string;
   /** Receives the `pinnedAtMs` of the request: undefined for the current files, 0 for now, or else a date. */
@@ -16,7 +16,7 @@ interface SnapshotFieldProps {
 }
 
 /** Asks whether a new app password or S3 key shows the current files or the files at one moment. */
-export function SnapshotField({ problem, onChange }: SnapshotFieldProps): ReactNode {
+export function PointInTimeField({ problem, onChange }: PointInTimeFieldProps): ReactNode {
   const [choice, setChoice] = useState("current");
   const [time, setTime] = useState("");
   const change = (nextChoice: string, nextTime: string) => {
@@ -35,7 +35,7 @@ export function SnapshotField({ problem, onChange }: SnapshotFieldProps): ReactN
           choice === "current"
             ? ""
             : t(
-                "A snapshot is read-only and doesn’t show later changes. It works for up to 30 days, but not with sync apps.",
+                "This point-in-time view is read-only and doesn’t show later changes. It works for up to 30 days, but not with sync apps.",
               )
         }
       >
