@@ -2,6 +2,7 @@
 import { assert, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
 import { addToUsage } from "../../kernel/state.ts";
 import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -30,6 +31,7 @@ import { stagedSet } from "../content/content-tables.ts";
 import type { Holding } from "../content/holders.ts";
 import { forgetCopy } from "../entries/running-copies.ts";
 import { isStaged } from "../content/staging.ts";
+import { purgedAtOnceMax } from "./purge.ts";
 
 /** Removes some chunks from a deleted version, and returns them so that the caller can release them. */
 export function evolveChunksFreed(tables: Tables, event: EventOf<"chunksFreed">): readonly Holding[] {
@@ -55,8 +57,9 @@ export function evolveTrashEmptied(tables: Tables, { ownerId }: EventOf<"trashEm
 }
 
 /**
- * Deletes an entry permanently, and returns the chunks to release. If the entry is a folder with children, its row is
- * hidden and remains until the last child has been deleted.
+ * Deletes an entry permanently, and returns the chunks to release. The row of a folder with children is hidden, and
+ * remains until the last child has been deleted. So is the row of a file with many versions, until a second event
+ * deletes its last versions.
  */
 export function evolveEntryPurged(
   tables: Tables,
@@ -65,7 +68,11 @@ export function evolveEntryPurged(
 ): readonly Holding[] {
   const { entryId } = event;
   const entry = entryOf(tables, entryId);
-  assert(!entry.isPurged, "an entry is purged once");
+  if (entry.isPurged) {
+    assert(entry.kind === entryKind.file, "a folder is purged once");
+    orderedRemove(tables, purgingSet, idKey(entryId));
+    return forgetFile(tables, event, entry);
+  }
   unindexPurged(tables, entryId, entry, context);
   if (isTrashedItself(entry)) {
     if (!isGone(tables, entry)) addToTrash(tables, entry.ownerId, sumsOf(tables, entryId, entry), -1);
@@ -77,16 +84,21 @@ export function evolveEntryPurged(
     detach(tables, entryId, entry);
     forgetIfPurged(tables, entry.parentId);
   }
-  if (entry.kind === entryKind.file) return forgetFile(tables, event, entry);
-  tables.delete(folderSumsTable, [entryId]);
-  forgetCopy(tables, entryId);
-  if (!holdsAnything(entry)) {
-    deleteEntryRows(tables, entryId);
+  if (entry.kind === entryKind.file) {
+    if (entry.versionCount <= purgedAtOnceMax || needsUpgrade(tables)) return forgetFile(tables, event, entry);
+    hideUntilEmpty(tables, entryId, entry);
     return [];
   }
+  tables.delete(folderSumsTable, [entryId]);
+  forgetCopy(tables, entryId);
+  if (holdsAnything(entry)) hideUntilEmpty(tables, entryId, entry);
+  else deleteEntryRows(tables, entryId);
+  return [];
+}
+
+function hideUntilEmpty(tables: Tables, entryId: number, entry: EntryRecord): void {
   tables.set(entryTable, [entryId], { ...entry, parentId: 0, trashedAtMs: 0, isPurged: true });
   orderedInsert(tables, purgingSet, idKey(entryId));
-  return [];
 }
 
 /** Deletes the row of a permanently deleted folder once the folder is empty. */

@@ -15,6 +15,7 @@ import {
   childrenSet,
   emptiedSet,
   emptiedTable,
+  entryKind,
   entryTable,
   freeingSet,
   purgingSet,
@@ -39,7 +40,7 @@ export const purgeBatchCostMax = 64;
  * A file with more versions than this is deleted in steps, starting with its oldest versions. Only files in versioned
  * buckets can have so many versions.
  */
-const purgedAtOnceMax = 256;
+export const purgedAtOnceMax = 256;
 
 /** Deletes an entry permanently. `decideContinuePurge` later deletes the contents of a folder. */
 export function decidePurgeEntry(
@@ -59,7 +60,7 @@ export function decidePurgeEntry(
 
 /** Returns the events that permanently delete an entry, which must not be a root folder. */
 export function purgeEvents(tables: TableReader, entryId: number, entry: EntryRecord): readonly DomainEvent[] {
-  const { isFreedLater } = weighVersions(versionsOf(tables, entry));
+  const { isFreedLater } = weighVersions(takeFirst(versionsOf(tables, entry), purgedAtOnceMax));
   const purged: DomainEvent = { kind: "entryPurged", entryId, ownerId: ownerOf(tables, entry), isFreedLater };
   return isTrashedItself(entry)
     ? [purged]
@@ -142,14 +143,13 @@ function firstHidden(tables: TableReader, bucketId: number, limit: number): read
   return orderedPage(tables, hiddenSet(bucketId), { offset: 0, limit }).map(parseHiddenKey);
 }
 
-/** Yields the children of permanently deleted folders, followed by the oldest entries of emptied trashes. */
+/** Yields permanently deleted files and the children of such folders, followed by the oldest entries of emptied trashes. */
 function* unreachableEntries(tables: TableReader, limit: number): Generator<number, void, undefined> {
   if (limit <= 0) return;
-  for (const folderKey of orderedPage(tables, purgingSet, { offset: 0, limit })) {
-    for (const childKey of orderedPage(tables, childrenSet(idAtEnd(folderKey)), { offset: 0, limit }))
-      yield idAtEnd(childKey);
-    for (const hidden of firstHidden(tables, idAtEnd(folderKey), limit))
-      if (hidden.kind === hiddenKind.file) yield hidden.entryId;
+  for (const entryId of firstIds(tables, purgingSet, limit)) {
+    if (tables.get(entryTable, [entryId])?.kind === entryKind.file) yield entryId;
+    yield* firstIds(tables, childrenSet(entryId), limit);
+    for (const hidden of firstHidden(tables, entryId, limit)) if (hidden.kind === hiddenKind.file) yield hidden.entryId;
   }
   for (const ownerKey of orderedPage(tables, emptiedSet, { offset: 0, limit })) {
     const ownerId = idAtEnd(ownerKey);

@@ -158,6 +158,19 @@ test("versions stored outside S3 are never deleted automatically, and a long ver
   expect(rows(world, versionTable.tag)).toEqual([]);
 });
 
+test("a file with a long version history disappears immediately, and its versions are deleted in steps", () => {
+  setVersioning({});
+  const { entryId } = save(bucketId, "file", 0);
+  for (let count = 1; count < 400; count++) save(bucketId, "file", 1);
+  world.largestBatchRows = 0;
+  world.must({ kind: "purgeEntry", userId, entryId });
+  expect([listed(), usedBytes(world.tables, userId)]).toEqual([[], 0]);
+  expect(() => world.must({ kind: "purgeEntry", userId, entryId })).toThrow("notFound");
+  freeAll();
+  expect(world.largestBatchRows).toBeLessThan(300);
+  expect([rows(world, versionTable.tag), world.tables.get(entryTable, [entryId])]).toEqual([[], undefined]);
+});
+
 describe("a bucket in a bucket", () => {
   const inner = { userId, bucket: "inner" };
   const asInner = (command: DomainCommand) => {

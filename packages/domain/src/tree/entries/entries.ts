@@ -112,5 +112,5 @@ export const emptiedSet: OrderedSet = { family: orderedFamily.emptied, group: 0 
 /** Deleted versions that still have chunks; keys by `idKey`. */
 export const freeingSet: OrderedSet = { family: orderedFamily.freeing, group: 0 };
 
-/** Deleted folders that still have children; keys by `idKey`. */
+/** Deleted folders that still have children, and deleted files that still have versions; keys by `idKey`. */
 export const purgingSet: OrderedSet = { family: orderedFamily.purging, group: 0 };

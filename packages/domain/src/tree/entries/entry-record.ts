@@ -97,7 +97,7 @@ export interface EntryRecord extends ObjectFields {
   /** The number of versions, including the current one. Each version points to the next through `newerVersionId`. */
   readonly versionCount: number;
   readonly oldestVersionId: number;
-  /** Set for a deleted folder while its children are being deleted in the background. */
+  /** Set for a deleted entry while its children or versions are being deleted in the background. */
   readonly isPurged: boolean;
   /** The modification time that the client supplied for the folder or the current version, or 0 if it supplied none. */
   readonly modifiedAtMs: number;
