@@ -55,6 +55,7 @@ export function workloads(protocol: "s3" | "http", scale: number, treePath: stri
   const scaled = (count: number): number => Math.ceil(count * scale);
   const [smallCount, largeBytes] = [scaled(2000), scaled(256) * mebibyte];
   const smallFiles = storedOnce(deepFolder, smallCount, smallBytes);
+  const tinyFiles = storedOnce("", smallCount, 1024);
   const photos = storedOnce("", scaled(24), photoBytes);
   // Each machine receives one of these files, which warms up its code for uploads of many chunks.
   const videos = storedOnce("", 3, scaled(48) * mebibyte);
@@ -100,8 +101,10 @@ export function workloads(protocol: "s3" | "http", scale: number, treePath: stri
   return [
     { ...timed(16, 1200, 1500), what: rowNames.smallPut, prepare: putSmall },
     { ...timed(1, 500, 200), what: "16 KiB PUT, one client", prepare: putSmall },
+    { ...timed(16, 1200, 500), what: "1 KiB PUT, 16 clients", isOptional: true, prepare: uploading(1024, tinyFiles) },
     { ...timed(16, 1600, 1300), what: rowNames.smallGet, prepare: getSmall },
     { ...timed(1, 400, 200), what: "16 KiB GET, one client", prepare: getSmall },
+    { ...timed(16, 1000, 500), what: "1 KiB GET, 16 clients", prepare: reading(tinyFiles, "download") },
     { ...timed(16, 1400, 700), what: rowNames.head, prepare: reading(smallFiles, "lookUp") },
     { ...timed(1, 300, 200), what: "listing of 2,000 files", unitsPerOperation: smallCount, prepare: list },
     { ...timed(4, 1000, 400), ...photo, what: rowNames.photoPut, prepare: uploading(photoBytes, photos) },

@@ -255,7 +255,7 @@ export {
 } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
-export { inlineContentBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./limits/inline-content.ts";
+export { tinyFileBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./limits/small-files.ts";
 export { shareNumberOf } from "./share-number.ts";
 export { checkKey, isAccessKeyId, isBucketName, isDeepKey, keyNames, webhookArnOf } from "./s3/object-key.ts";
 export { commandNamesOf, quoteForShell, withInstalledCommands } from "./wording/command-names.ts";

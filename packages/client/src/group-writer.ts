@@ -1,17 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  assert,
-  HoldfastError,
-  inlineContentBytesMax,
-  isFailedPrecondition,
-  must,
-  packedFileBytesMax,
-  stagedContentBytesMax,
-} from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must, packedFileBytesMax } from "@holdfast/base";
 import { failureOf, startSharedSpan, type Span } from "@holdfast/observability";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PackedExtentSchema, type WrittenChunk } from "@holdfast/proto/master/v1/content";
-import { createCache, type Cache } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";
 import { chunkContentOf } from "./chunk-writer.ts";
 import type { FileWriterOptions } from "./file-writer.ts";
@@ -22,13 +13,8 @@ import { throwIfCancelled, cancelledError, type RequestScope } from "./request-s
 /** The maximum number of commands that the masters accept in one group. */
 const itemsMax = 128;
 const packBytesMax = 2 * 1024 * 1024;
-
-/**
- * A file counts as part of a series if it arrives within this many milliseconds of the response to the previous file.
- */
-const seriesGapMsMax = 100;
-/** The maximum number of actors for which the time of the last response is remembered. */
-const seriesCountMax = 1024;
+/** The most staged bytes in one log entry. */
+const stagedGroupBytesMax = 512 * 1024;
 
 /** A command that may share a log entry with other commands. A file needs its SHA-256, and `GroupWriter` adds its chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
@@ -38,33 +24,38 @@ export interface GroupWriterOptions extends Pick<FileWriterOptions, "chunks" | "
   readonly masters: MasterClient;
 }
 
+/** The content of a small file, and the ways in which it may be stored. */
+export interface SmallContent {
+  readonly bytes: Uint8Array;
+  readonly mayStage: boolean;
+  /** Set if the command cannot share a log entry or a pack with other commands. */
+  readonly isAlone: boolean;
+}
+
 interface Member {
   readonly command: SmallCommand;
   readonly options: CommandOptions;
+  /** The bytes to write to the nodes. A folder and a staged file have none. */
   readonly content: Uint8Array;
+  /** The size of the content, whether it is staged or not. */
   readonly sizeBytes: number;
   readonly answer: PromiseWithResolvers<ExecuteResponse>;
 }
 
 const noBytes = new Uint8Array(0);
+const noContent: SmallContent = { bytes: noBytes, mayStage: false, isAlone: false };
 
 /**
- * Commits small files and folders efficiently. Commands that one actor sends at the same time share one chunk (a pack)
- * and one log entry. Small files that arrive one after another are staged: their content is stored in the log, and the
- * leader moves it to a pack later (ADR 62).
+ * Commits small files and folders efficiently. Commands that one actor sends at the same time share one log entry.
+ * If the masters agree, a file is staged: its content is stored in the log, and the leader moves it to a pack later
+ * (ADR 132). The other files of a group share one chunk (a pack).
  */
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
   readonly #queue: GroupQueue<Member>;
-  /** The actors whose last ungrouped command was answered within `seriesGapMsMax`. */
-  readonly #actorsInSeries: Cache<string, true>;
 
   constructor(options: GroupWriterOptions) {
     this.#options = options;
-    this.#actorsInSeries = createCache({
-      sizeMax: seriesCountMax,
-      expiry: { clock: options.clock, afterMs: seriesGapMsMax },
-    });
     this.#queue = new GroupQueue(options, (group) => this.#run(group));
   }
 
@@ -74,23 +65,45 @@ export class GroupWriter {
   }
 
   /**
-   * Stores `content` and executes the command. Omit `content` for a folder or for a file with inline content. Errors
+   * Stores `content` and executes the command. Omit `content` for a folder. Errors
    * from `MasterClient.execute` and from `FileBytes.write` are passed on.
    */
   async execute(
     command: SmallCommand,
     options: CommandOptions,
-    content: Uint8Array = noBytes,
+    { bytes, mayStage, isAlone }: SmallContent = noContent,
   ): Promise<ExecuteResponse> {
-    const { clusterInfo } = this.#options;
-    const sizeBytes = content.length;
-    const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await clusterInfo.get()).chunkSizeBytes);
-    const member = { command, options, content, sizeBytes, answer: Promise.withResolvers<ExecuteResponse>() };
-    // Commands without content are grouped separately, so that a slow or failed node cannot delay them or make them
+    const { masters, clusterInfo } = this.#options;
+    const sizeBytes = bytes.length;
+    const withoutChunk = { command, options, content: noBytes, sizeBytes };
+    if (command.case !== "commitFile" || sizeBytes === 0) return this.#add(withoutChunk, stagedGroupBytesMax, isAlone);
+    if (mayStage && sizeBytes <= masters.stagedBytesMax()) {
+      const value = {
+        ...command.value,
+        chunks: [],
+        extent: undefined,
+        inlineContent: bytes,
+        inlineCrc32: crc32(bytes),
+      };
+      try {
+        return await this.#add({ ...withoutChunk, command: { ...command, value } }, stagedGroupBytesMax, isAlone);
+      } catch (error) {
+        if (!isFailedPrecondition(error, "StagingRefused")) throw error;
+      }
+    }
+    const { chunkSizeBytes } = await clusterInfo.get();
+    return this.#add({ ...withoutChunk, content: bytes }, Math.min(packBytesMax, chunkSizeBytes), isAlone);
+  }
+
+  #add(waiting: Omit<Member, "answer">, bytesMax: number, isAlone: boolean): Promise<ExecuteResponse> {
+    const { options, content } = waiting;
+    const member = { ...waiting, answer: Promise.withResolvers<ExecuteResponse>() };
+    // Commands without a chunk are grouped separately, so that a slow or failed node cannot delay them or make them
     // fail. A log entry records one device and one action, so each of them has its own groups too.
     const account = options.principal?.kind.case === "account" ? options.principal.kind.value : undefined;
-    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${sizeBytes > 0}`;
-    this.#queue.add(key, member, { itemsMax, bytesMax });
+    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${content.length > 0}`;
+    if (isAlone) void this.#run([member]);
+    else this.#queue.add(key, member, { itemsMax, bytesMax });
     return member.answer.promise;
   }
 
@@ -98,7 +111,6 @@ export class GroupWriter {
     const group = dropCancelled(members);
     const [first] = group;
     if (first === undefined) return;
-    if (group.length === 1 && this.#isWorthStaging(first) && (await this.#stage(first))) return;
     const stop = new AbortController();
     const onAbort = (): void => {
       if (group.every(({ options }) => options.signal.aborted)) stop.abort();
@@ -111,7 +123,7 @@ export class GroupWriter {
     const scope = { requestId: first.options.requestId, signal: stop.signal, retryForMs, span };
     let chunk: WrittenChunk | undefined;
     try {
-      if (first.sizeBytes > 0) chunk = await this.#write(group, scope);
+      if (first.content.length > 0) chunk = await this.#write(group, scope);
       if (group.length === 1) await this.#commitAlone(first, chunk);
       else await this.#commit(dropCancelled(group), chunk, scope);
       shared?.end();
@@ -123,36 +135,6 @@ export class GroupWriter {
     } finally {
       for (const signal of signals) signal.removeEventListener("abort", onAbort);
     }
-  }
-
-  /**
-   * Whether a file should be staged in the log. This pays off only for a file in a series, because a single staged file
-   * would still need a pack of its own later.
-   */
-  #isWorthStaging({ options, sizeBytes }: Member): boolean {
-    const { masters } = this.#options;
-    if (sizeBytes <= inlineContentBytesMax || sizeBytes > stagedContentBytesMax || !masters.takesStaged()) return false;
-    return this.#actorsInSeries.has(options.actor);
-  }
-
-  /**
-   * Commits a file with its content inside the command. If the masters require a chunk instead, it returns false and
-   * leaves the request unanswered.
-   */
-  async #stage(member: Member): Promise<boolean> {
-    const { command, content } = member;
-    assert(command.case === "commitFile", "only a file has content");
-    const inline = { chunks: [], extent: undefined, inlineContent: content, inlineCrc32: crc32(content) };
-    try {
-      await this.#commitAlone(
-        { ...member, command: { ...command, value: { ...command.value, ...inline } } },
-        undefined,
-      );
-    } catch (error) {
-      if (isFailedPrecondition(error, "StagingRefused")) return false;
-      member.answer.reject(error);
-    }
-    return true;
   }
 
   /**
@@ -179,7 +161,6 @@ export class GroupWriter {
 
   async #commitAlone({ command, options, answer }: Member, chunk: WrittenChunk | undefined): Promise<void> {
     const result = await this.#options.masters.execute(command, options);
-    this.#actorsInSeries.set(options.actor, true);
     answer.resolve(result);
     if (chunk !== undefined && !usesChunk(result)) this.#options.chunks.release([chunk]);
   }

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
-import { decodePhrase, errorReasonOf, HoldfastError, must } from "@holdfast/base";
+import { decodePhrase, errorReasonOf, HoldfastError, must, tinyFileBytesMax } from "@holdfast/base";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
@@ -53,11 +53,8 @@ export interface MasterClient {
    * passed.
    */
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
-  /**
-   * Whether the masters currently accept staged files. The value comes from the last response to `execute` that
-   * included this flag. Responses to `executeGroup` are ignored, because a file in a group is never staged.
-   */
-  takesStaged(): boolean;
+  /** Returns the size of the largest file that the masters stage, according to their last response to an upload. */
+  stagedBytesMax(): number;
   /** Whether the presumed leader runs on this machine, while another master runs on a different one. */
   isBesideLeader(): boolean;
   /**
@@ -127,7 +124,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     return { timeoutMs, requestId, signal, span };
   };
   const commandCaller = new CommandCaller(caller);
-  let takesStaged = false;
+  let stagedBytesMax = tinyFileBytesMax;
   return {
     async execute(command, scope) {
       const request = requestOf(command, scope);
@@ -135,10 +132,10 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         (client, attempt, call) => client.execute({ ...request, attempt }, call),
         commandCall(scope),
       );
-      takesStaged = done.takesStaged ?? takesStaged;
+      stagedBytesMax = done.stagedBytesMax ?? stagedBytesMax;
       return done;
     },
-    takesStaged: () => takesStaged,
+    stagedBytesMax: () => stagedBytesMax,
     isBesideLeader: () =>
       own.isLeaderAmong(typeof options.addresses === "function" ? options.addresses() : options.addresses),
     async executeGroup(commands, pack, scope) {
@@ -148,6 +145,8 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         (client, attempt, call) => client.executeGroup({ ...request, attempt }, call),
         commandCall(scope),
       );
+      for (const { answer } of answers)
+        if (answer.case === "done") stagedBytesMax = answer.value.stagedBytesMax ?? stagedBytesMax;
       return answers.map(resultOf);
     },
     queries: ownQueriesFirst(leaderQueries(QueryService, caller, timeoutMs), own, network),

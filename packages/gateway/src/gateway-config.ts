@@ -1,4 +1,4 @@
-import { inlineContentBytesMax, mebibyte, type Installation } from "@holdfast/base";
+import { stagedContentBytesMax, mebibyte, type Installation } from "@holdfast/base";
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/limits/sign-in-pace.ts";
@@ -23,8 +23,8 @@ export interface GatewayConfig {
   readonly hasPublicUrl: boolean;
   /** The domain that passkeys are bound to. If it is empty, the host at which the web app was opened is used. */
   readonly passkeyDomain: string;
-  /** Files up to this size are stored in their event instead of in chunks. */
-  readonly inlineBytesMax: number;
+  /** Files up to this size are staged, if the masters accept them. */
+  readonly stagedBytesMax: number;
   /** Size of the parts of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
   /**
@@ -72,7 +72,7 @@ export const defaultGatewayConfig = {
   pageUrl: "http://127.0.0.1:8080",
   hasPublicUrl: false,
   passkeyDomain: "",
-  inlineBytesMax: inlineContentBytesMax,
+  stagedBytesMax: stagedContentBytesMax,
   partSizeBytes: 8 * mebibyte,
   segmentBytes: 128 * mebibyte,
   compactionIntervalMs: 10_000,

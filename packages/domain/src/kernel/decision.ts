@@ -42,8 +42,8 @@ export interface DecideContext {
   readonly actor: string;
   /** See `ExecuteRequest.comparison`. */
   readonly comparison?: CommandOutcome["comparison"];
-  /** Whether the leader is currently able to move staged content to the nodes. The default is false. */
-  readonly mayStage?: boolean | undefined;
+  /** The size of the largest upload that the leader stages at the moment. The default is `tinyFileBytesMax`. */
+  readonly stagedBytesMax?: number | undefined;
   /** The number of replicas that must be durable before a write succeeds. */
   readonly writeCopiesMin: number;
   /**

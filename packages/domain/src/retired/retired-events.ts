@@ -3,6 +3,7 @@
  * build may have stopped at different log indexes, so each of them may still have to apply such events. Their tables
  * may differ until the conversion, but must be equal after it.
  */
+import { startInlineConversion } from "../changes/content/staging.ts";
 import { requiredFeatureLevel } from "@holdfast/base";
 import type { EventOf } from "../kernel/events.ts";
 import type { EvolveContext } from "../kernel/evolve-context.ts";
@@ -14,7 +15,7 @@ import { convertLeases, leaseEvents } from "./leases.ts";
 
 /** The functions that convert the rows of feature level 10. Like `evolve`, they cannot fail, and their work is bounded. */
 const conversions: readonly ((tables: Tables, context: EvolveContext, event: EventOf<"featureLevelRaised">) => void)[] =
-  [convertClocks, convertLeases];
+  [convertClocks, convertLeases, startInlineConversion];
 
 /** The retired events, and the reaction that runs the conversions once. */
 export const retiredFeature = [

@@ -1,4 +1,4 @@
-import { assert, ByteReader, ByteWriter, inlineContentBytesMax } from "@holdfast/base";
+import { assert, ByteReader, ByteWriter } from "@holdfast/base";
 import { compileNested, compileRecord, type CompiledRecord, type Field, type FieldsOf } from "./compile-record.ts";
 
 export type { Field };
@@ -65,10 +65,7 @@ export const blob: Field<Uint8Array> = {
  */
 export const contentBlob: Field<Uint8Array> = {
   ...blob,
-  read: (reader) => {
-    const length = reader.varint();
-    return length > inlineContentBytesMax ? reader.bytes(length) : reader.copy(length);
-  },
+  read: (reader) => reader.bytes(reader.varint()),
 };
 
 /** Encodes an optional byte array. An empty array is read back as undefined. */

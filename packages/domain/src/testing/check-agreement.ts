@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { chunkTable, garbageTable, isHeld } from "../cluster/chunks/tables.ts";
-import { sparsePacksSet } from "../changes/content/content-tables.ts";
+import { chunkTable, garbageTable, isHeld, isSmallPack } from "../cluster/chunks/tables.ts";
+import { smallPacksSet, sparsePacksSet } from "../changes/content/content-tables.ts";
 import { holdersOf, isSparse } from "../changes/content/holders.ts";
 import { childrenByKeySet } from "../tree/buckets/buckets.ts";
 import { childNamed } from "../tree/places/children.ts";
@@ -240,6 +240,7 @@ export function checkChunks(world: DomainWorld): void {
     expect(holders).toEqual(listed.map(({ holder }) => holder));
     expect(row.packedBytes ?? 0).toBe(listed.reduce((sum, { packedBytes }) => sum + packedBytes, 0));
     expect(orderedHas(tables, sparsePacksSet, idKey(chunkId))).toBe(isSparse(row));
+    expect(orderedHas(tables, smallPacksSet, idKey(chunkId))).toBe(isSmallPack(row));
     expect(tables.get(garbageTable, [chunkId]) !== undefined).toBe(!isHeld(row));
   }
 }

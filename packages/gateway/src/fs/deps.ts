@@ -42,8 +42,8 @@ export interface FileSystemDeps {
   readonly layouts: SharedLayouts;
   /** The memory of one download at full speed. */
   readonly downloadHeldBytesMax: number;
-  /** Files up to this size are stored in their event instead of in chunks. */
-  readonly inlineBytesMax: number;
+  /** Files up to this size are staged, if the masters accept them. */
+  readonly stagedBytesMax: number;
   /** Largest size of a part of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
   /**
@@ -53,7 +53,7 @@ export interface FileSystemDeps {
   readonly segmentBytes: number;
 }
 
-type Sizes = "downloadHeldBytesMax" | "inlineBytesMax" | "partSizeBytes" | "segmentBytes";
+type Sizes = "downloadHeldBytesMax" | "stagedBytesMax" | "partSizeBytes" | "segmentBytes";
 type Budgets = "uploadsHeldBytesMax" | "downloadSlotsMax" | "downloadsHeldBytesMax";
 /** The limits of `GatewayConfig` that apply to files. */
 type FileLimits = Readonly<Record<Sizes | Budgets | "transfersWaitingMax" | "transferWaitMsMax", number>>;
@@ -73,7 +73,7 @@ interface FileSystemPorts
 /** Creates the budgets and caches that file requests share. */
 export function createFileSystemDeps(limits: FileLimits, ports: FileSystemPorts): FileSystemDeps {
   const { masters, bytes, feed, clock, timers, random, logger, metrics, onStored, busyMs = () => 0 } = ports;
-  const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = limits;
+  const { stagedBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = limits;
   return {
     onStored,
     masters,
@@ -83,7 +83,7 @@ export function createFileSystemDeps(limits: FileLimits, ports: FileSystemPorts)
     timers,
     random,
     logger,
-    inlineBytesMax,
+    stagedBytesMax,
     partSizeBytes,
     segmentBytes,
     downloadHeldBytesMax,

@@ -269,10 +269,12 @@ function verifyInlineContent({ inlineContent, inlineSha256 }: GetFileLayoutRespo
   );
 }
 
+/** The key of a staged file stays the same when the file moves to its pack, so its thumbnails are created only once. */
 function contentKeyOf(ownerId: bigint, { chunks, inlineContent }: GetFileLayoutResponse): string {
-  const hash = createHash("sha256").update(`${ownerId}:${chunks.length}:`);
-  for (const { sha256 } of chunks) hash.update(sha256);
-  return hash.update(inlineContent).digest("hex");
+  const pieces = inlineContent.length > 0 ? [{ sha256: sha256Of(inlineContent) }] : chunks;
+  const hash = createHash("sha256").update(`${ownerId}:${pieces.length}:`);
+  for (const { sha256 } of pieces) hash.update(sha256);
+  return hash.digest("hex");
 }
 
 function layoutSizeBytes(layout: GetFileLayoutResponse): number {

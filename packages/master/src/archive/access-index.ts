@@ -51,6 +51,7 @@ const routineEvents: ReadonlySet<DomainEvent["kind"]> = new Set([
   "versionChecksummed",
   "versionCommitted",
   "versionHashed",
+  "versionsStaged",
   "webhookDeliveryReported",
 ]);
 

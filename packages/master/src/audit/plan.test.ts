@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { StateHashAt } from "../application/state-hashes.ts";
-import { judge } from "./plan.ts";
+import { judge, isSnapshotDue } from "./plan.ts";
 
 /** Hashes of 32 equal bytes at the indexes 64, 128, and so on. `undefined` leaves an index out. */
 function hashes(...values: readonly (number | undefined)[]): readonly StateHashAt[] {
@@ -38,4 +38,11 @@ describe("judge", () => {
   ] as const)("%s", (_what, own, others, mastersCount, verdict) => {
     expect(judge(own, others, mastersCount)).toEqual(verdict);
   });
+});
+
+it("a snapshot is due after a few large entries, unless the tables are larger still", () => {
+  const settings = { retainedEntriesMin: 20_000, laggingEntriesMax: 200_000, retainedBytesMax: 1e6 };
+  const large = { fileIndex: 0, logStartIndex: 0, appliedIndex: 100, rowCount: 10, logBytes: 2e6, settings };
+  const changes = [{}, { logBytes: 9e5 }, { fileIndex: 60 }, { rowCount: 1e5 }];
+  expect(changes.map((change) => isSnapshotDue({ ...large, ...change }))).toEqual([true, false, false, false]);
 });

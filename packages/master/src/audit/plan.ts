@@ -45,8 +45,14 @@ export interface SnapshotSituation {
   readonly logStartIndex: number;
   readonly appliedIndex: number;
   readonly rowCount: number;
-  /** The minimum and maximum number of entries that Raft keeps in its log. */
-  readonly settings: { readonly retainedEntriesMin: number; readonly laggingEntriesMax: number };
+  /** The size of the log on disk. */
+  readonly logBytes: number;
+  /** The limits of what Raft keeps in its log. */
+  readonly settings: {
+    readonly retainedEntriesMin: number;
+    readonly laggingEntriesMax: number;
+    readonly retainedBytesMax: number;
+  };
 }
 
 /**
@@ -54,19 +60,23 @@ export interface SnapshotSituation {
  * snapshot less often.
  */
 const snapshotRowsPerEntry = 16;
+/** The log may grow by this many bytes for each row before its size makes a snapshot due. */
+const logBytesPerRow = 256;
 
 /**
  * Returns whether to write a new snapshot file. A snapshot is due when the log no longer reaches back to the existing
- * file, or when many entries have been applied since that file was written.
+ * file, or when many entries or bytes have been applied since that file was written.
  */
 export function isSnapshotDue(situation: SnapshotSituation): boolean {
-  const { fileIndex, logStartIndex, appliedIndex, rowCount, settings } = situation;
+  const { fileIndex, logStartIndex, appliedIndex, rowCount, logBytes, settings } = situation;
   if (appliedIndex < logStartIndex) return false;
   const entriesMax = Math.max(
     settings.retainedEntriesMin,
     Math.min(rowCount / snapshotRowsPerEntry, settings.laggingEntriesMax),
   );
-  return fileIndex < logStartIndex || appliedIndex - fileIndex >= entriesMax;
+  if (fileIndex < logStartIndex || appliedIndex - fileIndex >= entriesMax) return true;
+  const entryBytes = logBytes / Math.max(1, appliedIndex - logStartIndex);
+  return (appliedIndex - fileIndex) * entryBytes >= Math.max(settings.retainedBytesMax, rowCount * logBytesPerRow);
 }
 
 /**

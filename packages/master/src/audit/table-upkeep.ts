@@ -128,9 +128,11 @@ export class TableUpkeep {
       this.#isSnapshotUseless = false;
       await snapshotFile.remove();
     }
+    const { snapshotIndex: logStartIndex, logBytes } = raft.status();
     const isDue = isSnapshotDue({
       fileIndex: snapshotFile.index,
-      logStartIndex: raft.status().snapshotIndex,
+      logStartIndex,
+      logBytes,
       appliedIndex: stateMachine.appliedIndex(),
       rowCount: projections.digest.rowCount,
       settings: raftSettings,

@@ -29,7 +29,7 @@ beforeEach(async () => {
     guarded: handler,
     freedSpace,
     leaderTerm: () => 1,
-    staging: { isOpen: () => false },
+    staging: { stagedBytesMax: () => 4096 },
     revocations: { untilRecorded: async () => undefined },
   });
 });

@@ -80,7 +80,7 @@ export interface CommandServiceOptions {
   readonly guarded: Submitter;
   readonly freedSpace: Pick<FreedSpace, "isComing">;
   readonly planInPlace: () => InPlacePlan;
-  readonly staging: Pick<StagingController, "isOpen">;
+  readonly staging: Pick<StagingController, "stagedBytesMax">;
   readonly revocations: Pick<RevocationTracker, "untilRecorded">;
   /** Returns the Raft term while this master is the leader, and undefined otherwise. */
   readonly leaderTerm: () => number | undefined;
@@ -144,7 +144,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
     const access = () => rulesOfCommand(command).access(command, readerOf(store));
     const principal = principalFromWire(request.principal, command, access);
-    const mayStage = command.kind === "commitFile" ? options.staging.isOpen() : undefined;
+    const stagedBytesMax = command.kind === "commitFile" ? options.staging.stagedBytesMax() : undefined;
     const result = await submit(options, command, {
       requestId,
       fingerprint: fingerprintOf(command),
@@ -152,7 +152,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       actor,
       budget: budgetOf(request.principal),
       decide(tables, context) {
-        const decided = decide(tables, command, principal, { ...context, comparison, mayStage });
+        const decided = decide(tables, command, principal, { ...context, comparison, stagedBytesMax });
         if (decided.ok) scheduler.chargeForEvents(clientOfCommand(request), decided.value.events.length);
         return decided;
       },
@@ -163,7 +163,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const hasEntry = principal.kind !== "cluster" && command.kind !== "commitFile" && entryId !== 0;
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, entryId) : undefined,
-      takesStaged: mayStage,
+      stagedBytesMax,
       tag: storedEtag(readerOf(store), result.outcome),
       index: BigInt(result.index),
       outcome: outcomeToWire(result.outcome),

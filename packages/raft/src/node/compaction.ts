@@ -11,7 +11,9 @@ const sendingFactor = 4;
 /** The input of `compactableIndex`. */
 export interface CompactionSituation {
   readonly view: Pick<RaftView, "appliedIndex" | "firstIndex">;
-  readonly settings: Pick<RaftSettings, "retainedEntriesMin" | "laggingEntriesMax">;
+  readonly settings: Pick<RaftSettings, "retainedEntriesMin" | "laggingEntriesMax" | "retainedBytesMax">;
+  /** The size of the log on disk. */
+  readonly logBytes: number;
   /** All members have the log up to here. */
   readonly everyoneHasIndex: LogIndex;
   /** Whether the state machine supports snapshots. If it does not, entries must be kept until every member has them. */
@@ -32,7 +34,7 @@ export interface CompactionSituation {
 export function compactableIndex(situation: CompactionSituation): LogIndex | undefined {
   const { view, settings, obsoleteThroughIndex } = situation;
   if (obsoleteThroughIndex !== undefined && obsoleteThroughIndex >= view.firstIndex) return obsoleteThroughIndex;
-  const retained = settings.retainedEntriesMin;
+  const retained = Math.min(settings.retainedEntriesMin, Math.ceil(fittingEntries(situation) / 2));
   const throughIndex = Math.min(
     view.appliedIndex - retained,
     lastUnneeded(situation),
@@ -48,5 +50,14 @@ function lastUnneeded(situation: CompactionSituation): number {
   if (!hasSnapshots) return everyoneHasIndex;
   const lagging = Math.max(settings.laggingEntriesMax, settings.retainedEntriesMin);
   const sending = Math.max(sendingIndex ?? Infinity, view.appliedIndex - sendingFactor * lagging);
-  return Math.min(sending, Math.max(everyoneHasIndex, view.appliedIndex - lagging));
+  return Math.min(
+    sending,
+    Math.max(everyoneHasIndex, view.appliedIndex - Math.min(lagging, fittingEntries(situation))),
+  );
+}
+
+/** Returns how many entries of average size fit into `retainedBytesMax`, or infinity if the whole log fits. */
+function fittingEntries({ view, settings, logBytes }: CompactionSituation): number {
+  if (logBytes <= settings.retainedBytesMax) return Infinity;
+  return Math.ceil(((view.appliedIndex - view.firstIndex + 1) * settings.retainedBytesMax) / logBytes);
 }

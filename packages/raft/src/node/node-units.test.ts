@@ -230,11 +230,12 @@ describe("transfereeOf", () => {
 });
 
 describe("compactableIndex", () => {
-  const settings = { retainedEntriesMin: 100, laggingEntriesMax: 300 };
+  const settings = { retainedEntriesMin: 100, laggingEntriesMax: 300, retainedBytesMax: 8000 };
   const cut = (over: Partial<CompactionSituation>): LogIndex | undefined =>
     compactableIndex({
       view: leaderView([]),
       settings,
+      logBytes: 8000,
       everyoneHasIndex: index(0),
       hasSnapshots: false,
       sendingIndex: undefined,
@@ -253,6 +254,14 @@ describe("compactableIndex", () => {
     expect(cut({ hasSnapshots: true, sendingIndex: index(650) })).toBe(650);
     const view = leaderView([], { appliedIndex: index(5000) });
     expect(cut({ hasSnapshots: true, sendingIndex: index(650), view }), "not forever").toBe(3800);
+  });
+
+  it("keeps fewer entries if they are large, but never drops those that a snapshot needs", () => {
+    const large = { hasSnapshots: true, logBytes: 100_000 };
+    expect(cut(large)).toBe(920);
+    expect(cut({ ...large, everyoneHasIndex: index(1000) })).toBe(960);
+    expect(cut({ ...large, sendingIndex: index(650) })).toBe(650);
+    expect(cut({ ...large, neededAfterIndex: index(500) })).toBe(500);
   });
 });
 

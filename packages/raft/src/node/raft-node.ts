@@ -210,6 +210,7 @@ export class LocalRaftNode implements RaftNode {
     const { settings, stateMachine } = this.#opened;
     const { listener, sender } = this.#loop.deps;
     const throughIndex = compactableIndex({
+      logBytes: this.#opened.store.sizeBytes,
       view: this.#loop.view(),
       settings,
       everyoneHasIndex: listener.everyoneHasIndex,

@@ -104,6 +104,12 @@ export const raftSettings = {
     maximum: 1e9,
     help: "How many applied entries are kept for a lagging member. A member that lags more gets a snapshot.",
   },
+  retainedBytesMax: {
+    defaultValue: 256 << 20,
+    minimum: 4096,
+    maximum: 2 ** 40,
+    help: "If entries are large, the log keeps only about this many bytes for a lagging member, and half as many otherwise.",
+  },
   snapshotStallMs: {
     defaultValue: 10_000,
     minimum: 10,

@@ -45,7 +45,7 @@ export class ClusterInfo {
   /** The storage class of the cluster. */
   storageClass = `replicas-${replicaCounts.wanted}`;
   readonly nodes = new Map<number, NodeInfo>();
-  /** Versions of more than 4 KiB that have no chunk yet, as "entry/version". */
+  /** Versions whose content has no chunk yet, as "entry/version". */
   readonly staged = new Set<string>();
   /** Highest chunk id that was granted. */
   grantedMax = 0;
@@ -215,7 +215,7 @@ export class ClusterInfo {
       case "versionCommitted": {
         const key = `${event.entryId}/${event.versionId}`;
         this.#versions.set(key, event.chunkIds);
-        if (event.inlineContent.length > 4096) this.staged.add(key);
+        if (event.inlineContent.length > 0) this.staged.add(key);
         this.#hold(event.chunkIds, key);
         return;
       }

@@ -62,6 +62,7 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
       electionTicksMin: 6,
       retainedEntriesMin: 30,
       laggingEntriesMax: 60,
+      retainedBytesMax: 131_072,
       compactionCheckMs: 500,
       segmentBytesMax: 65_536,
     },
@@ -144,8 +145,8 @@ export function gatewayOf(id: number, shape: WorldShape, ports: HostPorts): [Gat
     name: `gateway-${id}`,
     masterAddresses: addressesOf(shape),
     clusterId,
-    // This low limit lets several files fit into the simulation's small chunks.
-    inlineBytesMax: 1000,
+    // With the low limit, a gateway writes packs itself although the simulation's chunks are small.
+    stagedBytesMax: id === 1 ? defaultGatewayConfig.stagedBytesMax : 1000,
     compactionIntervalMs: 900,
     partSizeBytes: 2 * shape.chunkSizeBytes,
     segmentBytes: 4 * shape.chunkSizeBytes,

@@ -23,7 +23,7 @@ export function checkContent(
   if (command.chunks.length === 0) {
     if (command.inlineContent.length !== command.sizeBytes)
       return invalid("The size does not match the length of the content");
-    return isStaged(command) ? checkStagedUpload(tables, command, context) : undefined;
+    return isStaged(command) ? checkStagedUpload(command, context) : undefined;
   }
   if (command.inlineContent.length > 0) return invalid("A file must have either chunks or inline content, not both");
   if (command.extent !== undefined) return undefined;

@@ -33,6 +33,9 @@ export const stagedSet: OrderedSet = { family: orderedFamily.staged, group: 0 };
 /** The packs in which less than half of the bytes are still in use; keys by `idKey`. */
 export const sparsePacksSet: OrderedSet = { family: orderedFamily.sparsePacks, group: 0 };
 
+/** The packs that wait to be merged (see `isSmallPack`); keys by `idKey`. Packs from feature level 10 may be missing. */
+export const smallPacksSet: OrderedSet = { family: orderedFamily.sparsePacks, group: 1 };
+
 /**
  * The packs that compaction has created and that are still in use. The key is taken from the sequence of version ids.
  * Only earlier builds read this table. It is still written so that all masters have the same rows.

@@ -1,15 +1,16 @@
 /** Tracks the holders of each chunk: the versions and the upload that need it. A chunk without holders is garbage. */
 import { must } from "@holdfast/base";
 import { changeChunk } from "../../cluster/chunks/replicas.ts";
-import { chunkTable, garbageTable, isHeld, type ChunkRow } from "../../cluster/chunks/tables.ts";
+import { chunkTable, garbageTable, isHeld, isSmallPack, type ChunkRow } from "../../cluster/chunks/tables.ts";
 import { noteDeletedMember } from "../../cluster/stripes/evolve.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 import { classifyReleasedChunk, classifyVersion } from "./chunk-classes.ts";
-import { compactedTable, furtherHoldersSet, sparsePacksSet } from "./content-tables.ts";
+import { compactedTable, furtherHoldersSet, smallPacksSet, sparsePacksSet } from "./content-tables.ts";
 import type { VersionContent } from "./version-content.ts";
 
 /** A version together with the chunks that it needs. */
@@ -118,10 +119,12 @@ function packedBytesAfter(row: ChunkRow, holding: Holding, sign: 1 | -1): number
   return holding.offsetBytes === undefined ? row.packedBytes : (row.packedBytes ?? 0) + sign * holding.sizeBytes;
 }
 
-/** Changes the holder fields of a chunk's row, and updates `sparsePacksSet` to match. */
+/** Changes the holder fields of a chunk's row, and updates `smallPacksSet` and `sparsePacksSet` to match. */
 export function changeHolders(tables: Tables, chunkId: number, before: ChunkRow, change: Partial<ChunkRow>): void {
   const after = { ...before, ...change };
   changeChunk(tables, chunkId, after);
+  if (isSmallPack(before) !== isSmallPack(after) && !needsUpgrade(tables))
+    (isSmallPack(after) ? orderedInsert : orderedRemove)(tables, smallPacksSet, idKey(chunkId));
   if (isSparse(before) === isSparse(after)) return;
   (isSparse(after) ? orderedInsert : orderedRemove)(tables, sparsePacksSet, idKey(chunkId));
 }

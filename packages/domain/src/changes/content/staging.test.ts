@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { must, sumOf } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { expect, it } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
@@ -6,15 +6,16 @@ import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { evolve, rulesOfEvent } from "../../features.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { decideContinueCopy } from "../../files/copy/decide.ts";
+import { mergedPacksMin, planCompaction } from "../../files/content/compaction.ts";
 import { stepEntriesMax } from "../../files/copy/step.ts";
 import { versionTable } from "../../tree/entries/entries.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
-import { countStaged, decideStagedPacked, planStagedPack, stagedUploadsMax } from "./staging.ts";
+import { countStaged, decideStagedPacked, planStagedPack, stagedVersionsMax } from "./staging.ts";
 
 const fileBytes = 5000;
 
 class StagingWorld extends DomainWorld {
-  mayStage = true;
+  stagedBytesMax = fileBytes;
   readonly account = this.user();
 
   constructor() {
@@ -24,7 +25,7 @@ class StagingWorld extends DomainWorld {
   }
 
   override get context() {
-    return { ...super.context, mayStage: this.mayStage };
+    return { ...super.context, stagedBytesMax: this.stagedBytesMax };
   }
 
   get stagedCount(): number {
@@ -40,7 +41,7 @@ class StagingWorld extends DomainWorld {
   /** Plans and writes the next pack, and returns a function that commits it. */
   writePack(): () => number {
     const files = planStagedPack(this.tables);
-    const pack = { ...must(this.written(1)[0], "a chunk"), lengthBytes: files.length * fileBytes };
+    const pack = { ...must(this.written(1)[0], "a chunk"), lengthBytes: sumOf(files, ({ content }) => content.length) };
     return () => {
       const decided = decideStagedPacked(this.tables, { files, pack }, this.context);
       return this.apply(must(decided.ok ? decided.value : undefined, "the pack is accepted"));
@@ -63,6 +64,27 @@ it("moves versions to packs, oldest first, and changes nothing else about them",
   checkAgreement(world);
 });
 
+it("stops counting an older version of a tiny file as metadata when it is packed, also in the trash", () => {
+  const world = new StagingWorld();
+  for (const [fill, name] of ["a", "a", "b"].entries()) world.must(world.upload(name, fill, 100));
+  const { entryId } = world.must(world.upload("b", 3, 100));
+  world.must({ kind: "trashEntry", onlyIfEmpty: false, userId: world.account.userId, entryId });
+  world.writePack()();
+  expect(world.stagedCount).toBe(0);
+  checkAgreement(world);
+});
+
+it("merges small packs only when there are many", () => {
+  const world = new StagingWorld();
+  for (let count = 0; count < mergedPacksMin; count++) {
+    expect(planCompaction(world.tables, 0)).toEqual([]);
+    world.must(world.upload(`${count}`, count, 100));
+    world.writePack()();
+  }
+  expect(planCompaction(world.tables, 0)).toHaveLength(mergedPacksMin);
+  checkAgreement(world);
+});
+
 it.each([1, 2])("skips %i of 2 files that are deleted while their pack is being written", (deletedCount) => {
   const world = new StagingWorld();
   const entryIds = ["a", "b"].map((name, fill) => world.must(world.upload(name, fill)).entryId);
@@ -77,19 +99,17 @@ it.each([1, 2])("skips %i of 2 files that are deleted while their pack is being 
   checkAgreement(world);
 });
 
-it("sends uploads to the nodes when staging is closed or its backlog is large, and limits copies", () => {
+it("sends uploads to the nodes when staging is closed, and limits copies", () => {
   const world = new StagingWorld();
-  expect(world.run(world.upload("large", 0, 4 * fileBytes))).toBe("invalidArgument");
-  world.mayStage = false;
-  expect(world.run(world.upload("a", 0))).toBe("precondition");
-  world.mayStage = true;
+  expect(world.run(world.upload("large", 0, 7 * fileBytes))).toBe("invalidArgument");
+  world.stagedBytesMax = 0;
+  expect(world.run(world.upload("a", 0, 1))).toBe("precondition");
+  world.stagedBytesMax = fileBytes;
   const { entryId } = world.must(world.upload("a", 0));
   const { userId, rootId: targetParentId } = world.account;
   const copy = (targetName: string) =>
     world.run({ kind: "copyEntry", userId, entryId, targetParentId, targetName, conflict: ConflictPolicy.FAIL });
-  for (let count = 1; count < stagedUploadsMax; count++) copy(`${count}`);
-  expect(world.run(world.upload("b", 1))).toBe("precondition");
-  for (let count = stagedUploadsMax; count < 1024; count++) copy(`${count}`);
+  for (let count = 1; count < stagedVersionsMax; count++) copy(`${count}`);
   expect(copy("last")).toBe("tooBusy");
 });
 
@@ -100,8 +120,8 @@ it("explains why a folder copy stops when the backlog is full", () => {
     world.must({ kind: "copyEntry", userId, entryId, targetParentId, targetName, conflict: ConflictPolicy.FAIL });
   const fileId = world.must(world.upload("file", 0)).entryId;
   const folderId = world.folder(userId, rootId, "folder");
-  // The last copy has room for its first step only.
-  for (let count = 0; count < 2.2 * stepEntriesMax; count++) copy(fileId, folderId, `${count}`);
+  // The last copy has room for its first steps only.
+  for (let count = 0; count < 4.4 * stepEntriesMax; count++) copy(fileId, folderId, `${count}`);
   for (const name of ["a", "b", "c", "d"]) {
     copy(folderId, rootId, name);
     while (

@@ -1,28 +1,29 @@
 /**
  * Small files can be staged. The content of a staged file is first stored in the log, and the leader later moves it to
- * a pack (ADR 62).
+ * a pack (ADR 132).
  */
-import { inlineContentBytesMax, must, ok, phrase, stagedContentBytesMax } from "@holdfast/base";
+import { tinyFileBytesMax, must, ok, phrase, stagedContentBytesMax } from "@holdfast/base";
 import { decideChunksWritten, decideReleaseChunks } from "../../cluster/chunks/decide.ts";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import { invalid, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
-import { clusterTable } from "../../kernel/state.ts";
-import { orderedCount, orderedHas, orderedPage, orderedRank } from "../../store/ordered-index.ts";
-import type { TableReader } from "../../store/tables.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
+import { clusterTable, readCounter, setCounter } from "../../kernel/state.ts";
+import { orderedCount, orderedHas, orderedInsert, orderedPage, orderedRank } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 import { stagedSet } from "./content-tables.ts";
 import type { VersionContent } from "./version-content.ts";
 
-/** Uploads are staged only while fewer than this many versions are waiting to be packed. */
-export const stagedUploadsMax = 256;
-
 /**
- * The absolute limit on the number of staged versions. It is higher than `stagedUploadsMax` because copying a staged
- * file always creates another staged version, whereas an upload can write a chunk instead.
+ * A staged file can be copied only while fewer versions than this are staged. The limit is higher than the one for
+ * uploads, because such a copy is always staged too, whereas an upload can write a chunk instead.
  */
-const stagedVersionsMax = 1024;
+export const stagedVersionsMax = 2048;
+/** The version id at which the conversion of inline content continues, or 0 if nothing is left to convert. */
+const conversionCounter = "staging:nextVersionId";
 const packFilesMax = 128;
 const packBytesMax = 1024 * 1024;
 
@@ -34,23 +35,48 @@ export interface StagedFile {
 
 /** Returns whether content is stored on the masters only temporarily, until the leader moves it to the nodes. */
 export function isStaged({ inlineContent }: Pick<VersionContent, "inlineContent">): boolean {
-  return inlineContent.length > inlineContentBytesMax;
+  return inlineContent.length > 0;
+}
+
+/** Queues a version for a pack if its row contains its content. */
+export function queueIfStaged(tables: Tables, versionId: number, version: Pick<VersionContent, "inlineContent">): void {
+  if (!isStaged(version)) return;
+  // Feature level 10 kept tiny files in their rows permanently.
+  if (version.inlineContent.length <= tinyFileBytesMax && needsUpgrade(tables)) return;
+  orderedInsert(tables, stagedSet, idKey(versionId));
+}
+
+/** Starts the background conversion of the tiny files that feature level 10 kept in their rows. */
+export function startInlineConversion(tables: Tables): void {
+  setCounter(tables, conversionCounter, 1);
+}
+
+/** Returns the first version id that the conversion has not examined, or 0 if nothing is left to convert. */
+export function nextUnconvertedId(tables: TableReader): number {
+  return readCounter(tables, conversionCounter);
+}
+
+/** Records a step of the conversion. Versions that have been deleted or packed in the meantime are skipped. */
+export function evolveVersionsStaged(tables: Tables, { versionIds, nextVersionId }: EventOf<"versionsStaged">): void {
+  for (const versionId of versionIds) {
+    const version = readVersion(tables, versionId);
+    if (version !== undefined) queueIfStaged(tables, versionId, version);
+  }
+  setCounter(tables, conversionCounter, nextVersionId);
 }
 
 /**
  * Returns a refusal if an upload cannot be staged. After a `precondition` refusal, the gateway writes a chunk instead.
  */
 export function checkStagedUpload(
-  tables: TableReader,
   { inlineContent, sha256 }: CommandOf<"commitFile">,
-  { mayStage = false }: Pick<DecideContext, "mayStage">,
+  { stagedBytesMax = tinyFileBytesMax }: Pick<DecideContext, "stagedBytesMax">,
 ): Refused | undefined {
-  const bytesMax = Math.min(stagedContentBytesMax, tables.get(clusterTable, [])?.chunkSizeBytes ?? 0);
-  if (inlineContent.length > bytesMax || sha256.length === 0)
+  if (inlineContent.length > (sha256.length === 0 ? tinyFileBytesMax : stagedContentBytesMax))
     return invalid(
-      `At most ${inlineContentBytesMax} bytes can be stored without chunks, or ${bytesMax} with a SHA-256`,
+      `At most ${tinyFileBytesMax} bytes can be stored without chunks, or ${stagedContentBytesMax} with a SHA-256`,
     );
-  if (mayStage && orderedCount(tables, stagedSet) < stagedUploadsMax) return undefined;
+  if (inlineContent.length <= stagedBytesMax) return undefined;
   return refuseVerbatim(
     "precondition",
     "The masters are not accepting file content at the moment. Write a chunk instead.",
@@ -58,17 +84,23 @@ export function checkStagedUpload(
   );
 }
 
-/** Returns a refusal if a new version with this content would exceed the limit of staged versions. */
+/**
+ * Returns a refusal if a new version with this content would exceed the limit of staged versions. Tiny files are
+ * limited only by their owner's limits on files and metadata, so that a large folder of them can be copied or rewound
+ * before the conversion has reached it.
+ */
 export function checkStagingRoom(tables: TableReader, content: VersionContent): Refused | undefined {
-  if (!isStaged(content) || orderedCount(tables, stagedSet) < stagedVersionsMax) return undefined;
+  if (content.inlineContent.length <= tinyFileBytesMax || orderedCount(tables, stagedSet) < stagedVersionsMax)
+    return undefined;
   return refuseVerbatim(
     "tooBusy",
     phrase("Too many new files are waiting to be written to the storage nodes. Try again in a moment."),
   );
 }
 
-/** Returns the number of staged versions with an id of at most `throughVersionId`. */
-export function countStaged(tables: TableReader, throughVersionId: number): number {
+/** Returns the number of staged versions with an id of at most `throughVersionId`. By default, all of them count. */
+export function countStaged(tables: TableReader, throughVersionId?: number): number {
+  if (throughVersionId === undefined) return orderedCount(tables, stagedSet);
   return orderedRank(tables, stagedSet, idKey(throughVersionId + 1));
 }
 

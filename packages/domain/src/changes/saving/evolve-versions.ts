@@ -3,9 +3,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { actionTagOf } from "../../kernel/changer.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToUsage, noteId } from "../../kernel/state.ts";
-import { orderedInsert } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
-import { idKey } from "../../store/time-key.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { entryKind, entryTable, versionTable } from "../../tree/entries/entries.ts";
 import { listedAs, type EntryRecord, type ObjectLock, type VersionRecord } from "../../tree/entries/entry-record.ts";
@@ -26,10 +24,9 @@ import {
   writeVersion,
   type Version,
 } from "../../tree/versions/versions.ts";
-import { stagedSet } from "../content/content-tables.ts";
 import { forgetVersion } from "../deletion/evolve-purge.ts";
 import type { Holding } from "../content/holders.ts";
-import { isStaged } from "../content/staging.ts";
+import { queueIfStaged } from "../content/staging.ts";
 
 /** Adds a version to a file. The previous version is kept as an older version. */
 export function evolveVersionCommitted(
@@ -55,7 +52,7 @@ export function evolveVersionCommitted(
     entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
   const onlyVersion = isCreatedWithFile ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
-  if (isStaged(version)) orderedInsert(tables, stagedSet, idKey(versionId));
+  queueIfStaged(tables, versionId, version);
   const former = replacedVersion(tables, entry, version.listedAs !== undefined && event.recordedRow === undefined);
   if (former !== undefined) {
     // An older version is never embedded in its file's row.

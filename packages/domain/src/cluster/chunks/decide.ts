@@ -14,7 +14,7 @@ import { copySetOf } from "./copy-set.ts";
 import { trimGranted } from "./decide-replicas.ts";
 import { planPlacement } from "./placement/plan.ts";
 import { failuresLeft, withoutReplica } from "./protection.ts";
-import { chunkTable, deadBytesOf, grantedTable } from "./tables.ts";
+import { chunkTable, isCompactable, grantedTable } from "./tables.ts";
 
 /** Granted chunks that have not been committed after this time become garbage. */
 export const grantLifetimeMs = 15 * minuteMs;
@@ -110,7 +110,7 @@ function placesOfPack(
 ): Result<readonly (readonly number[])[], Refusal> {
   if (count !== 1) return refuseVerbatim("invalidArgument", "A pack must be replaced by exactly one chunk.");
   const row = tables.get(chunkTable, [packId]);
-  if (row === undefined || deadBytesOf(row) === 0)
+  if (row === undefined || !isCompactable(row))
     return refuseVerbatim("precondition", `Pack ${packId} needs no compaction.`);
   const nodeIds = row.confirmedNodeIds.filter(standingsIn(tables).counts);
   if (nodeIds.length < replicasMin)

@@ -265,3 +265,19 @@ export const inventoryBucketCount = 256;
 export function deadBytesOf(row: ChunkRow): number {
   return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;
 }
+
+const smallPack = { filesMax: 8, bytesMax: 64 * 1024 };
+
+/**
+ * Returns whether a chunk is a pack with so few files that it should be merged with others. The result of a compaction
+ * never counts, so a file is merged at most once.
+ */
+export function isSmallPack(row: ChunkRow): boolean {
+  if (!isHeld(row) || row.packedBytes === undefined || row.compactionId !== undefined) return false;
+  return row.lengthBytes <= smallPack.bytesMax && 1 + (row.moreHolderIds?.length ?? 0) <= smallPack.filesMax;
+}
+
+/** Returns whether compacting a pack can free space or reduce the number of chunks. */
+export function isCompactable(row: ChunkRow): boolean {
+  return deadBytesOf(row) > 0 || isSmallPack(row);
+}

@@ -1,8 +1,8 @@
-/** Compaction copies the files that remain in sparse packs into a new pack, so that the old packs can be deleted. */
+/** Compaction copies the files of sparse or small packs into a new pack, so that the old packs can be deleted. */
 import { equalBytes, must, ok, packIndexBytes, replicaCountOf } from "@holdfast/base";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
-import { chunkTable, deadBytesOf, type ChunkRow } from "../../cluster/chunks/tables.ts";
+import { chunkTable, isCompactable, type ChunkRow } from "../../cluster/chunks/tables.ts";
 import { standingsIn } from "../../cluster/nodes/standing.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
@@ -10,21 +10,27 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { invalid, refuseVerbatim } from "../../kernel/refusals.ts";
 import { clusterTable, nextId, noteId, replicationOf } from "../../kernel/state.ts";
-import { orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
+import { orderedPageAfter, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { inheritClass } from "../../changes/content/chunk-classes.ts";
-import { compactedTable, sparsePacksSet, stagedSet } from "../../changes/content/content-tables.ts";
+import { compactedTable, smallPacksSet, sparsePacksSet, stagedSet } from "../../changes/content/content-tables.ts";
 import { changeHolders, holdersOf, holdForVersion, releaseForVersions } from "../../changes/content/holders.ts";
 import { isStaged } from "../../changes/content/staging.ts";
 import { extentsOf, type Extent } from "../../changes/content/version-content.ts";
 import type { VersionRecord } from "../../tree/entries/entry-record.ts";
+import { versionMetadataBytes } from "../../tree/usage/metadata-bytes.ts";
+import { addMetadata } from "../../tree/usage/sums.ts";
 import { readVersion, writeVersion, writeVersionCompactly } from "../../tree/versions/versions.ts";
 
 /** The maximum number of packs that one compaction reads. */
 const packsMax = 64;
 /** The maximum number of versions that one compaction moves. The first pack is included even if it has more. */
 const holdersMax = 256;
+/** Small packs are merged as soon as there are this many. */
+export const mergedPacksMin = 32;
+/** The maximum number of small packs that one plan examines. */
+const examinedPacksMax = 512;
 
 const noBytes = new Uint8Array(0);
 
@@ -34,22 +40,41 @@ export interface HeldExtent extends Extent {
 }
 
 /**
- * Chooses the sparse packs for the next compaction, and returns their distinct extents that are still in use. As many
- * packs are chosen as fit into one new chunk. A pack that must be rewritten in place is chosen alone.
+ * Chooses the packs for the next compaction, and returns their distinct extents that are still in use. Sparse packs come
+ * before small packs. As many packs are chosen as fit into one new chunk. A sparse pack that must be rewritten in place
+ * is chosen alone.
  */
 export function planCompaction(
   tables: TableReader,
   afterChunkId: number,
   skippedPackIds: readonly number[] = [],
 ): readonly HeldExtent[] {
+  const packsIn = (set: OrderedSet, limit: number): readonly number[] =>
+    orderedPageAfter(tables, set, { key: idKey(afterChunkId), limit })
+      .map(idAtEnd)
+      .filter((packId) => !skippedPackIds.includes(packId));
+  const sparseIds = packsIn(sparsePacksSet, packsMax);
+  if (sparseIds.length === 0)
+    return extentsForOnePack(tables, chooseMerged(tables, packsIn(smallPacksSet, examinedPacksMax)));
+  const inPlaceAt = sparseIds.findIndex((packId) => needsOwnNodes(tables, packId));
+  return extentsForOnePack(tables, inPlaceAt < 0 ? sparseIds : sparseIds.slice(0, Math.max(1, inPlaceAt)));
+}
+
+/** Returns readable small packs that need the same number of replicas, or none if there are too few to merge. */
+function chooseMerged(tables: TableReader, packIds: readonly number[]): readonly number[] {
+  if (packIds.length < mergedPacksMin) return [];
+  const rowOf = (packId: number): ChunkRow => must(tables.get(chunkTable, [packId]), "a small pack is placed");
+  const readableIds = packIds.filter((packId) => chunkAvailability(tables, packId, rowOf(packId)) === "readable");
+  const groups = Map.groupBy(readableIds, (packId) => replicasWantedOf(tables, rowOf(packId)));
+  return [...groups.values()].find(({ length }) => length >= mergedPacksMin)?.slice(0, packsMax) ?? [];
+}
+
+function extentsForOnePack(tables: TableReader, packIds: readonly number[]): readonly HeldExtent[] {
   const planned: HeldExtent[] = [];
   let leftBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
   let leftHolders = holdersMax;
-  for (const key of orderedPageAfter(tables, sparsePacksSet, { key: idKey(afterChunkId), limit: packsMax })) {
-    const packId = idAtEnd(key);
-    if (skippedPackIds.includes(packId)) continue;
+  for (const packId of packIds) {
     const { distinct, holderCount } = heldExtentsOf(tables, packId);
-    if (needsOwnNodes(tables, packId)) return planned.length > 0 ? planned : distinct;
     leftHolders -= holderCount;
     leftBytes -= distinct.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
     const hasRoom = leftBytes >= packIndexBytes(planned.length + distinct.length) && leftHolders >= 0;
@@ -111,7 +136,7 @@ export function decideCompactPacks(
   const extents = [];
   for (const sourceId of sourceIds) {
     const source = tables.get(chunkTable, [sourceId]);
-    if (source === undefined || (deadBytesOf(source) === 0 && !isDamagedPack(tables, sourceId, source))) continue;
+    if (source === undefined || (!isCompactable(source) && !isDamagedPack(tables, sourceId, source))) continue;
     if (replicaCount(tables, pack) < Math.min(replicaCount(tables, source), replicasWantedOf(tables, source)))
       return refuseVerbatim(
         "precondition",
@@ -150,6 +175,7 @@ export function evolveExtentsMoved(
     if (isStaged(before)) {
       orderedRemove(tables, stagedSet, idKey(versionId));
       writeVersionCompactly(tables, versionId, after);
+      addMetadata(tables, before.entryId, versionMetadataBytes(after) - versionMetadataBytes(before));
     } else writeVersion(tables, versionId, after);
     releaseForVersions(tables, [{ ...before, versionId }], context);
     holdForVersion(tables, { ...after, versionId });

@@ -4,6 +4,7 @@ import { decideSaveVersionHash, evolveVersionHashed } from "../../changes/conten
 import { evolveChunksFreed } from "../../changes/deletion/evolve-purge.ts";
 import { releaseForVersions } from "../../changes/content/holders.ts";
 import { decideContinueHolding, evolveChunksHeld } from "../../changes/content/pending-holds.ts";
+import { evolveVersionsStaged } from "../../changes/content/staging.ts";
 import { anyEntry, idOrPath, ownView } from "../../tree/access/access.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
@@ -37,6 +38,12 @@ export const contentFeature = [
     since: "first",
     evolve: evolveExtentsMoved,
     describe: () => "Files were moved to a new pack",
+  }),
+  defineEvent("versionsStaged", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveVersionsStaged,
+    describe: () => "Small files from before the upgrade were queued for packs",
   }),
   defineEvent("chunksHeld", {
     ...unannounced,

@@ -3,7 +3,7 @@
  * listing and cleanup apply.
  */
 import { toBinary } from "@bufbuild/protobuf";
-import { checkModifiedAt, crc32OfSmall, inlineContentBytesMax, must, ok, type Result } from "@holdfast/base";
+import { checkModifiedAt, crc32OfSmall, tinyFileBytesMax, must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ObjectWriteSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
@@ -116,8 +116,8 @@ function ownBytes(tables: TableReader, command: SegmentCommand): SegmentFields {
   const { inlineContent, inlineSha256: sha256, lengthBytes } = command;
   if (inlineContent.length === 0) return checkSegmentChunks(tables, command) ?? ok({});
   const isWhole = command.chunks.length === 0 && lengthBytes === inlineContent.length && sha256.length === sha256Bytes;
-  if (!isWhole || command.number !== 1 || lengthBytes > inlineContentBytesMax)
-    return invalid(`Only a whole part 1 of up to ${inlineContentBytesMax} bytes can be stored without chunks`);
+  if (!isWhole || command.number !== 1 || lengthBytes > tinyFileBytesMax)
+    return invalid(`Only a whole part 1 of up to ${tinyFileBytesMax} bytes can be stored without chunks`);
   return ok({ inlineContent, sha256, crc32: crc32OfSmall(inlineContent) });
 }
 

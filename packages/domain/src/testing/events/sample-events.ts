@@ -391,6 +391,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...largeFileSampleEvents,
   { kind: "timeNoted" },
   ...jobSampleEvents,
+  { kind: "versionsStaged", versionIds: [2600], nextVersionId: 2601 },
 ];
 
 /** Name of the file with the encoded event. */

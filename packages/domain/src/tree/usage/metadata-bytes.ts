@@ -3,7 +3,7 @@
  * except the entry's own row and its current version. Those two are already covered by the limit on files and folders.
  * Stored totals depend on these estimates, so changing an estimate requires a recount of all totals.
  */
-import { inlineContentBytesMax, utf8Length } from "@holdfast/base";
+import { tinyFileBytesMax, utf8Length } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
 import { bucketSettingsTable } from "../buckets/buckets.ts";
 import { propertiesOf, propertyBytes } from "../entries/dead-properties.ts";
@@ -31,8 +31,8 @@ export function versionMetadataBytes(version: VersionRecord): number {
  * any content stored in that row.
  */
 export function olderVersionSurcharge({ inlineContent }: VersionRecord): number {
-  // Larger inline content is not counted, because it belongs to a staged file and moves to a pack within seconds.
-  return rowBytes + (inlineContent.length > inlineContentBytesMax ? 0 : inlineContent.length);
+  // Only tiny files count, because the number of larger staged files has its own limit.
+  return rowBytes + (inlineContent.length > tinyFileBytesMax ? 0 : inlineContent.length);
 }
 
 /** Returns the metadata size of a version's chunk list, in bytes. */
@@ -51,7 +51,7 @@ export function markerBytes(key: string): number {
  */
 export function hiddenFileBytes({ hiddenKey, sizeBytes }: Pick<EntryRecord, "hiddenKey" | "sizeBytes">): number {
   if (hiddenKey === undefined) return 0;
-  return rowBytes + hiddenKey.length + (sizeBytes > inlineContentBytesMax ? 0 : sizeBytes);
+  return rowBytes + hiddenKey.length + (sizeBytes > tinyFileBytesMax ? 0 : sizeBytes);
 }
 
 /** Returns the metadata size of an entry's shares and links, in bytes. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, isFailedPrecondition, must, sumOf } from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must, sumOf, tinyFileBytesMax } from "@holdfast/base";
 import { StoredPieceSchema } from "@holdfast/proto/master/v1/uploads";
 import type { Expiry } from "@holdfast/proto/model/v1/lifecycle";
 import {
@@ -126,8 +126,8 @@ export class MultipartUpload {
   async storePart(number: number, body: PartBody): Promise<void> {
     const deps = this.#deps;
     // Only a whole file can be stored inline, and only part 1 can turn out to be the whole file.
-    const mayBeInline = number === 1 && (body.lengthBytes ?? 0) <= deps.inlineBytesMax;
-    const peeked = mayBeInline ? await peekBytes(body.source, deps.inlineBytesMax) : undefined;
+    const mayBeInline = number === 1 && (body.lengthBytes ?? 0) <= tinyFileBytesMax;
+    const peeked = mayBeInline ? await peekBytes(body.source, tinyFileBytesMax) : undefined;
     const { whole, source = body.source } = peeked ?? {};
     if (whole === undefined)
       return writePiece(deps, this.#requester, { ...body, source }, (requester, segment, piece) =>
@@ -152,7 +152,7 @@ export class MultipartUpload {
     { file, range }: { readonly file: OpenFile; readonly range: ByteRange },
     describe: (etag: string) => Promise<PartDigests>,
   ): Promise<PartDigests | undefined> {
-    const found = file.sizeBytes > this.#deps.inlineBytesMax ? wholeChunksOf(file, range) : undefined;
+    const found = file.sizeBytes > tinyFileBytesMax ? wholeChunksOf(file, range) : undefined;
     if (found === undefined) return undefined;
     const { first, chunks } = found;
     const digests = await describe(

@@ -1,4 +1,4 @@
-import { isDeepKey } from "@holdfast/base";
+import { isDeepKey, tinyFileBytesMax } from "@holdfast/base";
 import type { FileSystemDeps } from "../deps.ts";
 import { peekBytes, requireSha256, sha256Of } from "../limits/incoming-bytes.ts";
 import type { CommandOptions } from "../ports.ts";
@@ -9,7 +9,7 @@ import { UploadMemory } from "./upload-memory.ts";
 import { earlyCheckBytesMin, requireAcceptable, writeChunked } from "./write-chunked.ts";
 
 /**
- * Implements `FileSystem.write`. Depending on its size, a file is stored inline, in a pack with other small files, or
+ * Implements `FileSystem.write`. Depending on its size, a file is staged, or stored in a pack with other small files or
  * in its own chunks.
  */
 export async function writeFile(
@@ -28,20 +28,19 @@ export async function writeFile(
   // A command that creates parent folders cannot share a log entry or a pack with other commands.
   const isAlone = commit.createParents === true || isDeepKey(commit.object?.key);
   const store = async (whole: Uint8Array): Promise<StoredFile> => {
-    const isInline = whole.length <= deps.inlineBytesMax;
-    if (isInline) commit.inlineContent = whole;
     commit.sizeBytes = BigInt(whole.length);
     commit.sha256 = (body.isSha256Verified === true ? body.sha256 : undefined) ?? sha256Of(whole);
     requireSha256(body.sha256, commit.sha256);
     body.complete?.(commit);
-    const send = (options: CommandOptions) =>
-      isAlone ? deps.masters.execute(command, options) : groups.execute(command, options, isInline ? undefined : whole);
+    const content = { bytes: whole, isAlone, mayStage: whole.length <= deps.stagedBytesMax };
+    const send = (options: CommandOptions) => groups.execute(command, options, content);
     return storedFileOf(commit, await registerChunks(answerComparisons(deps, requester, send)));
   };
-  const isPacked = !isAlone && lengthBytes > deps.inlineBytesMax && (await groups.isSmall(lengthBytes));
-  const memory = isPacked ? new UploadMemory(deps, requester, body) : undefined;
+  // A tiny file needs neither a stated length nor a share of the memory for uploads.
+  const isSmall = lengthBytes > tinyFileBytesMax && (await groups.isSmall(lengthBytes));
+  const memory = isSmall ? new UploadMemory(deps, requester, body) : undefined;
   try {
-    const { whole, source } = await peekBytes((memory ?? body).source, isPacked ? lengthBytes : deps.inlineBytesMax);
+    const { whole, source } = await peekBytes((memory ?? body).source, isSmall ? lengthBytes : tinyFileBytesMax);
     return await (whole === undefined ? writeChunked(deps, requester, commit, { ...body, source }) : store(whole));
   } finally {
     memory?.release();

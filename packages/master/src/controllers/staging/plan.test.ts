@@ -1,6 +1,6 @@
 import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { expect, it } from "vitest";
-import { allowsStaging, type StagingView } from "./plan.ts";
+import { allowsStaging, largestStagedBytes, type StagingView } from "./plan.ts";
 
 function allows(change: Partial<StagingView>): boolean {
   const world = new DomainWorld();
@@ -17,7 +17,14 @@ it("allows staging only if it is as durable as a chunk and enough nodes can stor
   expect(allows({})).toBe(true);
   expect(allows({ voterCount: 1, writeCopiesMin: 1 })).toBe(false);
   expect(allows({ writeCopiesMin: 3 })).toBe(false);
-  expect(allows({ logBytes: 2 ** 30 })).toBe(false);
+  expect(allows({ logBytes: 2 ** 31 })).toBe(false);
   expect(allows(withFirstNode({ liveness: "suspect" }))).toBe(false);
   expect(allows(withFirstNode({ diskState: "full" }))).toBe(false);
+});
+
+it("stages only tiny files while packs fail or the backlog is large, and then nothing", () => {
+  const sizes = (isOpen: boolean) =>
+    [1023, 1024, 8191, 8192].map((stagedCount) => largestStagedBytes({ isOpen, stagedCount }));
+  expect(sizes(true)).toEqual([32_768, 4096, 4096, 0]);
+  expect(sizes(false)).toEqual([4096, 4096, 4096, 0]);
 });

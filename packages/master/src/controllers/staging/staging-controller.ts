@@ -10,11 +10,13 @@ import { untilWoken, type Clock, type KeyValueStore, type Random, type Timers } 
 import type { Submitter } from "../../application/submission.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { Controller } from "../controller.ts";
-import { allowsStaging, type StagingView } from "./plan.ts";
+import { allowsStaging, largestStagedBytes, type StagingView } from "./plan.ts";
 
 const actor = controllerActor("staging");
 /** How long the result of `allowsStaging` is cached. */
 const admissionMs = 1000;
+/** How long a pack that is not full waits for more files, after the step that first saw one of its files. */
+const gatherMs = 750;
 /** If moving staged files to the nodes takes longer than this, the move is considered stuck. */
 const moveMsMax = 1000;
 /** The timeout grows with each consecutive failure, so that a write over a slow network eventually succeeds. */
@@ -37,7 +39,7 @@ export interface StagingOptions extends Pick<StagingView, "writeCopiesMin"> {
 type Grant = NonNullable<CommandOutcome["grant"]>;
 
 /**
- * Moves the bytes of staged files from the masters' tables to packs on the nodes (ADR 62), and decides whether more files
+ * Moves the bytes of staged files from the masters' tables to packs on the nodes (ADR 132), and decides whether more files
  * may be staged. The backlog is stored in the tables, so a new leader continues where the previous one stopped.
  */
 export class StagingController implements Controller {
@@ -51,16 +53,25 @@ export class StagingController implements Controller {
   #moveEnd = Promise.withResolvers<void>();
   /** When the current move began, or undefined if no move is in progress. */
   #movingSinceMs: number | undefined;
+  /** When the staged files must be moved even if they do not fill a pack. */
+  #dueAtMs: number | undefined;
   #failureCount = 0;
   #retryAtMs = 0;
+  /** The number of callers of `untilMoved` that are waiting. */
+  #waiterCount = 0;
 
   constructor(options: StagingOptions) {
     this.#options = options;
     this.#tables = readerOf(options.store);
   }
 
-  /** Whether uploads may be staged now. */
-  isOpen(): boolean {
+  /** Returns the size of the largest upload that may be staged now. */
+  stagedBytesMax(): number {
+    const sizeBytes = largestStagedBytes({ isOpen: this.#isOpen(), stagedCount: countStaged(this.#tables) });
+    return Math.min(sizeBytes, this.#tables.get(clusterTable, [])?.chunkSizeBytes ?? 0);
+  }
+
+  #isOpen(): boolean {
     const { clock, raft, observer } = this.#options;
     const nowMs = clock.monotonicMs();
     if (nowMs >= this.#admission.untilMs) {
@@ -79,11 +90,13 @@ export class StagingController implements Controller {
     const newestId = readCounter(this.#tables, "id:version");
     const countLeft = (): number => countStaged(this.#tables, newestId);
     if (countLeft() === 0) return 0;
+    this.#waiterCount++;
     const overdue = Promise.withResolvers<"overdue">();
     const timer = this.#options.timers.after(moveMsMax, () => overdue.resolve("overdue"));
     while (countLeft() > 0 && !this.#isStuck())
       if ((await Promise.race([this.#moveEnd.promise, overdue.promise])) === "overdue") break;
     timer.cancel();
+    this.#waiterCount--;
     return countLeft();
   }
 
@@ -93,9 +106,13 @@ export class StagingController implements Controller {
     // Files that are staged during this step are left for the next step, so that the packs are fewer and larger.
     while (isLeading() && countStaged(this.#tables, newestId) > 0) {
       if (clock.monotonicMs() < this.#retryAtMs) return this.#retryAtMs - clock.monotonicMs();
+      const files = planStagedPack(this.#tables);
+      const isFull = files.length < countStaged(this.#tables);
+      this.#dueAtMs ??= clock.monotonicMs() + gatherMs;
+      if (!isFull && clock.monotonicMs() < this.#dueAtMs && this.#waiterCount === 0) return 0;
       this.#movingSinceMs = clock.monotonicMs();
       try {
-        await this.#move(planStagedPack(this.#tables));
+        await this.#move(files);
         this.#failureCount = 0;
       } catch (error) {
         this.#retryAtMs = clock.monotonicMs() + backOffMs(retryPauses, this.#failureCount++);
@@ -105,6 +122,7 @@ export class StagingController implements Controller {
         this.#wakeWaiters();
       }
     }
+    this.#dueAtMs = undefined;
     // Reset the failure count even if the last move failed, because its files may have been deleted in the meantime.
     this.#failureCount = 0;
     this.#wakeWaiters();

@@ -342,9 +342,9 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   chunks: WrittenChunk[];
 
   /**
-   * The content of a small file, instead of chunks. Content of more than 4 KiB (up to 32 KiB) is staged: the masters
-   * hold it until the leader moves it to a pack. Staging requires sha256. If the masters are not accepting staged
-   * files, the command fails with `precondition`, and you must write a chunk instead.
+   * The content of a file of up to 32 KiB, instead of chunks. It is staged: the masters hold it until the leader moves
+   * it to a pack. More than 4 KiB require sha256. If the masters do not stage a file of this size at the moment, they
+   * refuse the command with the reason "StagingRefused".
    *
    * @generated from field: bytes inline_content = 8;
    */

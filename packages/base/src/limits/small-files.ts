@@ -1,5 +1,8 @@
-/** The content of a file up to this size is stored in the masters' log and tables instead of in a chunk. */
-export const inlineContentBytesMax = 4096;
+/**
+ * A file up to this size takes about as much space as the metadata that a user may attach to it. The masters therefore
+ * stage such a tiny file even while they cannot write packs.
+ */
+export const tinyFileBytesMax = 4096;
 
 /**
  * A file up to this size may be staged: its content is first stored in the log, and the leader later moves it to a
