@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isFailedPrecondition, must, packedFileBytesMax } from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must, packedFileBytesMax, sumOf, tinyFileBytesMax } from "@holdfast/base";
 import { failureOf, startSharedSpan, type Span } from "@holdfast/observability";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PackedExtentSchema, type WrittenChunk } from "@holdfast/proto/master/v1/content";
@@ -13,8 +13,11 @@ import { throwIfCancelled, cancelledError, type RequestScope } from "./request-s
 /** The maximum number of commands that the masters accept in one group. */
 const itemsMax = 128;
 const packBytesMax = 2 * 1024 * 1024;
-/** The most staged bytes in one log entry. */
-const stagedGroupBytesMax = 512 * 1024;
+/**
+ * A larger group is written as a pack instead of being staged. A pack has a fixed cost, whereas every staged byte also
+ * passes through the logs and archives of all machines. At about this size, both cost the same.
+ */
+const stagedGroupBytesMax = 64 * 1024;
 
 /** A command that may share a log entry with other commands. A file needs its SHA-256, and `GroupWriter` adds its chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
@@ -35,20 +38,19 @@ export interface SmallContent {
 interface Member {
   readonly command: SmallCommand;
   readonly options: CommandOptions;
-  /** The bytes to write to the nodes. A folder and a staged file have none. */
   readonly content: Uint8Array;
-  /** The size of the content, whether it is staged or not. */
   readonly sizeBytes: number;
+  readonly mayStage: boolean;
   readonly answer: PromiseWithResolvers<ExecuteResponse>;
 }
 
 const noBytes = new Uint8Array(0);
-const noContent: SmallContent = { bytes: noBytes, mayStage: false, isAlone: false };
+const noContent: SmallContent = { bytes: noBytes, mayStage: true, isAlone: false };
 
 /**
  * Commits small files and folders efficiently. Commands that one actor sends at the same time share one log entry.
- * If the masters agree, a file is staged: its content is stored in the log, and the leader moves it to a pack later
- * (ADR 132). The other files of a group share one chunk (a pack).
+ * A small group is staged if the masters agree: its content is stored in the log, and the leader moves it to a pack
+ * later (ADR 132). The files of any other group share one chunk (a pack).
  */
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
@@ -71,37 +73,30 @@ export class GroupWriter {
   async execute(
     command: SmallCommand,
     options: CommandOptions,
-    { bytes, mayStage, isAlone }: SmallContent = noContent,
+    content: SmallContent = noContent,
   ): Promise<ExecuteResponse> {
-    const { masters, clusterInfo } = this.#options;
-    const sizeBytes = bytes.length;
-    const withoutChunk = { command, options, content: noBytes, sizeBytes };
-    if (command.case !== "commitFile" || sizeBytes === 0) return this.#add(withoutChunk, stagedGroupBytesMax, isAlone);
-    if (mayStage && sizeBytes <= masters.stagedBytesMax()) {
-      const value = {
-        ...command.value,
-        chunks: [],
-        extent: undefined,
-        inlineContent: bytes,
-        inlineCrc32: crc32(bytes),
-      };
-      try {
-        return await this.#add({ ...withoutChunk, command: { ...command, value } }, stagedGroupBytesMax, isAlone);
-      } catch (error) {
-        if (!isFailedPrecondition(error, "StagingRefused")) throw error;
-      }
+    try {
+      return await this.#add(command, options, content);
+    } catch (error) {
+      if (!isFailedPrecondition(error, "StagingRefused")) throw error;
+      return this.#add(command, options, { ...content, mayStage: false });
     }
-    const { chunkSizeBytes } = await clusterInfo.get();
-    return this.#add({ ...withoutChunk, content: bytes }, Math.min(packBytesMax, chunkSizeBytes), isAlone);
   }
 
-  #add(waiting: Omit<Member, "answer">, bytesMax: number, isAlone: boolean): Promise<ExecuteResponse> {
-    const { options, content } = waiting;
-    const member = { ...waiting, answer: Promise.withResolvers<ExecuteResponse>() };
-    // Commands without a chunk are grouped separately, so that a slow or failed node cannot delay them or make them
+  async #add(command: SmallCommand, options: CommandOptions, small: SmallContent): Promise<ExecuteResponse> {
+    const { masters, clusterInfo } = this.#options;
+    const { bytes: content, isAlone } = small;
+    const sizeBytes = content.length;
+    const mayStage = small.mayStage && sizeBytes <= masters.stagedBytesMax();
+    const mayNeedNodes = !mayStage || sizeBytes > tinyFileBytesMax;
+    const bytesMax = mayNeedNodes
+      ? Math.min(packBytesMax, (await clusterInfo.get()).chunkSizeBytes)
+      : stagedGroupBytesMax;
+    const member = { command, options, content, sizeBytes, mayStage, answer: Promise.withResolvers<ExecuteResponse>() };
+    // Folders and tiny files are grouped separately, so that a slow or failed node cannot delay them or make them
     // fail. A log entry records one device and one action, so each of them has its own groups too.
     const account = options.principal?.kind.case === "account" ? options.principal.kind.value : undefined;
-    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${content.length > 0}`;
+    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${mayNeedNodes}`;
     if (isAlone) void this.#run([member]);
     else this.#queue.add(key, member, { itemsMax, bytesMax });
     return member.answer.promise;
@@ -123,7 +118,8 @@ export class GroupWriter {
     const scope = { requestId: first.options.requestId, signal: stop.signal, retryForMs, span };
     let chunk: WrittenChunk | undefined;
     try {
-      if (first.content.length > 0) chunk = await this.#write(group, scope);
+      if (isWorthStaging(group)) group.forEach(putContentInCommand);
+      else chunk = await this.#write(group, scope);
       if (group.length === 1) await this.#commitAlone(first, chunk);
       else await this.#commit(dropCancelled(group), chunk, scope);
       shared?.end();
@@ -151,7 +147,9 @@ export class GroupWriter {
     let offsetBytes = 0;
     for (const { command, content } of group) {
       if (command.case !== "commitFile") continue;
-      // Set both fields, because a retried command still has the values from its earlier group.
+      // Set all fields, because a retried command still has the values from its earlier group.
+      command.value.inlineContent = noBytes;
+      command.value.inlineCrc32 = undefined;
       command.value.chunks = isAlone ? [chunk] : [];
       command.value.extent = isAlone ? undefined : create(PackedExtentSchema, { offsetBytes, crc32: crc32(content) });
       offsetBytes += content.length;
@@ -175,6 +173,18 @@ export class GroupWriter {
     }
     if (pack !== undefined && !results.some(usesChunk)) this.#options.chunks.release([pack]);
   }
+}
+
+function isWorthStaging(group: readonly Member[]): boolean {
+  return group.every(({ mayStage }) => mayStage) && sumOf(group, ({ sizeBytes }) => sizeBytes) <= stagedGroupBytesMax;
+}
+
+function putContentInCommand({ command, content }: Member): void {
+  if (command.case !== "commitFile") return;
+  command.value.inlineContent = content;
+  command.value.inlineCrc32 = crc32(content);
+  command.value.chunks = [];
+  command.value.extent = undefined;
 }
 
 /** Starts the span for the pack and the log entry that several commands share, if any of their requests is traced. */

@@ -59,6 +59,23 @@ async function start() {
   };
 }
 
+test("a backup contains the files that were waiting for their pack, and the restored masters pack them", async () => {
+  const simulated = await start();
+  const { world, count, cluster, gateway, caller, scope, settle } = simulated;
+  for (const node of cluster.nodes) node.kill();
+  const bytes = contentOf("a").slice(0, 100);
+  const target = { parentId: 0n, name: "a", conflict: ConflictPolicy.FAIL };
+  const { entryId } = await settle(storeFile(gateway.files(caller, scope()), { ...target, source: once(bytes) }));
+  await (
+    await backUp(simulated)
+  )();
+  expect(count("extentsMoved")).toBe(0);
+  cluster.start();
+  expect(await world.runUntil(() => count("extentsMoved") > 0, 60_000)).toBe(true);
+  const file = await settle(gateway.files(caller, scope()).open({ id: entryId }));
+  expect([...(await simulated.readAll(file.read({ offsetBytes: 0, lengthBytes: 100 }, scope())))]).toEqual([...bytes]);
+});
+
 test("a restore from a backup alone finds files and their copies that have been compacted twice since", async () => {
   const simulated = await start();
   const { world, purge, count, gateway, caller, scope, masters } = simulated;

@@ -60,6 +60,16 @@ export const defectBank: readonly PlantedDefect[] = [
     ],
   },
   {
+    name: "tinyFileNotQueued",
+    what: "the content of a tiny file stays in the masters' rows",
+    patches: [inDomain("changes/content/staging.ts", " && needsUpgrade(tables)", "")],
+  },
+  {
+    name: "stagedOffsetsShifted",
+    what: "the leader records the staged files of a pack in the wrong order",
+    patches: [inDomain("changes/content/staging.ts", "content } of files)", "content } of files.toReversed())")],
+  },
+  {
     name: "logNotSynced",
     what: "masters count log entries that are not synced",
     patches: [

@@ -5,6 +5,7 @@ import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status"
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { ReplicaChecker } from "../checkers/replica-checker.ts";
+import { activeTables } from "../checkers/stored-rows.ts";
 import { PatientCaller } from "../workload/patient-caller.ts";
 import { simulatedUser } from "../world/process-configs.ts";
 import { SimulatedCluster } from "../world/simulated-cluster.ts";
@@ -37,18 +38,27 @@ async function startCluster() {
   const caller = must("caller" in session ? session.caller : undefined, "the account needs no code");
 
   const files: { readonly entryId: bigint; readonly versionId: bigint; readonly bytes: Uint8Array }[] = [];
-  const upload = async (count: number): Promise<void> => {
-    for (let left = count; left > 0; left--) {
-      const bytes = world.random.bytes(6000);
-      const stored = await call((gateway, scope) => {
-        const source = (async function* () {
-          yield bytes;
-        })();
-        const target = { parent: { path: "/" }, name: `${files.length}` };
-        return gateway.files(caller, scope).write(target, { source, lengthBytes: bytes.length });
-      });
-      files.push({ ...stored, bytes });
-    }
+  let nameCount = 0;
+  const uploadTogether = async (count: number, sizeBytes: number): Promise<void> => {
+    const contents = Array.from({ length: count }, () => ({
+      name: `${nameCount++}`,
+      bytes: world.random.bytes(sizeBytes),
+    }));
+    const stored = await call((gateway, { requestId, signal }) =>
+      Promise.all(
+        contents.map(async ({ name, bytes }) => {
+          const source = (async function* () {
+            yield bytes;
+          })();
+          const own = gateway.files(caller, { requestId: requestId + name, signal });
+          return { ...(await own.write({ parent: { path: "/" }, name }, { source, lengthBytes: sizeBytes })), bytes };
+        }),
+      ),
+    );
+    files.push(...stored);
+  };
+  const upload = async (count: number, sizeBytes = 6000): Promise<void> => {
+    for (let left = count; left > 0; left--) await uploadTogether(1, sizeBytes);
   };
   const verify = async (): Promise<void> => {
     for (const { entryId, versionId, bytes } of files) {
@@ -64,17 +74,21 @@ async function startCluster() {
   };
   const status = () =>
     call((gateway, scope) => gateway.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope));
-  return { world, cluster, staged: checker.clusterInfo.staged, upload, verify, status };
+  return { world, cluster, staged: checker.clusterInfo.staged, upload, uploadTogether, verify, status };
 }
 
-test("only files that are uploaded in a series are staged, and the status waits for their pack", async () => {
-  const { world, staged, upload, verify, status } = await startCluster();
-  await upload(1);
-  await world.runFor(1500);
-  await upload(1);
-  expect(staged.size).toBe(0);
-  await upload(5);
-  expect(staged.size).toBeGreaterThan(0);
+test("lone files and small groups are staged, and the status waits for their pack", async () => {
+  const { staged, upload, uploadTogether, verify, status } = await startCluster();
+  await upload(1, 1);
+  await upload(1, 32_768);
+  await upload(1, 32_769);
+  expect(staged.size).toBe(2);
+  await uploadTogether(4, 6000);
+  expect(staged.size).toBe(6);
+  await status();
+  // The first file goes ahead alone, and the other three are worth a pack.
+  await uploadTogether(4, 23_000);
+  expect(staged.size).toBe(1);
   await verify();
   await upload(3);
   const { stagedFileCount, chunks } = await status();
@@ -104,7 +118,7 @@ test("a power cut of all machines at each step of a move loses nothing", async (
   for (let afterMs = 0; leftCounts.at(-1) !== 0; afterMs += 1.5) {
     while (staged.size < 2) await upload(1);
     isGranted = false;
-    expect(await world.runUntil(() => isGranted, 1000)).toBe(true);
+    expect(await world.runUntil(() => isGranted, 1500)).toBe(true);
     await world.runFor(afterMs);
     leftCounts.push(staged.size);
     for (const host of cluster.hosts()) host.powerCut();
@@ -113,5 +127,41 @@ test("a power cut of all machines at each step of a move loses nothing", async (
     await world.runFor(1500);
   }
   expect(leftCounts.length).toBeGreaterThan(2);
+  await verify();
+});
+
+test("waiting files survive the compaction of the log, a rebuild of the tables and the loss of each master", async () => {
+  const { world, cluster, staged, upload, verify } = await startCluster();
+  await upload(1, 100);
+  await upload(1);
+  for (const node of cluster.nodes) node.kill();
+  await upload(80, 100);
+  await world.runFor(2000);
+  for (const master of cluster.masters) {
+    expect(master.running?.raft.status().snapshotIndex).toBeGreaterThan(30);
+    master.kill();
+    master.machine.wipe();
+    master.start();
+    await world.runFor(8000);
+  }
+  for (const master of cluster.masters) master.powerCut();
+  for (const { machine } of cluster.masters)
+    expect(activeTables(machine).damage("changeValue", 0, Infinity)).toBe(true);
+  for (const master of cluster.masters) master.start();
+  await verify();
+  expect(staged.size).toBe(82);
+  cluster.start();
+  expect(await world.runUntil(() => staged.size === 0, 60_000)).toBe(true);
+  await verify();
+});
+
+test("the packs of a trickle of files are merged", async () => {
+  const { world, upload, verify, status } = await startCluster();
+  for (let count = 0; count < 33; count++) {
+    await upload(1, 100);
+    await world.runFor(1300);
+  }
+  await world.runFor(5000);
+  expect((await status()).chunks?.total).toBe(2n);
   await verify();
 });

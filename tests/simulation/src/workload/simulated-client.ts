@@ -182,14 +182,24 @@ export class SimulatedClient {
   }
 
   /**
-   * Uploads small files in sequence, so that they are staged. The last file is copied or purged before it moves to a
-   * pack.
+   * Uploads small files in sequence, so that they are staged. Before they move to a pack, an older version of the
+   * first file is restored, and the last file is copied or purged.
    */
   async #writeSeries(): Promise<void> {
-    const { random } = this.#deps;
+    const { random, caller } = this.#deps;
     const [first, last] = [this.#newName(), this.#newName()];
-    for (const name of [first, first, first, last])
-      await this.#write(name, ConflictPolicy.REPLACE, random.bytes(stagedBytes));
+    const write = (name: string) =>
+      this.#write(name, ConflictPolicy.REPLACE, random.bytes(random.pick([100, stagedBytes])));
+    await write(first);
+    const older = await this.#find(first);
+    await write(first);
+    if (older !== undefined) {
+      this.model.begin(new Map([[first, toHex(older.sha256)]]));
+      await this.#change(`restore a version of ${first}`, 0, (gateway, scope) =>
+        gateway.files(caller, scope).restoreVersion(older.entryId, older.versionId),
+      );
+    }
+    await write(last);
     await (random.chance(0.5) ? this.#copy(last) : this.#remove(last, true));
   }
 
@@ -336,7 +346,7 @@ export class SimulatedClient {
   }
 
   /**
-   * Generates content in one of five size classes: empty, inline, one short chunk, slightly more than a chunk, or
+   * Generates content in one of five size classes: empty, tiny, one short chunk, slightly more than a chunk, or
    * several chunks.
    */
   #draw(classMin = 0): Uint8Array {
