@@ -4,13 +4,13 @@ import { type Measurement, measureMemory } from "../measurement.ts";
 
 const clientCount = 16;
 
-/** Uploads small files with 16 clients: in chunks (16 KiB), inline (1 KiB), and empty (only metadata). */
+/** Uploads small files with 16 clients: in chunks (16 KiB), staged (1 KiB), and empty (only metadata). */
 export async function measureSmallFiles(cluster: LocalMachine, files: number): Promise<readonly Measurement[]> {
   const client = await signIn(cluster.origin);
   const measurements: Measurement[] = [];
   for (const [label, sizeBytes] of [
     ["16 KiB files, 3 replicas fsynced", 16_384],
-    ["1 KiB files, inline in the log", 1_024],
+    ["1 KiB files, staged in the log", 1_024],
     ["empty files (metadata only)", 0],
   ] as const) {
     const folder = await client.drive.createFolder({

@@ -14,7 +14,7 @@ const pieceBytes = 16 * 2 ** 20;
 const cipher = createCipheriv("aes-128-ctr", randomBytes(16), randomBytes(16));
 const noise = (sizeBytes: number): Buffer => cipher.update(Buffer.alloc(sizeBytes));
 
-/** The sizes are spread evenly on a logarithmic scale from 1 to 16 KiB, so half of the files are stored inline. */
+/** The sizes are spread evenly on a logarithmic scale from 1 to 16 KiB. */
 function smallSizeBytes(number: number): number {
   return Math.round(1024 * 16 ** ((number * 0.618_033_988_75) % 1));
 }

@@ -11,7 +11,7 @@ import {
 import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { type Acknowledged, findLosses, uploadUntil } from "./uploading-client.ts";
 
-/** Empty, inline, one chunk, slightly more than a chunk, several chunks. */
+/** Empty, staged, one chunk, slightly more than a chunk, several chunks. */
 const sizesBytes = [0, 1_000, 40_000, 1024 * 1024 + 17, 2_500_000];
 const flags = ["--chunk-size-bytes", "1048576", ...(inject("isSoak") ? [] : smallestCluster)];
 

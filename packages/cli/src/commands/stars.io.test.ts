@@ -58,7 +58,8 @@ test("stat shows the lifecycle rules of a folder, and when they will delete a fi
 test("stat shows the star and the replicas of a file", async () => {
   await cluster.put("large", Buffer.alloc(100_000));
   expect((await run(stat, "/Trips")).documents).toMatchObject([{ isStarred: true, treeBytes: 1, treeFileCount: 1 }]);
-  expect((await run(stat, "/c")).documents).toMatchObject([{ isStarred: false, replicas: { state: "inline" } }]);
+  await cluster.put("empty", Buffer.alloc(0));
+  expect((await run(stat, "/empty")).documents).toMatchObject([{ isStarred: false, replicas: { state: "inline" } }]);
   await expect
     .poll(async () => (await run(stat, "/large")).lines.slice(-6))
     .toEqual([

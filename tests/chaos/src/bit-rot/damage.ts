@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { readFile, rm, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { SeededChance } from "../workload/seeded-chance.ts";
@@ -31,9 +32,10 @@ async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes:
   );
   const wanted = candidates.filter(({ bytes }) => isWanted(bytes));
   // Tables that compaction has replaced may still be on disk. To damage a table that is in use, choose the newest table
-  // that contains a test file's content.
+  // that contains a test file's SHA-256.
   const table = wanted.findLast(
-    ({ file, bytes }) => file.endsWith(".ldb") && fixture.files.some((stored) => bytes.includes(stored.bytes)),
+    ({ file, bytes }) =>
+      file.endsWith(".ldb") && fixture.files.some((stored) => bytes.includes(hash("sha256", stored.bytes, "buffer"))),
   );
   const chosen = table ?? wanted.sort((left, right) => right.bytes.length - left.bytes.length)[0];
   if (chosen === undefined) throw new Error(`master-1 and node-1 have no file like ${pattern}`);
@@ -80,7 +82,7 @@ function rangesOf(bytes: Buffer, { aim }: FileKind, stored: readonly StoredFile[
       indices?.[1] === undefined ? [] : [indices[1]],
     );
   return stored.flatMap((file) => {
-    const wanted = aim === "name" ? Buffer.from(path.basename(file.path)) : file.bytes;
+    const wanted = aim === "name" ? Buffer.from(path.basename(file.path)) : hash("sha256", file.bytes, "buffer");
     const start = bytes.indexOf(wanted);
     return start < 0 ? [] : [[start, start + wanted.length] as const];
   });

@@ -11,10 +11,10 @@ export interface FileKind {
   /** Matches paths in the data folder. If several files match, one that belongs to master-1 or node-1 is damaged. */
   readonly pattern: RegExp;
   /**
-   * Where to flip the bit: in the text that a pattern's first group captures, or in a stored file's content or name. By
+   * Where to flip the bit: in the text that a pattern's first group captures, or in a stored file's SHA-256 or name. By
    * default, any byte except padding may be chosen.
    */
-  readonly aim?: RegExp | "content" | "name";
+  readonly aim?: RegExp | "sha256" | "name";
   /** The kinds of damage to apply. The default is all three. */
   readonly damages?: readonly Damage[];
   /** Whether nothing depends on the files of this kind. If so, a single case damages all of them. */
@@ -59,7 +59,7 @@ export const fileKinds: readonly FileKind[] = [
   { name: "raft-identity", pattern: /^master-\d+\/raft\/identity$/ },
   { name: "raft-lock", pattern: /^master-\d+\/raft\/lock\/(CURRENT|MANIFEST-\d+)$/ },
   { name: "leveldb-journal", pattern: new RegExp(String.raw`${tables}\d+\.log$`), afterSnapshot: "also" },
-  { name: "leveldb-table", pattern: tableFile, aim: "content", afterSnapshot: "also" },
+  { name: "leveldb-table", pattern: tableFile, aim: "sha256", afterSnapshot: "also" },
   { name: "leveldb-table-name", pattern: tableFile, aim: "name", damages: ["flip"] },
   { name: "leveldb-manifest", pattern: new RegExp(String.raw`${tables}MANIFEST-\d+$`) },
   { name: "leveldb-current", pattern: new RegExp(`${tables}CURRENT$`) },

@@ -12,7 +12,7 @@ export interface StoredFile {
   readonly path: string;
   readonly entryId: bigint;
   readonly bytes: Buffer;
-  readonly storage: "inline" | "pack" | "chunk";
+  readonly storage: "staged" | "pack" | "chunk";
 }
 
 /** The data folder of a stopped cluster, with a file of every kind. Every case works on a copy of it. */
@@ -120,16 +120,16 @@ export async function storeFile(
   const answer = await cluster.fetch(address, { method: "PUT", body: new Uint8Array(bytes) });
   if (!answer.ok) throw new Error(`an upload got ${answer.status}: ${await answer.text()}`);
   const { entryId } = (await answer.json()) as { readonly entryId: string };
-  return { path: filePath, entryId: BigInt(entryId), bytes, storage: bytes.length > 4096 ? "chunk" : "inline" };
+  return { path: filePath, entryId: BigInt(entryId), bytes, storage: bytes.length > 4096 ? "chunk" : "staged" };
 }
 
 /**
- * Creates a folder that contains files in a pack, a file in its own chunk, and enough inline files to fill several
- * blocks of a journal.
+ * Creates a folder that contains files in a pack, a file in its own chunk, and enough staged files to fill several
+ * blocks of a log.
  */
 async function storeFiles(cluster: RunningCluster, folder: string, seed: number): Promise<readonly StoredFile[]> {
   const parentId = (await cluster.drive.createFolder({ requestId: "", name: folder })).entry?.entryId ?? 0n;
-  // Random names and contents cannot be compressed, so the test can find them in a LevelDB table file.
+  // Random names and hashes cannot be compressed, so the test can find them in a LevelDB table file.
   const make = (label: string, sizeBytes: number) => {
     const { bytes, sha256 } = makeContent(`${seed}/${folder}/${label}`, sizeBytes);
     return { name: sha256.slice(0, 20), content: bytes };
@@ -146,7 +146,7 @@ async function storeFiles(cluster: RunningCluster, folder: string, seed: number)
     if (entryId === 0n) throw new Error(`${name} was refused: ${results[position]?.error?.message}`);
     files.push({ path: `${folder}/${name}`, entryId, bytes: content, storage: "pack" });
   }
-  for (let number = 0; number < 40; number++) await store(make(`inline ${number}`, 3000));
+  for (let number = 0; number < 40; number++) await store(make(`staged ${number}`, 3000));
   return files;
 }
 

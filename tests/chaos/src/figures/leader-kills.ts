@@ -98,7 +98,7 @@ async function storeUntil(client: {
   let failures: string[] = [];
   const session = newSession(cluster, index, cutOff, (reason) => failures.push(reason));
   for (let count = 0; !stopping.aborted; count++) {
-    // Every eighth file is stored in chunks, the others inline.
+    // Every eighth file is stored in chunks, and the others are staged.
     const content = makeContent(`leader-kills/${index}/${count}`, count % 8 === 0 ? 100_000 : 1_000);
     const name = `file-${index}-${count}`;
     failures = [];

@@ -105,7 +105,7 @@ export class Person {
     const former = files.includes(name) ? await this.#contentOf(name) : undefined;
     const generation = former === undefined ? 0 : (generations.get(former) ?? 0) + 1;
     if (generation > generationsMax) return this.#remove(name, files);
-    // The sizes cover files that are stored inline, in a pack and in a single chunk, and files that are uploaded in
+    // The sizes cover files that are staged, stored in a pack and in a single chunk, and files that are uploaded in
     // chunks.
     const bytesMax = this.#chance.pick([4000, 4000, 100_000, 100_000, 900_000, 3 * syncChunkBytes]);
     const where = `${this.name}'s change ${this.counts.changes} at ${name}`;

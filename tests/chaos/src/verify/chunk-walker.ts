@@ -45,6 +45,7 @@ export async function surveyDisks(
   clusterId: string,
   sizesByHead: ReadonlyMap<string, number> = new Map(),
 ): Promise<DiskSurvey> {
+  const packedHashes = createPackSearch(sizesByHead);
   const replicas = new Map<string, FoundReplica[]>();
   const indexes = new Map<string, ParsedIndex>();
   const bad: BadReplica[] = [];
@@ -67,21 +68,28 @@ export async function surveyDisks(
       const replica = { node: node.node, chunkId, generation, sizeBytes: lengthBytes, path: filePath };
       const index = parseStripeIndex(chunkId, bytes.subarray(0, lengthBytes));
       if (index !== undefined) indexes.set(index.parityIds[0] ?? "", index);
-      for (const hash of [sha256, ...packedHashes(bytes.subarray(0, lengthBytes), sizesByHead)])
+      for (const hash of [sha256, ...packedHashes(bytes.subarray(0, lengthBytes))])
         replicas.set(hash, [...(replicas.get(hash) ?? []), replica]);
     }
   }
   return { replicas, indexes, bad, fileCount, checkedBytes, quarantinedCount };
 }
 
-/** Yields the SHA-256 of each file in a pack, or nothing if the chunk is not a pack. */
-function* packedHashes(data: Buffer, sizesByHead: ReadonlyMap<string, number>): Generator<string> {
-  for (let rest = data; ;) {
-    const sizeBytes = sizesByHead.get(headOf(rest)) ?? Infinity;
-    if (sizeBytes > rest.length || sizeBytes === data.length) return;
-    yield sha256Of(rest.subarray(0, sizeBytes));
-    rest = rest.subarray(sizeBytes);
-  }
+/** A pack may also contain small files that the workload did not write. The search skips at most this many bytes. */
+const foreignBytesMax = 65_536;
+
+/** Returns a function that yields the SHA-256 of each known file in a pack, or nothing if the chunk is not a pack. */
+function createPackSearch(sizesByHead: ReadonlyMap<string, number>) {
+  const prefixes = new Set([...sizesByHead.keys()].map((head) => Number.parseInt(head.slice(0, 6), 16)));
+  return function* (data: Buffer): Generator<string> {
+    for (let at = 0, skippedBytes = 0; at + 3 <= data.length && skippedBytes <= foreignBytesMax;) {
+      const sizeBytes = prefixes.has(data.readUIntBE(at, 3)) ? sizesByHead.get(headOf(data.subarray(at))) : undefined;
+      if (sizeBytes === undefined) skippedBytes++;
+      else if (at + sizeBytes > data.length || sizeBytes === data.length) return;
+      else yield sha256Of(data.subarray(at, at + sizeBytes));
+      at += sizeBytes ?? 1;
+    }
+  };
 }
 
 /** Returns paths relative to `chunks/`, such as "1a/2b/00000000001a2b03.1", sorted by name. */

@@ -10,7 +10,7 @@ export interface Content {
 /** The data that must be on disk for a file's content. */
 export interface ContentInfo {
   readonly sizeBytes: number;
-  /** The SHA-256 of each chunk in hex, in file order. The list is empty for inline content. */
+  /** The SHA-256 of each chunk in hex, in file order. */
   readonly chunkSha256s: readonly string[];
 }
 
@@ -30,15 +30,10 @@ export function headOf(bytes: Buffer): string {
   return bytes.toString("hex", 0, 16);
 }
 
-/** See `inlineBytesMax` in docs/reference/http-api.md. */
-const inlineBytesMax = 4096;
-
 /** Splits content into chunks of equal size; the last one can be shorter. */
 export function infoOf(bytes: Buffer, chunkSizeBytes: number): ContentInfo {
   const chunkSha256s: string[] = [];
-  if (bytes.length > inlineBytesMax) {
-    for (let at = 0; at < bytes.length; at += chunkSizeBytes)
-      chunkSha256s.push(sha256Of(bytes.subarray(at, at + chunkSizeBytes)));
-  }
+  for (let at = 0; at < bytes.length; at += chunkSizeBytes)
+    chunkSha256s.push(sha256Of(bytes.subarray(at, at + chunkSizeBytes)));
   return { sizeBytes: bytes.length, chunkSha256s };
 }

@@ -311,7 +311,7 @@ interface Turn {
 }
 
 /**
- * Chooses a file size. 40% of the files are inline, 20% can be staged, 25% have one chunk, and the rest have several
+ * Chooses a file size. 40% of the files are tiny, another 20% can be staged, 25% have one chunk, and the rest have several
  * chunks.
  */
 function drawSize(chance: SeededChance, chunkSizeBytes: number): number {

@@ -15,7 +15,7 @@ import { mustSkip } from "./try-clients.ts";
 
 /** A client repeats its checks until this many kills have happened. */
 const killsPerClientMin = 2;
-/** These sizes produce an inline file, a file in a pack, and a file with its own chunk. */
+/** These sizes produce a staged file, a file in a pack, and a file with its own chunk. */
 const sizesBytes = [100, 20_000, 300_000];
 /** Terraform needs more than seven minutes, because it waits for settings to settle and pauses after each failure. */
 const timeout = 900_000;

@@ -8,7 +8,7 @@ import type { EdgeClient } from "@holdfast/tests-harness";
 import { expect } from "vitest";
 import { commandsOf } from "./site.ts";
 
-/** One size for each way in which content is stored: not at all, inline, in a pack, in one chunk and in several. */
+/** One size for each way in which content is stored: not at all, staged, in a pack, in one chunk and in several. */
 const sizes = [0, 1000, 20_000, 100_000, 400_000, 9_000_000];
 
 export const teamName = "Studio";

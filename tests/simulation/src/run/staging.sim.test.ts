@@ -74,6 +74,9 @@ async function startCluster() {
   };
   const status = () =>
     call((gateway, scope) => gateway.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope));
+  // The gateway learns the chunk size and the limit for staging before the test begins.
+  await call((gateway) => gateway.clusterInfo.get());
+  await upload(1, 0);
   return { world, cluster, staged: checker.clusterInfo.staged, upload, uploadTogether, verify, status };
 }
 

@@ -4,7 +4,8 @@ import { expect, it } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
 import { evolve, rulesOfEvent } from "../../features.ts";
-import { clusterTable } from "../../kernel/state.ts";
+import { upgradeEvents } from "../../kernel/feature-level.ts";
+import { clusterTable, setCounter } from "../../kernel/state.ts";
 import { decideContinueCopy } from "../../files/copy/decide.ts";
 import { mergedPacksMin, planCompaction } from "../../files/content/compaction.ts";
 import { stepEntriesMax } from "../../files/copy/step.ts";
@@ -13,6 +14,7 @@ import { readVersion } from "../../tree/versions/versions.ts";
 import { countStaged, decideStagedPacked, planStagedPack, stagedVersionsMax } from "./staging.ts";
 
 const fileBytes = 5000;
+const computedSha256 = new Uint8Array(32).fill(99);
 
 class StagingWorld extends DomainWorld {
   stagedBytesMax = fileBytes;
@@ -40,7 +42,7 @@ class StagingWorld extends DomainWorld {
 
   /** Plans and writes the next pack, and returns a function that commits it. */
   writePack(): () => number {
-    const files = planStagedPack(this.tables);
+    const files = planStagedPack(this.tables).map((file) => ({ ...file, sha256: computedSha256 }));
     const pack = { ...must(this.written(1)[0], "a chunk"), lengthBytes: sumOf(files, ({ content }) => content.length) };
     return () => {
       const decided = decideStagedPacked(this.tables, { files, pack }, this.context);
@@ -72,6 +74,33 @@ it("stops counting an older version of a tiny file as metadata when it is packed
   world.writePack()();
   expect(world.stagedCount).toBe(0);
   checkAgreement(world);
+});
+
+it("converts old files that have no hash, are under a legal hold, or are in a folder that is being deleted", () => {
+  const world = new StagingWorld();
+  const { userId, rootId } = world.account;
+  setCounter(world.tables, "featureLevel", 10);
+  const unhashedId = world.must({ ...world.upload("a", 1, 10), sha256: new Uint8Array(0) }).versionId;
+  const heldId = world.must(world.upload("b", 2, 10)).versionId;
+  const held = { ...must(readVersion(world.tables, heldId), "it exists"), listedAs: 0, hasLegalHold: true } as const;
+  const parentId = world.folder(userId, rootId, "deleted");
+  const deletedIds = Array.from(
+    { length: 600 },
+    (_, at) => world.must({ ...world.upload(`${at % 300}`, at, 10), parentId }).versionId,
+  );
+  world.fold(upgradeEvents(world.tables));
+  world.must({ kind: "purgeEntry", userId, entryId: parentId });
+  const convert = (versionIds: readonly number[]): void => {
+    world.fold([{ kind: "versionsStaged", versionIds, nextVersionId: 0 }]);
+    while (world.stagedCount > 0) world.writePack()();
+  };
+  convert([unhashedId, ...deletedIds]);
+  expect(readVersion(world.tables, unhashedId)).toMatchObject({ sha256: computedSha256, chunkIds: [1] });
+  expect(deletedIds.some((id) => readVersion(world.tables, id)?.chunkIds.length === 1)).toBe(true);
+  checkAgreement(world);
+  world.tables.set(versionTable, [heldId], held);
+  convert([heldId]);
+  expect(readVersion(world.tables, heldId)).toMatchObject({ hasLegalHold: true, offsetBytes: 0 });
 });
 
 it("merges small packs only when there are many", () => {

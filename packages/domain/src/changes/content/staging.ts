@@ -10,7 +10,7 @@ import { invalid, refuseVerbatim, type Refused } from "../../kernel/refusals.ts"
 import type { EventOf } from "../../kernel/events.ts";
 import { needsUpgrade } from "../../kernel/feature-level.ts";
 import { clusterTable, readCounter, setCounter } from "../../kernel/state.ts";
-import { orderedCount, orderedHas, orderedInsert, orderedPage, orderedRank } from "../../store/ordered-index.ts";
+import { orderedCount, orderedInsert, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
@@ -31,6 +31,8 @@ const packBytesMax = 1024 * 1024;
 export interface StagedFile {
   readonly versionId: number;
   readonly content: Uint8Array;
+  /** Empty if the version was stored without a hash. Compaction needs one, so the writer of the pack fills it in. */
+  readonly sha256: Uint8Array;
 }
 
 /** Returns whether content is stored on the masters only temporarily, until the leader moves it to the nodes. */
@@ -110,10 +112,10 @@ export function planStagedPack(tables: TableReader): readonly StagedFile[] {
   const keys = orderedPage(tables, stagedSet, { offset: 0, limit: packFilesMax });
   let leftBytes = Math.min(packBytesMax, tables.get(clusterTable, [])?.chunkSizeBytes ?? 0);
   for (const versionId of keys.map(idAtEnd)) {
-    const content = must(readVersion(tables, versionId), "a staged version exists").inlineContent;
+    const { inlineContent: content, sha256 } = must(readVersion(tables, versionId), "a staged version exists");
     leftBytes -= content.length;
     if (leftBytes < 0) break;
-    files.push({ versionId, content });
+    files.push({ versionId, content, sha256 });
   }
   return files;
 }
@@ -130,12 +132,20 @@ export function decideStagedPacked(
   const { chunkId } = pack;
   const extents: { readonly versionId: number; readonly offsetBytes: number }[] = [];
   let offsetBytes = 0;
-  for (const { versionId, content } of files) {
-    if (orderedHas(tables, stagedSet, idKey(versionId))) extents.push({ versionId, offsetBytes });
+  const hashed: EventOf<"versionHashed">[] = [];
+  for (const { versionId, sha256, content } of files) {
+    const version = readVersion(tables, versionId);
+    if (version !== undefined && isStaged(version)) {
+      extents.push({ versionId, offsetBytes });
+      if (version.sha256.length === 0) hashed.push({ kind: "versionHashed", versionId, sha256 });
+    }
     offsetBytes += content.length;
   }
   if (extents.length === 0) return decideReleaseChunks(tables, { kind: "releaseChunks", chunkIds: [chunkId] }, context);
   const placed = decideChunksWritten(tables, [pack], context);
   if (!placed.ok) return placed;
-  return ok({ events: [...placed.value, { kind: "extentsMoved", chunkId, extents, compactionId: 0 }], outcome: {} });
+  return ok({
+    events: [...placed.value, ...hashed, { kind: "extentsMoved", chunkId, extents, compactionId: 0 }],
+    outcome: {},
+  });
 }

@@ -103,13 +103,13 @@ test("parts can be sent in any order and repeatedly, only verified and selected 
   expect(await chunkCount()).toBe(7);
 });
 
-test("one very small part needs no chunk, and can't be joined with others", async () => {
+test("one very small part ends up in a pack, and can't be joined with others", async () => {
   const upload = await begin("k");
   await upload.store(1, bytesOf(675));
   await upload.store(2, bytesOf(1));
   expect(await refusal(upload.complete([1, 2]))).toBe("invalidArgument");
   await upload.complete([1]);
-  expect([await read("k"), await chunkCount()]).toEqual([bytesOf(675), 0]);
+  expect([await read("k"), await chunkCount()]).toEqual([bytesOf(675), 1]);
 });
 
 test("shared chunks outlive their source file, and are deleted when nothing refers to them", async () => {

@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { backOffMs, concatBytes, controllerActor, ignoreHoldfastError, must, toHex } from "@holdfast/base";
 import { chunkContentOf, isWorthFanningOut, sendChunk } from "@holdfast/client";
 import { countStaged, decideStagedPacked, planStagedPack, type StagedFile } from "@holdfast/domain/changes";
@@ -112,7 +113,7 @@ export class StagingController implements Controller {
       if (!isFull && clock.monotonicMs() < this.#dueAtMs && this.#waiterCount === 0) return 0;
       this.#movingSinceMs = clock.monotonicMs();
       try {
-        await this.#move(files);
+        await this.#move(files.map(withSha256));
         this.#failureCount = 0;
       } catch (error) {
         this.#retryAtMs = clock.monotonicMs() + backOffMs(retryPauses, this.#failureCount++);
@@ -198,4 +199,8 @@ export class StagingController implements Controller {
     if (failedId !== undefined) this.#avoidUntilMs.set(failedId, clock.monotonicMs() + avoidMs);
     return { ...(await chunk.checksums), chunkId, generation: 1, lengthBytes: bytes.length, nodeIds, confirmedNodeIds };
   }
+}
+
+function withSha256(file: StagedFile): StagedFile {
+  return file.sha256.length > 0 ? file : { ...file, sha256: hash("sha256", file.content, "buffer") };
 }

@@ -15,7 +15,7 @@ const capacityParts = [
   {
     part: "file",
     label: "Files",
-    tip: "One replica of each file, excluding the trash. Files of up to 4 KiB are stored on the masters and are not counted.",
+    tip: "One replica of each file, excluding the trash.",
   },
   { part: "replica", label: "Replicas, parity", tip: "The additional replicas and the parity that protect the files." },
   {
