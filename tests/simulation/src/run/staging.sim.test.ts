@@ -75,8 +75,8 @@ async function startCluster() {
   const status = () =>
     call((gateway, scope) => gateway.masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope));
   // The gateway learns the chunk size and the limit for staging before the test begins.
-  await call((gateway) => gateway.clusterInfo.get());
-  await upload(1, 0);
+  await upload(1);
+  files.length = 0;
   return { world, cluster, staged: checker.clusterInfo.staged, upload, uploadTogether, verify, status };
 }
 
@@ -165,6 +165,7 @@ test("the packs of a trickle of files are merged", async () => {
     await world.runFor(1300);
   }
   await world.runFor(5000);
-  expect((await status()).chunks?.total).toBe(2n);
+  // The other two chunks hold the first upload and the 33rd file.
+  expect((await status()).chunks?.total).toBe(3n);
   await verify();
 });
