@@ -68,7 +68,7 @@ test("stat shows the star and the replicas of a file", async () => {
       "replicas    3 replicas, checked just now",
       ...[1, 2, 3].map((id) => `node        node-${id}: 2 of 2 chunks, checked just now`),
     ]);
-  await run(rm, "/large");
+  await run(rm, "/large", "/empty");
 });
 
 test("get makes a file recent, and get -r does not", async () => {

@@ -31,6 +31,8 @@ test("a folder is previewed, rewound, listed and brought forward again through t
     return (await rewinds.getRewind({ rewindId })).rewind;
   };
   const before = [await names(), await sizeOfFile()];
+  // The mark must have a later simulated millisecond than the changes that built the scene.
+  await edge.process.timers.sleep(1);
   const { entry } = await scene
     .files()
     .stat({ id: (await scene.files().mkdir({ parent: { id: 0n }, name: "mark" })).entryId });

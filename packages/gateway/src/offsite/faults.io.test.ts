@@ -146,15 +146,15 @@ test.each(Object.entries(faults))("a backup and its prune lose nothing if %s at 
 test("a snapshot has the state of one moment, although files are deleted, replaced and compacted during the backup", async () => {
   const cluster = await start();
   const { write, purge, startJob, untilEnded, readNewest, files, world, trimmedIds } = cluster;
-  await write(["inline"], 100);
   await write(["alone", "a", "b", "c", "d"], 5000);
   await write(["deleted", "replaced"], 200_000);
+  await write(["staged"], 100);
   const before = new Map(files);
   const jobId = await startJob();
   const gate = must(await pauseAt(cluster, jobId, isMetadata), "the job uploads metadata");
   let hasCompacted = false;
   cluster.cluster.onApplied(({ events }) => void (hasCompacted ||= events.some(({ kind }) => kind === "extentsMoved")));
-  await purge(["inline", "a", "b", "c", "deleted", "replaced"]);
+  await purge(["staged", "a", "b", "c", "deleted", "replaced"]);
   await write(["replaced", "new"], 70_000);
   while (!hasCompacted) await world.runFor(1000);
   await world.runFor(2000);
@@ -163,7 +163,7 @@ test("a snapshot has the state of one moment, although files are deleted, replac
   expect(await untilEnded(jobId)).toMatchObject({ state: JobState.SUCCEEDED, attemptCount: 1 });
   expect(await readNewest()).toEqual(before);
   await world.runFor(2000);
-  // Both large files had four chunks, and the small files shared one.
+  // Both large files had four chunks, and the small files shared one. The staged file never had a chunk.
   expect(trimmedIds.size).toBe(9);
 });
 

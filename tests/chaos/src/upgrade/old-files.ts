@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { CommandLine } from "@holdfast/tests-harness";
+import { CommandLine, waitFor } from "@holdfast/tests-harness";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { sha256Of } from "../workload/contents.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";
@@ -56,6 +56,10 @@ export async function checkOldFiles(holdfast: Holdfast, files: readonly OldFile[
     entries.map(({ path }) => path).toReversed(),
     files.map(({ name }) => `/old/${name}`),
   );
+  for (const { name } of files) {
+    const stat = async () => (await holdfast("stat", `/old/${name}`, "--json")).json<{ replicas: { state: string } }>();
+    await waitFor(`${name} to be on the nodes`, async () => (await stat()).replicas.state === "healthy", 60_000);
+  }
   await holdfast("cp", "-r", "/old", "/copied");
   for (const { name, first } of files) {
     const path = `/old/${name}`;
