@@ -62,12 +62,18 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "tinyFileNotQueued",
     what: "the content of a tiny file stays in the masters' rows",
-    patches: [inDomain("changes/content/staging.ts", " && needsUpgrade(tables)", "")],
+    patches: [inDomain("changes/content/staging.ts", "needsUpgrade(tables)", "true")],
   },
   {
-    name: "stagedOffsetsShifted",
-    what: "the leader records the staged files of a pack in the wrong order",
-    patches: [inDomain("changes/content/staging.ts", "content } of files)", "content } of files.toReversed())")],
+    name: "stagedOffsetLost",
+    what: "the leader records every staged file at the start of its pack",
+    patches: [
+      inDomain(
+        "changes/content/staging.ts",
+        "extents.push({ versionId, offsetBytes })",
+        "extents.push({ versionId, offsetBytes: 0 })",
+      ),
+    ],
   },
   {
     name: "logNotSynced",

@@ -34,10 +34,10 @@ class StagingWorld extends DomainWorld {
     return countStaged(this.tables, 1e6);
   }
 
-  upload(name: string, fill: number, sizeBytes = fileBytes) {
+  upload(name: string, fill: number, sizeBytes = fileBytes, fields: object = {}) {
     const { userId, rootId: parentId } = this.account;
     const content = { inlineContent: new Uint8Array(sizeBytes).fill(fill), sha256: new Uint8Array(32).fill(fill) };
-    return commitFile({ userId, parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes, ...content });
+    return commitFile({ userId, parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes, ...content, ...fields });
   }
 
   /** Plans and writes the next pack, and returns a function that commits it. */
@@ -80,13 +80,13 @@ it("converts old files that have no hash, are under a legal hold, or are in a fo
   const world = new StagingWorld();
   const { userId, rootId } = world.account;
   setCounter(world.tables, "featureLevel", 10);
-  const unhashedId = world.must({ ...world.upload("a", 1, 10), sha256: new Uint8Array(0) }).versionId;
+  const unhashedId = world.must(world.upload("a", 1, 10, { sha256: new Uint8Array(0) })).versionId;
   const heldId = world.must(world.upload("b", 2, 10)).versionId;
   const held = { ...must(readVersion(world.tables, heldId), "it exists"), listedAs: 0, hasLegalHold: true } as const;
   const parentId = world.folder(userId, rootId, "deleted");
   const deletedIds = Array.from(
     { length: 600 },
-    (_, at) => world.must({ ...world.upload(`${at % 300}`, at, 10), parentId }).versionId,
+    (_, at) => world.must(world.upload(`${at % 300}`, at, 10, { parentId })).versionId,
   );
   world.fold(upgradeEvents(world.tables));
   world.must({ kind: "purgeEntry", userId, entryId: parentId });
