@@ -132,10 +132,10 @@ import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { undo } from "./commands/undo.ts";
 import { jobsCancel, jobsLs } from "./commands/jobs.ts";
 import { df, du } from "./commands/usage.ts";
+import { userInvite } from "./commands/accounts/invite.ts";
 import {
   userDisable,
   userEnable,
-  userInvite,
   userLs,
   userPasswordLink,
   userRm,

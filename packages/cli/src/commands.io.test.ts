@@ -210,6 +210,14 @@ test("an invitation or reset link to 127.0.0.1 comes with a warning that other p
   }
 });
 
+test("several people are invited into a group, even if one address is refused", async () => {
+  await run(["group", "create", "Staff"]);
+  expect(await codeOf("user", "invite", "una@example.org", "--group", "Stuff")).toBe(3);
+  expect(await linesOf("user", "ls")).not.toContain("una@");
+  expect(await codeOf("user", "invite", "una@example.org,", "nobody", "vic@example.org", "--group", "staff")).toBe(8);
+  expect(await linesOf("group", "show", "Staff")).toMatch(/una@.*vic@/s);
+});
+
 test("an invitation that has only been queued is not called sent", async () => {
   const isEmailSet = vi.spyOn(cluster.gateway.messages, "isSet").mockResolvedValue(true);
   onTestFinished(() => isEmailSet.mockRestore());

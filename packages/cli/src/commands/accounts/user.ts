@@ -8,13 +8,13 @@ import { confirm } from "../../terminal.ts";
 import { withRetries } from "../../transfer/retry.ts";
 import { anyText, commaList, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../../values.ts";
 import { accountSharesOf, askAboutShares, describeShares, sharesOption } from "./account-shares.ts";
-import { convertGuestOption } from "./account.ts";
 import { profileDocument } from "../sharing/share-words.ts";
 import { readSuspendedIds, suspendedLabel } from "./suspended.ts";
 import { limitsOf } from "../usage.ts";
 
 const emailArgument = { email: { value: anyText("EMAIL", "user"), help: "the user's e-mail address" } } as const;
-const quotaOption = { value: orZero("none", size), help: "the storage quota, such as 50GB" } as const;
+/** The option that sets an account's quota. */
+export const quotaOption = { value: orZero("none", size), help: "the storage quota, such as 50GB" } as const;
 const limit = orZero("default", wholeNumber(999_999_999_999));
 
 export const userLs = defineCommand({
@@ -68,47 +68,6 @@ function standingOf({ isAdmin, isDisabled, isInvited }: User): readonly string[]
 
 function quotaText({ quotaBytes }: User): string {
   return quotaBytes === 0n ? "-" : formatBytes(Number(quotaBytes));
-}
-
-/** The options for the account that an invitation creates. */
-export const invitationOptions = {
-  name: { value: anyText("NAME"), help: "the user's name" },
-  admin: { help: "make the user an administrator" },
-  quota: quotaOption,
-} as const;
-
-export const userInvite = defineCommand({
-  name: "user invite",
-  summary: "invite a user with a link to choose their own password",
-  arguments: { email: { value: anyText(), help: "the e-mail address that the user signs in with" } },
-  options: { ...invitationOptions, convertGuest: convertGuestOption },
-  examples: ['holdfast user invite ada@example.org --name "Ada Byron" --quota 50GB'],
-  run: async (given, { output }) => sendInvitation(await openSession(), given, output),
-});
-
-interface Invitation {
-  readonly email: string;
-  readonly name?: string | undefined;
-  readonly admin: boolean;
-  readonly quota?: number | undefined;
-  readonly convertGuest: boolean;
-}
-
-/** Invites a user, and prints the invitation link. */
-export async function sendInvitation(session: Session, invitation: Invitation, output: Output): Promise<void> {
-  const { email, name = "", admin, quota = 0, convertGuest } = invitation;
-  const { userId, link, expiresAtMs, isSent } = await session.admin.inviteUser({
-    email,
-    name,
-    isAdmin: admin,
-    quotaBytes: BigInt(quota),
-    convertsGuest: convertGuest,
-    pageUrl: session.profile.server,
-  });
-  output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
-  const next = isSent ? "This link is being sent to them by e-mail" : "Send them this link";
-  output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
-  warnIfLoopback(link, email, output);
 }
 
 export const userSet = defineCommand({
@@ -286,7 +245,7 @@ export const userPasswordLink = defineCommand({
 });
 
 /** Warns if a link for another person is useless to them because it points to an address such as 127.0.0.1. */
-function warnIfLoopback(link: string, email: string, output: Output): void {
+export function warnIfLoopback(link: string, email: string, output: Output): void {
   if (!isLoopbackUrl(link)) return;
   output.note(
     `This link only works on this computer, so ${email} cannot open it from another computer. To get a link that works elsewhere, sign in using the server's network address, and then run: holdfast user password-link ${email}`,

@@ -142,7 +142,8 @@ async function changeMembers(
   }
 }
 
-async function findGroup(session: Session, word: string): Promise<Group> {
+/** Finds a group by its name. Errors: `notFound`. */
+export async function findGroup(session: Session, word: string): Promise<Group> {
   const { groups } = await withRetries(() => session.teamAdmin.listGroups({}));
   return findNamed(groups, word, "There is no group");
 }
