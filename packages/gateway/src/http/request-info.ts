@@ -15,6 +15,8 @@ export interface RequestInfo {
   readonly token: string | undefined;
   /** The client's IP address, or undefined if a proxy on this machine hides it. */
   readonly ip: string | undefined;
+  /** Whether the client uses HTTPS or localhost. A client can fake this, so it only protects honest clients. */
+  readonly isConfidential: () => boolean;
   /** The `User-Agent` header, or an empty string if there is none. */
   readonly userAgent: string;
   /** The URL at which this client reaches the web app, with a trailing slash. */

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { HoldfastError, phrase } from "@holdfast/base";
+import { HoldfastError, isLoopbackUrl, phrase } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { RequestInfo } from "./request-info.ts";
 import { credentialOf } from "./headers/authorization.ts";
@@ -53,6 +53,7 @@ export class Site {
       requestId,
       token: credential ?? sessionCookie?.token,
       ip: origin.clientAddress,
+      isConfidential: () => isSecure || isLoopbackUrl(header(request, "origin") ?? ownUrl),
       userAgent: header(request, "user-agent") ?? "",
       webAppUrl: this.#address === undefined ? ownUrl : `${linkTo(this.#address)}/`,
       singleSignOnState: this.#cookies.readJourney(cookie),

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { awaitsAdministrator } from "@holdfast/domain/accounts";
 import {
   backupKeyTable,
   findLostHolder,
@@ -73,6 +74,7 @@ export async function readOverviewInput(
     restore: isRestoring(readerOf(store)) ? readRestoreProgress(readerOf(store), options.restores) : undefined,
     nowMs: clusterClock.wallMs(),
     backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
+    backupKeyDownloadedAtMs: readerOf(store).get(backupKeyTable, [])?.downloadedAtMs,
     stripingFailure: options.fleetProgress.striping().failureReason,
     work: options.fleetProgress,
     offsite: viewOffsite(readerOf(store), options.clock.wallMs()),
@@ -91,11 +93,16 @@ function findLostBackupKey(tables: TableReader, machines: MachineObserver): stri
 export function createOverviewService(options: OverviewOptions & { readonly commitTimes: CommitTimes }): ServedService {
   const { raft, store } = options;
   const stored = cached(options.clock, async () => readStoredBytes(readerOf(store)), storedCacheMs);
+  const isUnconfirmed = cached(options.clock, async () => awaitsAdministrator(readerOf(store)), storedCacheMs);
   return serve(OverviewService, {
     async getOverview({ withStatus }, { signal }) {
       const view = await readOverviewInput(options, signal);
       const { status, machines } = view;
       const singlePoints = findSinglePointsOfFailure(view);
+      const key = readerOf(store).get(backupKeyTable, []);
+      const suspension = readerOf(store).get(suspensionTable, []);
+      const isSuspended =
+        suspension?.reason !== undefined && (await isUnconfirmed(`${suspension.epoch} ${suspension.copyEpoch}`));
       const commits = options.commitTimes.summary(raft.status().term);
       return create(GetOverviewResponseSchema, {
         commitLatency: commits && {
@@ -108,7 +115,8 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
         }),
         encryption: view.encryption?.cluster,
         tolerance: describeTolerance(view, singlePoints),
-        problems: findProblems(view, readerOf(store).get(suspensionTable, [])),
+        problems: findProblems(view, isSuspended ? suspension : undefined),
+        backupKey: key && { isOnServer: key.holderId !== 0, downloadedAtMs: BigInt(key.downloadedAtMs ?? 0) },
         capacity: describeCapacity({ ...view, stored: await stored() }),
         ...(withStatus ? { status } : {}),
         ...(view.restore === undefined ? {} : { restore: view.restore }),

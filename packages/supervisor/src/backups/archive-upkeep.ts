@@ -43,6 +43,7 @@ export class ArchiveUpkeep {
   #sizes = new Map<string, number>();
   #checkedAtMs = -Infinity;
   #restedAtMs = 0;
+  #bases: readonly ArchiveBase[] = [];
   readonly #damagedBases = new Set<string>();
 
   constructor(log: ArchiveLog, link: Pick<LeaderLink, "fetchBase">, report: (line: string) => void) {
@@ -54,6 +55,11 @@ export class ArchiveUpkeep {
   /** Whether a restore with the current keys would reach the end of the log, as far as is known. */
   get isRestorable(): boolean {
     return this.#verified?.gapCount === this.#log.gapCount && this.#verified.base.headerId === this.#log.headerId;
+  }
+
+  /** The time of the oldest base that is not known to be damaged, or 0 if there is none. No restore can go further back. */
+  get sinceMs(): number {
+    return this.#bases.find((base) => !this.#damagedBases.has(base.path))?.madeAtMs ?? 0;
   }
 
   /** Whether `run` has something to do. */
@@ -173,6 +179,7 @@ export class ArchiveUpkeep {
   async #measure(): Promise<Archive> {
     const archive = await readArchive(this.#log.folder);
     const sizeOf = async (...names: string[]) => (await stat(path.join(...names)).catch(ignoreSystemError))?.size ?? 0;
+    this.#bases = archive.bases;
     this.#sizes = new Map();
     for (const base of archive.bases) this.#sizes.set(base.path, await sizeOf(base.path, metadataBackupName));
     for (const log of archive.logs) this.#sizes.set(log.path, await sizeOf(log.path));

@@ -41,11 +41,15 @@ export class Archiver {
     return this.#latest?.epoch;
   }
 
-  /** Returns the fields of `MachineCondition` that say how far the archive is behind. */
+  /** Returns the fields of `MachineCondition` that say how far the archive is behind, and how far back it goes. */
   condition() {
     const lagMs = this.#behindSinceMs === undefined ? 0 : Math.ceil(performance.now() - this.#behindSinceMs);
     const [failure] = this.#failures.values();
-    return { archiveLagMs: this.#latest && BigInt(lagMs), archiveFailure: failure?.message ?? "" };
+    return {
+      archiveLagMs: this.#latest && BigInt(lagMs),
+      archiveFailure: failure?.message ?? "",
+      archiveSinceMs: BigInt(this.#upkeep.sinceMs),
+    };
   }
 
   /** See `describeEarlierArchives`. Returns undefined until the leader has responded, or if a folder is unreadable. */

@@ -33,7 +33,7 @@ import { appPasswordTable, isAppPasswordValid } from "../../kernel/app-passwords
 import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet, membershipsOf } from "../../kernel/groups.ts";
 import { profileName } from "../../kernel/profiles.ts";
-import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
+import { hasSuspension, isCopy, isSuspended } from "../../kernel/suspension.ts";
 import { isAccountSuspended, personOf, teamOf, teamsSet, userName, usersSet } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -70,6 +70,18 @@ export function* listSuspended(
       yield;
     }
   return messageOf(ListSuspendedResponseSchema, { credentials });
+}
+
+/**
+ * Whether the administrators still have to confirm the cluster or an account. Links and keys do not count, because
+ * their owners are notified and confirm them.
+ */
+export function awaitsAdministrator(tables: TableReader): boolean {
+  return isCopy(tables) || idsIn(tables, usersSet).some((userId) => isAccountListed(tables, userId));
+}
+
+function isAccountListed(tables: TableReader, userId: number): boolean {
+  return personOf(tables, userId)?.isDisabled === false && isAccountSuspended(tables, userId);
 }
 
 function* checkAppPasswords(tables: TableReader, { userId }: AccountPrincipal, nowMs: number): Checked {
@@ -173,7 +185,7 @@ function* checkAccounts(tables: TableReader): Checked {
   const teams = idsIn(tables, teamsSet).flatMap((teamId) => teamOf(tables, teamId) ?? []);
   for (const userId of idsIn(tables, usersSet)) {
     const user = must(personOf(tables, userId), "a listed account exists");
-    if (user.isDisabled || !isAccountSuspended(tables, userId)) {
+    if (!isAccountListed(tables, userId)) {
       yield undefined;
       continue;
     }

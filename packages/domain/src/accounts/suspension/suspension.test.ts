@@ -7,6 +7,7 @@ import { decideReviewLinks } from "../../sharing/links/review.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { ownerOfSuspendedShare } from "../../tree/access/held-shares.ts";
 import { personOf } from "../../kernel/users.ts";
+import { awaitsAdministrator } from "./list-suspended.ts";
 import { suspendAccess } from "./suspend.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
@@ -196,4 +197,14 @@ test("a restored mail server is not used until an administrator saves it again o
   expect(hostInUse()).toBeUndefined();
   world.must({ kind: "setMailServer", server });
   expect(hostInUse()).toBe(server.host);
+});
+
+test("the administrators are reminded until they have confirmed the cluster and every account", () => {
+  suspend();
+  world.fold([{ kind: "originalConfirmed" }]);
+  for (const { credentialId } of listOf(ann).filter(({ kind }) => kind === "account")) {
+    expect(awaitsAdministrator(world.tables)).toBe(true);
+    confirm(ann, credentialId);
+  }
+  expect(awaitsAdministrator(world.tables)).toBe(false);
 });

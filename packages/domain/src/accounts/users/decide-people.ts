@@ -63,7 +63,7 @@ export function convertGuest(
   if (convertsGuest === true) return ok([{ kind: "guestConverted", userId }, ...endSessions(tables, userId)]);
   return refuse(
     "nameTaken",
-    `${user.email} is a guest. To give them a full account that keeps their shares, convert the guest on the Guests page or with \`holdfast guest convert\`.`,
+    `${user.email} is a guest. To give them a full account that keeps their shares, convert the guest under Admin > People > Guests or with \`holdfast guest convert\`.`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { noteId } from "../../kernel/state.ts";
+import { userName } from "../../kernel/users.ts";
 import { revokeUnlockSecret } from "../encryption/state.ts";
 import { backupKeyTable, findAnyMachine, listAllMachines, machinesTable } from "./state.ts";
 
@@ -28,6 +29,16 @@ export const machinesFeature = [
     evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient, holderId: 0 }),
     describe: () => "The backup key was changed",
     timeline: ({ recipient }) => ({ kind: "change", detail: `the new public key ends in ${recipient.slice(-8)}` }),
+  }),
+  defineEvent("backupKeyDownloaded", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, _event, { atMs }) => {
+      const key = tables.get(backupKeyTable, []);
+      if (key !== undefined) tables.set(backupKeyTable, [], { ...key, downloadedAtMs: atMs });
+    },
+    describe: ({ userId }, tables) => `The backup key was downloaded by ${userName(tables, userId)}`,
+    timeline: () => ({ kind: "change" }),
   }),
   defineEvent("backupKeyMoved", {
     ...unannounced,

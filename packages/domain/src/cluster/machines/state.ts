@@ -1,7 +1,18 @@
 import { splitAddress } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { blob, flag, later, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  flag,
+  later,
+  listOf,
+  nested,
+  optionalUint,
+  record,
+  remembered,
+  text,
+  uint,
+} from "../../store/value-codec.ts";
 import { nodeIntent, nodeNameLengthMax, nodeTable, type NodeRow } from "../nodes/tables.ts";
 
 /** A machine. The fields are explained at `holdfast.events.v1.MachineChanged`. */
@@ -49,6 +60,8 @@ interface BackupKeyRow {
   readonly recipient: string;
   /** The machine that stores the private key until an administrator has saved it, or 0 if no machine does. */
   readonly holderId: number;
+  /** When an administrator last downloaded the key, if ever. */
+  readonly downloadedAtMs?: number | undefined;
 }
 
 /** The backup key. The table has at most one row. */
@@ -56,7 +69,7 @@ export const backupKeyTable = defineTable({
   name: "backupKey",
   tag: 0x3d,
   keyParts: [],
-  value: record<BackupKeyRow>({ recipient: text, holderId: later(uint) }),
+  value: record<BackupKeyRow>({ recipient: text, holderId: later(uint), downloadedAtMs: later(optionalUint) }),
 });
 
 /** Returns all machines that have ever joined, including removed ones. */

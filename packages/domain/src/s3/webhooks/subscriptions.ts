@@ -114,7 +114,7 @@ function subscribe(tables: TableReader, wanted: Subscription, subscriberId: numb
   // The refusal is the same in both cases, so that it does not reveal which destinations exist.
   if (destination === undefined || !mayUse(tables, destination, subscriberId))
     return invalid(
-      "The ARN does not name a webhook destination that you may use. Ask an administrator to add the destination under Admin > Webhooks, and to allow your account.",
+      "The ARN does not name a webhook destination that you may use. Ask an administrator to add the destination under Admin > Settings > Webhooks, and to allow your account.",
     );
   return checkEventTypes(wanted) ?? ok({ ...wanted, destinationId: destination.destinationId, subscriberId });
 }

@@ -392,6 +392,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "timeNoted" },
   ...jobSampleEvents,
   { kind: "versionsStaged", versionIds: [2600], nextVersionId: 2601 },
+  { kind: "backupKeyDownloaded", userId: 1 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, minuteMs, safeInteger } from "@holdfast/base";
 import type { AdminService, SendTestMessageRequest } from "@holdfast/proto/drive/v1/drive";
 import { FleetCommandSchema, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
+import { ReleaseBackupKeyRequestSchema } from "@holdfast/proto/master/v1/offsite";
 import { GetClusterStatusRequestSchema, ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
 import { ListUsersRequestSchema } from "@holdfast/proto/master/v1/users";
 import type { Permission } from "../../auth/policy.ts";
@@ -121,6 +122,18 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   confirmOriginal: {
     requires: "confirmedAdministrator",
     handle: (_request, { execute }) => execute("confirmOriginal", {}),
+  },
+  downloadBackupKey: {
+    requires: "confirmedAdministrator",
+    async handle(_request, { gateway, caller, scope, info }) {
+      if (!info.isConfidential())
+        throw new HoldfastError(
+          "precondition",
+          "This connection is not encrypted. Open Holdfast over HTTPS or on localhost to download the backup key, or copy the file from the server.",
+        );
+      const request = create(ReleaseBackupKeyRequestSchema, { userId: caller.userId });
+      return { key: (await gateway.masters.offsite.releaseBackupKey(request, scope)).key };
+    },
   },
   listOutbox: {
     // Message texts contain password reset links, which would let the reader take over any account.

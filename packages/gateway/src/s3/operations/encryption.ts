@@ -10,7 +10,8 @@ import { childrenNamed, element, field, malformedXml, readDocument, sendDocument
 
 const aes256 = "AES256";
 const notEncrypted = "Server-side encryption is not available, because not all machines are known to be encrypted.";
-const adviceForCluster = "ask your administrator to encrypt every machine (see Admin > Encryption in the web app)";
+const adviceForCluster =
+  "ask your administrator to encrypt every machine (see Admin > Machines > Encryption in the web app)";
 
 /**
  * Checks the encryption that a write asks for, and sets the response header if the cluster is encrypted. Errors:

@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { gatewayActor, HoldfastError, minuteMs, must, ok } from "@holdfast/base";
+import { gatewayActor, HoldfastError, minuteMs, must, ok, safeInteger, userActor } from "@holdfast/base";
 import {
   backupKeyTable,
+  decideKeyDownload,
   defaultSettings,
   findJob,
   isWritable,
@@ -29,6 +30,7 @@ import {
   LocateChunksRequestSchema,
   OffsiteJobService,
   ReadSnapshotResponseSchema,
+  ReleaseBackupKeyResponseSchema,
   type GetOffsiteOrderResponse,
 } from "@holdfast/proto/master/v1/offsite";
 import { JobKind } from "@holdfast/proto/offsite/v1/model";
@@ -36,6 +38,7 @@ import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
 import type { Timers } from "@holdfast/runtime";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
+import type { MachineObserver } from "../../observed/machine-observer.ts";
 import { openBackup, type BackupSources } from "../backup-service.ts";
 import { createPlaceRanker } from "../fleet/rank-places.ts";
 import type { JobServiceOptions } from "../job-service.ts";
@@ -46,6 +49,7 @@ interface OffsiteJobServiceOptions extends JobServiceOptions {
   readonly backups: BackupSources;
   readonly observer: FleetObserver;
   readonly timers: Timers;
+  readonly machines: Pick<MachineObserver, "backupIdentityOf">;
 }
 
 type Handlers = ServiceHandlers<typeof OffsiteJobService>;
@@ -54,7 +58,27 @@ const backupKeysMax = 32;
 
 /** Creates the service through which gateways run the jobs of off-site targets. */
 export function createOffsiteJobService(options: OffsiteJobServiceOptions): ServedService {
-  return serve(OffsiteJobService, { ...stateHandlers(options), ...chunkHandlers(options) });
+  return serve(OffsiteJobService, { ...stateHandlers(options), ...chunkHandlers(options), ...keyHandlers(options) });
+}
+
+function keyHandlers({
+  store,
+  gate,
+  submitter,
+  machines,
+}: OffsiteJobServiceOptions): Pick<Handlers, "releaseBackupKey"> {
+  return {
+    async releaseBackupKey({ userId }, { signal }) {
+      await gate.pass({ atLeastIndex: 0, signal });
+      const recipient = readerOf(store).get(backupKeyTable, [])?.recipient ?? "";
+      const key = machines.backupIdentityOf(recipient) ?? "";
+      await submitter.submit({
+        actor: userActor(userId),
+        decide: (tables) => decideKeyDownload(tables, safeInteger(userId), key === "" ? undefined : recipient),
+      });
+      return create(ReleaseBackupKeyResponseSchema, { key });
+    },
+  };
 }
 
 function stateHandlers(

@@ -178,7 +178,7 @@ function* checkReplicaFiles(node: Node, { nowMs }: OverviewInput): Generator<Fin
       title: `The scrub on ${name} is overdue`,
       cause: "Some replicas have not been read for two scrub periods, so it is unknown whether they are intact.",
       action:
-        'Select "Scrub now" in the Admin pages. If it makes no progress, the node is overloaded or its disk is failing.',
+        'Select "Scrub now" under Admin > Storage > Health. If it makes no progress, the node is overloaded or its disk is failing.',
       helpPage: nodesHelpPage,
     };
 }
@@ -231,7 +231,10 @@ function* checkClock(processes: readonly (Master | Node)[], { name }: Machine): 
   };
 }
 
-function* checkSupervisorReport(machine: Machine, { nowMs }: OverviewInput): Generator<Finding> {
+function* checkSupervisorReport(
+  machine: Machine,
+  { nowMs, backupKeyDownloadedAtMs }: OverviewInput,
+): Generator<Finding> {
   const { name: subject, liveness, condition, isSupervisorSilent } = machine;
   if (isSupervisorSilent)
     yield {
@@ -260,7 +263,7 @@ function* checkSupervisorReport(machine: Machine, { nowMs }: OverviewInput): Gen
   yield* checkCertificate(subject, condition, nowMs);
   yield* checkBackupAge(subject, condition, nowMs);
   yield* checkArchive(subject, condition);
-  yield* checkBackupKey(subject, condition);
+  yield* checkBackupKey(subject, condition, backupKeyDownloadedAtMs !== undefined);
 }
 
 function* checkCertificate(subject: string, condition: MachineCondition, nowMs: number): Generator<Finding> {
@@ -317,7 +320,11 @@ function* checkArchive(subject: string, { archiveLagMs = 0n, archiveFailure }: M
   };
 }
 
-function* checkBackupKey(subject: string, { isBackupKeyDamaged, backupKeyFile }: MachineCondition): Generator<Finding> {
+function* checkBackupKey(
+  subject: string,
+  { isBackupKeyDamaged, backupKeyFile }: MachineCondition,
+  isDownloaded: boolean,
+): Generator<Finding> {
   if (isBackupKeyDamaged)
     yield {
       kind: "backup_key_damaged",
@@ -329,6 +336,17 @@ function* checkBackupKey(subject: string, { isBackupKeyDamaged, backupKeyFile }:
         "Delete the file. If you have no intact copy of the key, start that machine once with `--new-backup-key`.",
       helpPage: backupHelpPage,
     };
+  else if (backupKeyFile !== "" && isDownloaded)
+    yield {
+      kind: "backup_key",
+      severity: "notice",
+      subject,
+      title: `Delete the backup key from ${subject}`,
+      cause:
+        "The key has been downloaded. While it is also on this machine, anyone who steals the disk can read your backups.",
+      action: `Check that the key is in your password manager, then delete ${backupKeyFile}.`,
+      helpPage: backupHelpPage,
+    };
   else if (backupKeyFile !== "")
     yield {
       kind: "backup_key",
@@ -336,7 +354,7 @@ function* checkBackupKey(subject: string, { isBackupKeyDamaged, backupKeyFile }:
       subject,
       title: "Save your backup key",
       cause: "You need this key to restore a backup, and it would be lost together with the machines that store it.",
-      action: `Copy ${backupKeyFile} into your password manager, then delete the file.`,
+      action: `Copy ${backupKeyFile} into your password manager, then delete the file. You can download the key under Admin > Backup.`,
       helpPage: backupHelpPage,
     };
 }

@@ -28,6 +28,7 @@ export interface OverviewInput {
   readonly restore?: ClusterRestoreProgress | undefined;
   /** The name of a removed machine that had the only known copy of the backup key. */
   readonly backupKeyLostWith?: string | undefined;
+  readonly backupKeyDownloadedAtMs?: number | undefined;
   /** The latest error of a node if stripes repeatedly fail to be built. */
   readonly stripingFailure?: string;
   /** What keeps the leader's background work from finishing. */

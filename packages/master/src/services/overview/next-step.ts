@@ -26,11 +26,6 @@ function recoveryStep({ machines, status }: OverviewInput, online: readonly Mach
   const [firstOffline] = offline;
   if (firstOffline !== undefined) {
     const nextStep = `Restart ${namesOf(offline)}. If a machine is gone permanently, remove it and add a new one.`;
-    const candidate = gatewayCandidate(online);
-    if (candidate !== undefined) {
-      const withGateway = `${nextStep} In the meantime, add the gateway role to ${candidate.name}.`;
-      return { nextStep: withGateway, isUrgent: true, action: "addGateway", machineId: candidate.machineId };
-    }
     if (!isSupervised(firstOffline)) return { nextStep, isUrgent: true };
     return { nextStep, isUrgent: true, action: "showMachine", machineId: firstOffline.machineId };
   }
@@ -87,7 +82,7 @@ function precautionStep({ machines, status }: OverviewInput, online: readonly Ma
     return {
       nextStep: `The gateway on ${localOnly.name} listens on localhost only. Restart that machine with --host.`,
     };
-  if (status.replication === 1) return { nextStep: "Increase the number of replicas on the Settings page." };
+  if (status.replication === 1) return { nextStep: "Increase the number of replicas on the Storage page." };
   return {
     nextStep: "Wait for the masters and replicas to be redistributed, and resolve any problems that are listed.",
   };

@@ -87,8 +87,11 @@ function countBareChunks({ status, machines, sets }: OverviewInput): number {
 }
 
 function describeBare({ status, machines }: OverviewInput, count: number): Finding {
-  const offlineIds = idsOf(status.nodes.filter(isOffline));
-  const names = machines.filter(({ nodeIds }) => nodeIds.some((id) => offlineIds.has(id))).map(({ name }) => name);
+  // A node that was marked as failed is not expected to return, and its machine may well be online.
+  const offline = status.nodes.filter((node) => isOffline(node) && node.intent !== Intent.FAILED);
+  const nameOf = ({ nodeId, name }: Node): string =>
+    machines.find(({ liveness, nodeIds }) => liveness === "away" && nodeIds.includes(nodeId))?.name ?? name;
+  const names = [...new Set(offline.map(nameOf))];
   const remedy =
     names.length === 0 ? "Add a machine or disk space." : `Bring ${listFewWords(names)} back online, or add a machine.`;
   return {

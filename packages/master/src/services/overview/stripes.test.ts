@@ -7,6 +7,7 @@ import { FleetProgress } from "../../controllers/fleet-progress.ts";
 import { noTargetLimit } from "../../controllers/repair/limit.ts";
 import { stripeSets } from "../../controllers/testing/stripe-sets.ts";
 import { describeCapacity } from "./capacity.ts";
+import { chooseNextStep } from "./next-step.ts";
 import { findSinglePointsOfFailure } from "./outages.ts";
 import { checkProtection } from "./protection-problems.ts";
 import { checkWork } from "./work-problems.ts";
@@ -83,4 +84,12 @@ it("counts parity as redundancy, and estimates the free space for stripes", () =
   const capacity = { fileBytes: 200n, replicaBytes: 100n, roomBytes: 1200n };
   expect(describeCapacity({ ...viewOf(3), stored })).toMatchObject(capacity);
   expect(describeCapacity({ ...viewOf(3, offline), stored })).toMatchObject({ fileBytes: 200n, roomBytes: 600n });
+});
+
+it("does not ask for a machine to be brought back if only one of its nodes was marked as failed", () => {
+  const view = viewOf(4, offline, short);
+  Object.assign(view.status.nodes[3] ?? {}, { intent: Intent.FAILED });
+  Object.assign(view.machines[0] ?? {}, { liveness: "away" });
+  expect([...checkProtection(view)][0]?.action).toMatch(/^Bring m1 back online/);
+  expect(chooseNextStep(view, view.machines.slice(1))).toMatchObject({ action: "showMachine", machineId: 1 });
 });

@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/offsite.proto.
  */
 export const file_holdfast_master_v1_offsite: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvb2Zmc2l0ZS5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIkwKE0NoYW5nZU9mZnNpdGVUYXJnZXQSNQoIc2V0dGluZ3MYASABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldFNldHRpbmdzIoQBChNSZXNlYWxPZmZzaXRlVGFyZ2V0EgwKBG5hbWUYASABKAkSJAocZm9ybWVyX3NlYWxlZF9yZXBvc2l0b3J5X2tleRgCIAEoDBIaChJzZWFsZWRfY3JlZGVudGlhbHMYAyABKAwSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAQgASgMIiMKE1JlbW92ZU9mZnNpdGVUYXJnZXQSDAoEbmFtZRgBIAEoCSKrAQoPU3RhcnRPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIuCghqb2Jfa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBI0CgljYW5kaWRhdGUYBCABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgFIAEoDCIiChBDYW5jZWxPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCSIYChZHZXRPZmZzaXRlU3RhdGVSZXF1ZXN0Io8BChdHZXRPZmZzaXRlU3RhdGVSZXNwb25zZRI5CgdsaXN0aW5nGAEgASgLMiguaG9sZGZhc3Qub2Zmc2l0ZS52MS5MaXN0VGFyZ2V0c1Jlc3BvbnNlEjkKDnN0b3JlZF90YXJnZXRzGAIgAygLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQiJgoUR2V0T2Zmc2l0ZUpvYlJlcXVlc3QSDgoGam9iX2lkGAEgASgJImEKFUdldE9mZnNpdGVKb2JSZXNwb25zZRIlCgNqb2IYASABKAsyGC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYhINCgVpbnB1dBgCIAEoDBISCgpjaGVja3BvaW50GAMgASgMIjgKEkhhbmRPdmVyS2V5UmVxdWVzdBIOCgZqb2JfaWQYASABKAkSEgoKYmFja3VwX2tleRgCIAEoCSIVChNIYW5kT3ZlcktleVJlc3BvbnNlIioKFkdldE9mZnNpdGVPcmRlclJlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkitgMKF0dldE9mZnNpdGVPcmRlclJlc3BvbnNlEisKA2pvYhgBIAEoCzIeLmhvbGRmYXN0Lm9mZnNpdGUudjEuU3RvcmVkSm9iEjEKBnRhcmdldBgCIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuU3RvcmVkVGFyZ2V0EhIKCmNsdXN0ZXJfaWQYAyABKAkSEQoJcmVjaXBpZW50GAQgASgJEhIKCmJhY2t1cF9rZXkYBSABKAkSKwoKZGF0YV9kaXNrcxgGIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkRpc2sSMAoIY292ZXJhZ2UY7BMgASgLMh0uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Db3ZlcmFnZRIaChF2ZXJpZmljYXRpb25fZGF5cxjtEyABKA0SFAoMdGFyZ2V0X25hbWVzGAcgAygJEhwKFGRhbWFnZWRfc25hcHNob3RfaWRzGAggAygJEjsKDmtub3duX2NvbnRlbnRzGAkgASgLMiMuaG9sZGZhc3Qub2Zmc2l0ZS52MS5UYXJnZXRDb250ZW50cxIUCgtvd25fcnVuX2lkcxjYEyADKAkihwIKDU9mZnNpdGVSZXBvcnQSMgoIcHJvZ3Jlc3MYASABKAsyIC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlByb2dyZXNzEhcKCmNoZWNrcG9pbnQYAiABKAxIAIgBARIuCgZyZXN1bHQYAyABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYlJlc3VsdBI1Cghjb250ZW50cxgEIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAUgASgMEhQKDGlzX3JlYWRfb25seRgGIAEoCEINCgtfY2hlY2twb2ludCJTChFIb2xkQ2h1bmtzUmVxdWVzdBIQCghsZWFzZV9pZBgBIAEoCRIsCgRob2xkGAIgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5DaHVua0hvbGQiFAoSSG9sZENodW5rc1Jlc3BvbnNlIicKE1JlYWRTbmFwc2hvdFJlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkikQEKFFJlYWRTbmFwc2hvdFJlc3BvbnNlEhAKCG1ldGFkYXRhGAEgASgMEjEKBmNodW5rcxgCIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5TbmFwc2hvdENodW5rEjQKB3N1bW1hcnkYAyABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuU25hcHNob3RTdW1tYXJ5IlAKD1NuYXBzaG90U3VtbWFyeRIVCg1jcmVhdGVkX2F0X21zGAEgASgEEhIKCmZpbGVfY291bnQYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBCJlCg1TbmFwc2hvdENodW5rEhAKCGNodW5rX2lkGAEgASgEEhQKDGxlbmd0aF9ieXRlcxgCIAEoDRIOCgZzaGEyNTYYAyABKAwSEgoFY3JjMzIYBCABKAdIAIgBAUIICgZfY3JjMzIiOgoTTG9jYXRlQ2h1bmtzUmVxdWVzdBIQCghsZWFzZV9pZBgBIAEoCRIRCgljaHVua19pZHMYAiADKAQiSAoUTG9jYXRlQ2h1bmtzUmVzcG9uc2USMAoHbGF5b3V0cxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5DaHVua0xheW91dDLWBQoRT2Zmc2l0ZUpvYlNlcnZpY2USagoPR2V0T2Zmc2l0ZVN0YXRlEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVTdGF0ZVJlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZVN0YXRlUmVzcG9uc2USZAoNR2V0T2Zmc2l0ZUpvYhIoLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlSm9iUmVxdWVzdBopLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlSm9iUmVzcG9uc2USXgoLSGFuZE92ZXJLZXkSJi5ob2xkZmFzdC5tYXN0ZXIudjEuSGFuZE92ZXJLZXlSZXF1ZXN0GicuaG9sZGZhc3QubWFzdGVyLnYxLkhhbmRPdmVyS2V5UmVzcG9uc2USagoPR2V0T2Zmc2l0ZU9yZGVyEiouaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVPcmRlclJlcXVlc3QaKy5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZU9yZGVyUmVzcG9uc2USWwoKSG9sZENodW5rcxIlLmhvbGRmYXN0Lm1hc3Rlci52MS5Ib2xkQ2h1bmtzUmVxdWVzdBomLmhvbGRmYXN0Lm1hc3Rlci52MS5Ib2xkQ2h1bmtzUmVzcG9uc2USYwoMUmVhZFNuYXBzaG90EicuaG9sZGZhc3QubWFzdGVyLnYxLlJlYWRTbmFwc2hvdFJlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuUmVhZFNuYXBzaG90UmVzcG9uc2UwARJhCgxMb2NhdGVDaHVua3MSJy5ob2xkZmFzdC5tYXN0ZXIudjEuTG9jYXRlQ2h1bmtzUmVxdWVzdBooLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb2NhdGVDaHVua3NSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_content, file_holdfast_model_v1_model, file_holdfast_offsite_v1_model, file_holdfast_offsite_v1_offsite]);
+  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvb2Zmc2l0ZS5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIkwKE0NoYW5nZU9mZnNpdGVUYXJnZXQSNQoIc2V0dGluZ3MYASABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldFNldHRpbmdzIoQBChNSZXNlYWxPZmZzaXRlVGFyZ2V0EgwKBG5hbWUYASABKAkSJAocZm9ybWVyX3NlYWxlZF9yZXBvc2l0b3J5X2tleRgCIAEoDBIaChJzZWFsZWRfY3JlZGVudGlhbHMYAyABKAwSHQoVc2VhbGVkX3JlcG9zaXRvcnlfa2V5GAQgASgMIiMKE1JlbW92ZU9mZnNpdGVUYXJnZXQSDAoEbmFtZRgBIAEoCSKrAQoPU3RhcnRPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIuCghqb2Jfa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBI0CgljYW5kaWRhdGUYBCABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgFIAEoDCIiChBDYW5jZWxPZmZzaXRlSm9iEg4KBmpvYl9pZBgBIAEoCSIYChZHZXRPZmZzaXRlU3RhdGVSZXF1ZXN0Io8BChdHZXRPZmZzaXRlU3RhdGVSZXNwb25zZRI5CgdsaXN0aW5nGAEgASgLMiguaG9sZGZhc3Qub2Zmc2l0ZS52MS5MaXN0VGFyZ2V0c1Jlc3BvbnNlEjkKDnN0b3JlZF90YXJnZXRzGAIgAygLMiEuaG9sZGZhc3Qub2Zmc2l0ZS52MS5TdG9yZWRUYXJnZXQiJgoUR2V0T2Zmc2l0ZUpvYlJlcXVlc3QSDgoGam9iX2lkGAEgASgJImEKFUdldE9mZnNpdGVKb2JSZXNwb25zZRIlCgNqb2IYASABKAsyGC5ob2xkZmFzdC5vZmZzaXRlLnYxLkpvYhINCgVpbnB1dBgCIAEoDBISCgpjaGVja3BvaW50GAMgASgMIjgKEkhhbmRPdmVyS2V5UmVxdWVzdBIOCgZqb2JfaWQYASABKAkSEgoKYmFja3VwX2tleRgCIAEoCSIVChNIYW5kT3ZlcktleVJlc3BvbnNlIioKF1JlbGVhc2VCYWNrdXBLZXlSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQiJwoYUmVsZWFzZUJhY2t1cEtleVJlc3BvbnNlEgsKA2tleRgBIAEoCSIqChZHZXRPZmZzaXRlT3JkZXJSZXF1ZXN0EhAKCGxlYXNlX2lkGAEgASgJIrYDChdHZXRPZmZzaXRlT3JkZXJSZXNwb25zZRIrCgNqb2IYASABKAsyHi5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZEpvYhIxCgZ0YXJnZXQYAiABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBISCgpjbHVzdGVyX2lkGAMgASgJEhEKCXJlY2lwaWVudBgEIAEoCRISCgpiYWNrdXBfa2V5GAUgASgJEisKCmRhdGFfZGlza3MYBiADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEjAKCGNvdmVyYWdlGOwTIAEoCzIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuQ292ZXJhZ2USGgoRdmVyaWZpY2F0aW9uX2RheXMY7RMgASgNEhQKDHRhcmdldF9uYW1lcxgHIAMoCRIcChRkYW1hZ2VkX3NuYXBzaG90X2lkcxgIIAMoCRI7Cg5rbm93bl9jb250ZW50cxgJIAEoCzIjLmhvbGRmYXN0Lm9mZnNpdGUudjEuVGFyZ2V0Q29udGVudHMSFAoLb3duX3J1bl9pZHMY2BMgAygJIocCCg1PZmZzaXRlUmVwb3J0EjIKCHByb2dyZXNzGAEgASgLMiAuaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JQcm9ncmVzcxIXCgpjaGVja3BvaW50GAIgASgMSACIAQESLgoGcmVzdWx0GAMgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JSZXN1bHQSNQoIY29udGVudHMYBCABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldENvbnRlbnRzEh0KFXNlYWxlZF9yZXBvc2l0b3J5X2tleRgFIAEoDBIUCgxpc19yZWFkX29ubHkYBiABKAhCDQoLX2NoZWNrcG9pbnQiUwoRSG9sZENodW5rc1JlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkSLAoEaG9sZBgCIAEoCzIeLmhvbGRmYXN0Lm9mZnNpdGUudjEuQ2h1bmtIb2xkIhQKEkhvbGRDaHVua3NSZXNwb25zZSInChNSZWFkU25hcHNob3RSZXF1ZXN0EhAKCGxlYXNlX2lkGAEgASgJIpEBChRSZWFkU25hcHNob3RSZXNwb25zZRIQCghtZXRhZGF0YRgBIAEoDBIxCgZjaHVua3MYAiADKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuU25hcHNob3RDaHVuaxI0CgdzdW1tYXJ5GAMgASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLlNuYXBzaG90U3VtbWFyeSJQCg9TbmFwc2hvdFN1bW1hcnkSFQoNY3JlYXRlZF9hdF9tcxgBIAEoBBISCgpmaWxlX2NvdW50GAIgASgEEhIKCmZpbGVfYnl0ZXMYAyABKAQiZQoNU25hcHNob3RDaHVuaxIQCghjaHVua19pZBgBIAEoBBIUCgxsZW5ndGhfYnl0ZXMYAiABKA0SDgoGc2hhMjU2GAMgASgMEhIKBWNyYzMyGAQgASgHSACIAQFCCAoGX2NyYzMyIjoKE0xvY2F0ZUNodW5rc1JlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkSEQoJY2h1bmtfaWRzGAIgAygEIkgKFExvY2F0ZUNodW5rc1Jlc3BvbnNlEjAKB2xheW91dHMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuQ2h1bmtMYXlvdXQyxQYKEU9mZnNpdGVKb2JTZXJ2aWNlEmoKD0dldE9mZnNpdGVTdGF0ZRIqLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlU3RhdGVSZXF1ZXN0GisuaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVTdGF0ZVJlc3BvbnNlEmQKDUdldE9mZnNpdGVKb2ISKC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZUpvYlJlcXVlc3QaKS5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0T2Zmc2l0ZUpvYlJlc3BvbnNlEl4KC0hhbmRPdmVyS2V5EiYuaG9sZGZhc3QubWFzdGVyLnYxLkhhbmRPdmVyS2V5UmVxdWVzdBonLmhvbGRmYXN0Lm1hc3Rlci52MS5IYW5kT3ZlcktleVJlc3BvbnNlEm0KEFJlbGVhc2VCYWNrdXBLZXkSKy5ob2xkZmFzdC5tYXN0ZXIudjEuUmVsZWFzZUJhY2t1cEtleVJlcXVlc3QaLC5ob2xkZmFzdC5tYXN0ZXIudjEuUmVsZWFzZUJhY2t1cEtleVJlc3BvbnNlEmoKD0dldE9mZnNpdGVPcmRlchIqLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRPZmZzaXRlT3JkZXJSZXF1ZXN0GisuaG9sZGZhc3QubWFzdGVyLnYxLkdldE9mZnNpdGVPcmRlclJlc3BvbnNlElsKCkhvbGRDaHVua3MSJS5ob2xkZmFzdC5tYXN0ZXIudjEuSG9sZENodW5rc1JlcXVlc3QaJi5ob2xkZmFzdC5tYXN0ZXIudjEuSG9sZENodW5rc1Jlc3BvbnNlEmMKDFJlYWRTbmFwc2hvdBInLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWFkU25hcHNob3RSZXF1ZXN0GiguaG9sZGZhc3QubWFzdGVyLnYxLlJlYWRTbmFwc2hvdFJlc3BvbnNlMAESYQoMTG9jYXRlQ2h1bmtzEicuaG9sZGZhc3QubWFzdGVyLnYxLkxvY2F0ZUNodW5rc1JlcXVlc3QaKC5ob2xkZmFzdC5tYXN0ZXIudjEuTG9jYXRlQ2h1bmtzUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_content, file_holdfast_model_v1_model, file_holdfast_offsite_v1_model, file_holdfast_offsite_v1_offsite]);
 
 /**
  * Changes the schedule, retention or bandwidth limit of a target, and resumes it. Errors: notFound, invalidArgument.
@@ -274,6 +274,40 @@ export const HandOverKeyResponseSchema: GenMessage<HandOverKeyResponse> = /*@__P
   messageDesc(file_holdfast_master_v1_offsite, 10);
 
 /**
+ * @generated from message holdfast.master.v1.ReleaseBackupKeyRequest
+ */
+export type ReleaseBackupKeyRequest = Message<"holdfast.master.v1.ReleaseBackupKeyRequest"> & {
+  /**
+   * @generated from field: uint64 user_id = 1;
+   */
+  userId: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.ReleaseBackupKeyRequest.
+ * Use `create(ReleaseBackupKeyRequestSchema)` to create a new message.
+ */
+export const ReleaseBackupKeyRequestSchema: GenMessage<ReleaseBackupKeyRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_offsite, 11);
+
+/**
+ * @generated from message holdfast.master.v1.ReleaseBackupKeyResponse
+ */
+export type ReleaseBackupKeyResponse = Message<"holdfast.master.v1.ReleaseBackupKeyResponse"> & {
+  /**
+   * @generated from field: string key = 1;
+   */
+  key: string;
+};
+
+/**
+ * Describes the message holdfast.master.v1.ReleaseBackupKeyResponse.
+ * Use `create(ReleaseBackupKeyResponseSchema)` to create a new message.
+ */
+export const ReleaseBackupKeyResponseSchema: GenMessage<ReleaseBackupKeyResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_offsite, 12);
+
+/**
  * @generated from message holdfast.master.v1.GetOffsiteOrderRequest
  */
 export type GetOffsiteOrderRequest = Message<"holdfast.master.v1.GetOffsiteOrderRequest"> & {
@@ -288,7 +322,7 @@ export type GetOffsiteOrderRequest = Message<"holdfast.master.v1.GetOffsiteOrder
  * Use `create(GetOffsiteOrderRequestSchema)` to create a new message.
  */
 export const GetOffsiteOrderRequestSchema: GenMessage<GetOffsiteOrderRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 11);
+  messageDesc(file_holdfast_master_v1_offsite, 13);
 
 /**
  * @generated from message holdfast.master.v1.GetOffsiteOrderResponse
@@ -376,7 +410,7 @@ export type GetOffsiteOrderResponse = Message<"holdfast.master.v1.GetOffsiteOrde
  * Use `create(GetOffsiteOrderResponseSchema)` to create a new message.
  */
 export const GetOffsiteOrderResponseSchema: GenMessage<GetOffsiteOrderResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 12);
+  messageDesc(file_holdfast_master_v1_offsite, 14);
 
 /**
  * The progress of a running job, or the result of a finished one.
@@ -428,7 +462,7 @@ export type OffsiteReport = Message<"holdfast.master.v1.OffsiteReport"> & {
  * Use `create(OffsiteReportSchema)` to create a new message.
  */
 export const OffsiteReportSchema: GenMessage<OffsiteReport> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 13);
+  messageDesc(file_holdfast_master_v1_offsite, 15);
 
 /**
  * @generated from message holdfast.master.v1.HoldChunksRequest
@@ -452,7 +486,7 @@ export type HoldChunksRequest = Message<"holdfast.master.v1.HoldChunksRequest"> 
  * Use `create(HoldChunksRequestSchema)` to create a new message.
  */
 export const HoldChunksRequestSchema: GenMessage<HoldChunksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 14);
+  messageDesc(file_holdfast_master_v1_offsite, 16);
 
 /**
  * @generated from message holdfast.master.v1.HoldChunksResponse
@@ -465,7 +499,7 @@ export type HoldChunksResponse = Message<"holdfast.master.v1.HoldChunksResponse"
  * Use `create(HoldChunksResponseSchema)` to create a new message.
  */
 export const HoldChunksResponseSchema: GenMessage<HoldChunksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 15);
+  messageDesc(file_holdfast_master_v1_offsite, 17);
 
 /**
  * @generated from message holdfast.master.v1.ReadSnapshotRequest
@@ -482,7 +516,7 @@ export type ReadSnapshotRequest = Message<"holdfast.master.v1.ReadSnapshotReques
  * Use `create(ReadSnapshotRequestSchema)` to create a new message.
  */
 export const ReadSnapshotRequestSchema: GenMessage<ReadSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 16);
+  messageDesc(file_holdfast_master_v1_offsite, 18);
 
 /**
  * @generated from message holdfast.master.v1.ReadSnapshotResponse
@@ -515,7 +549,7 @@ export type ReadSnapshotResponse = Message<"holdfast.master.v1.ReadSnapshotRespo
  * Use `create(ReadSnapshotResponseSchema)` to create a new message.
  */
 export const ReadSnapshotResponseSchema: GenMessage<ReadSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 17);
+  messageDesc(file_holdfast_master_v1_offsite, 19);
 
 /**
  * See holdfast.offsite.v1.Snapshot.
@@ -544,7 +578,7 @@ export type SnapshotSummary = Message<"holdfast.master.v1.SnapshotSummary"> & {
  * Use `create(SnapshotSummarySchema)` to create a new message.
  */
 export const SnapshotSummarySchema: GenMessage<SnapshotSummary> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 18);
+  messageDesc(file_holdfast_master_v1_offsite, 20);
 
 /**
  * @generated from message holdfast.master.v1.SnapshotChunk
@@ -576,7 +610,7 @@ export type SnapshotChunk = Message<"holdfast.master.v1.SnapshotChunk"> & {
  * Use `create(SnapshotChunkSchema)` to create a new message.
  */
 export const SnapshotChunkSchema: GenMessage<SnapshotChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 19);
+  messageDesc(file_holdfast_master_v1_offsite, 21);
 
 /**
  * @generated from message holdfast.master.v1.LocateChunksRequest
@@ -600,7 +634,7 @@ export type LocateChunksRequest = Message<"holdfast.master.v1.LocateChunksReques
  * Use `create(LocateChunksRequestSchema)` to create a new message.
  */
 export const LocateChunksRequestSchema: GenMessage<LocateChunksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 20);
+  messageDesc(file_holdfast_master_v1_offsite, 22);
 
 /**
  * @generated from message holdfast.master.v1.LocateChunksResponse
@@ -619,7 +653,7 @@ export type LocateChunksResponse = Message<"holdfast.master.v1.LocateChunksRespo
  * Use `create(LocateChunksResponseSchema)` to create a new message.
  */
 export const LocateChunksResponseSchema: GenMessage<LocateChunksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_offsite, 21);
+  messageDesc(file_holdfast_master_v1_offsite, 23);
 
 /**
  * Only the leader responds. A request with a lease fails with precondition if the job no longer runs under that lease.
@@ -657,6 +691,16 @@ export const OffsiteJobService: GenService<{
     methodKind: "unary";
     input: typeof HandOverKeyRequestSchema;
     output: typeof HandOverKeyResponseSchema;
+  },
+  /**
+   * Records a download of the backup key in the log, and then returns the key. Errors: denied, precondition.
+   *
+   * @generated from rpc holdfast.master.v1.OffsiteJobService.ReleaseBackupKey
+   */
+  releaseBackupKey: {
+    methodKind: "unary";
+    input: typeof ReleaseBackupKeyRequestSchema;
+    output: typeof ReleaseBackupKeyResponseSchema;
   },
   /**
    * Returns what a gateway needs to run the job that it has claimed from JobService.
