@@ -35,7 +35,9 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await browser.close();
   });
 
-  const open = (name: string) => page.getByRole("link", { name, exact: true }).first().click();
+  const open = async (...names: readonly string[]) => {
+    for (const name of names) await page.getByRole("link", { name, exact: true }).first().click();
+  };
   const press = (name: string | RegExp) => page.getByRole("button", { name, exact: true }).click();
   const section = (name: string) => page.getByRole("region", { name, exact: true });
   const action = (title: string) => page.locator(`[data-action='${title}']`);
@@ -113,19 +115,23 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     const status = page.getByRole("status").filter({ hasText: /outbox/i });
     await press("Send a test message");
     await expect.poll(() => status.textContent()).toBe(kept);
-    await page.getByLabel("Repair speed").fill("80");
-    await page.getByText("A node copies 100 GB in 21 min for repair").waitFor();
     await translateLikeChrome(page);
     await expect.poll(() => status.textContent()).toBe(kept.toUpperCase());
     await press("SEND A TEST MESSAGE");
     await expect.poll(() => status.textContent()).toBe(kept);
+    await open("ADVANCED");
+    await page.getByLabel("Repair speed").fill("80");
+    await page.getByText("A node copies 100 GB in 21 min for repair").waitFor();
+    await translateLikeChrome(page);
     await page.getByLabel("Repair speed").fill("160");
     await page.getByText("A node copies 100 GB in 10 min for repair").waitFor();
     await page.reload();
   });
 
   test("settings are validated before they can be saved, and take effect afterwards", async () => {
-    await open("Settings");
+    await open("Storage");
+    await press("Change class…");
+    await page.getByRole("radio", { name: /^Custom/ }).check();
     const replicas = page.getByLabel("Replicas per chunk");
     await replicas.selectOption("9");
     await page.getByRole("alert").getByText("9 replicas require 9 active nodes").waitFor();
@@ -134,6 +140,8 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await press("Keep 4 replicas");
     await page.getByText("The cluster will keep 4 replicas").waitFor();
     await shown.administer({ case: "setReplication", value: { replication: 3 } });
+    await open("Settings", "Advanced");
+    await untilFocused(page.getByRole("link", { name: "Advanced" }));
     const rate = page.getByLabel("Repair speed");
     await rate.fill("fast");
     await page.getByText("Enter a number above 0, or leave this blank.").waitFor();
@@ -144,6 +152,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await press("Save");
     await page.getByRole("button", { name: "Save", exact: true }).waitFor({ state: "detached" });
     await untilFocused(page.locator("main section").filter({ has: rate }));
+    await open("General");
     await page.getByLabel("Days in the trash").fill("7");
     expect(await axeFindings(page)).toEqual([]);
     await page.getByRole("button", { name: "Save", exact: true, disabled: false }).waitFor();
@@ -168,18 +177,20 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
   });
 
   test("simulating a failure changes nothing; balancing can be paused and a scrub can be started", async () => {
-    await open("Data");
+    await open("Storage", "Health");
     const before = shown.cluster.commands.filter((name) => name === "fleet").length;
     await page
       .locator("[data-weakest='Pair of nodes']")
       .getByText(/^Without node-\d+ and node-\d+/)
       .waitFor();
+    await press("Simulate a failure…");
     await page.getByRole("checkbox", { name: "node-1" }).check();
     await page.getByText("every chunk keeps a replica").waitFor();
     for (const node of await page.getByRole("checkbox").all()) await node.check();
     await page.getByRole("list", { name: "Examples of unreadable files" }).getByRole("listitem").first().waitFor();
     await page.getByLabel("Failure to simulate").selectOption("All nodes in zone attic");
     await page.getByText("Without zone attic").waitFor();
+    await page.keyboard.press("Escape");
     await page.getByLabel("Chunk ID").fill("99999");
     await press("Look up");
     await page.getByRole("alert").getByText("99999").waitFor();
@@ -210,13 +221,13 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
       await small.waitForURL("**/admin/machines/*");
       await small.getByRole("button", { name: "Failure drill" }).tap();
       await fits("Actions");
-      await goWithin(small, "/admin/masters");
+      await goWithin(small, "/admin/machines?tab=masters");
       await small.getByText("had just started and found no leader").waitFor();
-      await fits("Masters");
+      await fits("Members");
       for (const [path, heading] of inject("isSoak")
         ? [
-            ["data", "Integrity check (fsck)"],
-            ["settings", "Version"],
+            ["storage?tab=health", "Integrity check (fsck)"],
+            ["settings?tab=advanced", "Version"],
             ["add", "Free space"],
           ]
         : []) {
@@ -229,7 +240,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
 
   test("an off-site target can be added and backed up to, and a file can be restored from its snapshot", async () => {
     await createBackupKey(shown.cluster);
-    await open("Off-site backup");
+    await open("Backup");
     await press("Add a target");
     await page.getByLabel("Name").fill("usb");
     const directory = page.getByLabel("Directory", { exact: true });
@@ -255,7 +266,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
   if (inject("isSoak"))
     // `packages/gateway/src/webhooks/webhooks.io.test.ts` covers the same operations without a browser.
     test("a webhook destination can be added, tested and removed", async () => {
-      await open("Webhooks");
+      await open("Settings", "Webhooks");
       await press("Add a destination");
       await page.getByLabel("Name").fill("primary");
       await page.getByLabel("URL").fill(new URL("/api/no-such-route", page.url()).href);
@@ -274,7 +285,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     const request = { machineId: 3, name: "host-3", address: "192.168.1.12" };
     const encryption = create(ClusterEncryptionSchema, { waiting: [request] });
     await answerOverview(page, async () => ({ ...madeUpOverview(3, 1), encryption }));
-    await open("Encryption");
+    await open("Machines", "Encryption");
     await page.locator("[data-machine='host-1']").getByText("unknown", { exact: true }).waitFor();
     await press("Approve host-3 at 192.168.1.12…");
     encryption.waiting = create(ClusterEncryptionSchema, { waiting: [{ ...request, address: "203.0.113.9" }] }).waiting;
@@ -288,7 +299,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
   });
 
   test("files with too few replicas are listed, and fsck finds and deletes unreadable files", async () => {
-    await open("Data");
+    await open("Storage", "Health");
     await press("Run check");
     await page.getByText("No files have missing chunks. There are no unused chunks.").waitFor();
     await confirm("Resume repair");

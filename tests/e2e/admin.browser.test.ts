@@ -133,11 +133,13 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
         await dialog().getByLabel("Zone").fill("roof");
         await dialog().getByLabel("Rack").fill("r7");
         await dialog().getByRole("button", { name: "Save" }).click();
-        await page.getByRole("heading", { name: /^roof/ }).waitFor();
+        await row("node-3").getByText(/^roof/).waitFor();
       });
 
     test("a drill shows its remaining time, takes its node offline, and can be stopped immediately", async () => {
-      await choose("node-3", "Failure drill…");
+      await page.getByRole("button", { name: "Simulate a failure…" }).click();
+      await dialog().getByLabel("node-3").check();
+      await dialog().getByRole("button", { name: "Run as a drill…" }).click();
       await dialog().getByLabel("Slow disk").check();
       await dialog().getByLabel("Delay per operation").fill("50");
       await dialog().getByLabel("Network partition").check();
@@ -154,7 +156,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       await page.getByRole("button", { name: "Stop now" }).click();
       await page.getByTestId("countdown").waitFor({ state: "detached" });
       await row("node-3")
-        .getByText(/^online, /)
+        .getByText(/^online$/)
         .waitFor();
     });
 
@@ -201,7 +203,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       await expect.poll(bottom).toBeLessThanOrEqual(1400);
 
       overview = madeUpOverview(1000, 100);
-      await page.getByRole("heading", { name: "host-901, host-902, host-903 and 97 more are offline." }).waitFor();
+      await page.getByRole("heading", { name: "host-901, host-902, host-903 and 97 more are offline," }).waitFor();
       await row("node-901").getByText("offline").waitFor();
       await expect.poll(() => page.locator("[data-node]").count()).toBe(8);
       await expect.poll(() => page.locator("body *").count()).toBeLessThan(2000);

@@ -80,7 +80,7 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     await expect.poll(() => page.getByRole("button", { name: "Open the trash" }).count()).toBe(0);
     expect(problems).toEqual([]);
 
-    await owner.goto("/admin/guests");
+    await owner.goto("/admin/people?tab=guests");
     await owner.getByRole("button", { name: `Actions on ${email}` }).waitFor();
     expect(await axeFindingsInBothThemes(owner)).toEqual([]);
     await owner.getByRole("button", { name: `Actions on ${email}` }).click();
@@ -120,13 +120,13 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     await page.getByText(`Shared with ${email}.`).waitFor();
     await page.goto("/admin/people");
     await page.getByRole("button", { name: "Invite" }).click();
-    await page.getByLabel("E-mail", { exact: true }).fill(email);
+    await page.getByLabel("E-mail addresses").fill(email);
     await page.getByRole("dialog").getByRole("button", { name: "Invite" }).click();
     await page.getByText(`${email} is a guest.`).waitFor();
     await page.getByRole("button", { name: "Convert" }).click();
     await page.getByRole("dialog", { name: `Invitation for ${email}` }).waitFor();
 
-    await page.goto("/admin/guests");
+    await page.goto("/admin/people?tab=guests");
     await page.getByRole("button", { name: "Turn off guest access" }).click();
     await page.getByRole("button", { name: "Turn off", exact: true }).click();
     await page.getByText("Guest access is turned off.").waitFor();

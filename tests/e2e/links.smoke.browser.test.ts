@@ -124,7 +124,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     const { page } = owner;
     await page.keyboard.press("Escape");
     await page.keyboard.press("Escape");
-    await goWithin(page, "/admin/links");
+    await goWithin(page, "/admin/sharing?tab=links");
     await button(page, "Revoke the link to Design").click();
     await button(page, "Revoke link").click();
     await page.getByText("There are no public links.").waitFor();

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import {
   freePort,
@@ -71,8 +71,17 @@ test.skipIf(mustSkipBrowser("machines"))(
     await goWithin(page, "/admin");
     await says("Everything depends on one machine, cellar.");
     await page.getByText("Save your backup key").waitFor();
-    await rm(path.join(cellar.dataPath, "backup.key"));
-    await page.getByText("Save your backup key").waitFor({ state: "detached" });
+    await page.getByRole("link", { name: "Save the backup key" }).click();
+    await page.getByText("a restore can go back to").waitFor();
+    await page.getByRole("button", { name: "Download the key" }).click();
+    await page.getByRole("alert").getByText("This connection is not encrypted.").waitFor();
+    const keyFile = path.join(cellar.dataPath, "backup.key");
+    const { key } = await (await signInByApi(cellar.origin)).admin.downloadBackupKey({});
+    expect(`${key}\n`).toBe(await readFile(keyFile, "utf8"));
+    await goWithin(page, "/admin");
+    await page.getByText("Delete the backup key from cellar").waitFor();
+    await rm(keyFile);
+    await page.getByText("Delete the backup key from cellar").waitFor({ state: "detached" });
     const attic = await add("attic", "--backup-interval-seconds", "5");
     await add("slip", "--master", "no");
     await says("cellar is a single point of failure.");
@@ -88,6 +97,7 @@ test.skipIf(mustSkipBrowser("machines"))(
       .locator("[data-upkeep=Masters]")
       .getByText(/commits in .+ ms, max \d/)
       .waitFor();
+    await page.getByRole("link", { name: "Machines", exact: true }).click();
     await page.getByRole("link", { name: "Masters", exact: true }).first().click();
     for (const name of ["slip", "cellar"]) {
       await page.getByRole("row", { name }).getByRole("button").first().click();

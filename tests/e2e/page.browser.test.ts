@@ -143,7 +143,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
       await page.getByRole("heading", { level: 1, name: /^node-3 is offline\./ }).waitFor();
       await page.locator("[data-problem=machine_away]:first-child").waitFor();
       machine?.resume();
-      await node.getByText(/^online, /).waitFor();
+      await node.getByText(/^online$/).waitFor();
       expect(problems).toEqual([]);
       await leave();
     });

@@ -34,7 +34,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     invited = await openVisitor(browser, { url: cluster.origin, ...phone });
     await signInByCookie(admin, seedAccount);
     await admin.page.goto("/admin");
-    await admin.page.getByRole("link", { name: "People" }).click();
+    await admin.page.getByRole("link", { name: "People", exact: true }).click();
     await personOf(admin.page, seedAccount.email).waitFor();
   });
   afterAll(async () => {

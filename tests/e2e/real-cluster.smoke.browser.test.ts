@@ -54,6 +54,14 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     const repeat = page.getByLabel(/repeat|again|confirm/i);
     if ((await repeat.count()) > 0) await repeat.fill(account.password);
     await page.getByRole("button", { name: /create|make|set up/i }).click();
+    await page.getByRole("link", { name: "Save the backup key" }).click();
+    const [key] = await Promise.all([
+      page.waitForEvent("download"),
+      page.getByRole("button", { name: "Download the key" }).click(),
+    ]);
+    expect(await readFile(await key.path())).toEqual(await readFile(path.join(cluster.dataPath, "backup.key")));
+    await page.getByText("The key was downloaded on").waitFor();
+    await page.getByRole("link", { name: "Back to files" }).click();
     await page.getByRole("grid").waitFor();
     const second = await openVisitor(browser, { url: cluster.origin });
     await second.page.goto(link);
@@ -129,10 +137,8 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         await cluster.killRole(name);
         // Stop the node through the API, because the supervisor would otherwise restart it.
         await edge.admin.stopLocalNode({ name });
-        await headline(`${name} is not responding.`);
-        await headline(
-          new RegExp(`^${name} is offline\\. All 5 files can be read\\. [1-5] files? (has|have) too few replicas\\.$`),
-        );
+        await headline(`${name} is not responding,`);
+        await headline(new RegExp(`^${name} is offline, and [1-5] files? (has|have) too few replicas\\.$`));
         const since = await row.getByText(/^offline since \d\d:\d\d$/).innerText();
         const short = await expectTrueFigures(witnesses, name);
         expect(short.chunks.short).toBeGreaterThan(0);
@@ -144,11 +150,11 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         await page.reload();
         expect(await expectTrueFigures(witnesses, name)).toEqual(short);
         await row.getByText(since).waitFor();
-        await row.getByRole("img", { name: "Disk usage is not known" }).waitFor();
+        await row.getByText("chunks not known").waitFor();
 
         await page.getByRole("region", { name: "Repair" }).getByRole("button", { name: "Resume repair…" }).click();
         await page.getByRole("dialog").getByRole("button", { name: "Resume repair" }).click();
-        await headline(`${name} is offline. All 5 files have 3 replicas.`);
+        await headline(`${name} is offline, but all 5 files have 3 replicas.`);
         const repaired = await expectTrueFigures(witnesses, name);
         expect(repaired.chunks).toEqual({ whole: short.chunks.whole + short.chunks.short, short: 0, missing: 0 });
         // Wait, to check that the figures do not drift over time.
@@ -170,7 +176,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         const pid = must(await cluster.pidOf(name), "the master runs");
         process.kill(pid, "SIGSTOP");
         try {
-          await headline(`${name} is offline.`);
+          await headline(`${name} is offline,`);
           await warning.waitFor();
         } finally {
           process.kill(pid, "SIGCONT");

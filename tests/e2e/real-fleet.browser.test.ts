@@ -60,7 +60,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     await dialog().getByRole("button", { name: "Close" }).click();
     await page
       .locator("[data-node='node-5']")
-      .getByText(/^online, /)
+      .getByText(/^online$/)
       .waitFor();
     expect(await cluster.isRunning("node-5")).toBe(true);
   });
@@ -119,7 +119,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     await row.getByText(/not responding|offline/).waitFor();
     await page.getByRole("button", { name: "Stop now" }).click();
     await page.getByTestId("countdown").waitFor({ state: "detached" });
-    await row.getByText(/^online, /).waitFor();
+    await row.getByText(/^online$/).waitFor();
     await page.getByRole("link", { name: "Timeline" }).first().click();
     const events = page.getByRole("region", { name: /^Events/ }).getByRole("listitem");
     await events.filter({ hasText: "node-3" }).getByText("drill", { exact: true }).first().waitFor();

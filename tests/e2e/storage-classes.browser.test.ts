@@ -141,9 +141,9 @@ test.skipIf(mustSkipBrowser("storage classes"))(
     await page.getByText("This file could become unavailable if one more machine fails.").waitFor();
     await inspect(page);
     await goWithin(page, "/admin");
-    await page.getByRole("heading", { name: /^m3 is offline\..* 5 files have reduced protection\.$/ }).waitFor();
+    await page.getByRole("heading", { name: /^m3 is offline, and 5 files have reduced protection\.$/ }).waitFor();
     await inspect(page);
-    await goWithin(page, "/admin/data");
+    await goWithin(page, "/admin/storage?tab=health");
     const row = section("Files with reduced protection").getByRole("row", { name: "/archive.bin" });
     await row.getByText("survives no more failures").waitFor();
     await row.getByRole("button").click();

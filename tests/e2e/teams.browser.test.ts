@@ -15,7 +15,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
 
   beforeAll(async () => {
     shown = await startClusterPage();
-    admin = (await shown.enter({ path: "/admin/groups" })).page;
+    admin = (await shown.enter({ path: "/admin/people?tab=groups" })).page;
     member = (await shown.enter({ account: collaborator, path: "/" })).page;
   });
   afterAll(async () => shown.stop());
@@ -41,7 +41,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await choose("Board", "Members");
     for (const { email } of [seedAccount, collaborator]) await admin.getByRole("checkbox", { name: email }).check();
     await submit("Save");
-    await goWithin(admin, "/admin/teams");
+    await goWithin(admin, "/admin/sharing");
     await press(admin, "New team folder");
     await fill("Name", "Studio");
     await fill("Manager", "Board");
@@ -75,7 +75,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
   });
 
   test("an editor can create a link once a manager allows it", async () => {
-    await goWithin(admin, "/admin/teams");
+    await goWithin(admin, "/admin/sharing");
     await press(admin, "New team folder");
     await fill("Name", "Atelier");
     await fill("Manager", seedAccount.email);

@@ -38,29 +38,7 @@ const NotFoundPage = lazyRouteComponent(() => import("../ui/not-found-page.tsx")
 const SecurityPage = lazyRouteComponent(() => import("../features/security/security-page.tsx"), "SecurityPage");
 const ConnectPage = lazyRouteComponent(() => import("../features/devices/connect-page.tsx"), "ConnectPage");
 const OverviewPage = lazyRouteComponent(() => import("../features/admin/overview/overview-page.tsx"), "OverviewPage");
-const MachinesPage = lazyRouteComponent(
-  () => import("../features/admin/overview/machines-section.tsx"),
-  "MachinesPage",
-);
-const loadMachine = () => import("../features/admin/machine/machine-page.tsx");
-const MachinePage = lazyRouteComponent(loadMachine, "MachinePage");
-const NodePage = lazyRouteComponent(loadMachine, "NodePage");
-const DataPage = lazyRouteComponent(() => import("../features/admin/data/data-page.tsx"), "DataPage");
-const ClassesPage = lazyRouteComponent(() => import("../features/admin/storage/classes-page.tsx"), "ClassesPage");
-const MastersPage = lazyRouteComponent(() => import("../features/admin/masters/masters-page.tsx"), "MastersPage");
-const SettingsPage = lazyRouteComponent(() => import("../features/admin/settings/settings-page.tsx"), "SettingsPage");
-const loadOffsite = () => import("../features/admin/offsite/offsite-page.tsx");
-const OffsitePage = lazyRouteComponent(loadOffsite, "OffsitePage");
-const TargetPage = lazyRouteComponent(loadOffsite, "TargetPage");
-const WebhooksPage = lazyRouteComponent(loadOffsite, "WebhooksPage");
-const EncryptionPage = lazyRouteComponent(loadOffsite, "EncryptionPage");
-const AddMachinePage = lazyRouteComponent(() => import("../features/admin/add/add-machine-page.tsx"), "AddMachinePage");
-const loadPeople = () => import("../features/admin/people/people-page.tsx");
-const PeoplePage = lazyRouteComponent(loadPeople, "PeoplePage");
-const GuestsPage = lazyRouteComponent(loadPeople, "GuestsPage");
-const GroupsPage = lazyRouteComponent(loadPeople, "GroupsPage");
-const TeamFoldersPage = lazyRouteComponent(loadPeople, "TeamFoldersPage");
-const LinksPage = lazyRouteComponent(loadPeople, "LinksPage");
+const loadAdminPages = () => import("../features/admin/pages.tsx");
 const SetUpPage = lazyRouteComponent(() => import("../features/auth/set-up-page.tsx"), "SetUpPage");
 const ForgottenPage = lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage");
 const GuestPage = lazyRouteComponent(() => import("../features/auth/guest-page.tsx"), "GuestPage");
@@ -111,11 +89,12 @@ const searchResults = createRoute({
 const admin = createRoute({
   getParentRoute: () => inside,
   path: "/admin",
-  // The time range that the charts show.
-  validateSearch: ({ range }: Record<string, unknown>): { readonly range?: string | undefined } =>
-    typeof range === "string" ? { range } : {},
+  // The time range that the charts show, and the tab of a page. Unknown values select the default.
+  validateSearch: (search: Record<string, unknown>): Partial<Readonly<Record<"range" | "tab", string | undefined>>> =>
+    search,
   component: lazyRouteComponent(loadAdmin, "AdminLayout"),
 });
+const overview = createRoute({ getParentRoute: () => admin, path: "/", component: OverviewPage });
 const timeline = createRoute({
   getParentRoute: () => admin,
   path: "/timeline",
@@ -130,25 +109,19 @@ interface TimelineSearch extends Partial<Readonly<Record<"q" | "kind" | "machine
 }
 
 const adminPages = admin.addChildren([
-  adminPage("/", OverviewPage),
-  adminPage("/machines", MachinesPage),
-  adminPage("/machines/$name", MachinePage),
-  adminPage("/nodes/$name", NodePage),
-  adminPage("/data", DataPage),
-  adminPage("/storage", ClassesPage),
-  adminPage("/masters", MastersPage),
+  overview,
   timeline,
-  adminPage("/offsite", OffsitePage),
-  adminPage("/offsite/$name", TargetPage),
-  adminPage("/webhooks", WebhooksPage),
-  adminPage("/encryption", EncryptionPage),
-  adminPage("/settings", SettingsPage),
-  adminPage("/add", AddMachinePage),
-  adminPage("/people", PeoplePage),
-  adminPage("/guests", GuestsPage),
-  adminPage("/groups", GroupsPage),
-  adminPage("/teams", TeamFoldersPage),
-  adminPage("/links", LinksPage),
+  adminPage("/machines", "Machines"),
+  adminPage("/machines/$name", "MachinePage"),
+  adminPage("/nodes/$name", "NodePage"),
+  adminPage("/add", "AddMachinePage"),
+  adminPage("/storage", "Storage"),
+  adminPage("/backup", "BackupPage"),
+  adminPage("/backup/$name", "TargetPage"),
+  adminPage("/people", "People"),
+  adminPage("/sharing", "Sharing"),
+  adminPage("/settings", "Settings"),
+  adminPage("/$", "MovedPage"),
 ]);
 
 interface SignInSearch {
@@ -207,7 +180,7 @@ export const router = createRouter({
  * A gateway responds with 404 to any page path that is not listed in `PagePath`. The check below causes a compile error
  * if a route has such a path.
  */
-type UnlistedPath = Exclude<keyof typeof router.routesByPath, PagePath | `${PagePath}/` | "" | "/$">;
+type UnlistedPath = Exclude<keyof typeof router.routesByPath, PagePath | `${PagePath}/` | "" | "/$" | "/admin/$">;
 true satisfies [UnlistedPath] extends [never] ? true : UnlistedPath;
 
 declare module "@tanstack/react-router" {
@@ -222,7 +195,8 @@ function page<Path extends string>(path: Path, component: RouteComponent) {
 }
 
 /** Creates the route of a page below `/admin`. */
-function adminPage<Path extends string>(path: Path, component: RouteComponent) {
+function adminPage<Path extends string>(path: Path, name: keyof Awaited<ReturnType<typeof loadAdminPages>>) {
+  const component: RouteComponent = lazyRouteComponent(loadAdminPages, name);
   return createRoute({ getParentRoute: () => admin, path, component });
 }
 

@@ -12,18 +12,20 @@ export async function captureAdminTasks(browser: Browser, cluster: Cluster): Pro
 
   await page.goto("/admin/people");
   await page.getByRole("button", { name: "Invite", exact: true }).click();
-  await dialog.getByLabel("E-mail").fill("grace@example.org");
-  await dialog.getByLabel("Name", { exact: true }).fill("Grace Hopper");
+  await dialog
+    .getByLabel("E-mail addresses")
+    .fill("Grace Hopper <grace@example.org>\nalan@example.org\nedsger@example.org");
+  await dialog.getByLabel("Group").fill("Staff");
   await capture(page, "invite-user");
 
-  await page.goto("/admin/teams");
+  await page.goto("/admin/sharing");
   await page.getByRole("button", { name: "New team folder" }).click();
   await dialog.locator("[name=name]").fill("Projects");
   await dialog.getByPlaceholder("E-mail address or group").fill(testUser.email);
   await dialog.locator("[name=name]").focus();
   await capture(page, "team-folder");
 
-  await page.goto("/admin/offsite");
+  await page.goto("/admin/backup");
   await page.getByRole("button", { name: "Add a target" }).click();
   await dialog.getByLabel("Directory", { exact: true }).fill("/mnt/usb/holdfast");
   await dialog.getByLabel("Name", { exact: true }).fill("usb");
@@ -48,11 +50,11 @@ export async function captureCluster(browser: Browser, cluster: Cluster): Promis
   const page = await openSignedIn(browser, cluster);
   page.setDefaultTimeout(90_000);
 
-  await page.setViewportSize({ width: 1280, height: 1040 });
+  await page.setViewportSize({ width: 1366, height: 800 });
   await page.goto("/admin");
   await page.getByRole("heading", { name: "All 24 files have 3 replicas." }).waitFor();
-  // Let the charts collect a few samples.
-  await page.waitForTimeout(10_000);
+  // Let the chart fill its five minutes.
+  await page.waitForTimeout(300_000);
   await capture(page, "admin-overview");
 
   await page.getByRole("button", { name: "Actions on node-2" }).click();

@@ -29,7 +29,7 @@ export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly 
         </span>
       )}
       <p>
-        {taskText(task, percent)}
+        <b>{node.name}:</b> {taskText(task, percent)}
         {task.reason !== "" && <span className={styles["muted"]}> “{task.reason}”</span>}
         {task.blockedReasons.map((reason) => (
           <span key={reason} className={styles["blocked"]}>

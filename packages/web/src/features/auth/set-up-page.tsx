@@ -27,7 +27,7 @@ export function SetUpPage(): ReactNode {
       });
       forgetSession();
       await loadSession();
-      await navigate({ to: "/", replace: true });
+      await navigate({ to: "/admin", replace: true });
     },
   });
 

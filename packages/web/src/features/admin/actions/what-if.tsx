@@ -1,5 +1,7 @@
 import { useState, type ReactNode } from "react";
+import { Button } from "../../../ui/button.tsx";
 import type { FleetQuestion } from "../admin-client.ts";
+import { openAdminDialog, useAdminDialog } from "../admin-store.ts";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./form.module.css";
 import { TextField } from "./fields.tsx";
@@ -72,6 +74,19 @@ export function WhatIf({ startWith }: { readonly startWith: Loss }): ReactNode {
       ) : (
         <PredictionView answer={answer} />
       )}
+      {zone === "" && nodeIds.length === 1 && <DrillOffer nodeId={nodeIds[0]} />}
+    </div>
+  );
+}
+
+function DrillOffer({ nodeId = 0 }: { readonly nodeId: number | undefined }): ReactNode {
+  const node = useAdmin().nodesById.get(nodeId);
+  const returnTo = useAdminDialog((state) => state.returnTo);
+  if (node === undefined) return null;
+  return (
+    <div className={styles["check"]}>
+      <Button onClick={() => openAdminDialog({ kind: "drill", node }, returnTo)}>Run as a drill…</Button>
+      <span className={styles["muted"]}>A drill takes {node.name} offline for a limited time.</span>
     </div>
   );
 }

@@ -1,20 +1,18 @@
 import { sumOf } from "@holdfast/base";
-import { useNavigate, useSearch } from "@tanstack/react-router";
 import { memo, useMemo, useState, type PointerEvent, type ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
-import { Switch } from "../../../ui/switch.tsx";
 import { EventIcon } from "../events/event-list.tsx";
 import { useEvents } from "../events/use-events.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { markAt, marksOf, markText, type Mark } from "./event-marks.ts";
-import { formatMomentIn, nodesKeptSinceMs, percentOf, ranges, sampleAt, type History, type Range } from "./history.ts";
-import { clusterSeries, readingOf, seriesOfNodes, type Series } from "./series.ts";
+import { formatMomentIn, nodesKeptSinceMs, percentOf, ranges, sampleAt, type History } from "./history.ts";
+import { RangeSwitch, useRange } from "./range-switch.tsx";
+import { clusterSeries, readingOf, replicationHealth, seriesOfNodes, type Series } from "./series.ts";
 import { Strip, TimeAxis, type Moment } from "./strips.tsx";
 import styles from "./strips.module.css";
 import { useHistory } from "./use-history.ts";
 
-const offeredRanges = ["5min", "1h", "6h", "24h"] as const satisfies readonly Range[];
 const markedKinds = ["failure", "election", "repair"];
 const markedEventsMax = 200;
 const flaggedEventsMax = 4;
@@ -33,9 +31,7 @@ interface ChartsProps {
  */
 export function Charts({ machine, node }: ChartsProps): ReactNode {
   const { cluster, overview, isStale } = useAdmin();
-  const navigate = useNavigate();
-  const asked = useSearch({ strict: false, select: (search) => search.range });
-  const range = offeredRanges.find((each) => each === asked) ?? "5min";
+  const range = useRange();
   const isCluster = machine === undefined && node === undefined;
   const nodeIds =
     overview.machines.find(({ name }) => name === machine)?.nodeIds ??
@@ -47,20 +43,14 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
   const eventFilter = { machine, node, kinds: isCluster ? markedKinds : [] };
   const { events, problem: eventsProblem } = useEvents(eventFilter, markedEventsMax);
   const marks = history === undefined ? [] : marksOf(history, events ?? []);
-  const choose = (chosen: Range) =>
-    void navigate({ to: ".", search: (search) => ({ ...search, range: chosen }), replace: true, resetScroll: false });
-  const options = offeredRanges.map((value) => ({ value, label: ranges[value].label }));
+
   const keptSinceMs = isCluster ? undefined : history && nodesKeptSinceMs(history);
   const note =
     history === undefined || keptSinceMs === undefined
       ? "Striped areas have no data."
       : `With ${formatItems(cluster.nodes.length, "node")}, data for individual nodes is kept only for the last ${formatDuration(history.toMs - keptSinceMs)}.`;
   return (
-    <Section
-      title={ranges[range].title}
-      note={note}
-      end={<Switch<Range> label="Time range" value={range} options={options} onChange={choose} />}
-    >
+    <Section title={ranges[range].title} note={note} end={<RangeSwitch />}>
       {history === undefined ? (
         <p className={styles["waiting"]} style={{ minHeight: heightsPx.strip * series.length + heightsPx.axis }}>
           {problem}
@@ -72,6 +62,24 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
         <p>Events could not be loaded, so some marks may be missing from the charts. {eventsProblem}</p>
       )}
     </Section>
+  );
+}
+
+/** Shows how many chunks were fully protected, at risk and unreadable over time. Load it lazily, like `Charts`. */
+export function HealthChart(): ReactNode {
+  const { isStale } = useAdmin();
+  const { history, problem } = useHistory(useRange(), []);
+  const { events = [] } = useEvents({ kinds: markedKinds }, markedEventsMax);
+  if (history === undefined) return <p className={styles["waiting"]}>{problem}</p>;
+  return (
+    <div className={styles["large"]}>
+      <Strips
+        history={history}
+        series={[replicationHealth]}
+        marks={marksOf(history, events)}
+        isCurrent={!isStale && problem === ""}
+      />
+    </div>
   );
 }
 
@@ -167,6 +175,8 @@ const CurrentValue = memo(function CurrentValue({
   // status instead, so that both places show the same value.
   const current = history.current && {
     ...history.current,
+    chunksHealthy: chunks.healthy,
+    chunksOver: chunks.over,
     chunksUnder: chunks.under,
     chunksMissing: chunks.missing,
     usedBytes: sumOf(nodes, ({ isSilent, usedBytes }) => (isSilent ? 0 : usedBytes)),

@@ -12,8 +12,11 @@ const diskBusy = { title: "Disk busy time", topMin: scaleMin.permille };
 /** The definition of one chart. */
 export interface Series {
   readonly title: string;
-  /** The first line is blue and the second orange. Their names form the legend. */
-  readonly lines: readonly { readonly name: string; readonly valueOf: ValueOf }[];
+  /**
+   * By default, the first line is blue and the second orange. A line with its own colour has an opaque area, which covers
+   * the lines before it. The names form the legend.
+   */
+  readonly lines: readonly { readonly name: string; readonly valueOf: ValueOf; readonly color?: string }[];
   /** The text below the title, which replaces the legend. */
   readonly note?: (history: History) => string;
   readonly isFilled?: boolean;
@@ -130,6 +133,27 @@ export const shortChunks: Series = {
   remark: peakRemark(shortCount, formatCount),
 };
 
+const totalCount = (sample: Sample): number => sample.chunksHealthy + sample.chunksOver + shortCount(sample);
+
+/** The stacked chart of all chunks by their protection. */
+export const replicationHealth: Series = {
+  title: "Chunks",
+  lines: [
+    { name: "fully protected", valueOf: totalCount, color: "var(--ok)" },
+    { name: "at risk", valueOf: shortCount, color: "var(--chart-2)" },
+    { name: "unreadable", valueOf: (sample) => sample.chunksMissing, color: "var(--crit)" },
+  ],
+  topMin: 1,
+  read: (sample) => {
+    const total = totalCount(sample);
+    if (total === 0) return "none yet";
+    if (shortCount(sample) === 0) return `${formatCount(total)} fully protected`;
+    const unreadable = sample.chunksMissing === 0 ? "" : `, ${formatCount(sample.chunksMissing)} unreadable`;
+    return `${formatCount(sample.chunksUnder)} of ${formatCount(total)} at risk${unreadable}`;
+  },
+  remark: (history) => `at risk: ${shortChunks.remark(history)}`,
+};
+
 /** The chart that compares the request latency of the median node and the slowest node. */
 export const latency: Series = {
   title: "Latency (99th percentile)",
@@ -142,7 +166,6 @@ export const latency: Series = {
 
 /** The charts on the overview. */
 export const clusterSeries: readonly Series[] = [
-  shortChunks,
   {
     title: "Copied between nodes",
     lines: [

@@ -50,9 +50,9 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
         {series.title}
         <small>
           {series.note?.(history) ??
-            series.lines.map(({ name }, position) => (
+            series.lines.map(({ name, color }, position) => (
               <span key={name}>
-                <i style={{ background: lineColors[position] }} />
+                <i style={{ background: color ?? lineColors[position] }} />
                 {name}
               </span>
             ))}
@@ -74,10 +74,14 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
 /** Draws the plot. The component is memoised, so that moving the crosshair does not cause a redraw. */
 const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" | "history">): ReactNode {
   const lines = series.lines
-    .map(({ name, valueOf }, position) => {
+    .map(({ name, valueOf, color: ownColor }, position) => {
       const top = topOf(history, valueOf);
-      const color = top === 0 ? "var(--rest)" : (lineColors[position] ?? "");
-      return { name, top, color, points: pointsOf(history.samples, valueOf) };
+      const color = top === 0 ? "var(--rest)" : (ownColor ?? lineColors[position] ?? "");
+      const area =
+        ownColor === undefined
+          ? { fill: color, fillOpacity: series.isFilled === true ? 0.14 : 0 }
+          : { fill: `color-mix(in oklab, ${color} ${14 + 20 * position ** 2}%, var(--surface))`, fillOpacity: 1 };
+      return { name, top, color, area, points: pointsOf(history.samples, valueOf) };
     })
     // Lines that are always zero are drawn first, so that they do not cover the others.
     .sort((left, right) => Math.sign(left.top) - Math.sign(right.top));
@@ -101,15 +105,14 @@ const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" |
       <ComposedChart responsive width="100%" height="100%" margin={margin} accessibilityLayer={false}>
         <XAxis hide dataKey="atMs" type="number" domain={[history.fromMs, history.toMs]} allowDataOverflow />
         <YAxis hide type="number" domain={[0, top]} />
-        {lines.map(({ name, color, points }) => (
+        {lines.map(({ name, color, area, points }) => (
           <Area
             key={name}
             data={points}
             dataKey="value"
             stroke={color}
             strokeWidth={1.5}
-            fill={color}
-            fillOpacity={series.isFilled === true ? 0.14 : 0}
+            {...area}
             activeDot={false}
             isAnimationActive={false}
           />

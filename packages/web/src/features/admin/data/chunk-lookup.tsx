@@ -13,7 +13,7 @@ import { Section } from "../parts/admin-sheet.tsx";
 import { NodeLink } from "../parts/links.tsx";
 import pages from "../parts/pages.module.css";
 import { Properties, type Property } from "../parts/properties.tsx";
-import { StateMark } from "../parts/state-mark.tsx";
+import { NodeState } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./data.module.css";
 
@@ -81,7 +81,7 @@ function Ledger({ ledger }: { readonly ledger: GetChunkLedgerResponse }): ReactN
       return (
         <p key={nodeId} className={pages["buttons"]}>
           {node === undefined ? `${nameOf(nodeId)}, removed` : <NodeLink name={node.name} />}
-          {node !== undefined && <StateMark state={node.liveness} />}
+          {node !== undefined && <NodeState node={node} />}
           {node !== undefined && node.intent !== "active" && (
             <span className={pages["warn"]}>{modeNames[node.intent]}</span>
           )}

@@ -1,10 +1,11 @@
 import { listFewWords } from "@holdfast/base";
+import { Link } from "@tanstack/react-router";
 import { useContext, useState, type ReactNode } from "react";
 import { formatItems } from "../../../lib/format.ts";
-import { WhatIf } from "../actions/what-if.tsx";
 import type { Weakness } from "../model/fleet.ts";
 import { lostFilesText } from "../model/prediction.ts";
 import { NodeNames } from "../node-names.ts";
+import { SimulateButton } from "../overview/machines-section.tsx";
 import { AdminSheet, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { Properties } from "../parts/properties.tsx";
@@ -16,22 +17,23 @@ import { FilesAtRisk } from "./files-at-risk.tsx";
 import { FsckSection } from "./fsck-section.tsx";
 import { Upkeep } from "./upkeep.tsx";
 
-const noLoss = { nodeIds: [], zone: "" };
-
 /**
- * `/admin/data`: lists the files with reduced protection, and shows repair, scrubbing, balancing and integrity checks.
+ * `/admin/storage?tab=health`: lists the files with reduced protection, and shows repair, scrubbing, balancing and integrity checks.
  */
 export function DataPage(): ReactNode {
   const [chunkId, setChunkId] = useState<bigint>();
   return (
-    <AdminSheet title="Data">
-      <RepairBar />
+    <AdminSheet title="Storage health">
+      <RepairBar>
+        <Link to="/admin/settings" search={{ tab: "advanced" }}>
+          Change repair speed
+        </Link>
+      </RepairBar>
       <Upkeep />
       <FilesAtRisk onChunk={setChunkId} />
       <div className={pages["columns"]}>
-        <Section title="Simulate a failure" note="See what would happen if nodes failed now. Nothing is changed.">
+        <Section title="Weakest points" end={<SimulateButton />}>
           <WeakestPoints />
-          <WhatIf startWith={noLoss} />
         </Section>
         <div>
           <FsckSection />

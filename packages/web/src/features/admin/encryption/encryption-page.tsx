@@ -16,7 +16,7 @@ import styles from "./encryption.module.css";
 import { UnattendedSetting } from "./unattended-setting.tsx";
 import { RefuseDialog, WaitingMachines } from "./waiting-machines.tsx";
 
-/** `/admin/encryption`: shows which machines are encrypted, and lets administrators decide which ones are unlocked. */
+/** `/admin/machines?tab=encryption`: shows which machines are encrypted, and lets administrators decide which ones are unlocked. */
 export function EncryptionPage(): ReactNode {
   const view = useAdmin();
   const { machines, encryption } = view.overview;

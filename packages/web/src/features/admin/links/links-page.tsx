@@ -21,7 +21,7 @@ import { PolicyForm } from "./policy-form.tsx";
 const reload = () => queryClient.invalidateQueries({ queryKey: ["allLinks"] });
 
 /**
- * `/admin/links`: shows the link policy and all public links. The page never shows a link's URL, so administrators
+ * `/admin/sharing?tab=links`: shows the link policy and all public links. The page never shows a link's URL, so administrators
  * cannot use it to open other people's files.
  */
 export function LinksPage(): ReactNode {

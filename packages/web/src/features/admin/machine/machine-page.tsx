@@ -15,13 +15,10 @@ import { NodeLink } from "../parts/links.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties } from "../parts/properties.tsx";
 import { rolesOf } from "../parts/roles.ts";
-import { StateMark } from "../parts/state-mark.tsx";
+import { NodeState, StateMark } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { LateCharts, Layout, Missing } from "./layout.tsx";
 import { propertiesOfNodes } from "./node-properties.ts";
-
-// The router loads both pages from this file, because each lazy import adds to the first download.
-export { NodePage } from "./node-page.tsx";
 
 /** `/admin/machines/$name`: shows one machine with its nodes and actions. */
 export function MachinePage(): ReactNode {
@@ -66,7 +63,7 @@ function Nodes({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode
           <tr>
             <th scope="col">Name</th>
             <th scope="col">State</th>
-            <th scope="col">Mode</th>
+
             <th scope="col" className={pages["number"]}>
               Chunks
             </th>
@@ -82,9 +79,9 @@ function Nodes({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode
                 <NodeLink name={node.name} />
               </th>
               <td>
-                <StateMark state={node.liveness}>{stateText(node.liveness, node, nowMs())}</StateMark>
+                <NodeState node={node} />
               </td>
-              <td>{modeNames[node.intent]}</td>
+
               <td className={pages["number"]} data-title="Chunks">
                 {node.isSilent ? notKnown : formatCount(node.chunkCount)}
               </td>
@@ -122,7 +119,10 @@ function Details({ machine, nodes }: { readonly machine: Machine; readonly nodes
             own.length === 1 ? "Master" : "Masters",
             own.map(({ name, address, role }) => (
               <p key={name}>
-                <Link to="/admin/masters">{name}</Link> at {address}, {role === "unreachable" ? "offline" : role}
+                <Link to="/admin/machines" search={{ tab: "masters" }}>
+                  {name}
+                </Link>{" "}
+                at {address}, {role === "unreachable" ? "offline" : role}
               </p>
             )),
           ],
@@ -131,7 +131,7 @@ function Details({ machine, nodes }: { readonly machine: Machine; readonly nodes
           ...(nodes.length === 0 ? [] : propertiesOfNodes(nodes)),
           [
             "Encryption",
-            <Link key="encryption" to="/admin/encryption">
+            <Link key="encryption" to="/admin/machines" search={{ tab: "encryption" }}>
               {protectionOf(machine).text}
             </Link>,
           ],

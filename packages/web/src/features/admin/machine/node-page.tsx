@@ -1,17 +1,16 @@
 import { useParams } from "@tanstack/react-router";
 import { HardDrive, MapPin } from "lucide-react";
 import type { ReactNode } from "react";
-import { nowMs } from "../../../lib/time.ts";
 import { actionsOfNode } from "../actions/actions.ts";
 import { usePrediction } from "../actions/use-prediction.ts";
 import { RecentEvents } from "../events/event-list.tsx";
 import type { ClusterNode } from "../model/cluster.ts";
 import { lostFilesText, type Prediction } from "../model/prediction.ts";
-import { modeNames, stateText } from "../model/state-words.ts";
+import { modeNames } from "../model/state-words.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { MachineLink } from "../parts/links.tsx";
 import { notKnown, Properties } from "../parts/properties.tsx";
-import { StateMark } from "../parts/state-mark.tsx";
+import { NodeState } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { LateCharts, Layout, Missing } from "./layout.tsx";
 import { propertiesOfNodes } from "./node-properties.ts";
@@ -25,7 +24,7 @@ export function NodePage(): ReactNode {
 
 function FoundNode({ node }: { readonly node: ClusterNode }): ReactNode {
   const view = useAdmin();
-  const { nodeId, name, intent, liveness } = node;
+  const { nodeId, name, intent } = node;
   const machine = view.overview.machines.find(({ nodeIds }) => nodeIds.includes(nodeId));
   const { prediction, isCurrent } = usePrediction({ case: "lostNodes", value: { nodeIds: [nodeId] } });
   const place = [node.zone && `zone ${node.zone}`, node.rack && `rack ${node.rack}`].filter(Boolean).join(", ");
@@ -33,7 +32,7 @@ function FoundNode({ node }: { readonly node: ClusterNode }): ReactNode {
     <Layout
       name={name}
       parent={machine && <MachineLink name={machine.name} />}
-      state={<StateMark state={liveness}>{stateText(liveness, node, nowMs())}</StateMark>}
+      state={<NodeState node={node} />}
       roles={[[HardDrive, `Node, ${modeNames[intent]}`], ...(place === "" ? [] : [[MapPin, place] as const])]}
       verdict={isCurrent && prediction !== undefined ? verdictOf(node, prediction) : undefined}
       nodes={[node]}

@@ -13,7 +13,7 @@ import { Shape, StateMark } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 
 /**
- * `/admin/masters`: shows the leader, its election and the lag of the other masters, and offers to transfer leadership.
+ * `/admin/machines?tab=masters`: shows the leader, its election and the lag of the other masters, and offers to transfer leadership.
  */
 export function MastersPage(): ReactNode {
   const { cluster, overview, isStale } = useAdmin();

@@ -18,23 +18,35 @@ const whole = "All 12,480 files have 3 replicas.";
 test.each([
   ["all is well", {}, [], "ok", whole],
   ["a warning that is not about the data", {}, [{ kind: "backup_old", severity: "warning" }], "ok", whole],
-  ["an offline machine, even after the repair", {}, [dead("attic")], "warn", `attic is offline. ${whole}`],
-  ["many offline machines", {}, "abcde".split("").map(dead), "warn", `a, b, c and 2 more are offline. ${whole}`],
-  ["a suspect node", nodes(Liveness.SUSPECT), [], "warn", `node-1 is not responding. ${whole}`],
+  [
+    "an offline machine, even after the repair",
+    {},
+    [dead("attic")],
+    "warn",
+    `attic is offline, but ${whole.toLowerCase()}`,
+  ],
+  [
+    "many offline machines",
+    {},
+    "abcde".split("").map(dead),
+    "warn",
+    `a, b, c and 2 more are offline, but ${whole.toLowerCase()}`,
+  ],
+  ["a suspect node", nodes(Liveness.SUSPECT), [], "warn", `node-1 is not responding, but ${whole.toLowerCase()}`],
   [
     "an offline master",
     {},
     [{ kind: "master_away", title: "master-2 is offline" }],
     "warn",
-    `master-2 is offline. ${whole}`,
+    `master-2 is offline, but ${whole.toLowerCase()}`,
   ],
-  ["too few", { chunks: { under: 14n } }, [], "warn", "All 12,480 files can be read. 14 chunks have too few replicas."],
+  ["too few", { chunks: { under: 14n } }, [], "warn", "14 chunks have too few replicas."],
   [
     "none",
     { chunks: { under: 14n, missing: 2n } },
     [dead("attic")],
     "crit",
-    "attic is offline. Some files can't be read.",
+    "attic is offline, and some files can't be read.",
   ],
   [
     "stripes",
@@ -55,18 +67,25 @@ test.each([
     { protection: { hasStripes: true }, chunks: { under: 14n } },
     [dead("attic"), { kind: "no_redundancy", severity: "critical" }],
     "crit",
-    "attic is offline. All 12,480 files can be read. 14 chunks have reduced protection.",
+    "attic is offline, and 14 chunks have reduced protection.",
   ],
   [
     "a stronger class",
     { chunks: { under: 14n, converting: 14n } },
     [],
     "warn",
-    "All 12,480 files can be read. 14 chunks are being converted to a stronger class.",
+    "14 chunks are being converted to a stronger class.",
   ],
-  ["damage", { chunks: { corrupt: 1n } }, [], "warn", "All 12,480 files can be read. 1 chunk has a damaged replica."],
-  ["unknown is never green", nodes(Liveness.UNSPECIFIED), [], "unknown", "Waiting for the nodes to report."],
-  ["empty", { files: {} }, [], "ok", "No files yet."],
+  ["damage", { chunks: { corrupt: 1n } }, [], "warn", "1 chunk has a damaged replica."],
+  ["unknown is never green", nodes(Liveness.UNSPECIFIED), [], "unknown", "Some nodes have not reported yet."],
+  [
+    "a full disk",
+    {},
+    [{ kind: "disk_filling", title: "A disk is full" }],
+    "warn",
+    `A disk is full, but ${whole.toLowerCase()}`,
+  ],
+  ["empty", { files: {} }, [], "ok", "The cluster is ready for your files."],
   ["without nodes", { files: {}, nodes: [] }, [], "warn", "No node has joined yet."],
 ])("%s", (_name, fields, problems, tone, text) => {
   const status = create(GetClusterStatusResponseSchema, {
@@ -105,7 +124,7 @@ test.each([
 ])("with the list of files at risk: %s", (text, under, files, hasMore) => {
   const fields = { ...nodes(Liveness.LIVE), replication: 3, files: { total: 9n }, chunks: { under } };
   const snapshot = snapshotFromWire(create(GetOverviewResponseSchema), create(GetClusterStatusResponseSchema, fields));
-  expect(headlineOf(snapshot, { files, hasMore }).text.split(". ").at(-1)).toBe(text);
+  expect(headlineOf(snapshot, { files, hasMore }).text).toBe(text);
 });
 
 test("chunks that a restore has not copied back yet are not reported as unreadable files", () => {

@@ -1,7 +1,8 @@
-import { listFewWords, secondMs } from "@holdfast/base";
+import { listFewWords } from "@holdfast/base";
 import type { FileAtRisk } from "@holdfast/proto/fleet/v1/fleet";
-import { formatCount, formatDuration, formatItems } from "../../../lib/format.ts";
-import type { Cluster, ClusterNode } from "./cluster.ts";
+import type { Problem } from "@holdfast/proto/machines/v1/machines";
+import { formatCount, formatItems } from "../../../lib/format.ts";
+import type { Cluster } from "./cluster.ts";
 import { isPlainlyReplicated, shortageOf } from "./protection.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -11,10 +12,12 @@ export type Tone = "ok" | "warn" | "crit" | "unknown";
 /** The summary at the top of the overview. */
 export interface Headline {
   readonly tone: Tone;
-  /** A few short sentences that name any offline processes, and then describe the state of the data. */
+  /** One sentence that names the most urgent failure, if any, and describes the state of the data. */
   readonly text: string;
-  /** The evidence for the headline, or its consequence. */
-  readonly basis: string;
+  /** What the administrator should know or do next. It is empty if nothing is wrong. */
+  readonly advice: string;
+  /** The problem that the headline is about. */
+  readonly problem?: Problem | undefined;
 }
 
 /** The file versions with reduced protection. The leader limits the length of this list. */
@@ -34,32 +37,68 @@ export function headlineOf(
 ): Headline {
   const trashedCount = Number(capacity?.trashedFileCount ?? 0n);
   const data = restore === undefined ? describeData(cluster, trashedCount, atRisk) : restoring;
-  const dead = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
-  const suspects = cluster.nodes.filter(({ liveness }) => liveness === "suspect").map(({ name }) => name);
-  const other =
-    problems.find(({ kind, severity }) => severity === "critical" && kind !== "chunks_missing") ??
-    problems.find(({ kind }) => kind === "master_away");
+  const failure = findFailure(cluster, problems);
+  const ofData = problems.find(({ kind }) => dataProblemKinds.includes(kind));
   const isCritical = data.tone === "crit" || problems.some(({ kind }) => kind === "no_redundancy");
-  const withLead = (lead: string, basis = ""): Headline => ({
+  const advice = `${data.advice} ${failure?.advice ?? remedyOf(ofData)}`.trim();
+  if (failure === undefined) return { ...data, tone: isCritical ? "crit" : data.tone, advice, problem: ofData };
+  const clause = data.text.replace(/^./, (letter) => letter.toLowerCase());
+  return {
     tone: isCritical ? "crit" : "warn",
-    text: `${lead}. ${data.text}`,
-    basis: `${basis} ${data.basis}`.trim(),
-  });
-  if (dead.length > 1) return withLead(`${listFewWords(dead.map(({ subject }) => subject))} are offline`);
-  if (dead[0] !== undefined) return withLead(dead[0].title);
-  if (suspects.length > 0)
-    return withLead(
-      `${listFewWords(suspects)} ${suspects.length === 1 ? "is" : "are"} not responding`,
-      "Repair starts only after a node is considered offline.",
-    );
-  return other === undefined ? data : withLead(other.title);
+    text:
+      cluster.files.total === 0 && data.tone === "ok"
+        ? `${failure.text}.`
+        : `${failure.text}, ${data.tone === "ok" ? "but" : "and"} ${clause}`,
+    advice,
+    problem: failure.problem,
+  };
+}
+
+/** The kinds of problems that are about the protection of files. */
+export const dataProblemKinds: readonly string[] = ["chunks_missing", "no_redundancy", "copies_short"];
+
+/** A remedy that introduces a command is too long for the headline, and is left to the list of problems. */
+function remedyOf(problem: Problem | undefined): string {
+  return problem?.command === "" ? problem.action : "";
+}
+
+/** Returns the most urgent failure of a machine, a process or a disk. Its text has no full stop. */
+function findFailure({ nodes }: Cluster, problems: readonly Problem[]): Omit<Headline, "tone"> | undefined {
+  const offline = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
+  if (offline.length > 1)
+    return {
+      text: `${listFewWords(offline.map(({ subject }) => subject))} are offline`,
+      advice: "Check their power and network, and restart them.",
+      problem: offline[0],
+    };
+  const suspects = nodes.filter(({ liveness, intent }) => liveness === "suspect" && intent !== "failed");
+  if (offline.length === 0 && suspects.length > 0)
+    return {
+      text: `${listFewWords(suspects.map(({ name }) => name))} ${suspects.length === 1 ? "is" : "are"} not responding`,
+      advice: "Repair starts only after a node is considered offline.",
+    };
+  const problem =
+    offline[0] ??
+    problems.find(({ kind, severity }) => severity === "critical" && !dataProblemKinds.includes(kind)) ??
+    problems.find(({ kind }) => kind === "master_away" || kind === "disk_failed") ??
+    problems.find(({ kind }) => kind === "disk_filling");
+  return (
+    problem && {
+      text: problem.title,
+      advice:
+        problem.kind === "machine_away"
+          ? `Restart ${problem.subject}, or replace it if it is gone permanently.`
+          : remedyOf(problem),
+      problem,
+    }
+  );
 }
 
 /** The state of the data during a restore, when chunks without a replica are not lost. */
 const restoring: Headline = {
   tone: "warn",
   text: "Files are being restored.",
-  basis: "A file can be read as soon as its contents have been copied back from the off-site backup.",
+  advice: "A file can be read as soon as its contents have been copied back from the off-site backup.",
 };
 
 /** Returns the opening words of a sentence about all files, such as "All 36 files, and 4 in the trash,". */
@@ -79,38 +118,29 @@ function describeData(cluster: Cluster, trashedCount: number, atRisk: FilesAtRis
   if (nodes.some(({ liveness }) => liveness === "unknown"))
     return {
       tone: "unknown",
-      text: "Waiting for the nodes to report.",
-      basis:
+      text: "Some nodes have not reported yet.",
+      advice:
         chunks.under === 0
           ? "No missing data has been found so far."
           : `${chunksHave(chunks.under)} ${shortage} so far.`,
     };
-  const basis = [chunks.under > 0 && cluster.protection?.sentence, reportsText(nodes)].filter(Boolean).join(" ");
-  const readable = files.total === 0 ? "" : `${allFiles} can be read. `;
-  if (chunks.under > 0 && chunks.under === chunks.converting)
-    return {
-      tone: "warn",
-      text: `${readable}${formatItems(chunks.under, "chunk is", "chunks are")} being converted to a stronger class.`,
-      basis,
-    };
-  const shortCount = atRisk?.files.filter(({ isCurrent }) => isCurrent).length ?? 0;
-  if (chunks.under > 0 && shortCount > 0)
-    return {
-      tone: "warn",
-      text: `${readable}${atRisk?.hasMore === true ? "At least " : ""}${formatItems(shortCount, "file has", "files have")} ${shortage}.`,
-      basis: `${chunksHave(chunks.under)} ${shortage}. ${basis}`,
-    };
-  if (chunks.under > 0)
-    return {
-      tone: "warn",
-      text: `${readable}${chunksHave(chunks.under)} ${shortage}.`,
-      basis,
-    };
-  if (chunks.corrupt > 0)
-    return { tone: "warn", text: `${readable}${chunksHave(chunks.corrupt)} a damaged replica.`, basis };
-  if (nodes.length === 0) return { tone: "warn", text: "No node has joined yet.", basis: "Add a node to store files." };
-  if (files.total === 0) return { tone: "ok", text: "No files yet.", basis };
-  return { tone: "ok", text: `${allFiles} ${fullProtectionText(cluster)}.`, basis };
+  if (chunks.under + chunks.corrupt > 0)
+    return { tone: "warn", text: reducedProtectionText(cluster, atRisk), advice: "All files can still be read." };
+  if (nodes.length === 0)
+    return { tone: "warn", text: "No node has joined yet.", advice: "Add a node to store files." };
+  const text =
+    files.total === 0 ? "The cluster is ready for your files." : `${allFiles} ${fullProtectionText(cluster)}.`;
+  return { tone: "ok", text, advice: "" };
+}
+
+function reducedProtectionText(cluster: Cluster, atRisk: FilesAtRisk | undefined): string {
+  const { under, converting, corrupt } = cluster.chunks;
+  if (under === 0) return `${chunksHave(corrupt)} a damaged replica.`;
+  if (under === converting)
+    return `${formatItems(under, "chunk is", "chunks are")} being converted to a stronger class.`;
+  const fileCount = atRisk?.files.filter(({ isCurrent }) => isCurrent).length ?? 0;
+  if (fileCount === 0) return `${chunksHave(under)} ${shortageOf(cluster)}.`;
+  return `${atRisk?.hasMore === true ? "At least " : ""}${formatItems(fileCount, "file has", "files have")} ${shortageOf(cluster)}.`;
 }
 
 function describeMissingChunks({ chunks, nodes, protection }: Cluster): Headline {
@@ -119,7 +149,7 @@ function describeMissingChunks({ chunks, nodes, protection }: Cluster): Headline
   return {
     tone: "crit",
     text: "Some files can't be read.",
-    basis: `${chunksHave(chunks.missing)} no replica on a node that is online${parity}${isAnyAway ? "" : ", although no node is offline"}.`,
+    advice: `${chunksHave(chunks.missing)} no replica on a node that is online${parity}${isAnyAway ? "" : ", although no node is offline"}.`,
   };
 }
 
@@ -134,14 +164,4 @@ function fullProtectionText(cluster: Cluster): string {
     return `${files.total === 1 ? "has" : "have"} ${formatItems(replication, "replica")}`;
   const { failuresLeft } = protection;
   return failuresLeft > 0 ? `can survive ${formatItems(failuresLeft, "machine failure")}` : "can be read";
-}
-
-function reportsText(nodes: readonly ClusterNode[]): string {
-  const live = nodes.filter(({ liveness }) => liveness === "live");
-  if (live.length === 0) return "No node is online.";
-  const ageMs = live.reduce((oldest, { heartbeatAgeMs }) => Math.max(oldest, heartbeatAgeMs), 0);
-  const who =
-    live.length === nodes.length ? "Every node" : `${formatCount(live.length)} of ${formatItems(nodes.length, "node")}`;
-  const rest = nodes.some(({ liveness }) => liveness === "dead") ? " Replicas on offline nodes are not counted." : "";
-  return `${who} reported in the last ${formatDuration(Math.ceil(ageMs / secondMs) * secondMs)}.${rest}`;
 }

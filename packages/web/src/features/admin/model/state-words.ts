@@ -1,6 +1,6 @@
 import { hourMs } from "@holdfast/base";
 import type { MachineCondition } from "@holdfast/proto/machines/v1/machines";
-import { formatDay, formatDuration, formatTimeOfDay } from "../../../lib/format.ts";
+import { formatDate, formatDay, formatDuration, formatTimeOfDay } from "../../../lib/format.ts";
 import type { ClusterNode } from "./cluster.ts";
 import type { State } from "./snapshot.ts";
 
@@ -29,7 +29,7 @@ export function momentText(atMs: number, nowMs: number): string {
 }
 
 /**
- * Formats a state with its time, such as "online, seen 0.3 s ago" or "offline since 07:10". If the time is 0, which
+ * Formats a state with its time, such as "not responding for 3.2 s" or "offline since 07:10". If the time is 0, which
  * means unknown, only the state is returned.
  */
 export function stateText(
@@ -39,9 +39,9 @@ export function stateText(
 ): string {
   const name = stateNames[state];
   if (state === "dead" && deadSinceMs > 0) return `${name} since ${momentText(deadSinceMs, nowMs)}`;
-  if (state === "dead" || state === "unknown" || heartbeatAgeMs === 0) return name;
+  if (state !== "suspect" || heartbeatAgeMs === 0) return name;
   const age = `${(Math.ceil(heartbeatAgeMs / 100) / 10).toFixed(1)} s`;
-  return state === "live" ? `${name}, seen ${age} ago` : `${name} for ${age}`;
+  return `${name} for ${age}`;
 }
 
 /** Describes how often a machine creates a backup, and when it created the last one. */
@@ -53,9 +53,20 @@ export function backupText(condition: MachineCondition, nowMs: number): string {
   return `Every ${formatDuration(Number(backupIntervalMs))}. ${last}${failure}`;
 }
 
-/** Describes how far a machine's log archive is behind the leader. */
-export function archiveText({ archiveLagMs, archiveFailure }: MachineCondition): string {
-  if (archiveLagMs === undefined) return "Not known yet.";
-  const lag = archiveLagMs === 0n ? "Up to date." : `${formatDuration(Number(archiveLagMs))} behind.`;
-  return archiveFailure === "" ? lag : `${lag} The last update failed: ${archiveFailure}`;
+/** Describes how far a machine's log archive is behind the leader, and how far back it reaches. */
+export function archiveText({ archiveLagMs, archiveFailure, archiveSinceMs }: MachineCondition): string {
+  if (archiveLagMs === undefined) return "The state of the log archive is not known yet.";
+  const lag = archiveLagMs === 0n ? "up to date" : `${formatDuration(Number(archiveLagMs))} behind`;
+  const reach = archiveSinceMs === 0n ? "" : `, and a restore can go back to ${formatDate(Number(archiveSinceMs))}`;
+  return `The log archive is ${lag}${reach}.${archiveFailure === "" ? "" : ` The last update failed: ${archiveFailure}`}`;
+}
+
+/** Returns the one state that is shown for a node. A node is green only if it is online and in service. */
+export function nodeStatusOf(node: ClusterNode, nowMs: number): { readonly state: State; readonly text: string } {
+  const { liveness, intent, diskState } = node;
+  if (intent === "failed") return { state: "dead", text: modeNames.failed };
+  if (liveness !== "live") return { state: liveness, text: stateText(liveness, node, nowMs) };
+  if (intent !== "active") return { state: "suspect", text: modeNames[intent] };
+  if (diskState !== "" && diskState !== "ok") return { state: "suspect", text: `disk ${diskState}` };
+  return { state: "live", text: stateNames.live };
 }

@@ -2,7 +2,7 @@ import { measureDisks, sumDisks, sumOf, type DiskUse } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { ClusterNode } from "./cluster.ts";
 import { nodesOf, rankOf, stateOf, type Snapshot, type State } from "./snapshot.ts";
-import { modeNames, stateNames } from "./state-words.ts";
+import { nodeStatusOf, stateNames } from "./state-words.ts";
 
 /** A row of the table, for a node or for a machine that has no nodes. */
 export interface TableRow {
@@ -25,7 +25,7 @@ export interface ZoneGroup extends Pick<TableRow, "zone" | "fill"> {
 
 /**
  * The largest cluster whose machines are shown as cards. A larger cluster is shown as a table, because its cards would
- * fill more than two screens.
+ * not fit on the first screen.
  */
 const cardsMax = { machines: 12, nodes: 24 };
 
@@ -91,17 +91,13 @@ function rowsOf(snapshot: Snapshot, machine: Machine): readonly TableRow[] {
  */
 function rankOfRow({ state, node, fill }: TableRow): number {
   const freeTenths = fill === undefined ? 10 : Math.floor((10 * fill.freeBytes) / Math.max(1, fill.sizeBytes));
-  return 100 * rankOf(state) + (node !== undefined && notesOf(node).length > 0 ? 0 : 20) + freeTenths;
+  const isUnusual = node !== undefined && (nodeStatusOf(node, 0).state !== "live" || notesOf(node).length > 0);
+  return 100 * rankOf(state) + (isUnusual ? 0 : 20) + freeTenths;
 }
 
-/** Returns labels for anything unusual about a node, apart from whether it is online. */
-export function notesOf({ intent, drillIds, diskState, caution }: ClusterNode): readonly string[] {
-  return [
-    intent === "active" ? "" : modeNames[intent],
-    drillIds.length === 0 ? "" : "drill",
-    diskState === "" || diskState === "ok" ? "" : `disk ${diskState}`,
-    caution,
-  ].filter((note) => note !== "");
+/** Returns labels for anything unusual about a node, apart from its state. */
+export function notesOf({ drillIds, caution }: ClusterNode): readonly string[] {
+  return [drillIds.length === 0 ? "" : "drill", caution].filter((note) => note !== "");
 }
 
 /** Counts the states, such as "5 online, 1 offline". */

@@ -91,7 +91,7 @@ export function RemoveDialog({ settings, onClose }: ConfirmProps): ReactNode {
   const navigate = useNavigate();
   const save = async () => {
     await offsite.removeTarget({ name: settings.name });
-    await navigate({ to: "/admin/offsite" });
+    await navigate({ to: "/admin/backup" });
     return `${settings.name} was removed`;
   };
   return (

@@ -102,7 +102,7 @@ function resultSentences({ error, snapshot, verification, pruning }: JobResult):
   if (snapshot !== undefined) {
     const { fileCount, fileBytes, uploadedBytes, missingChunkCount } = snapshot;
     sentences.push(
-      `The snapshot has ${formatItems(Number(fileCount), "file")} (${formatBytes(Number(fileBytes))}), and ${formatBytes(Number(uploadedBytes))} was uploaded.`,
+      `The snapshot has ${formatItems(Number(fileCount), "file")} (${formatBytes(Number(fileBytes))}). The backup uploaded ${formatBytes(Number(uploadedBytes))} of new contents and metadata.`,
     );
     if (missingChunkCount > 0n)
       sentences.push("Some files are missing from it, because the cluster could not read them.");
@@ -114,7 +114,7 @@ function resultSentences({ error, snapshot, verification, pruning }: JobResult):
 
 /** Says what a verification read and what it found. */
 export function verificationText({ isFull, readBytes, problems, damagedSnapshotIds }: Verification): string {
-  const read = `${isFull ? "All data" : "A part of the data"} (${formatBytes(Number(readBytes))}) was read`;
+  const read = `${isFull ? "All file contents were" : "Some of the file contents were"} read back (${formatBytes(Number(readBytes))} as stored)`;
   if (damagedSnapshotIds.length > 0)
     return [
       `${read}, and ${formatItems(damagedSnapshotIds.length, "snapshot is", "snapshots are")} damaged.`,

@@ -42,7 +42,7 @@ export function AddTargetDialog({ defaults, onClose }: { defaults: TargetSetting
     const settings = settingsOf(draft);
     await offsite.addTarget({ settings, ...withCredentials(draft), backupKey: draft.backupKey }, connectionTest);
     await queryClient.invalidateQueries({ queryKey: ["admin"] });
-    await navigate({ to: "/admin/offsite/$name", params: { name: settings.name } });
+    await navigate({ to: "/admin/backup/$name", params: { name: settings.name } });
     return `${settings.name} was added`;
   };
   return (

@@ -23,14 +23,14 @@ import { BackUpButton, TargetVerdict } from "./target-summary.tsx";
 import { placeText, retentionText, scheduleText } from "./target-words.ts";
 import { offsiteProblemOf, useOffsite } from "./use-offsite.ts";
 
-/** `/admin/offsite/$name`: shows one target with its jobs, snapshots and settings. */
+/** `/admin/backup/$name`: shows one target with its jobs, snapshots and settings. */
 export function TargetPage(): ReactNode {
-  const { name } = useParams({ from: "/inside/admin/offsite/$name" });
+  const { name } = useParams({ from: "/inside/admin/backup/$name" });
   const { data, error } = useOffsite();
   const target = data?.targets.find(({ settings }) => settings?.name === name);
   const crumbs = (
     <nav className={machine["crumbs"]} aria-label="Breadcrumbs">
-      <Link to="/admin/offsite">Off-site backup</Link>
+      <Link to="/admin/backup">Backup</Link>
     </nav>
   );
   return (

@@ -183,21 +183,23 @@ function Upkeep(): ReactNode {
   const view = useAdmin();
   const { repair, balancing, scrub, backup, archive, masters } = upkeepOf(view, view.fleet, nowMs());
   const rows = [
-    ["Repair", repair, "/admin/data"],
-    ["Balancing", balancing, "/admin/data"],
-    ["Scrub", scrub, "/admin/data"],
-    ["Metadata backup", backup, "/admin/machines"],
-    ["Log archive", archive, "/admin/machines"],
-    ["Masters", masters, "/admin/masters"],
+    ["Repair", repair, "/admin/storage", "health"],
+    ["Balancing", balancing, "/admin/storage", "health"],
+    ["Scrub", scrub, "/admin/storage", "health"],
+    ["Metadata backup", backup, "/admin/backup", undefined],
+    ["Log archive", archive, "/admin/backup", undefined],
+    ["Masters", masters, "/admin/machines", "masters"],
   ] as const;
   return (
     <Section title="Maintenance">
       <dl className={styles["rows"]}>
-        {rows.map(([title, text, to]) => (
+        {rows.map(([title, text, to, tab]) => (
           <div key={title}>
             <dt className={styles["quiet"]}>{title}</dt>
             <dd data-upkeep={title}>
-              <Link to={to}>{text}</Link>
+              <Link to={to} search={{ tab }}>
+                {text}
+              </Link>
             </dd>
           </div>
         ))}

@@ -88,14 +88,23 @@ function MachineActions(): ReactNode {
             Add a node
           </button>
         )}
-        <button
-          type="button"
-          className={parts["textButton"]}
-          onClick={(event) => openAdminDialog({ kind: "whatIf", nodeIds: [], zone: "" }, event.currentTarget)}
-        >
-          Simulate a failure…
-        </button>
+        <SimulateButton />
       </span>
+    </Actions>
+  );
+}
+
+/** The button that opens the dialog "Simulate a failure". */
+export function SimulateButton(): ReactNode {
+  return (
+    <Actions>
+      <button
+        type="button"
+        className={parts["textButton"]}
+        onClick={(event) => openAdminDialog({ kind: "whatIf", nodeIds: [], zone: "" }, event.currentTarget)}
+      >
+        Simulate a failure…
+      </button>
     </Actions>
   );
 }

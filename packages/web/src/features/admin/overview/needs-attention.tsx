@@ -1,11 +1,11 @@
 import type { Problem } from "@holdfast/proto/machines/v1/machines";
 import { Link } from "@tanstack/react-router";
-import { Info } from "lucide-react";
+import { ChevronRight, Info } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { isAboutEncryption } from "../model/encryption.ts";
-import type { Tone } from "../model/headline.ts";
+import { dataProblemKinds, type Tone } from "../model/headline.ts";
 import { momentText } from "../model/state-words.ts";
 import { MachineLink, NodeLink } from "../parts/links.tsx";
 import parts from "../parts/parts.module.css";
@@ -15,19 +15,24 @@ import { useAdmin } from "../use-admin.ts";
 import { ConfirmOriginal } from "./confirm-original.tsx";
 import styles from "./overview.module.css";
 
-const problemsAtFirst = 3;
+const problemsAtFirst = 4;
 const problemsPerClick = 20;
 
 /** Lists the cluster's problems, the most urgent first. */
 export function NeedsAttention({ problems }: { readonly problems: readonly Problem[] }): ReactNode {
   const [shownMax, setShownMax] = useState(problemsAtFirst);
+  const { isStale } = useAdmin();
   const restCount = problems.length - shownMax;
   return (
     <section className={styles["needs"]} aria-labelledby="needs">
       <h2 id="needs">
-        Needs attention <span>{formatCount(problems.length)}</span>
+        Needs attention <span>{problems.length > 0 && formatCount(problems.length)}</span>
       </h2>
-      {problems.length === 0 && <p className={styles["calm"]}>No problems found.</p>}
+      {problems.length === 0 && (
+        <p className={styles["calm"]}>
+          {isStale ? "Not known while the cluster is not responding." : "No problems found."}
+        </p>
+      )}
       <ul>
         {problems.slice(0, shownMax).map((problem) => (
           <ProblemItem key={`${problem.kind} ${problem.subject}`} problem={problem}>
@@ -85,18 +90,21 @@ function ProblemItem({ problem, children }: { readonly problem: Problem; readonl
   const tone = toneOf(problem);
   return (
     <li data-problem={kind}>
-      {tone === undefined ? (
-        <Info size={14} role="img" aria-label={severity} />
-      ) : (
-        <Shape tone={tone} size={14} label={severity} />
-      )}
-      <div>
-        <h3>
-          {title}
-          {sinceMs > 0n && <span> since {momentText(Number(sinceMs), nowMs())}</span>}
-        </h3>
-        <ProblemDetails problem={problem}>{children}</ProblemDetails>
-      </div>
+      <details>
+        <summary>
+          {tone === undefined ? (
+            <Info size={14} role="img" aria-label={severity} />
+          ) : (
+            <Shape tone={tone} size={14} label={severity} />
+          )}
+          <span>{title}</span>
+          <ChevronRight size={14} aria-hidden />
+        </summary>
+        <div>
+          {sinceMs > 0n && <p>Since {momentText(Number(sinceMs), nowMs())}</p>}
+          <ProblemDetails problem={problem}>{children}</ProblemDetails>
+        </div>
+      </details>
     </li>
   );
 }
@@ -105,21 +113,42 @@ function ProblemItem({ problem, children }: { readonly problem: Problem; readonl
  * Links to the page on which a problem can be fixed. The page is chosen by the problem's subject, which starts with the
  * name of a machine or node, as in "attic:node-1".
  */
-function ProblemLink({ problem }: { readonly problem: Problem }): ReactNode {
+export function ProblemLink({ problem }: { readonly problem: Problem }): ReactNode {
   const { kind, subject } = problem;
   const { cluster, overview } = useAdmin();
   const isOwner = ({ name }: { readonly name: string }) => `${subject}:`.startsWith(`${name}:`);
-  if (["chunks_missing", "no_redundancy", "copies_short"].includes(kind))
-    return <Link to="/admin/data">Show affected files</Link>;
-  if (kind.startsWith("offsite_") || kind === "one_disk") return <Link to="/admin/offsite">Open Off-site backup</Link>;
+  if (dataProblemKinds.includes(kind))
+    return (
+      <Link to="/admin/storage" search={{ tab: "health" }}>
+        Show affected files
+      </Link>
+    );
+  if (kind.startsWith("offsite_") || ["one_disk", "backup_key"].includes(kind))
+    return <Link to="/admin/backup">Open Backup</Link>;
+  if (kind === "disk_filling") return <Link to="/admin/add">Add a machine</Link>;
   if (kind === "copy_unconfirmed") return <ConfirmOriginal cause={problem.cause} />;
   if (kind === "alerts_failing") return <Link to="/admin/settings">Open Settings</Link>;
-  if (kind.startsWith("webhook_")) return <Link to="/admin/webhooks">Open Webhooks</Link>;
+  if (kind.startsWith("webhook_"))
+    return (
+      <Link to="/admin/settings" search={{ tab: "webhooks" }}>
+        Open Webhooks
+      </Link>
+    );
   if (["converting", "conversion_failing", "too_few_machines"].includes(kind))
-    return <Link to="/admin/storage">Open Storage classes</Link>;
-  if (isAboutEncryption(problem)) return <Link to="/admin/encryption">Open Encryption</Link>;
-  if (cluster.masters.some(isOwner)) return <Link to="/admin/masters">Open Masters</Link>;
-  if (kind === "backup_key") return null;
+    return <Link to="/admin/storage">Open Storage</Link>;
+  if (isAboutEncryption(problem))
+    return (
+      <Link to="/admin/machines" search={{ tab: "encryption" }}>
+        Open Encryption
+      </Link>
+    );
+  if (cluster.masters.some(isOwner))
+    return (
+      <Link to="/admin/machines" search={{ tab: "masters" }}>
+        Open Masters
+      </Link>
+    );
+
   const machine = kind === "node_away" ? undefined : overview.machines.find(isOwner);
   const { name } = machine ?? cluster.nodes.find(isOwner) ?? {};
   const OwnerLink = machine === undefined ? NodeLink : MachineLink;

@@ -28,7 +28,7 @@ export function NodeMenu({ node }: { readonly node: ClusterNode }): ReactNode {
   );
 }
 
-/** Shows labels such as "draining" or "drill". */
+/** Shows labels such as "slow" or "drill". */
 export function NodeNotes({ node }: { readonly node: ClusterNode }): ReactNode {
   return notesOf(node).map((note) => (
     <span key={note} className={styles["tag"]}>

@@ -2,45 +2,68 @@ import { Link } from "@tanstack/react-router";
 import { lazy, Suspense, type ReactNode } from "react";
 import { Button } from "../../../ui/button.tsx";
 import { openAdminDialog } from "../admin-store.ts";
+import { RangeSwitch } from "../charts/range-switch.tsx";
 import { DrillNotices } from "../notices.tsx";
-import { AdminSheet } from "../parts/admin-sheet.tsx";
+import { AdminSheet, Section } from "../parts/admin-sheet.tsx";
 import parts from "../parts/parts.module.css";
 import { RepairBar } from "../parts/repair-bar.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { Figures } from "./figures.tsx";
 import { MachinesSection } from "./machines-section.tsx";
+import { NeedsAttention } from "./needs-attention.tsx";
 import styles from "./overview.module.css";
 import { RestoreBar } from "./restore-bar.tsx";
-import { Summary } from "./summary.tsx";
+import { FaultTolerance, Summary } from "./summary.tsx";
 
-const Charts = lazy(() => import("../charts/charts.tsx").then((module) => ({ default: module.Charts })));
+const loadCharts = () => import("../charts/charts.tsx");
+const Charts = lazy(() => loadCharts().then((module) => ({ default: module.Charts })));
+const HealthChart = lazy(() => loadCharts().then((module) => ({ default: module.HealthChart })));
 
-/**
- * `/admin`: shows whether the data is healthy, which failures the cluster would survive, any open problems, and the
- * machines.
- */
+/** `/admin`: the status, the replication chart, the problems and the machines fit on the first screen. Details follow. */
 export function OverviewPage(): ReactNode {
-  const { cluster, fleet } = useAdmin();
+  const { cluster, fleet, overview } = useAdmin();
   const isPaused = fleet?.isRepairPaused === true;
   const change = isPaused ? "resumeRepair" : "acceptLoss";
   return (
     <AdminSheet title="Overview" lead={null}>
       <Summary />
-      <DrillNotices fleet={fleet} />
-      <RestoreBar />
-      <RepairBar>
-        {cluster.repair.stoppedReason === "" ? (
-          <Link to="/admin/settings" className={parts["textButton"]}>
-            Change repair speed
-          </Link>
-        ) : (
-          <Button onClick={(event) => openAdminDialog({ kind: "housekeeping", change }, event.currentTarget)}>
-            {isPaused ? "Resume repair…" : "Repair anyway…"}
-          </Button>
-        )}
-      </RepairBar>
-      <Figures />
+      <div className={styles["health"]}>
+        <Section
+          title="Replication health"
+          end={
+            <>
+              <Link to="/admin/timeline" className={parts["textButton"]}>
+                Timeline
+              </Link>
+              <RangeSwitch />
+            </>
+          }
+        >
+          <RestoreBar />
+          <RepairBar>
+            {cluster.repair.stoppedReason !== "" && (
+              <Button
+                look="primary"
+                onClick={(event) => openAdminDialog({ kind: "housekeeping", change }, event.currentTarget)}
+              >
+                {isPaused ? "Resume repair…" : "Repair anyway…"}
+              </Button>
+            )}
+          </RepairBar>
+          <div className={styles["healthChart"]}>
+            <Suspense>
+              <HealthChart />
+            </Suspense>
+          </div>
+        </Section>
+        <div>
+          <DrillNotices fleet={fleet} />
+          <NeedsAttention problems={overview.problems} />
+        </div>
+      </div>
       <MachinesSection />
+      <Figures />
+      <FaultTolerance />
       <Suspense fallback={<div className={styles["chartsSpace"]} />}>
         <Charts />
       </Suspense>

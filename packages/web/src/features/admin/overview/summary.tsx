@@ -1,16 +1,20 @@
+import { listWords } from "@holdfast/base";
 import { nextStepActions } from "@holdfast/proto/fleet-words";
 import type { Tolerance } from "@holdfast/proto/machines/v1/machines";
 import { useNavigate } from "@tanstack/react-router";
-import type { MouseEvent, ReactNode } from "react";
+import { lazy, Suspense, type MouseEvent, type ReactNode } from "react";
 import { formatClock } from "../../../lib/format.ts";
-import { Button } from "../../../ui/button.tsx";
 import { openAdminDialog } from "../admin-store.ts";
 import { useClusterStore } from "../frame/cluster-store.ts";
 import { headlineOf, type Headline, type Tone } from "../model/headline.ts";
+import type { Snapshot } from "../model/snapshot.ts";
+import { Section } from "../parts/admin-sheet.tsx";
+import parts from "../parts/parts.module.css";
+import { AdviceText } from "../parts/problem-details.tsx";
 import { Shape } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { useFilesAtRisk } from "../use-fleet.ts";
-import { NeedsAttention } from "./needs-attention.tsx";
+import { ProblemLink } from "./needs-attention.tsx";
 import styles from "./overview.module.css";
 
 const toneWords: Readonly<Record<Tone, string>> = {
@@ -20,78 +24,79 @@ const toneWords: Readonly<Record<Tone, string>> = {
   unknown: "Unknown",
 };
 
-/**
- * Shows the top of the overview, which says whether the data is healthy, which failures the cluster would survive, and
- * what needs attention.
- */
+const Checklist = lazy(() => import("./checklist.tsx").then((module) => ({ default: module.Checklist })));
+
+/** Shows one sentence about the cluster. A failure gets one action, and a healthy cluster gets the checklist. */
 export function Summary(): ReactNode {
   const view = useAdmin();
   const seenAtMs = useClusterStore((state) => state.seenAtMs);
   const atRisk = useFilesAtRisk(view.cluster.chunks.under > 0);
-  const known = headlineOf(view, atRisk.isSuccess ? atRisk.data : undefined);
-  const { tone, text, basis }: Headline = view.isStale
-    ? {
-        tone: "unknown",
-        text: "The cluster is not responding.",
-        basis: `Last known state, at ${formatClock(seenAtMs)}: ${known.text}`,
-      }
-    : known;
-  const isInTrouble = tone === "warn" || tone === "crit" || (view.fleet?.drills.length ?? 0) > 0;
-  // While the cluster has a problem, `data-main-action` removes the highlight from the sidebar's "Add a machine"
-  // button.
+  const { tone, text, advice, problem } = view.isStale
+    ? describeSilence(view, seenAtMs)
+    : headlineOf(view, atRisk.isSuccess ? atRisk.data : undefined);
+  const { stoppedReason, waitingChunks } = view.cluster.repair;
+  // A repair that has stopped has its own button, which is more urgent.
+  const hasAction = problem !== undefined && (stoppedReason === "" || waitingChunks === 0);
+  // `data-main-action` removes the highlight from the sidebar's "Add a machine" button.
   return (
-    <div className={styles["summary"]} data-main-action={isInTrouble || undefined}>
-      <section className={styles["state"]} aria-label="State of the data">
-        <Shape tone={tone} size={22} label={toneWords[tone]} />
-        <h1 aria-live="polite">
-          {text.split(/(?<=\. )/).map((sentence) => (
-            <span key={sentence}>{sentence}</span>
-          ))}
-        </h1>
-        <p>{basis}</p>
-        {!view.isStale && <FaultTolerance isInTrouble={isInTrouble} />}
+    <>
+      <section className={styles["state"]} aria-label="State of the data" data-main-action={tone !== "ok" || undefined}>
+        <Shape tone={tone} size={20} label={toneWords[tone]} />
+        <h1 aria-live="polite">{text}</h1>
+        <p>{tone === "ok" ? view.overview.tolerance?.sentence : <AdviceText text={advice} />}</p>
+        {hasAction && <ProblemLink problem={problem} />}
       </section>
-      <NeedsAttention problems={view.overview.problems} />
-    </div>
+      {/* A new cluster may well start on a disk that is nearly full. */}
+      <Suspense>{(tone === "ok" || problem?.kind === "disk_filling") && <Checklist />}</Suspense>
+    </>
   );
 }
 
-function FaultTolerance({ isInTrouble }: { readonly isInTrouble: boolean }): ReactNode {
-  const { cluster, overview } = useAdmin();
+/** The page cannot tell whether its own connection has failed or the masters have no leader, so the advice covers both. */
+function describeSilence({ overview }: Snapshot, seenAtMs: number): Headline {
+  const names = overview.machines.filter(({ masterIds }) => masterIds.length > 0).map(({ name }) => name);
+  const where = names.length === 0 ? "the masters" : listWords(names);
+  return {
+    tone: "unknown",
+    text: "The cluster is not responding.",
+    advice: `Check that Holdfast is running on ${where}, and that the network works. This page shows the last known state, at ${formatClock(seenAtMs)}.`,
+  };
+}
+
+/** Says which failures the cluster would survive, and how to improve that. */
+export function FaultTolerance(): ReactNode {
+  const { cluster, overview, isStale } = useAdmin();
   const { tolerance } = overview;
-  if (tolerance === undefined) return null;
-  const { sentence, detail, nextStep, isUrgent } = tolerance;
+  if (tolerance === undefined || isStale) return null;
+  const { sentence, detail, nextStep, action } = tolerance;
+  // The headline already says what to do about a machine or node that is offline.
+  const isInHeadline = action === "showMachine" || action === "showNode";
   return (
-    <div className={styles["tolerance"]} data-testid="tolerance">
-      <h2>{sentence}</h2>
-      <p>
-        {detail} {nextStep !== "" && <b>Next step:</b>} {[nextStep, ...cluster.cautions].join(" ")}
+    <Section title="Fault tolerance">
+      <p className={styles["tolerance"]} data-testid="tolerance">
+        {[sentence, detail, ...cluster.cautions, isInHeadline ? "" : nextStep].join(" ")}{" "}
+        <NextStepButton tolerance={tolerance} />
       </p>
-      <NextStepButton tolerance={tolerance} isPrimary={isInTrouble && isUrgent} />
-    </div>
+    </Section>
   );
 }
 
-function NextStepButton({ tolerance, isPrimary }: { tolerance: Tolerance; isPrimary: boolean }): ReactNode {
-  const { overview, nodesById } = useAdmin();
+function NextStepButton({ tolerance }: { readonly tolerance: Tolerance }): ReactNode {
+  const { overview } = useAdmin();
   const navigate = useNavigate();
-  const { machineId, nodeId } = tolerance;
+  const { machineId } = tolerance;
   const action = nextStepActions.find((each) => each === tolerance.action);
   const button = (label: string, onClick: (event: MouseEvent<HTMLButtonElement>) => void) => (
-    <Button look={isPrimary ? "primary" : "plain"} onClick={onClick}>
+    <button type="button" className={parts["textButton"]} onClick={onClick}>
       {label}
-    </Button>
+    </button>
   );
-  const openButton = (to: "/admin/nodes/$name" | "/admin/machines/$name", name: string) =>
-    button(`Open ${name}`, () => void navigate({ to, params: { name } }));
+
   if (action === "addMachine") return button("Add a machine", () => void navigate({ to: "/admin/add" }));
-  if (action === "showNode") {
-    const node = nodesById.get(nodeId);
-    return node && openButton("/admin/nodes/$name", node.name);
-  }
+
   const machine = overview.machines.find((each) => each.machineId === machineId);
   if (machine === undefined) return null;
-  if (action === "showMachine") return openButton("/admin/machines/$name", machine.name);
+
   if (action !== "addMaster" && action !== "addGateway") return null;
   return button(action === "addMaster" ? "Add master role…" : "Add gateway role…", (event) =>
     openAdminDialog({ kind: "machine", machine, change: action }, event.currentTarget),

@@ -6,7 +6,7 @@ import { stateText } from "../model/state-words.ts";
 import { statesText, type TableRow, type ZoneGroup } from "../model/zones.ts";
 import { DiskBar } from "../parts/disk-bar.tsx";
 import { MachineLink, NodeLink } from "../parts/links.tsx";
-import { StateMark } from "../parts/state-mark.tsx";
+import { NodeState, StateMark } from "../parts/state-mark.tsx";
 import styles from "./machines.module.css";
 import { SinglePointOfFailure, NodeMenu, NodeNotes } from "./node-parts.tsx";
 
@@ -46,7 +46,6 @@ export function ZoneTable({ zones }: { readonly zones: readonly ZoneGroup[] }): 
 }
 
 function Row({ machine, node, state, fill }: TableRow): ReactNode {
-  const times = node ?? heartbeatTimesOf(machine, []);
   return (
     <tr data-node={node?.name}>
       <th scope="row">
@@ -58,7 +57,11 @@ function Row({ machine, node, state, fill }: TableRow): ReactNode {
         </span>
       </th>
       <td>
-        <StateMark state={state}>{stateText(state, times, nowMs())}</StateMark>
+        {node === undefined ? (
+          <StateMark state={state}>{stateText(state, heartbeatTimesOf(machine, []), nowMs())}</StateMark>
+        ) : (
+          <NodeState node={node} />
+        )}
       </td>
       <td>{node === undefined ? "no node" : <DiskBar fill={fill} />}</td>
       <td>{node !== undefined && (node.isSilent ? "?" : formatCount(node.chunkCount))}</td>

@@ -1,10 +1,50 @@
-import { useId, type ReactNode } from "react";
+import { Link, useSearch } from "@tanstack/react-router";
+import { createContext, use, useEffect, useId, useRef, type ReactNode } from "react";
 import { formatClock } from "../../../lib/format.ts";
 import sheet from "../../../ui/sheet.module.css";
 import { SheetTitle } from "../../../ui/sheet.tsx";
 import { useClusterStore } from "../frame/cluster-store.ts";
 import { LiveNote } from "../frame/live-note.tsx";
 import styles from "./parts.module.css";
+
+interface Tab {
+  /** The value of `?tab=`. The first tab has none. */
+  readonly tab?: string;
+  readonly label: string;
+  /** An element that renders an `AdminSheet`. */
+  readonly content: ReactNode;
+}
+
+const TabsContext = createContext<{ readonly title: string; readonly links: ReactNode } | undefined>(undefined);
+
+/** Shows the tab that the URL selects. Its `AdminSheet` gets the page's heading, and links to the other tabs. */
+export function TabbedPage({ title, tabs }: { readonly title: string; readonly tabs: readonly Tab[] }): ReactNode {
+  const wanted = useSearch({ strict: false, select: ({ tab }) => tab });
+  const current = tabs.find(({ tab }) => tab === wanted) ?? tabs[0];
+  const bar = useRef<HTMLElement>(null);
+  const isSwitching = useRef(false);
+  // Each tab renders its own sheet, so the link that had the focus is replaced.
+  useEffect(() => {
+    if (isSwitching.current) bar.current?.querySelector<HTMLElement>("[aria-current]")?.focus();
+    isSwitching.current = false;
+  }, [wanted]);
+  const links = (
+    <nav ref={bar} className={styles["tabs"]} aria-label={title}>
+      {tabs.map(({ tab, label }) => (
+        <Link
+          key={label}
+          to="."
+          search={{ tab }}
+          activeOptions={{ explicitUndefined: true }}
+          onClick={() => (isSwitching.current = true)}
+        >
+          {label}
+        </Link>
+      ))}
+    </nav>
+  );
+  return <TabsContext value={{ title, links }}>{current?.content}</TabsContext>;
+}
 
 interface AdminSheetProps {
   /** The title of the page and of the browser tab. */
@@ -21,6 +61,7 @@ interface AdminSheetProps {
 
 /** The main area of an Admin page. It scrolls, and turns grey while the cluster is not responding. */
 export function AdminSheet({ title, lead, actions, children }: AdminSheetProps): ReactNode {
+  const tabs = use(TabsContext);
   const staleSinceMs = useClusterStore((state) => (state.isStale ? state.seenAtMs : undefined));
   return (
     <main className={sheet["sheet"]} lang="en">
@@ -32,10 +73,11 @@ export function AdminSheet({ title, lead, actions, children }: AdminSheetProps):
           </div>
           {lead !== null && (
             <div className={styles["head"]}>
-              <div>{lead ?? <SheetTitle>{title}</SheetTitle>}</div>
+              <div>{lead ?? <SheetTitle>{tabs?.title ?? title}</SheetTitle>}</div>
               <Actions>{actions}</Actions>
             </div>
           )}
+          {tabs?.links}
           {lead !== null && staleSinceMs !== undefined && (
             <p className={styles["stale"]} role="status">
               The cluster is not responding. This page shows its last known state, at {formatClock(staleSinceMs)}.

@@ -1,11 +1,4 @@
-import {
-  useId,
-  type FormEvent,
-  type InputHTMLAttributes,
-  type ReactNode,
-  type SelectHTMLAttributes,
-  type TextareaHTMLAttributes,
-} from "react";
+import { useId, type ComponentProps, type FormEvent, type ReactNode, type SelectHTMLAttributes } from "react";
 import { explainFailure } from "../../../lib/failure.ts";
 import { formText } from "../../../lib/form-text.ts";
 import { problemOf, queryClient, useMutation } from "../../../lib/query.ts";
@@ -101,7 +94,7 @@ function scrollIntoView(element: HTMLElement | null): void {
 
 const suggestedMax = 500;
 
-interface FieldProps extends InputHTMLAttributes<HTMLInputElement> {
+interface FieldProps extends ComponentProps<"input"> {
   readonly label: string;
   readonly hint?: string;
   readonly suggestions?: readonly { readonly value: string; readonly label: string }[];
@@ -157,12 +150,12 @@ export function SelectField({ label, hint, choices, ...select }: SelectFieldProp
   );
 }
 
-interface TextAreaFieldProps extends TextareaHTMLAttributes<HTMLTextAreaElement> {
+interface TextAreaFieldProps extends ComponentProps<"textarea"> {
   readonly label: string;
   readonly hint: string;
 }
 
-/** A field for a key or a certificate. Spell checking is off, because some browsers send the text to a server for it. */
+/** A field for a list, key or certificate. Spell checking is off, because some browsers send the text to a server for it. */
 export function TextAreaField({ label, hint, ...area }: TextAreaFieldProps): ReactNode {
   const [id, hintId] = [useId(), useId()];
   return (

@@ -18,7 +18,9 @@ export function ProblemDetails({ problem, children }: ProblemDetailsProps): Reac
   const names = useCommandNames();
   return (
     <>
-      <p className={styles["advice"]}>{withInlineCode(withInstalledCommands(`${cause} ${action}`, names))}</p>
+      <p className={styles["advice"]}>
+        <AdviceText text={`${cause} ${action}`} />
+      </p>
       {command !== "" && <CommandBlock command={withInstalledCommands(command, names)} />}
       <div className={styles["adviceLinks"]}>
         {children}
@@ -29,6 +31,8 @@ export function ProblemDetails({ problem, children }: ProblemDetailsProps): Reac
 }
 
 /** Renders text between backticks as inline code. The server uses backticks to mark flags and file names. */
-function withInlineCode(text: string): ReactNode {
-  return text.split("`").map((part, position) => (position % 2 === 0 ? part : <code key={position}>{part}</code>));
+export function AdviceText({ text }: { readonly text: string }): ReactNode {
+  return withInstalledCommands(text, useCommandNames())
+    .split("`")
+    .map((part, position) => (position % 2 === 0 ? part : <code key={position}>{part}</code>));
 }

@@ -1,8 +1,6 @@
-import { formatBytes, minuteMs } from "@holdfast/base";
+import { formatBytes } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { formatDuration, formatRate } from "../../../lib/format.ts";
-import { nowMs } from "../../../lib/time.ts";
-import { momentText } from "../model/state-words.ts";
 import { useAdmin } from "../use-admin.ts";
 import { Actions } from "./admin-sheet.tsx";
 import styles from "./repair-bar.module.css";
@@ -21,7 +19,7 @@ export function RepairBar({ children }: { readonly children?: ReactNode }): Reac
   const stateWord = stoppedReason !== "" ? "Repair stopped" : activeChunks > 0 ? "Repairing" : "Repair is waiting";
   return (
     <section className={styles["repair"]} aria-label="Repair" data-stopped={stoppedReason !== ""}>
-      <b>{isTimed ? `${formatDuration(remainingMs)} left` : stateWord}</b>
+      <b>{isTimed ? `Repairing, ${formatDuration(remainingMs)} left` : stateWord}</b>
       <div className={styles["progress"]}>
         <span role="progressbar" aria-label="Repair" aria-valuenow={percent}>
           <i style={{ width: `${percent}%` }} />
@@ -33,9 +31,7 @@ export function RepairBar({ children }: { readonly children?: ReactNode }): Reac
             </span>
           )}
           {isTimed && <span>{formatRate(bytesPerSecond)}</span>}
-          {isTimed && remainingMs > minuteMs && (
-            <span>finishing at about {momentText(nowMs() + remainingMs, nowMs())}</span>
-          )}
+
           <span className={styles["limit"]}>{stoppedReason || repair.limit}</span>
         </p>
       </div>

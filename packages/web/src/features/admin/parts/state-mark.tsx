@@ -1,8 +1,10 @@
 import type { ReactNode } from "react";
+import { nowMs } from "../../../lib/time.ts";
 import { useClusterStore } from "../frame/cluster-store.ts";
+import type { ClusterNode } from "../model/cluster.ts";
 import type { Tone } from "../model/headline.ts";
 import type { State } from "../model/snapshot.ts";
-import { stateNames } from "../model/state-words.ts";
+import { nodeStatusOf, stateNames } from "../model/state-words.ts";
 import styles from "./parts.module.css";
 
 const shapes: Readonly<Record<Tone, ReactNode>> = {
@@ -51,4 +53,10 @@ export function StateMark({ state, children, isWordHidden = false, size = 12 }: 
       </span>
     </span>
   );
+}
+
+/** Shows the state of a node. See `nodeStatusOf`. */
+export function NodeState({ node }: { readonly node: ClusterNode }): ReactNode {
+  const { state, text } = nodeStatusOf(node, nowMs());
+  return <StateMark state={state}>{text}</StateMark>;
 }

@@ -19,7 +19,7 @@ const shownMax = 200;
 /** The search field is shown once there are this many guests. */
 const searchFromCount = 12;
 
-/** `/admin/guests`: the people outside the organisation with whom users have shared something. */
+/** `/admin/people?tab=guests`: the people outside the organisation with whom users have shared something. */
 export function GuestsPage(): ReactNode {
   const { data, error } = useGuests();
   const [dialog, show] = useState<ReactNode>();

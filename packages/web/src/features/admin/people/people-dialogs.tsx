@@ -1,7 +1,7 @@
 import { findByEmail } from "@holdfast/base";
-import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
-import { emailInput, formText } from "../../../lib/form-text.ts";
-import { formatCount, formatDate } from "../../../lib/format.ts";
+import { useId, useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
+import { formText } from "../../../lib/form-text.ts";
+import { formatCount, formatDate, formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
@@ -10,12 +10,21 @@ import { admin, guestAdmin } from "../admin-client.ts";
 import { Problem } from "../actions/problem.tsx";
 import styles from "../actions/form.module.css";
 import { showAdminToast } from "../admin-toast.ts";
+import { Field, TextAreaField, verbatim } from "../parts/form-dialog.tsx";
 import { useCopy } from "../parts/use-copy.tsx";
-import { GroupsDialog } from "../teams/memberships.tsx";
+import { GroupsDialog, useGroups } from "../teams/memberships.tsx";
 import { DisableDialog } from "./account-shares.tsx";
+import { parseAddressList, type Invitee } from "./address-list.ts";
 import { CodesDialog } from "./codes-dialog.tsx";
 import { RemoveDialog } from "./remove-dialog.tsx";
-import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
+import {
+  closePeopleDialog,
+  invite,
+  reloadPeople,
+  usePeopleDialog,
+  type IssuedLink,
+  type PeopleDialog,
+} from "./people-store.ts";
 import { quotaFromText, quotaToText, shownName, type Person } from "./person.ts";
 
 /** Shows the dialog that is open on the People page, if any. */
@@ -23,6 +32,7 @@ export function PeopleDialogs(): ReactNode {
   const dialog = usePeopleDialog((state) => state.dialog);
   if (dialog === undefined) return null;
   if (dialog.kind === "link") return <LinkDialog issued={dialog.issued} />;
+  if (dialog.kind === "invited") return <InvitedDialog {...dialog} />;
   if (dialog.kind === "codes") return <CodesDialog person={dialog.person} />;
   if (dialog.kind === "groups") return <GroupsDialog person={dialog.person} onClose={closePeopleDialog} />;
   if (dialog.kind === "disable") return <DisableDialog person={dialog.person} />;
@@ -30,24 +40,45 @@ export function PeopleDialogs(): ReactNode {
   return dialog.kind === "invite" ? <InviteDialog guest={dialog.guest} /> : <ChangeDialog person={dialog.person} />;
 }
 
-/** Invites a user. If the address turns out to be a guest's, the dialog asks before it converts the guest. */
+/** Invites people. If a single address turns out to be a guest's, the dialog asks before it converts the guest. */
 function InviteDialog({ guest: chosenGuest }: { readonly guest: Invitee | undefined }): ReactNode {
   const [guest, setGuest] = useState(chosenGuest);
+  const [addresses, setAddresses] = useState(chosenGuest?.email ?? "");
+  const first = useRef<HTMLTextAreaElement>(null);
+  const people = parseAddressList(addresses);
+  const [only] = people.length === 1 ? people : [];
   const save = async (settings: PersonSettings) => {
-    const found =
-      guest === undefined ? findByEmail((await guestAdmin.listGuests({})).guests, settings.email) : undefined;
+    if (only === undefined) return invite(people, settings);
+    const found = guest === undefined ? findByEmail((await guestAdmin.listGuests({})).guests, only.email) : undefined;
     if (found !== undefined) return setGuest(found);
-    return invite(settings, guest !== undefined);
+    return invite([{ ...only, name: settings.name || only.name }], { ...settings, convertsGuest: guest !== undefined });
   };
   const wording =
     guest === undefined
-      ? { title: "Invite a user", text: "The user receives a link where they can choose a password.", verb: "Invite" }
+      ? {
+          title: "Invite people",
+          text: "Each person receives a link where they can choose a password.",
+          verb: people.length > 1 ? `Invite ${people.length} people` : "Invite",
+        }
       : {
           title: "Convert a guest into a full account",
           text: `${guest.email} is a guest. The new account keeps their shares, has its own storage, and can see all users and groups. The guest is signed out, and receives a link where they can choose a password.`,
           verb: "Convert",
         };
-  return <PersonForm {...wording} invitee={guest} onSave={save} />;
+  return (
+    <PersonForm {...wording} first={first} isIncomplete={people.length === 0} onSave={save}>
+      <TextAreaField
+        ref={first}
+        label="E-mail addresses"
+        hint="Separate them with commas, or paste a list with one person on each line."
+        {...verbatim}
+        value={addresses}
+        readOnly={guest !== undefined}
+        onChange={(event) => setAddresses(event.target.value)}
+      />
+      {people.length <= 1 && <Field label="Name" name="name" defaultValue={guest?.name} maxLength={100} />}
+    </PersonForm>
+  );
 }
 
 function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
@@ -64,11 +95,17 @@ function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
     showAdminToast(`The changes to ${shownName({ ...person, name })} were saved`);
     await reloadPeople();
   };
-  return <PersonForm title={shownName(person)} person={person} verb="Save" onSave={save} />;
+  const first = useRef<HTMLInputElement>(null);
+  return (
+    <PersonForm title={shownName(person)} person={person} verb="Save" first={first} onSave={save}>
+      <Field ref={first} label="Name" name="name" defaultValue={person.name} maxLength={100} />
+    </PersonForm>
+  );
 }
 
-type Invitee = Pick<Person, "email" | "name">;
-type PersonSettings = Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes" | "entriesMax" | "uploadsMax">;
+interface PersonSettings extends Pick<Person, "name" | "isAdmin" | "quotaBytes" | "entriesMax" | "uploadsMax"> {
+  readonly groupName: string;
+}
 
 interface PersonFormProps {
   readonly title: string;
@@ -76,9 +113,25 @@ interface PersonFormProps {
   readonly verb: string;
   /** Undefined when a new user is invited. */
   readonly person?: Person;
-  /** The guest who is invited, if any. Their address cannot be changed. */
-  readonly invitee?: Invitee | undefined;
+  /** The fields that identify the people. `first` is the one that gets the focus. */
+  readonly children: ReactNode;
+  readonly first: RefObject<HTMLElement | null>;
+  readonly isIncomplete?: boolean;
   readonly onSave: (settings: PersonSettings) => Promise<void>;
+}
+
+function GroupField(): ReactNode {
+  const groups = useGroups().data?.filter(({ isFromProvider }) => !isFromProvider) ?? [];
+  return (
+    <Field
+      label="Group"
+      name="group"
+      placeholder="None"
+      maxLength={100}
+      hint="Choose a group, or enter a new name to create one."
+      suggestions={groups.map(({ name }) => ({ value: name, label: name }))}
+    />
+  );
 }
 
 function LimitFields({ person }: { readonly person: Person }): ReactNode {
@@ -137,10 +190,9 @@ function QuotaField({
   );
 }
 
-function PersonForm({ title, text, verb, person, invitee, onSave }: PersonFormProps): ReactNode {
+function PersonForm({ title, text, verb, person, first, isIncomplete, onSave, children }: PersonFormProps): ReactNode {
   const { mutate, error, isPending } = useMutation({ mutationFn: onSave });
   const [quotaProblem, setQuotaProblem] = useState<string>();
-  const first = useRef<HTMLInputElement>(null);
   const isSelf = useChrome((chrome) => chrome.email === person?.email);
   const formId = useId();
   const submit = (event: FormEvent<HTMLFormElement>) => {
@@ -149,12 +201,12 @@ function PersonForm({ title, text, verb, person, invitee, onSave }: PersonFormPr
     const quotaBytes = quotaFromText(formText(form, "quota"));
     setQuotaProblem(quotaBytes === undefined ? "Enter the quota as a number of GB, such as 50." : undefined);
     if (quotaBytes === undefined) return;
-    const email = person?.email ?? formText(form, "email");
+    const groupName = formText(form, "group").trim();
     const isAdmin = isSelf || formText(form, "admin") === "on";
     // An empty field becomes 0, which asks the server for the default limit.
     const entriesMax = Number(formText(form, "entriesMax"));
     const uploadsMax = Number(formText(form, "uploadsMax"));
-    mutate({ email, name: formText(form, "name").trim(), isAdmin, quotaBytes, entriesMax, uploadsMax });
+    mutate({ groupName, name: formText(form, "name").trim(), isAdmin, quotaBytes, entriesMax, uploadsMax });
   };
   return (
     <Modal
@@ -166,41 +218,16 @@ function PersonForm({ title, text, verb, person, invitee, onSave }: PersonFormPr
       footer={
         <>
           <Button onClick={closePeopleDialog}>Cancel</Button>
-          <Button look="primary" type="submit" form={formId} disabled={isPending}>
+          <Button look="primary" type="submit" form={formId} disabled={isPending || isIncomplete === true}>
             {verb}
           </Button>
         </>
       }
     >
       <form id={formId} className={styles["form"]} onSubmit={submit}>
-        {person === undefined && (
-          <label className={styles["field"]}>
-            E-mail
-            <input
-              ref={first}
-              className={styles["input"]}
-              name="email"
-              {...emailInput}
-              defaultValue={invitee?.email}
-              readOnly={invitee !== undefined}
-              autoComplete="off"
-              required
-            />
-          </label>
-        )}
-        <label className={styles["field"]}>
-          Name
-          <input
-            {...(person === undefined ? {} : { ref: first })}
-            className={styles["input"]}
-            name="name"
-            defaultValue={(person ?? invitee)?.name ?? ""}
-            maxLength={100}
-            autoComplete="off"
-          />
-        </label>
+        {children}
         <QuotaField quotaBytes={person?.quotaBytes ?? 0} problem={quotaProblem} />
-        {person !== undefined && <LimitFields person={person} />}
+        {person === undefined ? <GroupField /> : <LimitFields person={person} />}
         {!isSelf && (
           <label className={styles["check"]}>
             <input type="checkbox" name="admin" defaultChecked={person?.isAdmin ?? false} />
@@ -240,6 +267,53 @@ function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
       <code className={styles["command"]} data-testid="account-link" tabIndex={0}>
         {link}
       </code>
+    </Modal>
+  );
+}
+
+/** Shows the result of inviting several people. The copied text pastes into a spreadsheet as two columns. */
+function InvitedDialog({ links, failures }: Extract<PeopleDialog, { kind: "invited" }>): ReactNode {
+  const lines = links.map(({ email, link }) => `${email}\t${link}`).join("\n");
+  const copy = useCopy(lines);
+  const [first] = links;
+  const delivery =
+    first?.isSent === true
+      ? "The links are being sent by e-mail."
+      : "E-mail is not set up, so send each person their own link.";
+  return (
+    <Modal
+      lang="en"
+      title={`${formatItems(links.length, "person was", "people were")} invited`}
+      onClose={closePeopleDialog}
+      footer={
+        <>
+          <span className={styles["muted"]} role="status">
+            {copy.message}
+          </span>
+          <Button onClick={closePeopleDialog}>Done</Button>
+          {first !== undefined && (
+            <Button look="primary" onClick={copy.onClick}>
+              {copy.icon}Copy all links
+            </Button>
+          )}
+        </>
+      }
+    >
+      <div className={styles["form"]}>
+        {failures.map((failure) => (
+          <Problem key={failure} text={failure} />
+        ))}
+        {first !== undefined && (
+          <TextAreaField
+            label="Invitation links"
+            hint={`${delivery} Each link works once and expires on ${formatDate(first.expiresAtMs)}.`}
+            rows={8}
+            wrap="off"
+            readOnly
+            value={lines}
+          />
+        )}
+      </div>
     </Modal>
   );
 }

@@ -11,12 +11,6 @@ import { closePeopleDialog, openPeopleDialog, usePeople } from "./people-store.t
 import { PeopleTable } from "./people-table.tsx";
 import { matching, type Person } from "./person.ts";
 
-// The router loads these pages from this file too, because each lazy import adds to the first download.
-export { GroupsPage } from "../teams/groups-page.tsx";
-export { LinksPage } from "../links/links-page.tsx";
-export { TeamFoldersPage } from "../teams/team-folders-page.tsx";
-export { GuestsPage } from "./guests-page.tsx";
-
 const shownAtOnce = 200;
 /** The search field is shown once there are this many accounts. A shorter list fits on one screen. */
 const searchFromCount = 12;

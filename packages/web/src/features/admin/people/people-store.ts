@@ -1,11 +1,14 @@
+import { errorMessageOf, isHoldfastError, membersAtOnceMax, normaliseGranteeName } from "@holdfast/base";
 import type { ListGuestsResponse } from "@holdfast/proto/sharing/v1/guests";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { create } from "zustand";
 import { basePath } from "../../../lib/base-path.ts";
 import { queryClient, useQuery } from "../../../lib/query.ts";
+import { randomHex } from "../../../lib/random.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
-import { admin, guestAdmin } from "../admin-client.ts";
+import { admin, guestAdmin, teamAdmin } from "../admin-client.ts";
 import { showAdminToast } from "../admin-toast.ts";
+import type { Invitee } from "./address-list.ts";
 import { peopleFromWire, type Person } from "./person.ts";
 
 /** A link that the server shows only once. */
@@ -23,7 +26,8 @@ export type PeopleDialog =
   /** `guest` is set if the invitation converts that guest into a full account. */
   | { readonly kind: "invite"; readonly guest?: Pick<Person, "email" | "name"> }
   | { readonly kind: "change" | "codes" | "groups" | "disable" | "remove"; readonly person: Person }
-  | { readonly kind: "link"; readonly issued: IssuedLink };
+  | { readonly kind: "link"; readonly issued: IssuedLink }
+  | { readonly kind: "invited"; readonly links: readonly IssuedLink[]; readonly failures: readonly string[] };
 
 /** The store that holds the open dialog of the People page. */
 export const usePeopleDialog = create<{ readonly dialog: PeopleDialog | undefined }>(() => ({ dialog: undefined }));
@@ -79,28 +83,61 @@ function pageUrl(): string {
   return `${location.origin}${basePath}`;
 }
 
-/** Creates or renews an invitation, and shows its link. Throws if the request fails. */
-export async function invite(
-  invitation: Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes">,
-  convertsGuest = false,
-): Promise<void> {
-  const { email, name, isAdmin } = invitation;
-  const quotaBytes = BigInt(invitation.quotaBytes);
-  const issued = await admin.inviteUser({ email, name, isAdmin, quotaBytes, convertsGuest, pageUrl: pageUrl() });
-  showLink({ ...issued, email, isInvitation: true });
+interface InvitationOptions extends Pick<Person, "isAdmin" | "quotaBytes"> {
+  /** The name of a group for the people, which is created if it does not exist. */
+  readonly groupName?: string;
+  readonly convertsGuest?: boolean;
+}
+
+/**
+ * Creates or renews invitations, and shows their links together with anything that failed. Throws instead if the only
+ * address is refused, or if the first request fails for a reason other than its address.
+ */
+export async function invite(people: readonly Invitee[], options: InvitationOptions): Promise<void> {
+  const { isAdmin, groupName = "", convertsGuest = false } = options;
+  const common = { isAdmin, quotaBytes: BigInt(options.quotaBytes), convertsGuest, pageUrl: pageUrl() };
+  const groupId = groupName === "" ? undefined : await findOrCreateGroup(groupName);
+  const links: (IssuedLink & { readonly userId: bigint })[] = [];
+  const failures: string[] = [];
+  for (const [position, { email, name }] of people.entries()) {
+    try {
+      const issued = await admin.inviteUser({ email, name, ...common });
+      links.push({ ...issued, email, isInvitation: true, expiresAtMs: Number(issued.expiresAtMs) });
+    } catch (thrown) {
+      const isAboutAddress = isHoldfastError(thrown, "nameTaken", "invalidArgument");
+      if (people.length === 1 || (position === 0 && !isAboutAddress)) throw thrown;
+      const skipped = isAboutAddress ? [email] : people.slice(position).map((person) => person.email);
+      failures.push(`Could not invite ${skipped.join(", ")}. ${errorMessageOf(thrown)}`);
+      if (!isAboutAddress) break;
+    }
+  }
+  // The links are shown only once, so a failure here must not hide them.
+  if (groupId !== undefined)
+    await addMembers(
+      groupId,
+      links.map(({ userId }) => userId),
+    ).catch((thrown: unknown) => failures.push(`Could not add the people to ${groupName}. ${errorMessageOf(thrown)}`));
+  const [only] = people.length === 1 && failures.length === 0 ? links : [];
+  openPeopleDialog(only === undefined ? { kind: "invited", links, failures } : { kind: "link", issued: only });
   await reloadPeople();
+}
+
+async function findOrCreateGroup(name: string): Promise<bigint> {
+  const { groups } = await teamAdmin.listGroups({});
+  const found = groups.find((group) => group.name.toLowerCase() === normaliseGranteeName(name).toLowerCase());
+  return (found ?? (await teamAdmin.createGroup({ requestId: randomHex(), name }))).groupId;
+}
+
+async function addMembers(groupId: bigint, userIds: readonly bigint[]): Promise<void> {
+  for (let start = 0; start < userIds.length; start += membersAtOnceMax)
+    await teamAdmin.changeGroupMembers({ groupId, addedIds: userIds.slice(start, start + membersAtOnceMax) });
 }
 
 /** Creates a password reset link and shows it. Throws if the request fails. */
 export async function issuePasswordLink({ userId, email }: Pick<Person, "userId" | "email">): Promise<void> {
-  const issued = await admin.createPasswordLink({ userId: BigInt(userId), pageUrl: pageUrl() });
-  showLink({ ...issued, email, isInvitation: false, isSent: false });
-}
-
-function showLink(issued: Omit<IssuedLink, "expiresAtMs"> & { readonly expiresAtMs: bigint }): void {
-  const { link, email, isInvitation, isSent } = issued;
+  const { link, expiresAtMs } = await admin.createPasswordLink({ userId: BigInt(userId), pageUrl: pageUrl() });
   openPeopleDialog({
     kind: "link",
-    issued: { link, email, isInvitation, isSent, expiresAtMs: Number(issued.expiresAtMs) },
+    issued: { link, email, isInvitation: false, isSent: false, expiresAtMs: Number(expiresAtMs) },
   });
 }

@@ -1,82 +1,12 @@
 /** The settings that are stored in the cluster's log and can be changed without a restart. */
 import { retentionDaysMax, secondMs } from "@holdfast/base";
-import { Link } from "@tanstack/react-router";
 import { useState, type ReactNode } from "react";
 import { formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { CommandForm, InlineForm } from "../actions/command-form.tsx";
-import form from "../actions/form.module.css";
 import { formatAmount, parseAmount } from "../../../lib/amount.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { useAdmin } from "../use-admin.ts";
 import { NumberField, Setting } from "./setting.tsx";
 import styles from "./settings.module.css";
-
-const replicaCounts = [1, 2, 3, 4, 5, 6, 7, 8, 9];
-
-/**
- * Shows the cluster's storage class. Unless the cluster uses parity, the number of replicas can also be set directly,
- * which requires only a node for each replica instead of a machine.
- */
-export function StorageSetting(): ReactNode {
-  const { cluster } = useAdmin();
-  return (
-    <>
-      <Setting title="Storage class" text="Files are protected by replicas, or by parity, which uses less space.">
-        <p>
-          The cluster uses <b>{cluster.storageClass}</b>. You can change this, or set a class for a folder, on the{" "}
-          <Link to="/admin/storage">Storage classes</Link> page.
-        </p>
-      </Setting>
-      {!cluster.storageClass.startsWith("parity") && <ReplicationSetting />}
-    </>
-  );
-}
-
-function ReplicationSetting(): ReactNode {
-  const { cluster } = useAdmin();
-  const [chosen, setChosen] = useState<number>();
-  // The user's choice stays on screen until the cluster status reports the new value, which happens a moment after the
-  // command has run.
-  if (chosen === cluster.replication) setChosen(undefined);
-  const replication = chosen ?? cluster.replication;
-  const words = formatItems(replication, "replica");
-  return (
-    <Setting
-      title="Replicas"
-      text="Each chunk is stored on this many nodes, unless its folder has its own storage class. Replicas on the same machine fail together."
-    >
-      <div className={styles["fields"]}>
-        <label className={form["field"]}>
-          Replicas per chunk
-          <select
-            className={form["input"]}
-            value={replication}
-            onChange={(event) => setChosen(Number(event.target.value))}
-          >
-            {replicaCounts.map((count) => (
-              <option key={count}>{count}</option>
-            ))}
-          </select>
-        </label>
-      </div>
-      {chosen !== undefined && (
-        <InlineForm value={() => undefined}>
-          <CommandForm
-            title="Replicas"
-            text={
-              replication < cluster.replication
-                ? `Surplus replicas are deleted once the remaining ones are verified. After that, you can lose files if ${formatItems(replication, "node fails", "nodes fail")}.`
-                : "Existing files also get the additional replicas."
-            }
-            verb={`Keep ${words}`}
-            command={{ case: "setReplication", value: { replication } }}
-            done={`The cluster will keep ${words}`}
-          />
-        </InlineForm>
-      )}
-    </Setting>
-  );
-}
 
 type Tuning = NonNullable<Fleet["tuning"]>;
 

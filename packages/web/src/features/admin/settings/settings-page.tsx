@@ -1,52 +1,43 @@
 import { formatBytes, listFewWords } from "@holdfast/base";
-import type { Machine } from "@holdfast/proto/machines/v1/machines";
-import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
-import { nowMs } from "../../../lib/time.ts";
 import { HelpLink } from "../../../ui/help-link.tsx";
 import { scrubOf } from "../model/scrub.ts";
-import { backupText } from "../model/state-words.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
-import { notKnown, Properties, type Property } from "../parts/properties.tsx";
+import { notKnown, Properties } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { AlertSetting } from "./alert-setting.tsx";
 import { BrandingSetting } from "./branding-setting.tsx";
-import { StorageSetting, TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
+import { ByMachine } from "./by-machine.tsx";
+import { TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
 import { MailSetting } from "./mail-setting.tsx";
 import { Setting } from "./setting.tsx";
 
-const machinesShownMax = 12;
+/** `/admin/settings`: shows the settings that most organisations change. */
+export function GeneralSettings(): ReactNode {
+  const { fleet } = useAdmin();
+  return (
+    <AdminSheet title="Settings">
+      <MailSetting />
+      <AlertSetting />
+      <BrandingSetting />
+      {fleet?.trashDays !== undefined && <TrashSetting days={fleet.trashDays} />}
+    </AdminSheet>
+  );
+}
 
-/** `/admin/settings`: shows the settings that can be changed at any time, and those that are set at startup. */
-export function SettingsPage(): ReactNode {
+/** `/admin/settings?tab=advanced`: shows the settings whose defaults usually fit, and those that are set at startup. */
+export function AdvancedSettings(): ReactNode {
   const { fleet, overview } = useAdmin();
   const supervised = overview.machines.filter(({ machineId }) => machineId !== 0);
   return (
-    <AdminSheet title="Settings">
-      <StorageSetting />
+    <AdminSheet title="Advanced settings">
       {fleet?.tuning !== undefined && fleet.presetTuning !== undefined && (
         <TuningSetting tuning={fleet.tuning} preset={fleet.presetTuning} />
       )}
-      {fleet?.trashDays !== undefined && <TrashSetting days={fleet.trashDays} />}
       {fleet !== undefined && <RetentionLimitSetting days={fleet.retentionLimitDays} />}
-      <Setting
-        title="Metadata backups"
-        text={
-          <>
-            Each machine keeps encrypted backups of the metadata. To change how often they are created, start the
-            machine with <code>--backup-interval-seconds</code>. To protect the contents of files too, set up an{" "}
-            <Link to="/admin/offsite">off-site backup</Link>.{" "}
-            <HelpLink page="administration/back-up-and-restore">Learn more</HelpLink>
-          </>
-        }
-      >
-        <ByMachine machines={supervised} textOf={(condition) => backupText(condition, nowMs())} />
-      </Setting>
-      <BrandingSetting />
-      <MailSetting />
-      <AlertSetting />
+
       <Setting
         title="Gateway startup flags"
         text={
@@ -67,31 +58,6 @@ export function SettingsPage(): ReactNode {
       <StartSettings />
       <Version />
     </AdminSheet>
-  );
-}
-
-interface ByMachineProps {
-  readonly machines: readonly Machine[];
-  readonly textOf: (condition: NonNullable<Machine["condition"]>) => string;
-}
-
-function ByMachine({ machines, textOf }: ByMachineProps): ReactNode {
-  if (machines.length === 0)
-    return <p className={pages["small"]}>Not available, because the processes were started individually.</p>;
-  const lines = machines
-    .slice(0, machinesShownMax)
-    .map(({ name, liveness, condition }): Property => [
-      name,
-      liveness === "live" && condition !== undefined ? textOf(condition) : notKnown,
-    ]);
-  const moreCount = machines.length - lines.length;
-  return (
-    <Properties
-      lines={[
-        ...lines,
-        moreCount > 0 && [`${formatItems(moreCount, "more machine")}`, "Open each machine for details."],
-      ]}
-    />
   );
 }
 

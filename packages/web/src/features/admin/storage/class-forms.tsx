@@ -1,5 +1,6 @@
 import { isVirtualFolder, must } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
+import { formatItems } from "../../../lib/format.ts";
 import { problemOf } from "../../../lib/query.ts";
 import { useSession } from "../../auth/session.ts";
 import { useDrive } from "../../files/drive-store.ts";
@@ -9,14 +10,18 @@ import { TextField } from "../actions/fields.tsx";
 import form from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
 import type { ClassRequest } from "../admin-store.ts";
+import { SelectField } from "../parts/form-dialog.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { offerText } from "./class-words.ts";
 import styles from "./storage.module.css";
 import { useFolderClasses, useStorage } from "./use-storage.ts";
 
+const replicaCounts = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
+
 /** Changes the storage class of the cluster, or converts its files without the usual delay. */
 export function ClusterClassForm({ request }: { readonly request: ClassRequest }): ReactNode {
-  const currentClass = useAdmin().cluster.storageClass;
+  const { storageClass: currentClass, replication } = useAdmin().cluster;
+  const [customCount, setCustomCount] = useState<number>();
   const [storageClass, setStorageClass] = useState(currentClass);
   const [isImmediate, setImmediate] = useState(request.isImmediate === true);
   const isSame = storageClass === currentClass;
@@ -24,17 +29,57 @@ export function ClusterClassForm({ request }: { readonly request: ClassRequest }
     <CommandForm
       title="Storage class of the cluster"
       text="The class applies to all files, except in folders that have their own class."
-      verb={isSame && isImmediate ? "Convert now" : "Change class"}
-      command={{ case: "setStorageClass", value: { storageClass, isImmediate } }}
-      isIncomplete={isSame && !isImmediate}
-      done={`The cluster uses ${storageClass}`}
+      {...(customCount === undefined
+        ? {
+            verb: isSame && isImmediate ? "Convert now" : "Change class",
+            command: { case: "setStorageClass", value: { storageClass, isImmediate } },
+            isIncomplete: isSame && !isImmediate,
+            done: `The cluster uses ${storageClass}`,
+          }
+        : {
+            verb: `Keep ${formatItems(customCount, "replica")}`,
+            command: { case: "setReplication", value: { replication: customCount } },
+            isIncomplete: customCount === replication,
+            done: `The cluster will keep ${formatItems(customCount, "replica")}`,
+          })}
     >
-      <ClassField currentClass={currentClass} value={storageClass} onChange={setStorageClass} />
-      <ImmediateField
-        hint="Otherwise, recent uploads are converted later, and removed replicas stay on disk for a while."
-        value={isImmediate}
-        onChange={setImmediate}
-      />
+      <ClassField
+        currentClass={currentClass}
+        value={customCount === undefined ? storageClass : ""}
+        onChange={(chosen) => {
+          setStorageClass(chosen);
+          setCustomCount(undefined);
+        }}
+      >
+        {!currentClass.startsWith("parity") && (
+          <label className={`${form["choice"]} ${styles["class"]}`}>
+            <input
+              type="radio"
+              name="class"
+              checked={customCount !== undefined}
+              onChange={() => setCustomCount(replication)}
+            />
+            <span>
+              <b>Custom</b> <span>Keeps a number of replicas that may share a machine, and so may fail together.</span>
+            </span>
+          </label>
+        )}
+      </ClassField>
+      {customCount === undefined ? (
+        <ImmediateField
+          hint="Otherwise, recent uploads are converted later, and removed replicas stay on disk for a while."
+          value={isImmediate}
+          onChange={setImmediate}
+        />
+      ) : (
+        <SelectField
+          label="Replicas per chunk"
+          hint={`This also applies to existing files. You can lose files if ${formatItems(customCount, "node fails", "nodes fail")}.`}
+          choices={replicaCounts.map((count) => [count, count])}
+          value={customCount}
+          onChange={(event) => setCustomCount(Number(event.target.value))}
+        />
+      )}
     </CommandForm>
   );
 }
@@ -157,9 +202,11 @@ interface ClassFieldProps {
   readonly value: string;
   readonly onChange: (storageClass: string) => void;
   readonly mayInherit?: boolean;
+  /** Additional choices. */
+  readonly children?: ReactNode;
 }
 
-function ClassField({ currentClass, value, onChange, mayInherit = false }: ClassFieldProps): ReactNode {
+function ClassField({ currentClass, value, onChange, mayInherit = false, children }: ClassFieldProps): ReactNode {
   const { data, error } = useStorage();
   if (data === undefined) return <Problem text={problemOf(error)} />;
   const choice = (storageClass: string, text: string, isUnavailable = false) => (
@@ -191,6 +238,7 @@ function ClassField({ currentClass, value, onChange, mayInherit = false }: Class
           ? choice(offer.storageClass, offerText(offer))
           : choice(offer.storageClass, `Unavailable. ${offer.refusal}`, true),
       )}
+      {children}
     </fieldset>
   );
 }

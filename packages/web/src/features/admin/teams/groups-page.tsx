@@ -10,7 +10,7 @@ import { Field, FormDialog } from "../parts/form-dialog.tsx";
 import { MembersDialog, useGroups } from "./memberships.tsx";
 import { NamedTable, type NamedRow } from "./named-table.tsx";
 
-/** `/admin/groups`: the groups that people can share with. */
+/** `/admin/people?tab=groups`: the groups that people can share with. */
 export function GroupsPage(): ReactNode {
   const { data: groups, error } = useGroups();
   const [dialog, show] = useState<ReactNode>();

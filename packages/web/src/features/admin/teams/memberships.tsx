@@ -72,7 +72,7 @@ export function GroupsDialog({ person, onClose }: { person: Person; onClose: () 
   }));
   const text =
     choices?.length === 0
-      ? "There are no groups yet. Create one on the Groups page."
+      ? "There are no groups yet. Create one on the Groups tab."
       : "The user can access everything that is shared with these groups.";
   const checks = { choices, presentIds: own.data?.map(({ groupId }) => groupId), error: all.error ?? own.error };
   return <ChecksDialog title={`Groups of ${name}`} text={text} {...checks} save={save} onClose={onClose} />;

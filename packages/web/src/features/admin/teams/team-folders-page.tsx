@@ -20,7 +20,7 @@ import styles from "./teams.module.css";
 
 const refreshMs = 30_000;
 
-/** `/admin/teams`: lists and manages team folders. */
+/** `/admin/sharing`: lists and manages team folders. */
 export function TeamFoldersPage(): ReactNode {
   const { data: teamFolders, error } = useQuery({
     queryKey: ["admin", "team folders"],

@@ -49,7 +49,7 @@ export function troubledIn({ samples }: History): ReadonlyMap<number, string> {
 }
 
 /** Returns the headline that the overview would have shown for a sample, in the past tense. */
-export function pastHeadlineOf(sample: Sample): Headline {
+export function pastHeadlineOf(sample: Sample): Pick<Headline, "tone" | "text"> & { readonly basis: string } {
   const data = describeData(sample);
   const lead = describeSilence(sample);
   return {
@@ -72,7 +72,12 @@ function describeSilence({ nodes, nodesLive, nodesTotal, mastersLive, mastersTot
     : "";
 }
 
-function describeData({ fileCount, chunksMissing, chunksUnder, chunksByReplicas }: Sample): Omit<Headline, "basis"> {
+function describeData({
+  fileCount,
+  chunksMissing,
+  chunksUnder,
+  chunksByReplicas,
+}: Sample): Pick<Headline, "tone" | "text"> {
   if (chunksMissing > 0) return { tone: "crit", text: "Some files could not be read." };
   // The sample's file count includes the trash, so showing it would contradict the overview.
   const readable = fileCount === 0 ? "" : "All files could be read. ";

@@ -1,3 +1,4 @@
+import { Link } from "@tanstack/react-router";
 import { ChevronLeft, ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
@@ -60,6 +61,8 @@ export function TimelinePage(): ReactNode {
   };
   const head = (
     <div className={styles["head"]}>
+      <Link to="/admin">Overview</Link>
+      <span aria-hidden>/</span>
       <h1>Timeline</h1>
       <Switch<Range>
         label="Time range"

@@ -17,7 +17,7 @@ import { DestinationDialog } from "./destination-dialog.tsx";
 import { destinationsKey, useDestinations, webhooks } from "./use-webhooks.ts";
 import styles from "./webhooks.module.css";
 
-/** `/admin/webhooks`: lists the destinations with their backlogs and errors, and manages them. */
+/** `/admin/settings?tab=webhooks`: lists the destinations with their backlogs and errors, and manages them. */
 export function WebhooksPage(): ReactNode {
   const { data, error } = useDestinations();
   const [isAdding, setAdding] = useState(false);

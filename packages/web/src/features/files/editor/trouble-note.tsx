@@ -2,6 +2,7 @@ import { encodingNames } from "@holdfast/text";
 import { TriangleAlert } from "lucide-react";
 import { lazy, Suspense, useState, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
+import { saveFile } from "../../../lib/save-file.ts";
 import { Button } from "../../../ui/button.tsx";
 import type { Draft } from "./draft.ts";
 import styles from "./editor.module.css";
@@ -83,7 +84,5 @@ function explanationOf(trouble: Trouble, { format }: Draft): string {
 
 /** Saves the draft to the user's device, which works without the server. */
 function download({ name, text, format }: Draft): void {
-  const href = URL.createObjectURL(new Blob([formatText(text, format) ?? text]));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  URL.revokeObjectURL(href);
+  saveFile(name, formatText(text, format) ?? text);
 }
