@@ -40,7 +40,7 @@ describe.skipIf(mustSkipBrowser("admin layout"))("the Admin pages at 1366 × 800
 
   test("there are seven pages, and the former addresses lead to them", async () => {
     await expect
-      .poll(() => page.getByRole("navigation", { name: "Places" }).locator("div[lang=en] a").allInnerTexts())
+      .poll(() => page.locator("nav div[lang=en] a").allInnerTexts())
       .toEqual(["Overview", "Machines", "Storage", "Backup", "People", "Sharing", "Settings", "Back to files"]);
     for (const [former, current] of Object.entries({
       masters: ["Machines", "Masters"],

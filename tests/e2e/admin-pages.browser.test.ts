@@ -308,7 +308,11 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await song.getByText("none: can’t be read").waitFor();
     await song.getByRole("button").click();
     await expect
-      .poll(() => section("Look up a chunk").getByText("offline", { exact: true }).count())
+      .poll(() =>
+        section("Look up a chunk")
+          .getByText(/^offline since/)
+          .count(),
+      )
       .toBeGreaterThan(2);
     await press("Run check");
     await section("Files that can’t be read")

@@ -15,6 +15,8 @@ import { readingOf, topOf, type Series } from "./series.ts";
 import styles from "./strips.module.css";
 
 const lineColors = ["var(--chart-1)", "var(--chart-2)"] as const;
+/** Later areas show worse states, so their colours are stronger. */
+const opaqueTintPercents = [14, 34, 90];
 const margin = { top: 5, right: 0, bottom: 1, left: 0 };
 
 /** When the crosshair is to the right of this position, its value is shown to the left of the line. */
@@ -73,18 +75,18 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
 
 /** Draws the plot. The component is memoised, so that moving the crosshair does not cause a redraw. */
 const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" | "history">): ReactNode {
-  const lines = series.lines
-    .map(({ name, valueOf, color: ownColor }, position) => {
-      const top = topOf(history, valueOf);
-      const color = top === 0 ? "var(--rest)" : (ownColor ?? lineColors[position] ?? "");
-      const area =
-        ownColor === undefined
-          ? { fill: color, fillOpacity: series.isFilled === true ? 0.14 : 0 }
-          : { fill: `color-mix(in oklab, ${color} ${14 + 20 * position ** 2}%, var(--surface))`, fillOpacity: 1 };
-      return { name, top, color, area, points: pointsOf(history.samples, valueOf) };
-    })
-    // Lines that are always zero are drawn first, so that they do not cover the others.
-    .sort((left, right) => Math.sign(left.top) - Math.sign(right.top));
+  const lines = series.lines.map(({ name, valueOf, color: ownColor }, position) => {
+    const top = topOf(history, valueOf);
+    const color = top === 0 ? "var(--rest)" : (ownColor ?? lineColors[position] ?? "");
+    const area =
+      ownColor === undefined
+        ? { fill: color, fillOpacity: series.isFilled === true ? 0.14 : 0 }
+        : { fill: `color-mix(in oklab, ${color} ${opaqueTintPercents[position]}%, var(--surface))`, fillOpacity: 1 };
+    return { name, top, color, area, points: pointsOf(history.samples, valueOf) };
+  });
+  // Lines that are always zero are drawn first, so that they do not cover the others. Opaque areas keep their order.
+  if (series.lines.every(({ color }) => color === undefined))
+    lines.sort((left, right) => Math.sign(left.top) - Math.sign(right.top));
   const top = Math.max(series.topMin, ...lines.map((line) => line.top));
   const gaps = runsOf(history, (sample) => (series.isKnown?.(sample) === false ? undefined : true)).filter(
     ({ value }) => value === undefined,

@@ -57,7 +57,7 @@ export function AccountShares({ person, keeping }: { readonly person: Person; re
       {soleTeamFolders.length > 0 && (
         <p className={styles["warning"]}>
           This user is the only manager of {listWords(soleTeamFolders.map(nameOf))}. Afterwards, assign a new manager on
-          the Team folders page.
+          the Sharing page.
         </p>
       )}
     </>
