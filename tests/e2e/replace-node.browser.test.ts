@@ -71,7 +71,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the Ad
     expect((await shown.fleet()).joinTokens.at(-1)).toMatchObject({ replacesNodeId });
     await page.keyboard.press("Escape");
     const retired = page.locator("[data-task='node-4.old']");
-    await retired.getByText(/^0 % drained · \d+ of \d+ replicas left/).waitFor();
+    await retired.getByText(/^node-4\.old: 0 % drained · \d+ of \d+ replicas left/).waitFor();
     await expect.poll(() => retired.getByRole("button").count()).toBe(0);
     await choose("node-4", "Stop…");
     await dialog().getByRole("button", { name: "Stop node-4" }).click();
