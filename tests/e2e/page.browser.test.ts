@@ -117,6 +117,8 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     const { page, leave } = await shown.visit();
     await page.goto("/signin");
     await page.route(/WhoAmI$/, (route) => route.abort());
+    await page.goto("/admin");
+    await page.getByText("Check that Holdfast is running on the machines").waitFor();
     await page.goto("/");
     await page.getByText("The server cannot be reached").waitFor();
     await Promise.all([page.waitForRequest(/WhoAmI$/), page.getByRole("button", { name: "Try again" }).click()]);
@@ -132,7 +134,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
       await page.getByRole("link", { name: "Admin" }).click();
       await page.getByRole("region", { name: "Machines" }).getByText("Leader").waitFor();
       const node = page.locator("[data-node='node-3']");
-      await node.getByText(/^\d+ chunks?, /).waitFor();
+      await node.getByText(/^online$/).waitFor();
       await page
         .getByRole("banner")
         .getByText(/^Updated /)
@@ -140,7 +142,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
       const { machine } = shown.cluster.cluster.nodes[2] ?? {};
       machine?.pause();
       await node.getByText(/^offline since/).waitFor();
-      await page.getByRole("heading", { level: 1, name: /^node-3 is offline\./ }).waitFor();
+      await page.getByRole("heading", { level: 1, name: /^node-3 is offline, / }).waitFor();
       await page.locator("[data-problem=machine_away]:first-child").waitFor();
       machine?.resume();
       await node.getByText(/^online$/).waitFor();

@@ -111,9 +111,8 @@ test("only commands that may lose files require the administrator's password aga
 });
 
 test("changing the mail server requires the administrator's password again", () => {
-  expect(permissionOfMethod("/holdfast.drive.v1.AdminService/SetMailSettings", undefined)).toBe(
-    "confirmedAdministrator",
-  );
+  for (const method of ["SetMailSettings", "DownloadBackupKey"])
+    expect(permissionOfMethod(`/holdfast.drive.v1.AdminService/${method}`, undefined)).toBe("confirmedAdministrator");
 });
 
 test("only administrators may collect the machines' diagnostics", () => {

@@ -77,7 +77,7 @@ function MachineCard({ machine }: { readonly machine: Machine }): ReactNode {
 
 function Roles({ machine, children }: { readonly machine: Machine; readonly children: ReactNode }): ReactNode {
   return (
-    <div className={styles["roles"]}>
+    <div className={styles["roles"]} data-tip={rolesOf(machine).find(([, , tip]) => tip)?.[2]}>
       {[machine.zone, ...rolesOf(machine).map(([, words]) => words)].filter(Boolean).join(" · ")}
       {children}
     </div>
