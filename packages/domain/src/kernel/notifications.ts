@@ -3,6 +3,8 @@
  * (ADR 49).
  */
 import { type Phrase } from "@holdfast/base";
+import type { Notification } from "@holdfast/proto/master/v1/activity";
+import type { PlainOf } from "@holdfast/proto/plain";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import type { TableReader } from "../store/tables.ts";
 
@@ -31,7 +33,7 @@ export interface Notice {
 }
 
 /**
- * A kind of notification. Only `sentence`, `roleMin` and `target` may ever change, because the other fields affect
+ * A kind of notification. Only `sentence`, `quote`, `roleMin` and `target` may ever change, because the other fields affect
  * stored rows.
  */
 export interface NotificationKind {
@@ -39,6 +41,8 @@ export interface NotificationKind {
   readonly name: string;
   /** Returns the sentence without its subject and full stop, or undefined to hide the notification from this reader. */
   readonly sentence: (notice: ShownNotice, tables: TableReader) => Phrase | undefined;
+  /** Returns the text that an e-mail quotes below the sentence, if there is any. */
+  readonly quote?: (tables: TableReader, notification: PlainOf<Notification>) => string | undefined;
   /** The role that the reader must still have on the entry. By default, read access is sufficient. */
   readonly roleMin?: number;
   /**

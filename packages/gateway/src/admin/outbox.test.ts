@@ -43,6 +43,20 @@ test("without a way to send, administrators find messages in the outbox until th
   });
 });
 
+test("the outbox says what a message is, and does not keep its private parts", async () => {
+  const { gateway, settle, scope } = await startSimulatedGateway();
+  const message = { channel: "email", to: "eva@example.org", subject: "", purpose: "Notification" } as const;
+  await settle(
+    gateway.outbox.send({
+      ...message,
+      text: "private",
+      outboxText: "public",
+      expiresAtMs: gateway.clock.wallMs() + 60_000,
+    }),
+  );
+  expect(await settle(gateway.outbox.list(scope().signal))).toMatchObject([{ ...message, text: "public" }]);
+});
+
 test("a link that was used or replaced leaves the outbox and its file", async () => {
   let inFile: readonly string[] = [];
   const outboxFile = {

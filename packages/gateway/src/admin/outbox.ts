@@ -38,7 +38,7 @@ export interface OutboxDeps {
   readonly logger: Logger;
 }
 
-const purpose = "outbox";
+const keyPurpose = "outbox";
 
 /** Implements `Outbox` with the masters. */
 export function createOutbox({ masters, encryptor, file, clock, timers, random, logger }: OutboxDeps): Outbox {
@@ -50,7 +50,9 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
     const { messages } = await masters.queries.listKeptMessages(create(ListKeptMessagesRequestSchema), { signal });
     const readable: KeptMessage[] = [];
     for (const { sealed, keptAtMs, expiresAtMs } of messages) {
-      const clear = await encryptor.decryptStored(purpose, sealed, signal).catch(ignoringPrecondition("NoUsableKey"));
+      const clear = await encryptor
+        .decryptStored(keyPurpose, sealed, signal)
+        .catch(ignoringPrecondition("NoUsableKey"));
       // Skip a message if its encryption key no longer exists, so that the other messages can still be listed.
       if (clear !== undefined) readable.push({ ...fromBinary(KeptMessageSchema, clear), atMs: keptAtMs, expiresAtMs });
     }
@@ -77,10 +79,13 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
   return {
     list,
     refreshFile: () => void refresh(),
-    async send({ channel, to, subject, text, expiresAtMs }) {
-      const clear = toBinary(KeptMessageSchema, create(KeptMessageSchema, { channel, to, subject, text }));
+    async send({ channel, to, subject, text, outboxText = text, purpose = "", expiresAtMs }) {
+      const clear = toBinary(
+        KeptMessageSchema,
+        create(KeptMessageSchema, { channel, to, subject, text: outboxText, purpose }),
+      );
       const value = create(KeepMessageSchema, {
-        sealed: await encryptor.encrypt(purpose, clear, stopping.signal),
+        sealed: await encryptor.encrypt(keyPurpose, clear, stopping.signal),
         lifetimeMs: BigInt(Math.max(1, expiresAtMs - clock.wallMs())),
       });
       const requestId = toHex(random.bytes(16));

@@ -192,7 +192,13 @@ export class Alerts {
       if (recipientId === urlRecipientId && sealedUrl.length > 0 && !isUrlSuspended)
         return await alertUrl.post(sealedUrl, message);
       if (address !== "")
-        await sendEmail({ ...message, channel: "email", to: address, expiresAtMs: clock.wallMs() + outboxLifetimeMs });
+        await sendEmail({
+          ...message,
+          purpose: "Alert",
+          channel: "email",
+          to: address,
+          expiresAtMs: clock.wallMs() + outboxLifetimeMs,
+        });
       return "";
     } catch (thrown) {
       if (!isHoldfastError(thrown)) throw thrown;

@@ -14,7 +14,7 @@ export function guestInvitationMessage(
   const subject = isFolder
     ? phrase("{invitedBy} shared a folder with you", { invitedBy })
     : phrase("{invitedBy} shared a file with you", { invitedBy });
-  return email(language, subject, [
+  return email("Invitation", language, subject, [
     phrase("{invitedBy} has invited you to Holdfast as a guest. Open this link to see what they shared with you:", {
       invitedBy,
     }),
@@ -28,7 +28,7 @@ export function guestInvitationMessage(
 /** Returns the e-mail that delivers a guest's sign-in code. */
 export function guestCodeMessage(digits: string, language: Language): Wording {
   const code = `${digits.slice(0, 3)} ${digits.slice(3)}`;
-  return email(language, phrase("{code} is your Holdfast sign-in code", { code }), [
+  return email("Sign-in code", language, phrase("{code} is your Holdfast sign-in code", { code }), [
     phrase("{code} is your Holdfast sign-in code. It expires in 5 minutes.", { code }),
     phrase("Do not share this code with anyone. If you did not request it, you can ignore this e-mail."),
   ]);

@@ -16,6 +16,8 @@ export interface Branding {
   readonly logoPng: Uint8Array;
 }
 
+export type Purpose = "Invitation" | "Password reset link" | "Sign-in code" | "Notification" | "Alert" | "Test message";
+
 /** A message to one person. */
 export interface Message {
   readonly channel: ContactChannel;
@@ -24,6 +26,10 @@ export interface Message {
   /** An SMS has no subject, so the text must be complete without it. */
   readonly subject: string;
   readonly text: string;
+  /** Replaces `text` in the outbox, if the text has parts that administrators must not read. */
+  readonly outboxText?: string;
+  /** Names the message in the outbox. The subject cannot do that, because it may contain a code. */
+  readonly purpose?: Purpose;
   /** The Unix time after which the message is useless and is no longer retried. */
   readonly expiresAtMs: number;
   /** Whether even a copy of the cluster sends the message, because an administrator needs it to sign in. */

@@ -16,6 +16,13 @@ it("a name cannot start a new line in an e-mail", () => {
   expect(text.split("\n").slice(0, 2)).toEqual(["Eve Second line sent it:", "https://example.org/f/7"]);
 });
 
+it("an e-mail quotes a reply, but its copy for the outbox does not", () => {
+  const reply = create(NotificationSchema, { who: "Bob", text: "replied", quote: "Make it red.\n\nThanks" });
+  const { text, outboxText } = notificationMessage([reply], "https://example.org", "en");
+  expect(text).toContain("Bob replied:\n> Make it red.\n> Thanks\nhttps://");
+  expect(outboxText).toContain("Bob replied:\nhttps://");
+});
+
 it("finds the token in an invitation in every language, but not in a name that looks like a link", () => {
   const linkWith = (letter: string) => `https://example.org/invite#${letter.repeat(43)}`;
   for (const language of languages) {

@@ -3,11 +3,11 @@ import { itemPath, must, phrase, type Phrase } from "@holdfast/base";
 import { defaultLanguage, isLanguage, translatePhrase, type Language } from "@holdfast/i18n";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import type { User } from "@holdfast/proto/master/v1/users";
-import type { Message } from "./messages.ts";
+import type { Message, Purpose } from "./messages.ts";
 import { translateSentence } from "./translate-sentence.ts";
 
 /** A message without its recipient. */
-export type Wording = Pick<Message, "channel" | "subject" | "text">;
+export type Wording = Pick<Message, "channel" | "subject" | "text" | "outboxText" | "purpose">;
 
 const listedNotificationsMax = 20;
 
@@ -27,7 +27,7 @@ export function invitationMessage(
   { name, invitedBy, link }: { readonly name: string; readonly invitedBy: string; readonly link: string },
   language: Language,
 ): Wording {
-  return email(language, phrase("You have been invited to Holdfast"), [
+  return email("Invitation", language, phrase("You have been invited to Holdfast"), [
     name === "" ? phrase("Hello,") : phrase("Hello {name},", { name }),
     phrase(
       "{invitedBy} has created an account for you on Holdfast, where you can store and share files. Open this link to choose your password:",
@@ -42,7 +42,7 @@ export function invitationMessage(
 
 /** Returns the e-mail for a user who has forgotten their password. */
 export function passwordLinkMessage(link: string, language: Language): Wording {
-  return email(language, phrase("Reset your Holdfast password"), [
+  return email("Password reset link", language, phrase("Reset your Holdfast password"), [
     phrase(
       "We received a request to reset the password of your Holdfast account. Open this link to choose a new password:",
     ),
@@ -67,8 +67,13 @@ export function codeMessage(channel: Message["channel"], digits: string, languag
   const subject = phrase("{code} is your Holdfast sign-in code", { code });
   const text = phrase("{code} is your Holdfast sign-in code. It expires in 5 minutes.", { code });
   if (channel === "sms")
-    return { channel, subject: translatePhrase(subject, language), text: translatePhrase(text, language) };
-  return email(language, subject, [
+    return {
+      purpose: "Sign-in code",
+      channel,
+      subject: translatePhrase(subject, language),
+      text: translatePhrase(text, language),
+    };
+  return email("Sign-in code", language, subject, [
     text,
     phrase(
       "Do not share this code with anyone. If you are not trying to sign in, somebody else knows your password, and you should change it now.",
@@ -100,12 +105,19 @@ export function notificationMessage(
         });
   const listed = sorted.slice(0, listedNotificationsMax);
   const url = `${pageUrl}/`;
-  return email(language, subject, [
-    ...listed.map((notification) => `${sentenceOf(notification)}:\n${pageUrl}${pathOf(notification)}`),
-    ...(warnings.length > 0 ? [massChangeAdvice] : []),
-    ...(listed.length < notifications.length ? [phrase("You can see all your notifications at {url}", { url })] : []),
-    phrase("To turn off these e-mails, go to {url} and click the bell icon at the top of the page.", { url }),
-  ]);
+  const compose = (quoteOf: typeof quotedLines) =>
+    email("Notification", language, subject, [
+      ...listed.map((one) => [`${sentenceOf(one)}:`, ...quoteOf(one), pageUrl + pathOf(one)].join("\n")),
+      ...(warnings.length > 0 ? [massChangeAdvice] : []),
+      ...(listed.length < notifications.length ? [phrase("You can see all your notifications at {url}", { url })] : []),
+      phrase("To turn off these e-mails, go to {url} and click the bell icon at the top of the page.", { url }),
+    ]);
+  return { ...compose(quotedLines), outboxText: compose(() => []).text };
+}
+
+/** Marks every line of a comment as a quotation, so that it cannot pass for Holdfast's own text. */
+function quotedLines({ quote }: Notification): string[] {
+  return quote?.split(/[\r\n]+/).map((line) => `> ${asOneLine(line)}`) ?? [];
 }
 
 const massChangeAdvice = phrase(
@@ -117,6 +129,8 @@ function pathOf({ kind, folderId, entryId, threadId }: Notification): string {
   if (kind === "accessSuspended") return "/security";
   if (kind === "massChange") return "/";
   if (threadId !== 0n) return `/f/${folderId}?preview=${entryId}&comment=${threadId}`;
+  if (kind === "historyLeftInTrash") return "/trash";
+  if (kind === "moveRequested") return `/${itemPath(entryId)}?move=${folderId}`;
   if (kind === "accessRequested") return `/${itemPath(entryId)}?share=true`;
   return folderId === entryId ? `/f/${folderId}` : `/f/${folderId}?preview=${entryId}`;
 }
@@ -127,7 +141,12 @@ function asOneLine(text: string): string {
 }
 
 /** Translates the subject and the paragraphs of an e-mail, and joins the paragraphs. */
-export function email(language: Language, subject: Phrase | string, paragraphs: readonly (Phrase | string)[]): Wording {
+export function email(
+  purpose: Purpose,
+  language: Language,
+  subject: Phrase | string,
+  paragraphs: readonly (Phrase | string)[],
+): Wording {
   const text = paragraphs.map((paragraph) => translatePhrase(paragraph, language)).join("\n\n");
-  return { channel: "email", subject: translatePhrase(subject, language), text: `${text}\n` };
+  return { purpose, channel: "email", subject: translatePhrase(subject, language), text: `${text}\n` };
 }

@@ -51,3 +51,18 @@ test("a search finds each file with a matching comment once, between the names a
   expect(await edge.names("kerning", viewer)).toEqual(["kerning.txt", "b.txt", "a.txt"]);
   expect(await edge.names("fix", viewer)).toEqual([]);
 });
+
+test("the filters for a folder and a person apply to names, texts and comments", async () => {
+  const [folderId, otherId] = [await edge.mkdir("House"), await edge.mkdir("Barn")];
+  await edge.write("gable.txt", "other", folderId);
+  await edge.write("roof.txt", "gable", folderId);
+  const entryId = await edge.write("wall.txt", "other", otherId);
+  await new Requester(edge.masters, edge.caller, edge.scope()).execute("addComment", { entryId, text: "gable" });
+  await edge.addPerson("idle@example.org");
+  const names = async (filter: object) =>
+    (await edge.search({ text: "gable", filter })).entries.map(({ entry }) => entry?.name);
+  expect(await names({ folderId, changedByEmail: edge.caller.email })).toEqual(["gable.txt", "roof.txt"]);
+  expect(await names({ folderId: otherId })).toEqual(["wall.txt"]);
+  for (const changedByEmail of ["idle@example.org", "unknown@example.org"])
+    expect(await names({ changedByEmail })).toEqual([]);
+});

@@ -47,6 +47,18 @@ test("a team folder has its own quota and trash, and the administrator who creat
   expect([teamsOf(admin), received(admin)]).toEqual([[], []]);
 });
 
+test("the trash lists everything that a person can restore, each item once", () => {
+  trash(bob, world.folder(bob, designId, "by Bob"));
+  trash(ann, world.folder(ann, designId, "by Ann"));
+  trash(ann, world.folder(ann, ann, "private"));
+  const trashOf = (userId: number) =>
+    world
+      .ask(asAccount(userId), "listTrash", { includesTeamFolders: true })
+      .entries.map(({ name }) => name)
+      .sort();
+  expect([ann, bob, admin].map(trashOf)).toEqual([["by Ann", "by Bob", "private"], ["by Bob"], []]);
+});
+
 test("team folder names are unique, and members see the new name after a rename", () => {
   expect([create("DESIGN"), create("a/b"), create("a@b"), create("Lab", "nobody@example.org")]).toEqual([
     "nameTaken",

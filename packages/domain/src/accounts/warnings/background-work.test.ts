@@ -54,7 +54,7 @@ describe("lifecycle rules", () => {
     ]);
     apply();
     expect(ann.texts()).toEqual([
-      "noticed that your device “Laptop” changed or deleted at least 60 files in “Documents”",
+      "noticed that your device “Laptop” changed or deleted at least 60 files in “Documents”, possibly through its lifecycle rules",
     ]);
     const folder = { entryId: BigInt(entryId) };
     expect(world.ask(ann.principal, "listActivity", folder).lines[0]).toMatchObject({
@@ -69,6 +69,9 @@ describe("lifecycle rules", () => {
     ann.rewind();
     expect([fileCount(), ann.texts(), rules()?.isPaused]).toEqual([60, [], true]);
     expect(notifications()[0]).toContain("paused the lifecycle rules of “Documents”");
+    expect(world.ask(ann.principal, "listActivity", folder).lines[0]?.text).toBe(
+      "paused the lifecycle rules of “Documents”",
+    );
     setRule(ann);
     expect(rules()?.isPaused).toBe(false);
   });

@@ -6,7 +6,7 @@ import { clusterActorId, sentenceFields } from "../../activity/log/actors.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { findFor, viewOf } from "../../tree/access/access.ts";
 import { holderOf } from "../../tree/access/held-shares.ts";
-import { pausingRulesOf } from "../../tree/buckets/lifecycles.ts";
+import { isPausedByUser, lifecyclesOfDeviceSet, pausingRulesOf } from "../../tree/buckets/lifecycles.ts";
 import { namedChanger } from "../../tree/listings/named-changer.ts";
 import { quoted } from "../../kernel/activity.ts";
 import { openWarningsSet, type Changer } from "../../kernel/changer.ts";
@@ -109,7 +109,17 @@ export const massChange: NotificationKind = {
   },
 };
 
+/** The deletions of lifecycle rules count as changes by the key that set them, so the sentence mentions such rules. */
 function sentenceOf(tables: TableReader, warning: WarningRecord, readerId: number): Phrase {
+  const sentence = damagePhrase(tables, warning, readerId);
+  const { deviceId } = warning;
+  if (deviceId === 0 || orderedCount(tables, lifecyclesOfDeviceSet(deviceId)) === 0) return sentence;
+  return isPausedByUser(tables, { deviceId })
+    ? phrase("{sentence}, possibly through its lifecycle rules, which are now paused", { sentence })
+    : phrase("{sentence}, possibly through its lifecycle rules", { sentence });
+}
+
+function damagePhrase(tables: TableReader, warning: WarningRecord, readerId: number): Phrase {
   const [changer, count] = [changerPhrase(tables, warning, readerId), warning.fileCount];
   const folder = folderName(tables, warning, readerId);
   return folder === undefined

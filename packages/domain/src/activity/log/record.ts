@@ -39,8 +39,9 @@ type AttributedAction = Action &
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
   // A draft only simulates events while a command is being decided, so it records no activity.
   if (context.actor === draftActor) return;
-  // A rewind is one line of activity, which its first event records. Links that stop because of it are still recorded.
-  if (writerKindOf(context.changer?.deviceId) === "rewind" && event.kind !== "linkStopped") return;
+  // A rewind is one line of activity, which its first event records. Its side effects are still recorded.
+  const isSideEffect = event.kind === "linkStopped" || event.kind === "lifecyclePaused";
+  if (writerKindOf(context.changer?.deviceId) === "rewind" && !isSideEffect) return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);
     if (action === undefined) continue;

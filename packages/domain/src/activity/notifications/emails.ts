@@ -15,7 +15,7 @@ import { groupTable, membersSet } from "../../kernel/groups.ts";
 import { areGuestsOff, isGuest } from "../../kernel/guests.ts";
 import type { NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
 import { invalid, unchanged } from "../../kernel/refusals.ts";
-import { inOneStep } from "../../kernel/sequences.ts";
+import { inOneStep, mapInSlices } from "../../kernel/sequences.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { languagesOf, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
@@ -136,7 +136,10 @@ export const emailJobs: JobRules = {
 export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): Slices<ListDueEmailsResponse> {
   const emails = [];
   for (const userId of firstIds(tables, dueEmailsSet, claimedAtOnceMax)) {
-    const notifications = yield* unsentFor(tables, kinds, userId);
+    const notifications = yield* mapInSlices(yield* unsentFor(tables, kinds, userId), (one) => ({
+      ...one,
+      quote: kinds.get(one.kind)?.quote?.(tables, one),
+    }));
     emails.push({
       userId,
       address: tables.get(usersTable, [userId])?.email,

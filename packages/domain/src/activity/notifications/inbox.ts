@@ -131,7 +131,8 @@ function suspensionNotice(tables: TableReader, readerId: number): Worded | undef
 /** Builds the sentence for a notification. Returns undefined if the reader may no longer see the notification. */
 function putIntoWords(tables: TableReader, received: Received): Worded | undefined {
   const { kind } = received;
-  const target = kind.target === undefined ? readableTarget(tables, received) : kind.target(tables, received);
+  const target =
+    kind.target === undefined ? readableTarget(tables, received, kind.roleMin) : kind.target(tables, received);
   if (target === undefined) return undefined;
   const sentence = kind.sentence({ ...received, ...target }, tables);
   return sentence && { ...received, kindName: kind.name, sentence, place: target.place };
@@ -154,12 +155,15 @@ function toMessage(tables: TableReader, worded: Worded, readerId: number): Plain
 /**
  * Describes a notification's entry as the reader sees it. Returns undefined if they no longer have the required role.
  */
-function readableTarget(tables: TableReader, { kind, readerId, entryId }: Received): NoticeTarget | undefined {
+export function readableTarget(
+  tables: TableReader,
+  { readerId, entryId }: AddressedNotice,
+  roleMin = 0,
+): NoticeTarget | undefined {
   const view = viewOf(tables, asSession(readerId));
   const found = view.find(entryId);
   const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
-  if (entry === undefined || found === undefined || !includesRole(roleOf(readerId, found), kind.roleMin ?? 0))
-    return undefined;
+  if (entry === undefined || found === undefined || !includesRole(roleOf(readerId, found), roleMin)) return undefined;
   const folderId = entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId);
   // Team folders are the only root folders that notifications refer to.
   const isTeamFolder = found.entry.parentId === 0;

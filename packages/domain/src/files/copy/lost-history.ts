@@ -19,6 +19,7 @@ import { entryOf } from "../../tree/evolve-entries.ts";
 import { shownFormerPath } from "../../tree/listings/shown.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { asSession } from "../../tree/places/team-folders.ts";
+import { readableTarget } from "../../activity/notifications/inbox.ts";
 
 /** Returns whether a copy of an entry lacks something that the entry has, or undefined if it is too large to check. */
 export function losesHistory(tables: TableReader, source: LocatedEntry): boolean | undefined {
@@ -67,12 +68,16 @@ export function trashingOriginal(tables: TableReader, source: LocatedEntry, user
 export const moveRequestNotification: NotificationRule<EventOf<"moveRequested">> = {
   kind: {
     name: "moveRequested",
-    roleMin: roles.owner,
     quietForMs: dayMs,
-    sentence({ item, entryId, sender, readerId }, tables) {
+    target(tables, notice) {
+      const target = readableTarget(tables, notice, roles.owner);
+      const folderId = viewOf(tables, asSession(notice.readerId)).find(Number(notice.sender))?.entryId ?? 0;
+      return target && { ...target, place: { ...target.place, folderId } };
+    },
+    sentence({ item, entryId, sender, readerId, place }, tables) {
       const [view, folderId] = [viewOf(tables, asSession(readerId)), Number(sender)];
       if (tables.get(entryTable, [entryId])?.parentId === folderId) return undefined;
-      return view.find(folderId) === undefined
+      return place.folderId === 0
         ? phrase("asked you to move {item} to a folder that is not shared with you yet", { item })
         : phrase("asked you to move {item} to {folder}", {
             item,

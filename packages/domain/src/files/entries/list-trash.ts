@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { kindOf, must, roleOf, type AccountPrincipal } from "@holdfast/base";
+import { kindOf, must, roleOf, sumOf, type AccountPrincipal } from "@holdfast/base";
 import {
   ListOrderSchema,
   ListTrashResponseSchema,
@@ -32,6 +32,8 @@ import { sumsOf } from "../../tree/usage/sums.ts";
 import { readPage } from "./queries.ts";
 import { sortedPage, type SortedRow } from "./sorted-page.ts";
 import { expiryOf } from "./trash-expiry.ts";
+import { isTeamFolder } from "../../tree/places/team-folders.ts";
+import { allPlaced } from "../../tree/access/received-shares.ts";
 
 const pageLimits = { whenZero: 200, max: 1000 } as const;
 /** The number of keys that are read at a time. */
@@ -54,14 +56,11 @@ export function* listTrash(
 ): Slices<ListTrashResponse> {
   if (request.folderId !== 0n && (folder?.isInTrash !== true || folder.entry.kind !== entryKind.folder))
     throw absent("trashedFolder");
-  const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
-  const keyCount = folder?.entry.childCount ?? trashCount(tables, ownerId);
-  const collaboratorIds =
-    folder === undefined && ownerId === account.userId ? yield* trashedAsCollaborator(tables, account) : [];
-  const totalCount = keyCount + collaboratorIds.length;
+  const listed = yield* findListed(tables, request, { account, ownerId, folder });
+  const totalCount = sumOf(listed.parts, ({ keyCount }) => keyCount) + listed.collaboratorIds.length;
   const place = folder && entryWithAncestors(tables, { found: folder, view });
   const folders = place === undefined ? [] : [...place.ancestors, place.entry];
-  const page = yield* readOrdered(tables, request, { set, keyCount, collaboratorIds });
+  const page = yield* readOrdered(tables, request, listed);
   const retention = readTrashRetention(tables, nowMs);
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
   answer.retentionDays = retention.days;
@@ -103,41 +102,75 @@ function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<Tra
 }
 
 /** Returns the entries that an account has moved to other owners' trashes and may still restore. */
-function* trashedAsCollaborator(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
+function* trashedAsCollaborator(
+  tables: TableReader,
+  account: AccountPrincipal,
+  listedOwnerIds: ReadonlySet<number>,
+): Slices<readonly number[]> {
   const entryIds: number[] = [];
   for (const entryId of idsIn(tables, trashedByCollaboratorSet(account.userId))) {
     yield;
     const found = findFor(tables, account, "change", entryId);
-    if (found !== undefined && found.ownerId !== account.userId) entryIds.push(entryId);
+    if (found !== undefined && !listedOwnerIds.has(found.ownerId)) entryIds.push(entryId);
   }
   return entryIds;
 }
 
-/**
- * The entries to list. They are the first `keyCount` keys of `set`, followed by `collaboratorIds`, which the account
- * has moved to other owners' trashes. Any later keys in `set` are left over from emptying the trash.
- */
-interface Listed {
+/** The first `keyCount` keys of a set. Any later keys are left over from emptying the trash. */
+interface Part {
   readonly set: OrderedSet;
   readonly keyCount: number;
+}
+
+/** The entries to list. The account has moved `collaboratorIds` to trashes that are not among the parts. */
+interface Listed {
+  readonly parts: readonly [Part, ...Part[]];
   readonly collaboratorIds: readonly number[];
+}
+
+function* findListed(
+  tables: TableReader,
+  request: ListTrashRequest,
+  { account, ownerId, folder }: Pick<TrashContext, "account" | "ownerId" | "folder">,
+): Slices<Listed> {
+  const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
+  const isOwnTrash = folder === undefined && ownerId === account.userId;
+  const teamIds = isOwnTrash && request.includesTeamFolders ? yield* managedTeamIds(tables, account) : [];
+  const parts: Listed["parts"] = [
+    { set, keyCount: folder?.entry.childCount ?? trashCount(tables, ownerId) },
+    ...(yield* mapInSlices(teamIds, (id) => ({ set: trashSet(id), keyCount: trashCount(tables, id) }))),
+  ];
+  const collaboratorIds = isOwnTrash
+    ? yield* trashedAsCollaborator(tables, account, new Set([ownerId, ...teamIds]))
+    : [];
+  return { parts, collaboratorIds };
+}
+
+/** Returns the owner ids of the team folders that an account manages, except those whose trash is empty. */
+function* managedTeamIds(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
+  return yield* mapInSlices(yield* allPlaced(tables, account), ({ found: { entry, entryId, ownerId } }) => {
+    const isManaged = isTeamFolder(entry) && findFor(tables, account, "share", entryId) !== undefined;
+    return isManaged && trashCount(tables, ownerId) > 0 ? ownerId : undefined;
+  });
 }
 
 const newestFirst = create(ListOrderSchema, { by: SortKey.DATE, isDescending: true });
 
 function* readOrdered(tables: TableReader, request: ListTrashRequest, listed: Listed): ReturnType<typeof readPage> {
-  const { order = listed.collaboratorIds.length > 0 ? newestFirst : undefined, cursor } = request;
+  const isMerged = listed.parts.length > 1 || listed.collaboratorIds.length > 0;
+  const { order = isMerged ? newestFirst : undefined, cursor } = request;
   const limit = pageLimit(request.limit, pageLimits);
-  if (order === undefined) return yield* readPage(tables, listed.set, { cursor, offset: 0 }, limit);
+  if (order === undefined) return yield* readPage(tables, listed.parts[0].set, { cursor, offset: 0 }, limit);
   const sorted = yield* sortedPage(allRows(tables, listed), { order, cursor, limit });
   return { cursor: sorted.cursor, entries: yield* mapInSlices(sorted.entryIds, (id) => readWireEntry(tables, id)) };
 }
 
-function* allRows(tables: TableReader, { set, keyCount, collaboratorIds }: Listed): Generator<SortedRow> {
-  for (let offset = 0; offset < keyCount; offset += keysAtOnce) {
-    for (const key of orderedPage(tables, set, { offset, limit: Math.min(keysAtOnce, keyCount - offset) }))
-      yield sortedRow(tables, idAtEnd(key));
-  }
+function* allRows(tables: TableReader, { parts, collaboratorIds }: Listed): Generator<SortedRow> {
+  for (const { set, keyCount } of parts)
+    for (let offset = 0; offset < keyCount; offset += keysAtOnce) {
+      for (const key of orderedPage(tables, set, { offset, limit: Math.min(keysAtOnce, keyCount - offset) }))
+        yield sortedRow(tables, idAtEnd(key));
+    }
   for (const entryId of collaboratorIds) yield sortedRow(tables, entryId);
 }
 

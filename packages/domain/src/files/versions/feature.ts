@@ -184,6 +184,7 @@ function* listVersions(
       // A version without an author was stored by an earlier Holdfast release, in which only the owner could store
       // versions.
       authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
+      authorName: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.name || undefined,
       ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
       isFromLink: writerKindOf(version.appPasswordId) === "visitor" ? true : undefined,
       retainUntilMs: activeRetentionEndOf(version),

@@ -31,6 +31,7 @@ import {
   isInScope,
   locateIn,
   meteredTables,
+  noteAffected,
   noteChange,
   type Outcome,
   type Step,
@@ -69,6 +70,7 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const isSame = isFree && step.draft.events.length === eventCount;
   const failure = commit(step, source, isSame ? judged : step.draft.judge(movingEvents(step, source, target)), outcome);
   if (failure !== undefined) return failure;
+  noteAffected(step, fate.userIds, folder.entryId);
   pauseDeletingRules(step, entry, folder);
   abandonChecks(step, (id) => id === folder.entryId || folder.ancestorIds.includes(id));
   if (isHidden && fate.content?.isOutdated !== true) supersedeMarker(step, entryId);
@@ -190,7 +192,9 @@ export function discard(step: Step, found: LocatedEntry, fate: Fate): SkipReason
   if (found.entry.kind === entryKind.folder) step.draft.flush();
   // The locks that prevent a deletion also prevent a delete marker, but Object Lock does not.
   const events = hidingEvents(step, found, fate) ?? [trashing(found, step.rewind.userId)];
-  return commit(step, found, step.draft.judge(events), { action: RewindAction.TRASH, entryId: found.entryId });
+  const failure = commit(step, found, step.draft.judge(events), { action: RewindAction.TRASH, entryId: found.entryId });
+  if (failure === undefined) noteAffected(step, fate.userIds, found.entry.parentId);
+  return failure;
 }
 
 function hidingEvents(step: Step, found: LocatedEntry, { origin }: Fate): readonly DomainEvent[] | undefined {

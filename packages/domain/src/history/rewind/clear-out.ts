@@ -14,7 +14,16 @@ import { discard, moveBack, restoreImplied, revert } from "./actions.ts";
 import { bringingBack, hasChanged, type Visited } from "./bring-back.ts";
 import { fateOf, formerRegion, type Fate } from "./fate.ts";
 import { rewindTask } from "./state.ts";
-import { abandonChecks, cursorAt, isInScope, locateIn, noteSkipped, type OpenCursor, type Step } from "./step.ts";
+import {
+  abandonChecks,
+  cursorAt,
+  isInScope,
+  locateIn,
+  noteAffected,
+  noteSkipped,
+  type OpenCursor,
+  type Step,
+} from "./step.ts";
 import { isSamePlace } from "./trails.ts";
 
 /** Folders that move during the pass add cursors of their own, so the depth limit alone does not bound the cursors. */
@@ -45,15 +54,14 @@ export function visitChild(step: Step, key: Uint8Array, folder: LocatedEntry, cu
 
 function handleFile(step: Step, child: Child): void {
   const { found, fate, cursor } = child;
-  const { content, isUnwanted } = fate;
+  const { isUnwanted } = fate;
   const moveFailure = isUnwanted ? undefined : moveHome(step, found, fate);
   const now = relocated(step, found, fate);
   // The rewind does not change the content of a file that it has moved out of its folder.
   if (now === undefined) return;
-  const revertFailure =
-    content?.version !== undefined && content.isOutdated
-      ? revert(step, now, content.version, content.isInexact)
-      : undefined;
+  const revertFailure = revertContent(step, now, fate);
+  // The file goes to the trash together with its folder.
+  if (isUnwanted && cursor.checkedId !== 0) noteAffected(step, fate.userIds, cursor.folderId);
   const isDiscarded = isUnwanted && !step.rewind.keepsNew && cursor.checkedId === 0;
   const discardFailure = isDiscarded ? discard(step, now, fate) : undefined;
   const missing = fate.isContentMissing && !isUnwanted ? SkipReason.CONTENT_MISSING : undefined;
@@ -62,6 +70,13 @@ function handleFile(step: Step, child: Child): void {
     { ...child, found: now },
     moveFailure ?? discardFailure ?? (isUnwanted ? undefined : revertFailure) ?? missing,
   );
+}
+
+function revertContent(step: Step, found: LocatedEntry, { content }: Fate): SkipReason | undefined {
+  if (content?.version === undefined || !content.isOutdated) return undefined;
+  const failure = revert(step, found, content.version, content.isInexact);
+  if (failure === undefined) noteAffected(step, content.userIds, found.entryId);
+  return failure;
 }
 
 function handleFolder(step: Step, child: Child): void {

@@ -238,6 +238,8 @@ export function decideContinueRewind(tables: TableReader, context: ControllerCon
   const { cursors, bookmark, counts, visitedCount, skipped } = step;
   const progress = { cursors, bookmark, counts, visitedCount, skipped, progressPermille: progressOf(step) };
   const events: DomainEvent[] = [...step.draft.events, { kind: "rewindAdvanced", rewindId, ...progress }];
+  for (const [affectedId, entryId] of step.affected)
+    if (entryId !== undefined) events.push({ kind: "changesRewound", rewindId, userId: affectedId, entryId });
   if (cursors.length === 0) events.push({ kind: "rewindEnded", rewindId, state: RewindState.DONE });
   return { events, outcome: {}, changer: { userId, deviceId: writerIdOf("rewind", rewindId), isCounted } };
 }

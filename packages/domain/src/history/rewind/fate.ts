@@ -33,6 +33,8 @@ export interface Fate {
   /** Set if later work prevents a selected change from being undone. */
   readonly isBlocked: boolean;
   readonly isMovedAlready: boolean;
+  /** The people whose changes to the entry are undone. */
+  readonly userIds: readonly number[];
 }
 
 /** The most rows that are read to answer a question about the folders above or below an entry. */
@@ -58,7 +60,16 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
     hasKept: hasLaterWork(trail, content, creation),
     isBlocked: trail.isBlocked || content?.isBlocked === true,
     isMovedAlready: trail.isMovedAlready,
+    userIds: [...trail.userIds, ...authorsOf(found, content, creation)],
   };
+}
+
+function authorsOf(
+  { entry }: IdentifiedEntry,
+  content: ContentTrail | undefined,
+  creation: Verdict,
+): readonly number[] {
+  return content?.userIds ?? (creation === "undone" ? [entry.creatorId ?? 0] : []);
 }
 
 /** Whether a file has kept a version that was saved after it left a place. */

@@ -1,8 +1,10 @@
-import { phrase } from "@holdfast/base";
+import { dayMs, phrase } from "@holdfast/base";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import type { NotificationRule } from "../../kernel/notifications.ts";
+import { userName } from "../../kernel/users.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { actionOn } from "../../activity/log/actions.ts";
 import { inboxChanged } from "../../activity/notifications/recipients.ts";
@@ -63,6 +65,21 @@ const rewindActivity: readonly ActivityRule<EventOf<"rewindStarted">>[] = [
   },
 ];
 
+/** Tells a person once that a rewind has undone their changes. The notification's `sender` holds the rewind's id. */
+const rewoundNotification: NotificationRule<EventOf<"changesRewound">> = {
+  kind: {
+    name: "changesRewound",
+    quietForMs: dayMs,
+    sentence: ({ item }) => phrase("undid changes that you made in {item}", { item }),
+  },
+  notice: ({ rewindId, userId, entryId }, tables) => ({
+    recipientIds: [userId],
+    entryId,
+    actorId: readRewind(tables, rewindId)?.userId ?? 0,
+    sender: String(rewindId),
+  }),
+};
+
 const rewindEvent = { ...unannounced, since: "first" } as const;
 
 /** Puts folders back to the way they were, either completely or for one person or device (ADR 109). */
@@ -109,6 +126,13 @@ export const rewindFeature = [
     ...rewindEvent,
     evolve: evolveRewindAdvanced,
     describe: ({ rewindId }) => `Rewind ${rewindId} continues`,
+  }),
+  defineEvent("changesRewound", {
+    ...rewindEvent,
+    evolve: () => undefined,
+    describe: ({ rewindId, userId }, tables) => `Rewind ${rewindId} undid changes by ${userName(tables, userId)}`,
+    changes: ({ userId }) => [inboxChanged(userId)],
+    notifications: [rewoundNotification],
   }),
   defineEvent("rewindEnded", {
     ...rewindEvent,

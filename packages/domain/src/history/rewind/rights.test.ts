@@ -33,6 +33,26 @@ test.each([
   expect(verdictOf({ changer: { userId: annId } })).toBe(expected[0]);
 });
 
+test.each<[string, (ids: { fileId: number; newId: number }) => unknown, number]>([
+  ["edited a file", () => world.save(topId, "plan", 2), 1],
+  ["added files", () => ["a", "b"].map((name) => world.save(topId, name, 2)), 1],
+  ["added a file to a new folder", ({ newId }) => world.save(newId, "a", 2), 1],
+  ["deleted a file", ({ fileId }) => world.trash(fileId), 1],
+  ["changed nothing", () => undefined, 0],
+])("the notifications of an editor who %s before the owner rewinds everything", (_what, change, count) => {
+  const fileId = world.save(topId, "plan", 1);
+  world.shareWithBob(topId, roles.editor);
+  world.mark();
+  const newId = world.folder(annId, topId, "new");
+  world.as(bobId);
+  change({ fileId, newId });
+  world.as(annId).rewind({ entryId: world.rootId });
+  const { notifications } = world.ask(asAccount(bobId), "listNotifications", {});
+  expect(
+    notifications.filter(({ kind }) => kind === "changesRewound").map(({ who, text }) => `${who} ${text}`),
+  ).toEqual(Array(count).fill("ann@example.org undid changes that you made in “top”"));
+});
+
 test("an app password can't rewind, and a manager can't go back to before the share", () => {
   world.mark();
   expect(world.as(annId, 7).run(world.startCommand())).toBe("denied");

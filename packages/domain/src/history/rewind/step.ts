@@ -2,7 +2,7 @@
 import { asAccount, ok, type Action, type Result } from "@holdfast/base";
 import { RewindAction, RewindState, type SkipReason } from "@holdfast/proto/rewind/v1/model";
 import type { Transition } from "../../changes/sharing/audience.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { personOf, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { metadataBytesMaxOf, metadataBytesOf } from "../../tree/usage/account-limits.ts";
@@ -68,6 +68,8 @@ export interface Step {
   readonly skipped: Skipped[];
   /** The ids in that list, which are read when they are first needed. */
   skippedIds?: Set<number>;
+  /** For each person whose changes this step has undone, the item that their notification names, if there is one. */
+  readonly affected: Map<number, number | undefined>;
   /** Called before each change is added to the draft. */
   observe?: (outcome: Outcome) => void;
 }
@@ -122,6 +124,7 @@ export function openStep(tables: TableReader, rewind: Rewind, context: StepConte
     contentBytes: 0,
     counts: { ...rewind.counts },
     skipped: [],
+    affected: new Map(),
   };
   if (checkedRevisionOf(tables, rewind.cursors) !== rewind.checkedRevision) abandonChecks(step, () => true);
   return ok(step);
@@ -190,6 +193,18 @@ export function noteChange(step: Step, outcome: Outcome): void {
   if (name !== undefined) step.counts[name]++;
   if (outcome.isInexact === true) step.counts.inexact++;
   step.observe?.(outcome);
+}
+
+/** Notes whose changes have been undone at `entryId`, so that they are notified. People without access are not. */
+export function noteAffected(step: Step, userIds: readonly number[], entryId: number): void {
+  for (const userId of userIds) {
+    if (userId === step.rewind.userId || step.affected.has(userId)) continue;
+    if (personOf(step.draft.tables, userId) === undefined) continue;
+    const found = findFor(meteredTables(step), asAccount(userId), "read", entryId);
+    const isReadable = (id: number) => findFor(meteredTables(step), asAccount(userId), "read", id) !== undefined;
+    step.affected.set(userId, [step.rewind.entryId, ...(found?.sharedIds.slice(0, 1) ?? [])].find(isReadable));
+    step.cost += eventCost;
+  }
 }
 
 /** Counts and lists an entry that can't be put back. Temporary files are left out, because users never see them. */

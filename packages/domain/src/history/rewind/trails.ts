@@ -27,6 +27,8 @@ export interface PlaceTrail {
   isBlocked: boolean;
   /** Whether this rewind has already moved the entry. */
   isMovedAlready: boolean;
+  /** The people who made the undone changes. */
+  readonly userIds: Set<number>;
 }
 
 /** The result of following a file's versions. */
@@ -40,6 +42,8 @@ export interface ContentTrail {
   readonly hasKept: boolean;
   /** Whether that work hides a selected version. */
   readonly isBlocked: boolean;
+  /** The people who stored the versions after `version`. */
+  readonly userIds: readonly number[];
 }
 
 /** The number of places that are followed by a search that can't be continued in a later step. */
@@ -94,6 +98,7 @@ export function followPlaces(
     hasKept: false,
     isBlocked: false,
     isMovedAlready: false,
+    userIds: new Set(),
   };
   let [next, placeId, newestId] = [presentPlace(entry), entry.placeId ?? 0, 0];
   // A search may pause only after it has passed the previous bookmark, or it could pause at the same place forever.
@@ -132,6 +137,7 @@ function resumeAtBookmark(step: Step, trail: PlaceTrail): NumberedPlace | undefi
 /** Adds a place that the entry left through a selected change. The place becomes its home if it is suitable. */
 function extendTrail(step: Step, trail: PlaceTrail, place: NumberedPlace, isNew: boolean): void {
   trail.origin = place;
+  trail.userIds.add(place.userId);
   // An app creates a document under a temporary name, which the document must not get back.
   const isCandidate = place.placement === placement.child && !(isNew && isTransientName(place.name));
   if (isCandidate && (trail.home === undefined || !isWithFormerOwner(step, place))) trail.home = place;
@@ -196,6 +202,7 @@ export function followVersions(step: Step, { entryId, entry }: IdentifiedEntry):
     isInexact: hasKept ? gapFromId !== Infinity : gapFromId <= selection.from.end.version,
     hasKept,
     isBlocked: hidden > position && wanted !== undefined && !isSameContent(wanted, version ?? current),
+    userIds: versions.slice(0, position).map((one) => changerOfVersion(one, entry.ownerId).userId),
   };
 }
 

@@ -6,6 +6,9 @@ import type { NotificationRule } from "../../kernel/notifications.ts";
 import { actionOn } from "../../activity/log/actions.ts";
 import { ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import { namedChanger } from "../../tree/listings/named-changer.ts";
+import { clusterActorId } from "../../activity/log/actors.ts";
+import { lifecyclesOfDeviceSet } from "../../tree/buckets/lifecycles.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
 
 type SetEvent = EventOf<"lifecycleSet">;
 
@@ -28,6 +31,19 @@ export const ruleActivity: readonly ActivityRule<SetEvent>[] = [
     action: ({ entryId, configuration }, tables) => (configuration.length > 0 ? undefined : actionOn(tables, entryId)),
   },
 ];
+
+/** The activity for paused rules. If a revoked key had rules in several folders, only the first folder records it. */
+export const pauseActivity: ActivityRule<EventOf<"lifecyclePaused" | "deviceLifecyclesPaused">> = {
+  kind: {
+    name: "lifecyclePaused",
+    grouping: "repeats",
+    sentence: ({ items }) => phrase("paused the lifecycle rules of {items}", { items }),
+  },
+  action(event, tables) {
+    if (event.kind === "lifecyclePaused") return actionOn(tables, event.entryId, { actorId: clusterActorId });
+    return actionOn(tables, firstIds(tables, lifecyclesOfDeviceSet(event.deviceId), 1)[0] ?? 0);
+  },
+};
 
 /** The activity for older versions that rules have deleted. */
 export const oldVersionsActivity: ActivityRule<EventOf<"oldVersionsExpired">> = {

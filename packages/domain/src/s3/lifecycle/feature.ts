@@ -8,7 +8,7 @@ import { userName } from "../../kernel/users.ts";
 import { aliveEntry, idOrPath } from "../../tree/access/access.ts";
 import { lifecycleTable, pausedDeviceTable } from "../../tree/buckets/lifecycles.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
-import { oldVersionsActivity, pauseNotification, ruleActivity, ruleNotification } from "./activity.ts";
+import { oldVersionsActivity, pauseActivity, pauseNotification, ruleActivity, ruleNotification } from "./activity.ts";
 import { decideSetLifecycle, evolveLifecycleSet } from "./decide.ts";
 import { describeLifecycles, reportedConfiguration } from "./queries.ts";
 
@@ -46,6 +46,7 @@ export const lifecycleFeature = [
     },
     describe: ({ entryId }, tables) => `Lifecycle rules of ${entryName(tables, entryId)} paused by a rewind`,
     changes: ({ entryId }, tables) => ownersOfEntry(tables, entryId).map(inboxChanged),
+    activity: [pauseActivity],
     notifications: [pauseNotification],
   }),
   defineEvent("deviceLifecyclesPaused", {
@@ -53,6 +54,7 @@ export const lifecycleFeature = [
     since: "first",
     evolve: (tables, { userId, deviceId }) => tables.set(pausedDeviceTable, [deviceId], { userId }),
     describe: ({ userId }, tables) => `Lifecycle rules of a revoked key of ${userName(tables, userId)} paused`,
+    activity: [pauseActivity],
   }),
   defineEvent("oldVersionsExpired", {
     ...unannounced,

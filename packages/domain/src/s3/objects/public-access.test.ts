@@ -13,7 +13,7 @@ import type { DomainCommand } from "../../kernel/commands.ts";
 import { objectAt } from "../../changes/objects/object-access.ts";
 import { publicNamesMax } from "../../changes/objects/public-names.ts";
 import { decideReviewLinks } from "../../sharing/links/review.ts";
-import { openPolicy } from "../../tree/access/links.ts";
+import { linkIdsOf, openPolicy } from "../../tree/access/links.ts";
 import { bucketLinksOf } from "../../tree/access/public-buckets.ts";
 import { sortedChildrenMax } from "./key-order.ts";
 
@@ -287,6 +287,10 @@ test("a folder is marked as partly public unless all of it is public, also when 
   expect(marksOf(secretId)).toEqual(["isPublic,isPartlyPublic", "isPartlyPublic", ""]);
   send({ kind: "setBucketPolicy", bucket: "site", policy: "{ }", readPatterns: ["*"], listPrefixes: [] });
   expect(marksOf(secretId)).toEqual(["isPublic", "isPublic", "isPublic"]);
+  const entryId = Number(world.ask(asAccount(ann), "getEntry", { path: "/site" }).entry?.entryId);
+  const [linkId = 0] = linkIdsOf(world.tables, entryId);
+  world.apply({ events: [{ kind: "linkStopped", linkId, entryId, isAppPasswordRevoked: true }], outcome: {} });
+  expect(marksOf(secretId)).toEqual(["", "", ""]);
 });
 
 test("the preview of a move says whether files become public or private, also within one bucket", () => {

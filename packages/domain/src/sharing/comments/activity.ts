@@ -1,4 +1,4 @@
-/** The activity and notifications of comments. Neither contains the text of a comment. */
+/** The activity and notifications of comments. Neither stores the text of a comment. */
 import { minuteMs, phrase, roles } from "@holdfast/base";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -7,7 +7,7 @@ import { actionOn } from "../../activity/log/actions.ts";
 import { visitorActorId } from "../../activity/log/actors.ts";
 import type { Writer } from "../../tree/entries/comments.ts";
 import { isVisitor } from "./access.ts";
-import { remainingComments, remainingThreads } from "./remaining.ts";
+import { quoteComment, remainingComments, remainingThreads } from "./remaining.ts";
 
 interface ThreadEvent {
   readonly entryId: number;
@@ -61,6 +61,10 @@ function notificationKind(
   return { name, sentence, roleMin: roles.commenter, emailDelayMs: 2 * minuteMs };
 }
 
+function quotingKind(name: string, sentenceOf: NotificationKind["sentence"]): NotificationKind {
+  return { ...notificationKind(name, sentenceOf), quote: quoteComment };
+}
+
 function notification<E extends ThreadEvent>(
   kind: NotificationKind,
   recipientsOf: (event: E) => readonly number[],
@@ -74,11 +78,11 @@ function notification<E extends ThreadEvent>(
   };
 }
 
-const mentioned = notificationKind("mentioned", ({ item }) => phrase("mentioned you in a comment on {item}", { item }));
-const replied = notificationKind("replied", ({ item, count }) =>
+const mentioned = quotingKind("mentioned", ({ item }) => phrase("mentioned you in a comment on {item}", { item }));
+const replied = quotingKind("replied", ({ item, count }) =>
   phrase("{count, plural, one {replied to a comment on {item}} other {wrote # replies on {item}}}", { item, count }),
 );
-const commented = notificationKind("commented", ({ item, count }) =>
+const commented = quotingKind("commented", ({ item, count }) =>
   phrase("{count, plural, one {commented on {item}} other {wrote # comments on {item}}}", { item, count }),
 );
 const resolved = notificationKind(

@@ -13,6 +13,7 @@ import { metadataBytesOf } from "../../tree/usage/account-limits.ts";
 import { commentUsageOf, fileCommentsTable, orphanedCommentsSet } from "../../tree/entries/comments.ts";
 import { commentRate } from "./limits.ts";
 import { commentSearchSet } from "./search.ts";
+import { decideDueEmails } from "../../activity/notifications/emails.ts";
 
 const [ann, bob, cy, dee, eve] = [asAccount(1), asAccount(2), asAccount(3), asAccount(4), asAccount(5)];
 
@@ -172,6 +173,17 @@ describe("threads", () => {
 });
 
 describe("notifications and activity", () => {
+  test("the e-mail about a reply quotes the reply", () => {
+    const studio = new Studio();
+    const { world } = studio;
+    studio.add(bob, "Make it red.", { threadId: studio.add(cy, "Which colour?") });
+    world.apply(decideDueEmails(world.tables, Infinity));
+    const all = world
+      .ask({ kind: "cluster" }, "listDueEmails", {})
+      .emails.flatMap(({ notifications }) => notifications);
+    expect(all.filter(({ kind }) => kind === "replied")).toMatchObject([{ quote: "Make it red." }]);
+  });
+
   test("each person involved gets one notification, and viewers learn nothing", () => {
     const studio = new Studio();
     const threadId = studio.add(cy, "one");

@@ -3,6 +3,8 @@
  * its latest comment, so a count can be too high, but it is never too low.
  */
 import { must } from "@holdfast/base";
+import type { Notification } from "@holdfast/proto/master/v1/activity";
+import type { PlainOf } from "@holdfast/proto/plain";
 import type { AddressedNotice } from "../../kernel/notifications.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { visitorActorId } from "../../activity/log/actors.ts";
@@ -11,6 +13,7 @@ import { isVisitor } from "./access.ts";
 
 /** This limit bounds the work of listing an inbox. If it is reached, the notification is shown unchanged. */
 const examinedCommentsMax = 20;
+const quoteLengthMax = 500;
 
 /** Returns how many of a notification's comments may still exist. */
 export function remainingComments(tables: TableReader, notice: AddressedNotice): number {
@@ -24,6 +27,20 @@ export function remainingComments(tables: TableReader, notice: AddressedNotice):
       if (foundCount === count || ++examinedCount === examinedCommentsMax) return count;
     }
   return foundCount;
+}
+
+/** Returns the beginning of the comment that caused a notification, or undefined if it has been deleted. */
+export function quoteComment(
+  tables: TableReader,
+  { entryId, threadId, atMs, actor }: PlainOf<Notification>,
+): string | undefined {
+  const commentIds = tables.get(threadTable, [entryId, threadId])?.commentIds ?? [];
+  const text = commentIds
+    .slice(-examinedCommentsMax)
+    .flatMap((commentId) => tables.get(commentTable, [entryId, commentId]) ?? [])
+    .filter(({ writer }) => (isVisitor(writer) ? actor === undefined : writer.userId === actor?.id))
+    .findLast(({ createdAtMs, editedAtMs }) => createdAtMs === atMs || editedAtMs === atMs)?.text;
+  return text !== undefined && text.length > quoteLengthMax ? `${text.slice(0, quoteLengthMax).toWellFormed()}…` : text;
 }
 
 /** Returns how many of a notification's threads may still exist. */

@@ -60,7 +60,9 @@ function isBucketLink(tables: TableReader, linkId: number): boolean {
  */
 export const stopActivity: ActivityRule<EventOf<"linkStopped">> = {
   ...linkActivity("linkStopped", ({ items }) =>
-    phrase("stopped a link to {items}, because its creator lost access or an app password was revoked", { items }),
+    phrase("stopped a link to {items}, because its creator lost access or an app password or S3 key was revoked", {
+      items,
+    }),
   ),
   action: ({ entryId }, tables) => actionOn(tables, entryId, { actorId: clusterActorId }),
 };
@@ -72,7 +74,7 @@ export const stopNotification: NotificationRule<EventOf<"linkStopped">> = {
     roleMin: roles.manager,
     sentence: ({ item, count }) =>
       phrase(
-        "{count, plural, one {stopped # link to {item}, because its creator lost access or an app password was revoked. Open Share to revoke the link or take it over} other {stopped # links to {item}, because their creator lost access or an app password was revoked. Open Share to revoke the links or take them over}}",
+        "{count, plural, one {stopped # link to {item}, because its creator lost access or an app password or S3 key was revoked. Open Share to revoke the link or take it over} other {stopped # links to {item}, because their creator lost access or an app password or S3 key was revoked. Open Share to revoke the links or take them over}}",
         { item, count },
       ),
   },

@@ -146,13 +146,15 @@ export function markPublicAncestors(tables: TableReader, found: LocatedEntry, an
   }
 }
 
-/** The links of a bucket do not count for `has_link`. */
+/** The links of a bucket do not count for `has_link`, and stopped links make nothing public. */
 function markAt(place: PlaceInBucket | undefined, entry: EntryRecord, message: Entry): void {
   if (place === undefined) return;
-  const exposure = exposureAt(place, entry);
+  if (place.key === "" && place.links.length === entry.linkCount) message.hasLink = undefined;
+  const links = place.links.filter((link) => link.stopReason === undefined);
+  if (links.length === 0) return;
+  const exposure = exposureAt({ ...place, links }, entry);
   if (place.key === "" || exposure === "all") message.isPublic = true;
   if (exposure === "part") message.isPartlyPublic = true;
-  if (place.key === "" && place.links.length === entry.linkCount) message.hasLink = undefined;
 }
 
 /** Returns whether a child of the folder at `place` is public. */

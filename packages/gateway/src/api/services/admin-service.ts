@@ -217,6 +217,7 @@ async function sendTestMessage({ address }: SendTestMessageRequest, { gateway, c
   const outcome = await gateway.messages.sendNow({
     channel,
     to,
+    purpose: "Test message",
     subject: "Test message from Holdfast",
     text: `This is a test message from Holdfast, requested by ${caller.email}. You do not need to do anything.`,
     expiresAtMs: gateway.clock.wallMs() + testMessageLifetimeMs,

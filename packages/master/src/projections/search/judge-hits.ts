@@ -43,7 +43,7 @@ export function* judgeHits(
   const positionOf = (entryId: number) => positions.get(entryId) ?? 0;
   const isCurrent = (entryId: number) =>
     tables.get(entryTable, [entryId])?.versionId === Number(versionIds[positionOf(entryId)]);
-  const rows = visibleHits(yield* searchScope(tables, names, asker), positions, request);
+  const rows = visibleHits(yield* searchScope(tables, names, asker, request.filter?.folderId), positions, request);
   if (order !== undefined) {
     const current = kept(rows, ({ entryId }) => isCurrent(entryId));
     const page = yield* sortedPage(current, { order, cursor, limit });

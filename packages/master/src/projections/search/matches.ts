@@ -1,7 +1,7 @@
 import { fileKinds, HoldfastError } from "@holdfast/base";
 import type { SortedRow } from "@holdfast/domain/files";
-import { requestInteger } from "@holdfast/domain/kernel";
-import { readWireEntry } from "@holdfast/domain/tree";
+import { accountByEmail, requestInteger } from "@holdfast/domain/kernel";
+import { authorSetter, readWireEntry } from "@holdfast/domain/tree";
 import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { type SearchFilter, type SearchRequest } from "@holdfast/proto/master/v1/search";
 import { unknownDateMs, type NameBlock } from "./name-block.ts";
@@ -13,6 +13,7 @@ import type { SearchScope } from "./search-scope.ts";
 const charactersPerName = 8;
 /** The number of compared characters that cost as much as reading a row. */
 const charactersPerRow = 128;
+const emailLengthMax = 255;
 
 /** The part of the name index that a search examines. */
 interface Candidates {
@@ -35,6 +36,7 @@ export function* matches(
   const { meter } = scope.tables;
   const nameCost = (charactersPerName + request.text.length) / charactersPerRow;
   const passesFilter = request.filter === undefined ? () => true : filterTest(request.filter);
+  const isByAuthor = authorTest(scope, request);
   // The request for the first page has the cursor 0, which means that there is no upper limit.
   const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
   const rowAt = rowReader(scope, request);
@@ -52,7 +54,7 @@ export function* matches(
       const row = rowAt(block, slot, entryId);
       if (!passesFilter(row) || !scope.seesEntry(entryId, block.parentIds[slot] ?? 0)) continue;
       meter.charge(1);
-      yield row;
+      if (isByAuthor(entryId)) yield row;
     }
     meter.charge(1);
   }
@@ -74,6 +76,18 @@ function rowReader({ tables }: SearchScope, { order, newest, filter }: SearchReq
     if (!lacksValue) return row;
     const { modifiedAtMs = 0n, treeBytes = 0n } = readWireEntry(tables, entryId) ?? {};
     return { ...row, dateMs: Number(modifiedAtMs), sizeBytes: row.sizeBytes + Number(treeBytes) };
+  };
+}
+
+/** Returns the test for the person who last changed a file. It reads the tables, so it comes after all other tests. */
+function authorTest({ tables }: SearchScope, { filter }: SearchRequest): (entryId: number) => boolean {
+  if (filter?.changedByEmail === undefined) return () => true;
+  const userId = accountByEmail(tables, filter.changedByEmail.slice(0, emailLengthMax))?.userId;
+  const setAuthor = authorSetter(tables);
+  return (entryId) => {
+    const entry = readWireEntry(tables, entryId);
+    if (entry !== undefined) setAuthor(entry);
+    return Number(entry?.changedBy?.userId) === userId;
   };
 }
 

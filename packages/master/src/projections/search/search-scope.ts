@@ -1,5 +1,5 @@
 import { nameParts, searchForm } from "@holdfast/base";
-import { ownAccount, type Granted, type Slices } from "@holdfast/domain/kernel";
+import { ownAccount, requestInteger, type Granted, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { allPlaced, memoised, ownView, resolveOwnerId, topIdOf } from "@holdfast/domain/tree";
 import { blockEntries, type NameBlock } from "./name-block.ts";
@@ -28,13 +28,14 @@ export interface SearchScope {
   readonly isNamed: (block: NameBlock, entryId: number, test: NamePredicate) => boolean;
 }
 
-/** Loads the shares that the caller has received. If `belowId` is not 0, only that folder's descendants are seen. */
+/** Loads the shares that the caller has received. If `belowFolderId` is not 0, only that folder's descendants are seen. */
 export function* searchScope(
   tables: TableReader,
   names: NameIndex,
   { account, view }: Asker,
-  belowId = 0,
+  belowFolderId = 0n,
 ): Slices<SearchScope> {
+  const belowId = requestInteger(belowFolderId, "folder_id");
   const received = yield* allPlaced(tables, account);
   const shared = received.map(({ found }) => found);
   const sharedIds = new Set(shared.filter(({ isInTrash }) => !isInTrash).map(({ entryId }) => entryId));
@@ -44,11 +45,14 @@ export function* searchScope(
   for (const { found, name = found.entry.name } of topId === 0 ? received : [])
     if (name !== found.entry.name) aliases.set(found.entryId, name);
   const isEverywhere = belowId === 0;
+  // A virtual folder is nobody's ancestor, so it stands for the shared entries that it lists.
+  const listedIds = new Set(received.filter(({ folderId }) => folderId === belowId).map(({ found }) => found.entryId));
+  const topIds = isEverywhere || view.find(belowId) === undefined ? listedIds : new Set([belowId]);
   const mightSeeFolder = folderFilter(names, topId === 0 ? sharedIds : [topId], (id) => view.find(id) !== undefined);
   const seesFolder = memoised((folderId) => {
     tables.meter.charge(1);
     const found = mightSeeFolder(folderId) ? view.find(folderId) : undefined;
-    return found !== undefined && (isEverywhere || folderId === belowId || found.ancestorIds.includes(belowId));
+    return found !== undefined && (isEverywhere || [folderId, ...found.ancestorIds].some((id) => topIds.has(id)));
   });
   const mightSeeOwner = memoised((storedOwnerId) => {
     const { ownerId, isTransferring } = resolveOwnerId(tables, storedOwnerId);
@@ -66,7 +70,7 @@ export function* searchScope(
       block.ownerIds.includes(account.userId) || (block.ownerIds.some(mightSeeOwner) && mightBeShared(firstId)),
     // A shared entry is visible to the asker even if the entry's parent folder is not.
     seesEntry: (entryId, parentId) =>
-      isEverywhere && sharedIds.has(entryId) ? view.find(entryId) !== undefined : seesFolder(parentId),
+      (isEverywhere ? sharedIds : listedIds).has(entryId) ? view.find(entryId) !== undefined : seesFolder(parentId),
     // The folder to which an app password is limited appears as "/".
     seesFolderName: (folderId) => folderId !== topId && seesFolder(folderId),
     isNamed(block, entryId, test) {

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { fileKinds, HoldfastError, phrase } from "@holdfast/base";
 import { sortedPage, type SortedPage, type SortedRow } from "@holdfast/domain/files";
-import { mapInSlices, pageLimit, requestInteger, type Slices } from "@holdfast/domain/kernel";
+import { mapInSlices, pageLimit, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { entryDescriber } from "@holdfast/domain/tree";
 import {
@@ -47,7 +47,7 @@ export function* search(
     const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
     return { ...answer, entries: yield* mapInSlices(entryIds, describe) };
   }
-  const scope = yield* searchScope(tables, names, asker);
+  const scope = yield* searchScope(tables, names, asker, request.filter?.folderId);
   const loose = new LooseNames(scope, looseTerms(request.text, request.loose));
   const rows = exactThenLoose(scope, loose, request);
   const { order } = request;
@@ -106,7 +106,6 @@ function* newestMatches(
   asker: Asker,
 ): Slices<readonly number[]> {
   const limit = pageLimit(page.limit, { whenZero: 200, max: 1000 });
-  const belowId = requestInteger(page.belowFolderId, "below_folder_id");
   const { filter = create(SearchFilterSchema) } = request;
   const last = {
     entryId: Number(page.afterEntryId),
@@ -131,7 +130,7 @@ function* newestMatches(
   const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ placed }) => placed);
   const newestOf = (rows: SortedRow[]): SortedRow[] => rows.sort(newestFirst).slice(0, limit);
   let best: SortedRow[] = [];
-  const scope = yield* searchScope(tables, names, asker, belowId);
+  const scope = yield* searchScope(tables, names, asker, filter.folderId ?? page.belowFolderId);
   const filtered = { ...request, filter };
   for (const row of matches(scope, { blocks, slotsIn }, filtered, exactTest(scope, filtered))) {
     if (row === undefined) yield;

@@ -126,7 +126,7 @@ function specialFields({ fileIds, partCount }: FullAccount): Readonly<Record<str
     ListFolderRequest: { limit: 16_000 },
     ListObjectsRequest: { limit: 1000 },
     ListObjectVersionsRequest: { limit: 1000 },
-    ListTrashRequest: { folderId: 0, limit: 1000 },
+    ListTrashRequest: { folderId: 0, limit: 1000, includesTeamFolders: true },
     StartUpload: { uploadId: "c".repeat(32), partSizeBytes: 4 * testChunkSizeBytes },
     CreateTeamFolder: { managerName: "0@example.org" },
     ListActivityRequest: { limit: 50 },

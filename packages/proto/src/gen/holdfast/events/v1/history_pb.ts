@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/history.proto.
  */
 export const file_holdfast_events_v1_history: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9ldmVudHMvdjEvaGlzdG9yeS5wcm90bxISaG9sZGZhc3QuZXZlbnRzLnYxIiIKDVBhc3RUaW1lTm90ZWQSEQoJd2luZG93X21zGAEgASgEIkAKC1Bhc3RFeHBpcmVkEhMKC3BsYWNlX2NvdW50GAEgASgNEhwKFGNoZWNrcG9pbnRfcm93X2NvdW50GAIgASgNIjwKFU9ycGhhbmVkUGxhY2VzRGVsZXRlZBIQCghwbGFjZV9pZBgBIAEoBBIRCgljb3VudF9tYXgYAiABKA0i0QIKDVJld2luZFN0YXJ0ZWQSEQoJcmV3aW5kX2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSLgoFdGVybXMYBCABKAsyHy5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kVGVybXMSGAoQdW5kb2VzX3Jld2luZF9pZBgFIAEoBBIxCgdjdXJzb3JzGAYgAygLMiAuaG9sZGZhc3QuZXZlbnRzLnYxLlJld2luZEN1cnNvchIfChFjcmVkZW50aWFsX3NoYTI1NhiAFCABKAxIAIgBARIYCgppc19jb3VudGVkGIEUIAEoCEgBiAEBEhsKDWtlZXBzX3ByaXZhdGUYghQgASgISAKIAQFCFAoSX2NyZWRlbnRpYWxfc2hhMjU2Qg0KC19pc19jb3VudGVkQhAKDl9rZWVwc19wcml2YXRlIqMCCg5SZXdpbmRBZHZhbmNlZBIRCglyZXdpbmRfaWQYASABKAQSMQoHY3Vyc29ycxgCIAMoCzIgLmhvbGRmYXN0LmV2ZW50cy52MS5SZXdpbmRDdXJzb3ISNAoIYm9va21hcmsYAyABKAsyIi5ob2xkZmFzdC5ldmVudHMudjEuUmV3aW5kQm9va21hcmsSMAoGY291bnRzGAQgASgLMiAuaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZENvdW50cxIVCg12aXNpdGVkX2NvdW50GAUgASgEEhkKEXByb2dyZXNzX3Blcm1pbGxlGAYgASgNEjEKB3NraXBwZWQYByADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuU2tpcHBlZEVudHJ5IlYKDFJld2luZEN1cnNvchIMCgR0YXNrGAEgASgNEhEKCWZvbGRlcl9pZBgCIAEoBBIRCglhZnRlcl9rZXkYAyABKAwSEgoKY2hlY2tlZF9pZBgEIAEoBCJHCg5SZXdpbmRCb29rbWFyaxIRCgluZXdlc3RfaWQYASABKAQSEQoJb2xkZXN0X2lkGAIgASgEEg8KB2hvbWVfaWQYAyABKAQiUAoMU2tpcHBlZEVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEi4KBnJlYXNvbhgCIAEoDjIeLmhvbGRmYXN0LnJld2luZC52MS5Ta2lwUmVhc29uIlAKC1Jld2luZEVuZGVkEhEKCXJld2luZF9pZBgBIAEoBBIuCgVzdGF0ZRgCIAEoDjIfLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRTdGF0ZSIkCg9SZXdpbmRGb3Jnb3R0ZW4SEQoJcmV3aW5kX2lkGAEgASgEYgZwcm90bzM", [file_holdfast_rewind_v1_model]);
+  fileDesc("CiBob2xkZmFzdC9ldmVudHMvdjEvaGlzdG9yeS5wcm90bxISaG9sZGZhc3QuZXZlbnRzLnYxIiIKDVBhc3RUaW1lTm90ZWQSEQoJd2luZG93X21zGAEgASgEIkAKC1Bhc3RFeHBpcmVkEhMKC3BsYWNlX2NvdW50GAEgASgNEhwKFGNoZWNrcG9pbnRfcm93X2NvdW50GAIgASgNIjwKFU9ycGhhbmVkUGxhY2VzRGVsZXRlZBIQCghwbGFjZV9pZBgBIAEoBBIRCgljb3VudF9tYXgYAiABKA0i0QIKDVJld2luZFN0YXJ0ZWQSEQoJcmV3aW5kX2lkGAEgASgEEg8KB3VzZXJfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSLgoFdGVybXMYBCABKAsyHy5ob2xkZmFzdC5yZXdpbmQudjEuUmV3aW5kVGVybXMSGAoQdW5kb2VzX3Jld2luZF9pZBgFIAEoBBIxCgdjdXJzb3JzGAYgAygLMiAuaG9sZGZhc3QuZXZlbnRzLnYxLlJld2luZEN1cnNvchIfChFjcmVkZW50aWFsX3NoYTI1NhiAFCABKAxIAIgBARIYCgppc19jb3VudGVkGIEUIAEoCEgBiAEBEhsKDWtlZXBzX3ByaXZhdGUYghQgASgISAKIAQFCFAoSX2NyZWRlbnRpYWxfc2hhMjU2Qg0KC19pc19jb3VudGVkQhAKDl9rZWVwc19wcml2YXRlIqMCCg5SZXdpbmRBZHZhbmNlZBIRCglyZXdpbmRfaWQYASABKAQSMQoHY3Vyc29ycxgCIAMoCzIgLmhvbGRmYXN0LmV2ZW50cy52MS5SZXdpbmRDdXJzb3ISNAoIYm9va21hcmsYAyABKAsyIi5ob2xkZmFzdC5ldmVudHMudjEuUmV3aW5kQm9va21hcmsSMAoGY291bnRzGAQgASgLMiAuaG9sZGZhc3QucmV3aW5kLnYxLlJld2luZENvdW50cxIVCg12aXNpdGVkX2NvdW50GAUgASgEEhkKEXByb2dyZXNzX3Blcm1pbGxlGAYgASgNEjEKB3NraXBwZWQYByADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuU2tpcHBlZEVudHJ5IlYKDFJld2luZEN1cnNvchIMCgR0YXNrGAEgASgNEhEKCWZvbGRlcl9pZBgCIAEoBBIRCglhZnRlcl9rZXkYAyABKAwSEgoKY2hlY2tlZF9pZBgEIAEoBCJHCg5SZXdpbmRCb29rbWFyaxIRCgluZXdlc3RfaWQYASABKAQSEQoJb2xkZXN0X2lkGAIgASgEEg8KB2hvbWVfaWQYAyABKAQiUAoMU2tpcHBlZEVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEi4KBnJlYXNvbhgCIAEoDjIeLmhvbGRmYXN0LnJld2luZC52MS5Ta2lwUmVhc29uIlAKC1Jld2luZEVuZGVkEhEKCXJld2luZF9pZBgBIAEoBBIuCgVzdGF0ZRgCIAEoDjIfLmhvbGRmYXN0LnJld2luZC52MS5SZXdpbmRTdGF0ZSJGCg5DaGFuZ2VzUmV3b3VuZBIRCglyZXdpbmRfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBIQCghlbnRyeV9pZBgDIAEoBCIkCg9SZXdpbmRGb3Jnb3R0ZW4SEQoJcmV3aW5kX2lkGAEgASgEYgZwcm90bzM", [file_holdfast_rewind_v1_model]);
 
 /**
  * Retired at feature level 11, and replaced by TimeNoted.
@@ -339,6 +339,37 @@ export const RewindEndedSchema: GenMessage<RewindEnded> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_history, 8);
 
 /**
+ * A step of a rewind undid changes that another person had made. The event only notifies that person.
+ *
+ * @generated from message holdfast.events.v1.ChangesRewound
+ */
+export type ChangesRewound = Message<"holdfast.events.v1.ChangesRewound"> & {
+  /**
+   * @generated from field: uint64 rewind_id = 1;
+   */
+  rewindId: bigint;
+
+  /**
+   * @generated from field: uint64 user_id = 2;
+   */
+  userId: bigint;
+
+  /**
+   * The rewound folder, or the part of it that is shared with the person.
+   *
+   * @generated from field: uint64 entry_id = 3;
+   */
+  entryId: bigint;
+};
+
+/**
+ * Describes the message holdfast.events.v1.ChangesRewound.
+ * Use `create(ChangesRewoundSchema)` to create a new message.
+ */
+export const ChangesRewoundSchema: GenMessage<ChangesRewound> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_history, 9);
+
+/**
  * The record of an old rewind was deleted.
  *
  * @generated from message holdfast.events.v1.RewindForgotten
@@ -355,5 +386,5 @@ export type RewindForgotten = Message<"holdfast.events.v1.RewindForgotten"> & {
  * Use `create(RewindForgottenSchema)` to create a new message.
  */
 export const RewindForgottenSchema: GenMessage<RewindForgotten> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_history, 9);
+  messageDesc(file_holdfast_events_v1_history, 10);
 
