@@ -121,6 +121,7 @@ describe("a command line", () => {
 
   it.each([
     ["lss", 'There is no command "lss". Did you mean "ls"?'],
+    ["versions /a.txt", 'Did you mean "versions ls /a.txt"?'],
     ["upload a", 'Did you mean "put"?'],
     ["admin offsite lss", 'Did you mean "backup ls"?'],
     ["link rm 1", 'Did you mean "link revoke"?'],

@@ -118,6 +118,7 @@ function unknownCommand(family: string, word: string, advice = ""): UsageError {
   const similar = subcommands.filter((each) => synonyms.get(word)?.includes(each)).map(inFamily);
   const nested = commands.flatMap(({ name }) => (name.startsWith(family) && name.endsWith(` ${word}`) ? [name] : []));
   const meant = [
+    /[/.]/.test(word) && byName.get(inFamily("ls"))?.arguments !== undefined ? [inFamily(`ls ${word}`)] : [],
     family === "" ? similar : [...similar, ...nested].slice(0, 3),
     nested.slice(0, 3),
     closestWords(word, subcommands).map(inFamily),

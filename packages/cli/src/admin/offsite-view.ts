@@ -18,9 +18,16 @@ import { formatDuration, isoTime, isoTimeIfSet } from "../output.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
+import { UsageError } from "../exit-code.ts";
 
 /** The argument of every command that acts on one target. */
 export const targetArgument = { value: anyText("NAME"), help: "the name of a target" } as const;
+/** The argument of commands that use the only target by default. Resolve it with `onlyTargetName`. */
+export const optionalTarget = {
+  ...targetArgument,
+  isOptional: true,
+  help: "the name of a target, if there are several",
+} as const;
 
 /** A target with its jobs that are waiting or running. */
 export type TargetView = Target & {
@@ -63,6 +70,14 @@ export async function readTarget(session: Session, name: string, signal: AbortSi
   const names = targets.map(({ settings }) => settings.name);
   const hint = names.length === 0 ? "Add one with `holdfast backup add`." : `The cluster has ${listWords(names)}.`;
   throw new HoldfastError("notFound", `There is no off-site target "${name}". ${hint}`);
+}
+
+/** Returns the name of the cluster's only target. Errors: `notFound` if it has none, `UsageError` if it has several. */
+export async function onlyTargetName(session: Session, signal: AbortSignal): Promise<string> {
+  const names = (await readTargets(session, signal)).targets.map(({ settings }) => settings.name);
+  if (names.length > 1) throw new UsageError(`Specify a target. The cluster has ${listWords(names)}.`);
+  if (names[0] !== undefined) return names[0];
+  throw new HoldfastError("notFound", "There is no off-site target. Add one with `holdfast backup add`.");
 }
 
 /** Describes where a target is, such as "/mnt/usb/holdfast on attic". */

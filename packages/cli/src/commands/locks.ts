@@ -20,8 +20,8 @@ export function lockDocument(lock: Lock): Record<string, unknown> {
 }
 
 /** Describes a lock's holder, device and expiry time. */
-export function describeLock({ holderEmail, deviceName, expiresAtMs }: Lock): string {
-  return `${holderEmail}${deviceName === "" ? "" : ` on ${deviceName}`}, until ${formatTime(expiresAtMs)}`;
+export function describeLock({ holderName, deviceName, expiresAtMs }: Lock): string {
+  return `${holderName}${deviceName === "" ? "" : ` on ${deviceName}`}, until ${formatTime(expiresAtMs)}`;
 }
 
 export const locksLs = defineCommand({
@@ -43,7 +43,7 @@ export const locksLs = defineCommand({
     const moreCount = belowCount - below.length;
     output.document({ locks: rows.map((row) => ({ path: row.path, ...lockDocument(row.lock) })), moreCount });
     const table = rows.map(({ lock, ...row }) => [
-      lock.holderEmail,
+      lock.holderName,
       lock.deviceName || "-",
       formatTime(lock.createdAtMs),
       formatTime(lock.expiresAtMs),
@@ -68,7 +68,7 @@ export const locksBreak = defineCommand({
       const { locks } = await withRetries(() => session.locks.listLocks({ entryId }), signal);
       if (locks.length === 0) output.line(`${path} is not locked.`);
       else await sendChange(session.locks.breakLocks, { entryId }, signal);
-      for (const lock of locks) output.line(`Removed the lock that ${lock.holderEmail} held on ${path}.`);
+      for (const lock of locks) output.line(`Removed the lock that ${lock.holderName} held on ${path}.`);
       broken.push(...locks.map((lock) => ({ path, ...lockDocument(lock) })));
     }
     output.document({ broken });

@@ -6,7 +6,7 @@ import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { SearchFilterSchema } from "@holdfast/proto/master/v1/search";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { isFolder, joinPath } from "../remote-path.ts";
+import { folderAt, isFolder, joinPath, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { pastTime } from "../time-value.ts";
 import { withRetries } from "../transfer/retry.ts";
@@ -59,6 +59,8 @@ export const search = defineCommand({
     },
   },
   options: {
+    in: { value: remoteEntry, help: "only items in this folder and its subfolders" },
+    by: { value: anyText("EMAIL"), help: "only files that this person changed last" },
     type: {
       value: { ...oneOf(...fileKinds), name: "TYPE" },
       isRepeated: true,
@@ -72,6 +74,7 @@ export const search = defineCommand({
   },
   examples: [
     "holdfast search invoice 2026",
+    "holdfast search plan --in /Projects --by ada@example.org",
     "holdfast search '*.pdf' --since 2026-01-01",
     "holdfast search --type video --min-size 1GB",
   ],
@@ -80,15 +83,20 @@ export const search = defineCommand({
     const { type: kinds, since: modifiedFromMs, before: modifiedBeforeMs, minSize, maxSize } = given;
     const sizeFromBytes = optionalBigInt(minSize);
     const sizeBelowBytes = maxSize === undefined ? undefined : BigInt(maxSize + 1);
-    const isFiltered = [kinds[0], given.since, given.before, minSize, maxSize].some((option) => option !== undefined);
+    const isFiltered = [given.in, given.by, kinds[0], given.since, given.before, minSize, maxSize].some(
+      (option) => option !== undefined,
+    );
     if (given.text.length === 0 && !isFiltered)
       throw new UsageError(
         "Specify words to search for, or a filter such as --type pdf.\nFor details, run: holdfast help search",
       );
     const conditions = { kinds: [...kinds], modifiedFromMs, modifiedBeforeMs, sizeFromBytes, sizeBelowBytes };
-    const filter = isFiltered ? create(SearchFilterSchema, conditions) : undefined;
-    const question = { text, filter, isNamesOnly: given.namesOnly };
     const session = await openSession();
+    const folderId = given.in === undefined ? undefined : (await folderAt(session, given.in)).entryId;
+    const filter = isFiltered
+      ? create(SearchFilterSchema, { ...conditions, folderId, changedByEmail: given.by })
+      : undefined;
+    const question = { text, filter, isNamesOnly: given.namesOnly };
     const entries = [];
     let gap: IndexGap | undefined;
     for await (const page of findAll(session, question, signal)) {

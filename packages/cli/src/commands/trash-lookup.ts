@@ -40,7 +40,7 @@ export async function openTrash(team: string | undefined): Promise<TrashSession>
 /** Lists all entries in the trash, or in a trashed folder. */
 export async function listTrashed(session: TrashSession, folder?: Trashed): Promise<readonly Trashed[]> {
   const all: Trashed[] = [];
-  const request = { ...session.trash, ...(folder && { folderId: folder.entry.entryId }) };
+  const request = { ...session.trash, includesTeamFolders: true, ...(folder && { folderId: folder.entry.entryId }) };
   for await (const page of pagesOf((paging) => session.drive.listTrash({ ...request, ...paging }))) {
     for (const [position, entry] of page.entries.entries()) {
       const origin = page.origins[position];

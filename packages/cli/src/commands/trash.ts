@@ -10,7 +10,10 @@ import { consentOption, sendConfirmed } from "./consent.ts";
 import { profileDocument, profileLabel } from "./sharing/share-words.ts";
 import { findTrashed, listTrashed, openTrash, type Trashed } from "./trash-lookup.ts";
 
-const teamOption = { value: anyText("TEAM", "team"), help: "use the trash of a team folder that you manage" } as const;
+const teamOption = {
+  value: anyText("TEAM", "team"),
+  help: "use only the trash of a team folder that you manage",
+} as const;
 
 const entryHelp =
   'an id from "holdfast trash ls", a name or an original path; the item can also be inside a trashed folder';
@@ -18,6 +21,7 @@ const entryHelp =
 export const trashLs = defineCommand({
   name: "trash ls",
   summary: "list the items in the trash",
+  details: "The list has everything that you can restore, including items from the team folders that you manage.",
   arguments: {
     folder: {
       value: anyText("FOLDER", "trashed"),
@@ -105,7 +109,7 @@ export const trashPurge = defineCommand({
       value: anyText("ITEM", "trashed"),
       isRepeated: true,
       isOptional: true,
-      help: `${entryHelp}. Omit it to empty the trash`,
+      help: `${entryHelp}. Omit it to empty your own trash`,
     },
   },
   options: { team: teamOption, yes: yesOption },
@@ -113,14 +117,20 @@ export const trashPurge = defineCommand({
   async run({ item: named, team, yes }, { output, terminal }) {
     const session = await openTrash(team);
     if (named.length === 0) {
-      if (terminal.isInteractive && !yes) await confirm(terminal, "Permanently delete everything in the trash?");
+      if (terminal.isInteractive && !yes)
+        await confirm(
+          terminal,
+          `Permanently delete everything in ${team === undefined ? "your own trash" : `the trash of ${team}`}?`,
+        );
       await sendChange(session.drive.emptyTrash, session.trash);
       output.record({ emptied: true });
-      const { origins } = await withRetries(() => session.drive.listTrash({ ...session.trash, limit: 1 }));
+      const { origins } = await withRetries(() =>
+        session.drive.listTrash({ ...session.trash, includesTeamFolders: true, limit: 1 }),
+      );
       output.line(
         origins[0]?.owner === undefined
           ? "The trash is empty."
-          : "Your trash is empty. Items that you deleted from other people's folders remain in their trash.",
+          : "Your trash is empty. Items that belong to other people or to team folders remain. To empty a team folder's trash, add --team.",
       );
       return;
     }

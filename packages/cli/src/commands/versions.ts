@@ -74,7 +74,9 @@ export const versionsLs = defineCommand({
       Number(version.versionId),
       formatBytes(Number(version.sizeBytes)),
       formatTime(version.arrivedAtMs),
-      version.authorEmail || (version.isFromLink === true ? "through a link" : "a deleted account"),
+      version.authorName ||
+        version.authorEmail ||
+        (version.isFromLink === true ? "through a link" : "a deleted account"),
       [
         version.isCurrent && "current",
         version.isKept && "pinned",

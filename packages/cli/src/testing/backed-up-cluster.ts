@@ -96,7 +96,7 @@ export async function startBackedUpCluster(targets = new SimulatedOffsite(), loc
     mkdir: (caller: Caller, remote: string) =>
       files(caller).mkdir(placeOf(remote), { createParents: true, modifiedAtMs: BigInt(modifiedAtMs) }),
     /** Creates a snapshot, and returns its id. */
-    backUp: async () => must(/snapshot (\w+)/.exec(await holdfastOk("admin offsite run usb"))?.[1], "it is printed"),
+    backUp: async () => must(/snapshot (\w+)/.exec(await holdfastOk("backup run"))?.[1], "it is printed"),
     async stop(): Promise<void> {
       await edge.stop();
       rmSync(folder, { recursive: true, force: true });

@@ -17,7 +17,8 @@ export const adminOutbox = defineCommand({
       messages: messages.map(({ atMs, channel, to, text }) => ({ at: isoTime(atMs), channel, to, text })),
     });
     if (messages.length === 0) return output.line("The outbox is empty.");
-    for (const { atMs, to, text } of messages) output.line(`${formatTime(atMs)}  ${to}\n${text.trim()}\n`);
+    for (const { atMs, to, text, purpose } of messages)
+      output.line(`${formatTime(atMs)}  ${purpose || "Message"} for ${to}\n${text.trim()}\n`);
   },
 });
 

@@ -2,7 +2,7 @@
 import { counted, formatBytes } from "@holdfast/base";
 import { JobKind, type JobResult } from "@holdfast/proto/offsite/v1/model";
 import { followJob, requireSuccess } from "../../admin/offsite-jobs.ts";
-import { jobDocument, readTarget, resultDocument, targetArgument } from "../../admin/offsite-view.ts";
+import { jobDocument, onlyTargetName, optionalTarget, readTarget, resultDocument } from "../../admin/offsite-view.ts";
 import { defineCommand, type CommandContext } from "../../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../../exit-code.ts";
 import { openSession } from "../../session.ts";
@@ -12,7 +12,7 @@ import { anyText, yesOption } from "../../values.ts";
 const noWait = { help: "start the job and exit" } as const;
 
 interface WantedJob {
-  readonly name: string;
+  readonly name: string | undefined;
   readonly kind: JobKind;
   readonly noWait: boolean;
   readonly snapshotIds?: readonly string[];
@@ -20,11 +20,12 @@ interface WantedJob {
 
 /** Runs a job and prints its result. Throws its error, or an `ExitSignal` if files are missing or damaged. */
 async function runJob(
-  { name, kind, noWait: isDetached, snapshotIds = [] }: WantedJob,
+  { name: named, kind, noWait: isDetached, snapshotIds = [] }: WantedJob,
   context: CommandContext,
 ): Promise<void> {
   const { output, signal } = context;
   const session = await openSession();
+  const name = named ?? (await onlyTargetName(session, signal));
   const { jobId } = await session.offsite.startJob(
     { targetName: name, kind, snapshotIds: [...snapshotIds] },
     { signal },
@@ -94,7 +95,7 @@ export const backupRun = defineCommand({
   summary: "back up the cluster to a target now, and wait until the snapshot is complete",
   details:
     "The backup uploads only what the target lacks. It then verifies the next part of the target, and deletes expired snapshots. The command exits with code 8 if the cluster could not read some files, and with code 9 if it finds damage in the target.",
-  arguments: { name: targetArgument },
+  arguments: { name: optionalTarget },
   options: { noWait },
   examples: ["holdfast backup run usb"],
   run: (given, context) => runJob({ ...given, kind: JobKind.BACKUP }, context),
@@ -105,7 +106,7 @@ export const backupVerify = defineCommand({
   summary: "check a target's snapshots, and repair them from the cluster",
   details:
     "The check finds every missing or truncated file, and reads back the data that was verified longest ago. A repair creates a new snapshot. The command exits with code 9 if it finds damage.",
-  arguments: { name: targetArgument },
+  arguments: { name: optionalTarget },
   options: { full: { help: "read all data instead of the next part" }, noWait },
   examples: ["holdfast backup verify usb --full"],
   run: (given, context) => runJob({ ...given, kind: given.full ? JobKind.VERIFY_FULL : JobKind.VERIFY }, context),
@@ -115,7 +116,7 @@ export const backupPrune = defineCommand({
   name: "backup prune",
   summary: "delete expired snapshots from a target, and free up their space",
   details: "Every backup also does this.",
-  arguments: { name: targetArgument },
+  arguments: { name: optionalTarget },
   options: {
     snapshot: {
       value: anyText("ID"),
@@ -140,10 +141,11 @@ export const backupCancel = defineCommand({
   name: "backup cancel",
   summary: "cancel a target's running and waiting jobs",
   details: "The next backup reuses the data that has been uploaded.",
-  arguments: { name: targetArgument },
+  arguments: { name: optionalTarget },
   examples: ["holdfast backup cancel usb"],
-  async run({ name }, { output, signal }) {
+  async run({ name: named }, { output, signal }) {
     const session = await openSession();
+    const name = named ?? (await onlyTargetName(session, signal));
     const jobIds = (await readTarget(session, name, signal)).jobs.map(({ jobId }) => jobId);
     // The newest job is cancelled first, so that it does not start when the job before it ends.
     for (const jobId of jobIds.toReversed()) await session.offsite.cancelJob({ jobId }, { signal });

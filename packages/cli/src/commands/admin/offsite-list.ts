@@ -4,6 +4,8 @@ import { JobKind, type TargetSettings } from "@holdfast/proto/offsite/v1/model";
 import { followJob, requireSuccess } from "../../admin/offsite-jobs.ts";
 import {
   newestSnapshotOf,
+  onlyTargetName,
+  optionalTarget,
   placeText,
   progressText,
   readTarget,
@@ -98,12 +100,13 @@ export const backupSnapshots = defineCommand({
   summary: "list the snapshots in a target",
   details:
     "The list shows the newest 200 snapshots that the last job found, so it also works while the target is offline.",
-  arguments: { name: targetArgument },
+  arguments: { name: optionalTarget },
   options: { refresh: { help: "read the list from the target first" } },
   examples: ["holdfast backup snapshots usb"],
-  async run({ name, refresh }, context) {
+  async run({ name: named, refresh }, context) {
     const { output, signal } = context;
     const session = await openSession();
+    const name = named ?? (await onlyTargetName(session, signal));
     // After a restore, the stored list is older than the snapshot that was restored.
     if (refresh || (await readTarget(session, name, signal)).isSuspended) {
       const { jobId } = await session.offsite.startJob({ targetName: name, kind: JobKind.REFRESH }, { signal });

@@ -19,7 +19,7 @@ const stateWords: ReadonlyMap<LinkState, readonly [code: string, label: string]>
   [LinkState.BUCKET_RENAMED, ["bucketRenamed", "bucket renamed or moved"]],
   [LinkState.BLOCKED, ["blocked", "blocked by the bucket's settings"]],
   [LinkState.CREATOR_LOST_ACCESS, ["creatorLostAccess", "stopped: creator lost access"]],
-  [LinkState.APP_PASSWORD_REVOKED, ["appPasswordRevoked", "stopped: app password revoked"]],
+  [LinkState.APP_PASSWORD_REVOKED, ["appPasswordRevoked", "stopped: app password or S3 key revoked"]],
 ]);
 
 /** The two names of each S3 setting that can make something public. */

@@ -125,7 +125,7 @@ test("a move to another owner leaves the original in the owner's trash, which sa
   await run("ada", "share", "rm", "/Trips/2026", bob.email);
   expect((await lines("bob", "mv", `${shared}/Trips/2026`, "/"))[0]).toContain("The original is in its owner's trash");
   expect(await json("ada", "trash", "ls")).toMatchObject({ entries: [{ trashedBy: { email: bob.email } }] });
-  expect((await lines("bob", "trash", "purge"))[0]).toContain("remain in their trash");
+  expect((await lines("bob", "trash", "purge"))[0]).toContain("other people or to team folders remain");
   expect(await json("bob", "trash", "ls")).toMatchObject({ entries: [{ owner: { email: ada.email } }] });
   expect(await exitCode("bob", "trash", "purge", "2026")).toBe(5);
   expect(await lines("bob", "trash", "restore", "2026")).toEqual([`${shared}/Trips/2026`]);
