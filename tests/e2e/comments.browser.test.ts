@@ -7,8 +7,9 @@ import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { commentsOf, logoSvg, pinPlace } from "./src/comments.ts";
-import { openLinks } from "./src/links.ts";
+import { allowAnyone, openLinks } from "./src/links.ts";
 import { longPdf } from "./src/sample-documents.ts";
+import { chooseFromMore } from "./src/choose-action.ts";
 
 const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
 const newComment = (page: Page) => page.getByRole("textbox", { name: "Add a comment" });
@@ -86,7 +87,7 @@ describe.skipIf(mustSkipBrowser("comments"))("comments in the web app", () => {
     await comment(page, "The fonts are missing");
     await rowOf(owner, "Sources.7z").getByRole("img", { name: "Unresolved comments: 1" }).waitFor();
     await rowOf(owner, "Sources.7z").click({ button: "right" });
-    await owner.getByRole("menuitem", { name: "Comments" }).click();
+    await chooseFromMore(owner, "Comments");
     await untilFocused(newComment(owner));
     await button(owner, "Reply").click();
     await untilFocused(owner.getByRole("textbox", { name: "Reply" }));
@@ -192,7 +193,7 @@ describe.skipIf(mustSkipBrowser("comments"))("comments in the web app", () => {
     const { folder, path } = await addFile(name, logoSvg("navy"));
     const { page: owner, leave } = await shown.enter({ path: folder });
     const links = await openLinks(owner, name);
-    await links.getByRole("switch").click();
+    await allowAnyone(links.page());
     await button(owner, "Allow comments").click();
     await links.getByText("Anyone with the link can view, download and comment").waitFor();
     const url = await links.getByLabel("Link URL").inputValue();

@@ -3,6 +3,9 @@ import { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { goWithin, launchBrowser, mustSkipBrowser, rowOf, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { chooseFromMore } from "./src/choose-action.ts";
+import { choose } from "./src/input.ts";
+import { axeFindings } from "./src/accessibility.ts";
 
 describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
   let shown: ClusterPage;
@@ -235,7 +238,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await rowOf(page, "a (2).txt").click();
     await rowOf(page, "a (2).txt").press("Control+x");
     await rowOf(page, "inner").click({ button: "right" });
-    await page.getByRole("menuitem", { name: "Paste into this folder" }).click();
+    await chooseFromMore(page, "Paste into this folder");
     await rowOf(page, "a (2).txt").waitFor({ state: "detached" });
     await rowOf(page, "a.txt").click();
     await rowOf(page, "a.txt").press("Control+c");
@@ -248,21 +251,47 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     expect(String(await shown.read("/Pasting/inner/a (3).txt"))).toBe("text");
   });
 
-  test("on a phone, a tap after Star or Copy opens the folder to paste into", async () => {
+  test("the longest menu has ten items, and its submenu and the details tabs work by keyboard", async () => {
+    const { page } = visitor;
+    const folderId = await shown.makeFolder("Menus");
+    await shown.cluster.put("a.zip", Buffer.from("text"), { parent: String(folderId) });
+    await goWithin(page, `/f/${folderId}`);
+    const item = (name: string) => page.getByRole("menuitem", { name, exact: true });
+    await rowOf(page, "a.zip").click();
+    await page.keyboard.press("Shift+F10");
+    await expect.poll(() => page.getByRole("menuitem").count()).toBe(10);
+    await choose(item("More"), "keyboard");
+    await untilFocused(item("Open in a new tab"));
+    expect(await axeFindings(page, "[role=menu]")).toEqual([]);
+    await page.keyboard.press("ArrowLeft");
+    await untilFocused(item("More"));
+    await page.keyboard.press("ArrowRight");
+    await untilFocused(item("Open in a new tab"));
+    await choose(item("Star"), "keyboard");
+    await rowOf(page, "a.zip").getByRole("img", { name: "Starred" }).waitFor();
+    await untilFocused(rowOf(page, "a.zip"));
+    await page.keyboard.press("Alt+Enter");
+    await page.getByRole("tabpanel", { name: "Details" }).getByText("Stored on the masters").waitFor();
+    expect(await page.getByRole("button", { name: /^Share…?$/ }).count()).toBe(1);
+    await page.getByRole("tab", { name: "Details" }).press("ArrowRight");
+    await page.getByRole("tabpanel", { name: "Versions" }).getByText("Saved by you").waitFor();
+    expect(await axeFindings(page, "aside")).toEqual([]);
+    await page.keyboard.press("Alt+Enter");
+  });
+
+  test("on a phone, the submenu stars and duplicates a file, and the viewer shows Share", async () => {
     const folderId = await shown.makeFolder("Tapping");
-    await shown.makeFolder("inner", folderId);
     await shown.cluster.put("a.txt", Buffer.from("text"), { parent: String(folderId) });
     const { page, context } = await shown.enter({ width: 390, height: 844, isTouch: true, path: `/f/${folderId}` });
     await rowOf(page, "a.txt").locator("[data-part=more]").tap();
-    await page.getByRole("menuitem", { name: "Star" }).tap();
+    await chooseFromMore(page, "Star", "tap");
     await expect.poll(() => page.getByRole("row", { selected: true }).count()).toBe(0);
     await rowOf(page, "a.txt").locator("[data-part=more]").tap();
-    await page.getByRole("menuitem", { name: /^Copy(?! to| link)/ }).tap();
-    await page.getByRole("button", { name: "Paste 1 item" }).waitFor();
-    await rowOf(page, "inner").tap();
-    await page.getByRole("heading", { name: "inner" }).waitFor();
-    await page.getByRole("button", { name: "Paste 1 item" }).tap();
-    await rowOf(page, "a.txt").waitFor();
+    await chooseFromMore(page, "Copy to…", "tap");
+    await page.getByRole("button", { name: "Copy to Tapping" }).tap();
+    await rowOf(page, "a (2).txt").waitFor();
+    await goWithin(page, `/f/${folderId}?preview=${(await shown.find("/Tapping/a.txt"))?.entryId}`);
+    await page.getByRole("dialog").getByRole("button", { name: "Share…" }).waitFor();
     await context.close();
   });
 

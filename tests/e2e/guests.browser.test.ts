@@ -134,6 +134,6 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     const { dialog, question } = await shareWith(page, "late@client.example");
     await question.getByText("An administrator has turned off guest access").waitFor();
     await question.getByRole("button", { name: "Use a public link instead" }).click();
-    await dialog.getByRole("switch", { checked: true }).waitFor();
+    await dialog.getByRole("button", { name: "Link access: Anyone with the link" }).waitFor();
   });
 });

@@ -172,6 +172,11 @@ describe.skipIf(mustSkipBrowser("history"))("History and Rewind", () => {
   test("rewinding one device keeps the colleague's work, and lists a locked file", async () => {
     await story.dav("LOCK", "Read me.md", lockRequest);
     await goWithin(page, beforeAttack);
+    await button("Go to just before these changes (You · Office PC)").press("Enter");
+    await button("Rewind to this time…").press("Enter");
+    await page.getByRole("radio", { name: "Only one person or device", checked: true }).waitFor();
+    await button("Cancel").click();
+    await goWithin(page, beforeAttack);
     await button(/^You · Office PC/).press("Enter");
     await button("Rewind to this time…").press("Enter");
     await dialog("Rewind “Studio”").getByText("The rewind will make 123 changes").waitFor();

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } f
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
-import { openLinks } from "./src/links.ts";
+import { allowAnyone, openLinks } from "./src/links.ts";
 
 /** This host is not localhost, so the visitor's browser has no secure context. */
 const host = "nas.example.org";
@@ -47,7 +47,8 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     // The router can undo a Back navigation only between history entries that it created.
     await page.getByRole("link", { name: "Recent" }).click();
     await page.getByRole("treeitem", { name: "My files" }).getByText("My files").first().click();
-    await (await openLinks(page, "Design")).getByRole("switch").click();
+    await openLinks(page, "Design");
+    await allowAnyone(page);
     address = await lastAddress();
     await set("Expiry date", "Expiry date", "2099-01-17");
     // A typed password survives Back, Escape, a click beside the dialog, Close, Copy and a failed save.
@@ -59,13 +60,13 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await page.keyboard.press("Escape");
     await page.mouse.click(2, 2);
     await page.getByRole("dialog").getByRole("button", { name: "Close", exact: true }).click();
-    await button(page, "Copy").click();
+    await button(page, "Copy link").click();
     const refusal = { status: 403, json: { code: "permission_denied", message: "Saving is refused." } };
     await page.route("**/UpdateLink", (route) => route.fulfill(refusal), { times: 1 });
     await button(page, "Save").click();
     await page.locator("form [aria-live]", { hasNotText: "Current visitors" }).last().waitFor();
     // The button says "Copied" for only two seconds, so the page records its labels.
-    const labels = await button(page, "Copy").evaluateHandle((copy) => {
+    const labels = await button(page, "Copy link").evaluateHandle((copy) => {
       const seen: string[] = [];
       const observer = new MutationObserver(() => seen.push(copy.textContent));
       observer.observe(copy, { subtree: true, childList: true, characterData: true });
@@ -99,7 +100,7 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await button(page, "Actions for plan.txt").tap();
     await expect
       .poll(() => page.getByRole("menuitem").allInnerTexts())
-      .toEqual(["Open", "Open in a new tab", "Download", "Show details"]);
+      .toEqual(["Open", "Download", "Show details", "Open in a new tab"]);
     await page.getByRole("menuitem", { name: "Show details" }).tap();
     await button(page, "Close details").tap();
     await page.goBack();

@@ -164,6 +164,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     // File lists ignore keys while any element with the dialog role exists, even a hidden one.
     await page.locator("[role=dialog]").waitFor({ state: "detached" });
     await page.getByRole("button", { name: "Show details" }).click();
+    await page.getByRole("tab", { name: "Activity" }).click();
     const lines = page.getByRole("region", { name: "Activity" });
     await lines.getByText("shared “Minutes”").waitFor();
     await shown.makeFolder("March", entryId);

@@ -129,9 +129,10 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       await expectNoFaults();
     });
 
-    test.for(["Rename", "Move", "Copy", "Share", "Show details"])("the action %s on a folder", async (action) => {
+    test.for(["Rename", "Move", "Copy to", "Share", "Show details"])("the action %s on a folder", async (action) => {
       await openMenuOf("Design");
       await expectNoFaults();
+      if (action === "Copy to") await choose("More");
       await choose(action);
       await expectNoFaults();
     });
@@ -181,7 +182,8 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       await openMenuOf("Design");
       await choose("Share");
       const dialog = page.getByRole("dialog");
-      await dialog.getByRole("switch").first().click();
+      await dialog.getByRole("button", { name: label("Link access") }).click();
+      await page.getByRole("menuitemradio").last().click();
       const url = await dialog.locator("input[value*='/s/']").first().inputValue();
       await expectNoFaults();
       const visitor = await shown.visit(phone);

@@ -1,8 +1,9 @@
 import { rm } from "node:fs/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { prepareSearch } from "../../packages/gateway/src/testing/searching-gateway.ts";
-import { mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
-import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { goWithin, mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
+import { collaborator, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { axeFindings } from "./src/accessibility.ts";
 
 describe.skipIf(mustSkipBrowser("search"))("search in the web app", () => {
   let shown: ClusterPage;
@@ -64,6 +65,26 @@ describe.skipIf(mustSkipBrowser("search"))("search in the web app", () => {
     await field.press("Escape");
     await rowOf(page, "notes.md").waitFor();
     await expect.poll(() => field.inputValue()).toBe("");
+  });
+
+  test("a search can be limited to the folder where it began and to a person, also after Enter", async () => {
+    const { page } = visitor;
+    const parent = String(await shown.makeFolder("Lake house"));
+    await shown.cluster.put("gable 1.bin", Buffer.from("1"), { parent });
+    await shown.cluster.put("gable 2.bin", Buffer.from("2"));
+    await goWithin(page, `/f/${parent}`);
+    await rowOf(page, "gable 1.bin").waitFor();
+    await page.getByRole("searchbox").pressSequentially("gable");
+    await page.keyboard.press("Enter");
+    await untilFocused(rowOf(page, "gable 2.bin"));
+    await page.getByRole("button", { name: "In “Lake house”" }).click();
+    await rowOf(page, "gable 2.bin").waitFor({ state: "detached" });
+    await rowOf(page, "gable 1.bin").waitFor();
+    await page.getByRole("button", { name: "Changed by" }).click();
+    await page.getByLabel("Name or e-mail address").fill(collaborator.email);
+    expect(await axeFindings(page)).toEqual([]);
+    await page.keyboard.press("Enter");
+    await page.getByText("Nothing matches your filters").waitFor();
   });
 
   test("the menu of a search result can download the file and open its folder", async () => {

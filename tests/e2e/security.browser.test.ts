@@ -122,6 +122,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await page.getByRole("button", { name: "Revoke restic" }).press("Enter");
     await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).press("Enter");
     await page.getByText("S3 key “restic” revoked").waitFor();
+    await untilFocused(page.getByRole("button", { name: "New S3 key" }));
     Object.assign(cluster.gateway, { s3Listener: () => ({ port: 9000, isSecure: false, publicUrl: "" }) });
   });
 

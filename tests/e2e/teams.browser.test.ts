@@ -4,8 +4,9 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
+import { goWithin, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { allowAnyone } from "./src/links.ts";
 
 /** The web app's counterpart of `packages/cli/src/commands/sharing/team.io.test.ts`. The tests run in order. */
 describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", () => {
@@ -67,7 +68,9 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await goWithin(member, "/");
     await member.getByRole("list", { name: "Team folders" }).waitFor();
     await goWithin(member, "/trash");
-    await press(member, "Trash of My files");
+    await rowOf(member, "Drafts").waitFor();
+    expect(await member.getByRole("button", { name: "Empty trash" }).count()).toBe(0);
+    await press(member, "Location: All locations");
     await member.getByRole("menuitem", { name: "Studio" }).click();
     await rowOf(member, "Drafts").waitFor();
     await press(member, "Restore Drafts");
@@ -94,10 +97,43 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await expect.poll(() => setting.isChecked()).toBe(true);
     expect(await axeFindings(admin, "[role=dialog]")).toEqual([]);
     await press(member, "Share");
-    await member.getByRole("switch", { name: "Create a public link" }).click();
+    await allowAnyone(member);
     await member.getByText("Anyone with the link can view and download").waitFor();
     await closeDialog(member);
     await closeDialog(admin);
+  });
+
+  test("the Share dialog fits with three people and two links, and has one link to copy", async () => {
+    await admin.setViewportSize({ width: 1366, height: 800 });
+    await press(admin, "Share");
+    await allowAnyone(admin);
+    await press(admin, "Upload-only link");
+    await admin.getByRole("button", { name: "Revoke…" }).waitFor();
+    expect(await admin.getByRole("button", { name: /^Copy/ }).count()).toBe(1);
+    for (const part of [admin.getByRole("dialog"), admin.getByRole("group", { name: "Who has access" })])
+      expect(await part.evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0);
+    expect(await axeFindings(admin, "[role=dialog]")).toEqual([]);
+    await press(admin, "Revoke…");
+    await press(admin, "Revoke link");
+    await admin.getByText("Anyone with the link can upload files").waitFor({ state: "detached" });
+    await press(admin, "Link access: Anyone with the link");
+    await admin.getByRole("menuitemradio", { name: /^Only people with access/ }).click();
+    await admin.getByRole("menu").waitFor({ state: "detached" });
+    await untilFocused(admin.getByRole("button", { name: "Revoke link" }));
+    await admin.keyboard.press("Enter");
+    await untilFocused(admin.getByRole("button", { name: "Link access: Only people with access" }));
+    await closeDialog(admin);
+  });
+
+  test("an editor's request for a move opens the manager's Move dialog at the destination", async () => {
+    const [entryId, folderId] = [await idOf("/Team folders/Atelier/Logos"), await idOf("/Team folders/Studio/Drafts")];
+    await goWithin(member, `/open/${entryId}?move=${folderId}`);
+    await press(member, "Move to Drafts");
+    await press(member, "Send request");
+    await admin.getByRole("button", { name: /^Notifications/ }).click();
+    await admin.getByRole("link", { name: "asked you to move “Logos”" }).click();
+    await admin.getByRole("dialog", { name: "Move “Logos”" }).getByRole("button", { name: "Move to Drafts" }).waitFor();
+    await press(admin, "Cancel");
   });
 
   test("a folder is offered and accepted, and the former owner's open page updates", async () => {

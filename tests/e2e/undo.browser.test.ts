@@ -21,6 +21,7 @@ describe.skipIf(mustSkipBrowser("undo"))("Undo on lines of activity", () => {
     const { page, problems, leave } = await shown.enter({ path: `/f/${folderId}` });
     await page.getByRole("button", { name: "Show details" }).click();
     await page.setViewportSize({ width, height: 800 });
+    await page.getByRole("tab", { name: "Activity" }).click();
     const activity = page.getByRole("region", { name: "Activity" });
     const line = activity.getByRole("listitem").filter({ hasText: "renamed “Spring” to “Autumn”" });
     await line.getByRole("button", { name: "Undo" }).focus();

@@ -5,6 +5,7 @@ import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { chooseFromMore } from "./src/choose-action.ts";
 
 describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and stars in the web app", () => {
   let shown: ClusterPage;
@@ -104,7 +105,7 @@ describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and 
     await other.goto("/starred");
     await other.getByText("No starred items").waitFor();
     await rowOf(page, "plan.txt").click({ button: "right" });
-    await page.getByRole("menuitem", { name: "Star", exact: true }).click();
+    await chooseFromMore(page, "Star");
     await rowOf(other, "plan.txt").getByRole("img", { name: "Starred" }).waitFor();
     await other.getByRole("link", { name: "Recent" }).click();
     await rowOf(other, "plan.txt").getByText("Uploaded by you · Kitchen").waitFor();

@@ -22,3 +22,9 @@ export async function chooseAction(page: Page, node: string, action: string): Pr
   await item.click();
   await page.getByRole("dialog").waitFor();
 }
+
+/** Chooses an item in the submenu "More" of the open menu. */
+export async function chooseFromMore(page: Page, name: string, how: "click" | "tap" = "click"): Promise<void> {
+  await page.getByRole("menuitem", { name: "More", exact: true })[how]();
+  await page.getByRole("menuitem", { name, exact: true })[how]();
+}

@@ -88,7 +88,7 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
     case "rename":
       return <RenameDialog entryId={dialog.entryId} />;
     case "move":
-      return <MoveDialog ids={dialog.ids} fromId={dialog.fromId} rootId={rootId} />;
+      return <MoveDialog ids={dialog.ids} fromId={dialog.fromId} toId={dialog.toId} rootId={rootId} />;
     case "copy":
       return <MoveDialog ids={dialog.ids} rootId={rootId} />;
     case "editor":

@@ -81,7 +81,13 @@ const searchResults = createRoute({
   getParentRoute: () => inside,
   path: "/search",
   // The router reads `?q=2026` as a number.
-  validateSearch: ({ q }: Record<string, unknown>): ChosenFilters & { readonly q: string; readonly sort?: "size" } => ({
+  validateSearch: ({
+    q,
+  }: Record<string, unknown>): ChosenFilters & {
+    readonly q: string;
+    readonly sort?: "size";
+    readonly origin?: number | undefined;
+  } => ({
     q: typeof q === "string" || typeof q === "number" ? String(q) : "",
   }),
   component: lazyRouteComponent(() => import("../features/search/search-page.tsx"), "SearchPage"),

@@ -17,7 +17,7 @@ const obstacles: Partial<Record<LinkState, string>> = {
   [LinkState.BLOCKED]: t("Paused because the bucket’s S3 settings block public access"),
   [LinkState.CREATOR_LOST_ACCESS]: t("Stopped because the link’s creator can no longer share this item"),
   [LinkState.APP_PASSWORD_REVOKED]: t(
-    "Stopped because the app password that created the link was revoked or has expired",
+    "Stopped because the app password or S3 key that created it was revoked or has expired",
   ),
 };
 

@@ -1,6 +1,8 @@
 import { Menu } from "@base-ui/react/menu";
-import { Fragment, useRef, type ReactNode } from "react";
-import { closeMenu, useOverlays, type OpenMenu } from "./overlay-store.ts";
+import { ChevronRight, Ellipsis } from "lucide-react";
+import { useRef, type ReactNode } from "react";
+import { closeMenu, useOverlays, type MenuItem, type OpenMenu } from "./overlay-store.ts";
+import { t } from "../lib/i18n.ts";
 import styles from "./overlay.module.css";
 import { fields } from "./hooks/use-window-event.ts";
 
@@ -20,6 +22,8 @@ export function MenuHost(): ReactNode {
           className={styles["positioner"] ?? ""}
           anchor={anchorOf(menu)}
           align={menu.align ?? "start"}
+          // A menu that fits neither below nor above its anchor opens beside it, instead of scrolling.
+          collisionAvoidance={{ fallbackAxisSide: "end" }}
           sideOffset={4}
           collisionPadding={8}
         >
@@ -35,23 +39,60 @@ export function MenuHost(): ReactNode {
                 <small>{menu.heading.detail}</small>
               </p>
             )}
-            {menu.items.map((item) => (
-              <Fragment key={item.label}>
-                {item.startsGroup === true && <Menu.Separator className={styles["separator"] ?? ""} />}
-                <Menu.Item
-                  className={`${styles["item"]} ${item.isDangerous === true ? styles["dangerous"] : ""}`}
-                  onClick={() => item.onSelect()}
-                >
-                  {item.icon !== undefined && <item.icon size={16} />}
-                  <span className={styles["itemLabel"]}>{item.label}</span>
-                  {item.shortcut !== undefined && <span className={styles["shortcut"]}>{item.shortcut}</span>}
-                </Menu.Item>
-              </Fragment>
-            ))}
+            <Items items={menu.items} />
           </Menu.Popup>
         </Menu.Positioner>
       </Menu.Portal>
     </Menu.Root>
+  );
+}
+
+/** A menu with at most this many items needs no submenu. */
+const flatItemsMax = 8;
+
+function Items({ items }: Pick<OpenMenu, "items">): ReactNode {
+  const rare = items.length > flatItemsMax ? items.filter(({ isRare }) => isRare) : [];
+  return items.map((item) => {
+    if (item === rare.at(-1)) return <Submenu key={item.label} items={rare} />;
+    return !rare.includes(item) && <Item key={item.label} item={item} />;
+  });
+}
+
+function Submenu({ items }: Pick<OpenMenu, "items">): ReactNode {
+  return (
+    <Menu.SubmenuRoot>
+      <Menu.SubmenuTrigger className={styles["item"] ?? ""}>
+        <Ellipsis size={16} />
+        <span className={styles["itemLabel"]}>{t("More")}</span>
+        <ChevronRight size={16} />
+      </Menu.SubmenuTrigger>
+      <Menu.Portal>
+        <Menu.Positioner className={styles["positioner"] ?? ""} sideOffset={4} alignOffset={-5} collisionPadding={8}>
+          {/* After a choice, the outer menu decides where the focus goes. */}
+          <Menu.Popup className={styles["menu"] ?? ""} finalFocus={() => useOverlays.getState().menu !== undefined}>
+            {items.map((item) => (
+              <Item key={item.label} item={item} />
+            ))}
+          </Menu.Popup>
+        </Menu.Positioner>
+      </Menu.Portal>
+    </Menu.SubmenuRoot>
+  );
+}
+
+function Item({ item }: { readonly item: MenuItem }): ReactNode {
+  return (
+    <>
+      {item.startsGroup === true && <Menu.Separator className={styles["separator"] ?? ""} />}
+      <Menu.Item
+        className={`${styles["item"]} ${item.isDangerous === true ? styles["dangerous"] : ""}`}
+        onClick={() => item.onSelect()}
+      >
+        {item.icon !== undefined && <item.icon size={16} />}
+        <span className={styles["itemLabel"]}>{item.label}</span>
+        {item.shortcut !== undefined && <span className={styles["shortcut"]}>{item.shortcut}</span>}
+      </Menu.Item>
+    </>
   );
 }
 

@@ -12,6 +12,8 @@ export interface MenuItem {
   readonly isDangerous?: boolean;
   /** Whether a separator is shown above this item. */
   readonly startsGroup?: boolean;
+  /** Whether the item is in the submenu "More", which takes the place of the last such item. */
+  readonly isRare?: boolean;
   readonly onSelect: () => void;
 }
 
@@ -37,7 +39,12 @@ export type OpenDialog =
   | { readonly kind: "newFile"; readonly parentId: number; readonly extension: "txt" | "md" }
   | { readonly kind: "editor"; readonly entryId: number; readonly encoding: Encoding }
   | { readonly kind: "rename"; readonly entryId: number }
-  | { readonly kind: "move"; readonly ids: readonly number[]; readonly fromId: number }
+  | {
+      readonly kind: "move";
+      readonly ids: readonly number[];
+      readonly fromId: number;
+      readonly toId?: number | undefined;
+    }
   | { readonly kind: "copy" | "extract"; readonly ids: readonly number[] }
   | { readonly kind: "extraction"; readonly extractionId: number }
   | { readonly kind: "share" | "transfer"; readonly entryId: number }

@@ -4,7 +4,7 @@ import { must } from "@holdfast/base";
 import { signIn, waitFor } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { openVisitor, rowOf } from "../browser.ts";
-import { openLinks } from "../links.ts";
+import { allowAnyone, openLinks } from "../links.ts";
 import { makeSampleFiles } from "../sample-files.ts";
 import { addColleagues, capture, openSignedIn, type Api, type Cluster } from "./capture.ts";
 
@@ -73,7 +73,7 @@ async function captureHistory(page: Page): Promise<void> {
   await page.getByRole("button", { name: "List", exact: true }).click();
   await rowOf(page, notes).click({ button: "right" });
   await page.getByRole("menuitem", { name: "Version history" }).click();
-  await page.getByText(/^Current · /).evaluate((line) => line.scrollIntoView({ block: "center" }));
+  await page.getByText(/^Current · /).waitFor();
   await capture(page, "version-history");
 }
 
@@ -83,6 +83,7 @@ async function captureHistory(page: Page): Promise<void> {
  */
 async function captureFolder(page: Page): Promise<void> {
   await rowOf(page, photo).click();
+  await page.getByRole("tab", { name: "Details" }).click();
   await page.getByText(/^3 replicas/).click();
   await waitForThumbnails(page);
   await capture(page, "file-details");
@@ -117,7 +118,7 @@ async function captureSharing(page: Page): Promise<string> {
 
   await shareButton.click();
   await dialog.getByRole("listitem").getByText("Jonna").first().waitFor();
-  await links.getByRole("switch").click();
+  await allowAnyone(page);
   const url = await links.getByLabel("Link URL").inputValue();
   await capture(page, "create-public-link");
   return url;

@@ -2,8 +2,6 @@ import { isExtractable, isVirtualFolder } from "@holdfast/base";
 import {
   Archive,
   ClipboardPaste,
-  Copy,
-  CopyPlus,
   Download,
   ExternalLink,
   Eye,
@@ -19,7 +17,6 @@ import {
   Lock,
   MessageSquare,
   PencilLine,
-  Scissors,
   Star,
   StarOff,
   Trash2,
@@ -36,10 +33,9 @@ import { areStarred, entriesOf, folderName, useDrive } from "./drive-store.ts";
 import { entryAddress } from "./navigation/entry-link.tsx";
 import { revealInNextFolder } from "./grid/use-list-place.ts";
 import { noParentId, type DriveEntry } from "./model/entry.ts";
-import { clear } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import type { EntryAction } from "./list/row-source.ts";
-import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
+import { showVersions, toggleDetails, useSelection } from "./selection-store.ts";
 import { noThreadId } from "./use-preview-address.ts";
 
 const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? noParentId;
@@ -62,16 +58,9 @@ const open = {
 
 const share = {
   shortcut: "Ctrl+S",
+  startsGroup: true,
   run: ([entryId]) => openDialog({ kind: "share", entryId }),
 } satisfies Partial<EntryAction>;
-
-function clipboardAction(mode: "copy" | "cut"): EntryAction["run"] {
-  return (ids, _list, by) => {
-    putOnClipboard(ids, mode);
-    // Clearing the selection reveals the Paste button, and lets the next tap open a folder instead of selecting it.
-    if (by === "pointer") changeSelection(clear);
-  };
-}
 
 function details(label: string, isOpen: boolean): EntryAction {
   return {
@@ -80,7 +69,6 @@ function details(label: string, isOpen: boolean): EntryAction {
     shortcut: "Alt+Enter",
     isForVisitors: true,
     isListOnly: true,
-    startsGroup: true,
     appliesTo: () => useSelection.getState().isDetailsOpen === isOpen,
     run: toggleDetails,
   };
@@ -104,14 +92,6 @@ export const downloadAction: EntryAction = {
 export const entryActions: readonly EntryAction[] = [
   ...openActions,
   {
-    label: t("Open in a new tab"),
-    icon: ExternalLink,
-    isForVisitors: true,
-    isListOnly: true,
-    appliesTo: isOneEntry,
-    run: (ids) => entriesOf(ids).map((entry) => window.open(entryAddress(entry))),
-  },
-  {
     label: t("Show in folder"),
     icon: FolderSearch,
     appliesTo: (single, source) =>
@@ -125,15 +105,8 @@ export const entryActions: readonly EntryAction[] = [
   {
     label: t("Extract here"),
     icon: Archive,
-    appliesTo: (_single, _source, ids) =>
-      mayExtract(ids) && ids.every((id) => parentOf(id) === parentOf(ids[0] ?? id) && may("add", parentOf(id))),
+    appliesTo: (_single, { folderId }, ids) => mayExtract(ids) && folderId !== undefined && may("add", folderId),
     run: async (ids) => (await import("./extract/start-extraction.ts")).extractHere(ids),
-  },
-  {
-    label: t("Extract to…"),
-    icon: Archive,
-    appliesTo: (_single, _source, ids) => mayExtract(ids),
-    run: (ids) => openDialog({ kind: "extract", ids }),
   },
   { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "link", appliesTo: isOneEntry },
   {
@@ -141,12 +114,6 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Who has access"),
     icon: Users,
     appliesTo: (single) => single !== undefined && !may("link", single.id),
-  },
-  {
-    label: t("Copy link"),
-    icon: Link2,
-    appliesTo: isOneEntry,
-    run: async ([id]) => (await import("../sharing/copy-link.tsx")).copyItemLink(id),
   },
   {
     label: t("Rename"),
@@ -169,9 +136,49 @@ export const entryActions: readonly EntryAction[] = [
       openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : noParentId });
     },
   },
-  { label: t("Copy to…"), icon: FolderOutput, appliesTo: mayCopy, run: (ids) => openDialog({ kind: "copy", ids }) },
+  {
+    label: t("History"),
+    startsGroup: true,
+    icon: History,
+    appliesTo: (single) => single?.kind === "folder",
+    run: ([id], list) => list.openHistory(id),
+  },
+  { label: t("Version history"), startsGroup: true, icon: History, appliesTo: isOneFile, run: showVersions },
+  details(t("Show details"), false),
+  details(t("Hide details"), true),
+  {
+    label: t("Open in a new tab"),
+    isRare: true,
+    icon: ExternalLink,
+    isForVisitors: true,
+    isListOnly: true,
+    appliesTo: isOneEntry,
+    run: (ids) => entriesOf(ids).map((entry) => window.open(entryAddress(entry))),
+  },
+  {
+    label: t("Extract to…"),
+    isRare: true,
+    icon: Archive,
+    appliesTo: (_single, _source, ids) => mayExtract(ids),
+    run: (ids) => openDialog({ kind: "extract", ids }),
+  },
+  {
+    label: t("Copy link"),
+    isRare: true,
+    icon: Link2,
+    appliesTo: isOneEntry,
+    run: async ([id]) => (await import("../sharing/copy-link.tsx")).copyItemLink(id),
+  },
+  {
+    label: t("Copy to…"),
+    isRare: true,
+    icon: FolderOutput,
+    appliesTo: mayCopy,
+    run: (ids) => openDialog({ kind: "copy", ids }),
+  },
   {
     label: t("Star"),
+    isRare: true,
     icon: Star,
     barWord: t("Star"),
     isSecondary: true,
@@ -181,6 +188,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Remove star"),
+    isRare: true,
     icon: StarOff,
     barWord: t("Remove star"),
     isSecondary: true,
@@ -189,41 +197,16 @@ export const entryActions: readonly EntryAction[] = [
     run: async (ids) => (await import("./stars.ts")).setStars(ids, false),
   },
   {
-    label: t("Cut"),
-    icon: Scissors,
-    shortcut: "Ctrl+X",
-    startsGroup: true,
-    isListOnly: true,
-    needs: "change",
-    run: clipboardAction("cut"),
-  },
-  {
-    label: t("Copy"),
-    icon: Copy,
-    shortcut: "Ctrl+C",
-    isListOnly: true,
-    appliesTo: mayCopy,
-    run: clipboardAction("copy"),
-  },
-  {
-    label: t("Duplicate"),
-    icon: CopyPlus,
-    shortcut: "Ctrl+D",
-    needs: "change",
-    appliesTo: (single, source) => mayCopy() && (single !== undefined || source.folderId !== undefined),
-    run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
-  },
-  {
     label: t("Paste into this folder"),
+    isRare: true,
     icon: ClipboardPaste,
     needs: "add",
     appliesTo: (single) => single?.kind === "folder" && useClipboard.getState().ids.size > 0,
     run: ([id]) => paste(id),
   },
-  details(t("Show details"), false),
-  details(t("Hide details"), true),
   {
     label: t("Comments"),
+    isRare: true,
     icon: MessageSquare,
     needs: "comment",
     isForVisitors: true,
@@ -232,14 +215,8 @@ export const entryActions: readonly EntryAction[] = [
     run: ([id], list) => list.open(id, noThreadId),
   },
   {
-    label: t("History"),
-    icon: History,
-    appliesTo: (single) => single?.kind === "folder",
-    run: ([id], list) => list.openHistory(id),
-  },
-  { label: t("Version history"), icon: History, appliesTo: isOneFile, run: showVersions },
-  {
     label: t("Upload a new version…"),
+    isRare: true,
     icon: FileUp,
     needs: "edit",
     appliesTo: isOneFile,
@@ -247,6 +224,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Break the lock…"),
+    isRare: true,
     icon: Lock,
     needs: "share",
     appliesTo: (single) => single?.locks?.[0] !== undefined,
@@ -270,5 +248,32 @@ export const entryActions: readonly EntryAction[] = [
     startsGroup: true,
     isDangerous: true,
     run: async (ids) => (await import("./operations.ts")).trashEntries(ids),
+  },
+  {
+    label: t("Cut"),
+    isKeyboardOnly: true,
+    icon: FolderInput,
+    shortcut: "Ctrl+X",
+    isListOnly: true,
+    needs: "change",
+    run: (ids) => putOnClipboard(ids, "cut"),
+  },
+  {
+    label: t("Copy"),
+    isKeyboardOnly: true,
+    icon: FolderOutput,
+    shortcut: "Ctrl+C",
+    isListOnly: true,
+    appliesTo: mayCopy,
+    run: (ids) => putOnClipboard(ids, "copy"),
+  },
+  {
+    label: t("Duplicate"),
+    isKeyboardOnly: true,
+    icon: FolderOutput,
+    shortcut: "Ctrl+D",
+    needs: "change",
+    appliesTo: (single, source) => mayCopy() && (single !== undefined || source.folderId !== undefined),
+    run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
   },
 ];

@@ -7,6 +7,7 @@ import {
   FolderUp,
   History,
   Info,
+  Link2,
   ListChecks,
   PencilLine,
   Star,
@@ -25,6 +26,7 @@ import { noParentId } from "./model/entry.ts";
 import { clear, selectAll } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
+import { copyItemLink } from "../sharing/copy-link.tsx";
 
 /** Returns the menu items that add something to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
@@ -34,8 +36,8 @@ export function newItems(parentId: number): readonly MenuItem[] {
     { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
     { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
     { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
-    { label: t("New text file"), icon: TextAlignStart, startsGroup: true, onSelect: newFile("txt") },
-    { label: t("New Markdown file"), icon: TextAlignStart, onSelect: newFile("md") },
+    { label: t("New text file"), icon: TextAlignStart, startsGroup: true, isRare: true, onSelect: newFile("txt") },
+    { label: t("New Markdown file"), icon: TextAlignStart, isRare: true, onSelect: newFile("md") },
   ];
 }
 
@@ -56,12 +58,12 @@ export function showFolderMenu(
   const mayAdd = may("add", folderId);
   const items = [
     ...(mayAdd ? newItems(folderId) : []),
-    { ...all, startsGroup: mayAdd },
     ...(useClipboard.getState().ids.size > 0 && mayAdd ? [pasting] : []),
     { label: t("Download"), icon: Download, startsGroup: true, onSelect: () => void downloadEntries([folderId]) },
     ...changeItems(folderId),
     { label: t("History"), icon: History, onSelect: () => openHistory(folderId) },
     { label: t("Details"), icon: Info, onSelect: showFolderDetails },
+    { ...all, isRare: true },
   ];
   openMenu({ label: t("This folder"), items, ...place });
 }
@@ -80,7 +82,12 @@ function changeItems(entryId: number): readonly MenuItem[] {
   if (fromId === noParentId) return [];
   const changes = [
     { label: t("Rename"), icon: PencilLine, onSelect: () => openDialog({ kind: "rename", entryId }) },
-    { label: t("Move to…"), icon: FolderInput, onSelect: () => openDialog({ kind: "move", ids, fromId }) },
+    {
+      label: t("Move to…"),
+      icon: FolderInput,
+      isRare: true,
+      onSelect: () => openDialog({ kind: "move", ids, fromId }),
+    },
   ];
   return [
     {
@@ -88,10 +95,12 @@ function changeItems(entryId: number): readonly MenuItem[] {
       icon: UserPlus,
       onSelect: () => openDialog({ kind: "share", entryId }),
     },
+    { label: t("Copy link"), icon: Link2, isRare: true, onSelect: () => void copyItemLink(entryId) },
     ...(may("change", entryId) ? changes : []),
     {
       label: isStarred ? t("Remove star") : t("Star"),
       icon: isStarred ? StarOff : Star,
+      isRare: true,
       onSelect: () => void import("./stars.ts").then(({ setStars }) => setStars(ids, !isStarred)),
     },
   ];

@@ -24,10 +24,12 @@ export function actionsFor(source: RowSource, ids: readonly number[]): readonly 
 /** Opens the menu of actions for the selected entries. */
 export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "items">): void {
   void withSelected(list.source, (ids) => {
-    const items = actionsFor(list.source, ids).map((action) => ({
-      ...action,
-      onSelect: () => action.run(ids, list, "pointer"),
-    }));
+    const items = actionsFor(list.source, ids)
+      .filter(({ isKeyboardOnly }) => !isKeyboardOnly)
+      .map((action) => ({
+        ...action,
+        onSelect: () => action.run(ids, list),
+      }));
     openMenu({ label: t("Actions"), items, ...place });
   });
 }

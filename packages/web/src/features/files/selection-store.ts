@@ -10,7 +10,9 @@ interface SelectionState {
   readonly revealedId: number | undefined;
   /** Whether the details panel is open. It is stored in the browser, but starts closed in a narrow window. */
   readonly isDetailsOpen: boolean;
-  /** Whether the details panel should scroll to the version history once it has loaded. */
+  /** The chosen tab of the details panel. It stays chosen when another entry is selected. */
+  readonly detailsTab: "details" | "versions" | "activity";
+  /** Whether the details panel should focus the version history once it has loaded. */
   readonly areVersionsWanted: boolean;
 }
 
@@ -25,6 +27,7 @@ export const useSelection = create<SelectionState>(() => ({
   renamingId: undefined,
   revealedId: undefined,
   isDetailsOpen: readDetails(),
+  detailsTab: "details",
   areVersionsWanted: false,
 }));
 
@@ -50,14 +53,14 @@ export function startRename(id: number | undefined): void {
 }
 
 export function toggleDetails(): void {
-  useSelection.setState((state) => ({ isDetailsOpen: !state.isDetailsOpen }));
+  useSelection.setState((state) => ({ isDetailsOpen: !state.isDetailsOpen, detailsTab: "details" }));
   tryStorage(() => localStorage.setItem(key, String(useSelection.getState().isDetailsOpen)));
 }
 
-/** Opens the details panel and scrolls to the version history of the selected file. */
+/** Opens the details panel at the version history of the selected file. */
 export function showVersions(): void {
   if (!useSelection.getState().isDetailsOpen) toggleDetails();
-  useSelection.setState({ areVersionsWanted: true });
+  useSelection.setState({ detailsTab: "versions", areVersionsWanted: true });
 }
 
 function readDetails(): boolean {

@@ -136,6 +136,10 @@ function targetOf({ kind, entryId, folderId, threadId }: Notification) {
   if (kind === "alert") return linkOptions({ to: "/admin" });
   if (kind === "historyLeftInTrash") return linkOptions({ to: "/trash" });
   if (kind === "massChange") return linkOptions({ to: "/" });
+  if (kind === "moveRequested") {
+    const search: object = { move: safeInteger(folderId) };
+    return linkOptions({ to: "/open/$entryId", params: { entryId: String(entryId) }, search });
+  }
   if (kind === "accessRequested")
     return linkOptions({ to: "/open/$entryId", params: { entryId: String(entryId) }, search: openShareDialog });
   return linkOptions({

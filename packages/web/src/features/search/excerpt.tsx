@@ -11,10 +11,15 @@ import { soughtIn } from "./sought-text.ts";
 /** Builds the line below a search result's name. It shows the folder, and an excerpt from the matching content or comment. */
 export function infoOf({ folderPath, excerpt, threadId }: FoundEntry): RowInfo {
   const place = formatFolderPath(folderPath);
-  if (excerpt.length === 0) return { note: place };
+  const path = (
+    <span className={styles["place"]}>
+      <bdi>{place}</bdi>
+    </span>
+  );
+  if (excerpt.length === 0) return { note: place, drawNote: () => <span className={styles["found"]}>{path}</span> };
   const drawNote = (): ReactNode => (
     <span className={styles["found"]}>
-      <span className={styles["place"]}>{place}</span>
+      {path}
       <span dir="auto">
         {threadId > 0n && (
           <MessageSquare size={12} className={styles["comment"]} role="img" aria-label={t("In a comment:")} />

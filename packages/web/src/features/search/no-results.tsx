@@ -84,7 +84,9 @@ function NearName({ found, text }: { readonly found: FoundEntry; readonly text: 
     <>
       <SmallThumbnail entry={entry} className={styles["picture"]} />
       <span className={styles["name"]}>{marked(entry.name, text)}</span>
-      <small>{formatFolderPath(found.folderPath)}</small>
+      <small>
+        <bdi>{formatFolderPath(found.folderPath)}</bdi>
+      </small>
     </>
   );
   return (

@@ -35,8 +35,10 @@ export function SearchField(): ReactNode {
     forgetSubmitted();
     setTyped(q);
     const replace = (typed ?? urlText) !== undefined;
+    // The results page offers to search only in the folder where the search began.
+    const origin = Number(/\/f\/(\d+)$/.exec(location.pathname)?.[1]) || undefined;
     // Refining a search keeps its filters and adds no history entry.
-    void navigate({ to: "/search", search: (before) => ({ ...(replace ? before : {}), q }), replace });
+    void navigate({ to: "/search", search: (before) => ({ ...(replace ? before : { origin }), q }), replace });
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (isComposing(event) || !["Escape", "ArrowDown", "Enter"].includes(event.key)) return;

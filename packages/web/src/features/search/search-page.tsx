@@ -8,12 +8,14 @@ import { EmptyNote } from "../../ui/empty-note.tsx";
 import { SheetTitle } from "../../ui/sheet.tsx";
 import { useThrottled } from "../../ui/hooks/use-throttled.ts";
 import { ListingSheet, useListing, type ListingPage } from "../files/list/listing.tsx";
-import { FilterChips } from "../files/list/filter-chips.tsx";
 import { conditionsOf, noFilters, type ChosenFilters } from "../files/model/filters.ts";
+import type { Rows } from "../files/model/rows.ts";
 import { infoOf } from "./excerpt.tsx";
 import { NoResults } from "./no-results.tsx";
 import { forgetSubmitted, useSearchField } from "./search-field.tsx";
 import styles from "./search-page.module.css";
+import { SearchFilters } from "./search-filters.tsx";
+import { revealEntry } from "../files/selection-store.ts";
 
 /** Keystrokes that are closer together than this share one request. */
 const typingMs = 60;
@@ -35,10 +37,10 @@ type Cursor = Pick<SearchRequest, "cursor" | "orderCursor">;
 /** `/search`: the files and folders that match the search text and the filters, which are both kept in the URL. */
 export function SearchPage(): ReactNode {
   const navigate = useNavigate();
-  const { q, type, modified, size, sort } = useSearch({ from: "/inside/search" });
-  const chosen = { type, modified, size };
+  const { q, type, modified, size, by, folder, origin = folder, sort } = useSearch({ from: "/inside/search" });
+  const chosen = { type, modified, size, by, folder };
   const choose = (change: ChosenFilters) =>
-    void navigate({ to: "/search", search: { q, ...chosen, ...change }, replace: true });
+    void navigate({ to: "/search", search: { q, origin, ...chosen, ...change }, replace: true });
   const filter = conditionsOf(chosen, nowMs());
   const typed = q.trim();
   const text = useThrottled(typed, typingMs);
@@ -68,7 +70,7 @@ export function SearchPage(): ReactNode {
     ),
   });
   const isOutdated = found.isOutdated === true || text !== typed;
-  useSubmitted(q, isOutdated ? undefined : found.rows.count);
+  useSubmitted(q, isOutdated ? undefined : found.rows);
   const isIndexing = found.isIncomplete === true;
   const noResults = !isOutdated && (
     <NoResults text={text} chosen={chosen} isIndexing={isIndexing} onClearFilters={() => choose(noFilters)} />
@@ -76,7 +78,7 @@ export function SearchPage(): ReactNode {
   const source = {
     ...found,
     isOutdated,
-    filters: <FilterChips chosen={chosen} onChange={choose} />,
+    filters: <SearchFilters originId={origin} chosen={chosen} onChange={choose} />,
     summary: <span role="status">{found.summary}</span>,
     empty: typed === "" && filter === undefined ? found.empty : noResults,
     onLeave: () => document.getElementById("search")?.focus(),
@@ -95,9 +97,10 @@ export function SearchPage(): ReactNode {
 
 /**
  * Focuses the first result or similar name after the user has submitted a search. It waits until the results have
- * loaded, and `resultCount` is undefined until then.
+ * loaded, and `results` is undefined until then.
  */
-function useSubmitted(text: string, resultCount: number | undefined): void {
+function useSubmitted(text: string, results: Rows | undefined): void {
+  const [resultCount, firstId] = [results?.count, results?.idAt(0)];
   const isSubmitted = useSearchField(({ submitted }) => submitted === text);
   useEffect(() => {
     if (!isSubmitted || resultCount === undefined) return undefined;
@@ -110,13 +113,13 @@ function useSubmitted(text: string, resultCount: number | undefined): void {
         return;
       }
       forgetSubmitted();
-      // A click selects the result and gives it the focus.
-      if (result !== null) result.click();
-      else document.querySelector<HTMLElement>("[data-similar-names] a")?.focus();
+      // The result is not selected, because the toolbar of a selection would hide the filters.
+      if (firstId !== undefined) revealEntry(firstId, false);
+      (result ?? document.querySelector<HTMLElement>("[data-similar-names] a"))?.focus();
     };
     focusFirst();
     return () => cancelAnimationFrame(frame);
-  }, [isSubmitted, resultCount]);
+  }, [isSubmitted, resultCount, firstId]);
 }
 
 function pageOf(response: SearchResponse): ListingPage<Cursor> {

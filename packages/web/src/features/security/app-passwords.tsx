@@ -1,7 +1,7 @@
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { Link } from "@tanstack/react-router";
 import { Folder, KeyRound, Plus } from "lucide-react";
-import { useState, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { formatExactDate, formatWhen } from "../../lib/format.ts";
 import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf } from "../../lib/query.ts";
@@ -15,6 +15,7 @@ import { NewAppPasswordDialog, type AppPasswordKind } from "./new-app-password-d
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useAppPasswords } from "./security-queries.ts";
+import { reloadPublicMarks } from "../sharing/link-client.ts";
 
 const words = {
   password: {
@@ -45,11 +46,12 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
   const listed = data?.appPasswords.filter(({ accessKeyId }) => kind === (accessKeyId === "" ? "password" : "s3Key"));
   const [isOpen, setOpen] = useState(false);
   const [revoked, setRevoked] = useState<AppPasswordInfo>();
+  const newButton = useRef<HTMLButtonElement>(null);
   return (
     <SecuritySection
       title={words[kind].title}
       action={
-        <Button onClick={() => setOpen(true)} aria-label={words[kind].create}>
+        <Button ref={newButton} onClick={() => setOpen(true)} aria-label={words[kind].create}>
           <Plus size={16} aria-hidden />
           {t("New")}
         </Button>
@@ -77,19 +79,33 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
         ))}
       </ul>
       {isOpen && <NewAppPasswordDialog kind={kind} onClose={() => setOpen(false)} />}
-      {revoked !== undefined && <RevokeDialog info={revoked} onClose={() => setRevoked(undefined)} />}
+      {revoked !== undefined && (
+        <RevokeDialog
+          info={revoked}
+          onRevoked={() => newButton.current?.focus()}
+          onClose={() => setRevoked(undefined)}
+        />
+      )}
     </SecuritySection>
   );
 }
 
+interface RevokeDialogProps {
+  readonly info: AppPasswordInfo;
+  /** Moves the focus away from the row that is about to disappear. */
+  readonly onRevoked: () => void;
+  readonly onClose: () => void;
+}
+
 /** Says what stops working. If a key has set lifecycle rules, the dialog asks whether they should outlast the key. */
-function RevokeDialog({ info, onClose }: { readonly info: AppPasswordInfo; readonly onClose: () => void }): ReactNode {
+function RevokeDialog({ info, onRevoked, onClose }: RevokeDialogProps): ReactNode {
   const { appPasswordId, name } = info;
   const hasRules = info.ruleFolderCount > 0;
   const folders = formatShortList(info.ruleFolderPaths, info.ruleFolderCount);
   const revoke = (pausesRules: boolean) => () => {
     onClose();
-    followChange(security.endAppPassword({ appPasswordId, pausesRules }), t("“{name}” was revoked", { name }));
+    const revoking = security.endAppPassword({ appPasswordId, pausesRules }).then(onRevoked).then(reloadPublicMarks);
+    followChange(revoking, t("“{name}” was revoked", { name }));
   };
   return (
     <Modal

@@ -17,6 +17,7 @@ import styles from "./access-summary.module.css";
 import { formatNames } from "./model/names.ts";
 import { PublicSummary } from "./public-bucket.tsx";
 import { useAccess } from "./use-access.ts";
+import { useSelection } from "../files/selection-store.ts";
 
 const avatarsMax = 3;
 const rowsMax = 5;
@@ -54,6 +55,9 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
   const mayShare = useMay("link", folderId);
   const folder = useDrive(({ entries }) => entries.get(folderId));
   const email = useChrome((chrome) => chrome.email);
+  // The toolbar of a selection has its own Share button. This one keeps its space, so that the header does not move.
+  const hasSelection = useSelection(({ selection }) => selection.mode === "all" || selection.ids.size > 0);
+  const style = hasSelection ? ({ visibility: "hidden" } as const) : undefined;
   const others = typeof people === "string" ? [] : people.filter(({ profile }) => profile.email !== email);
   const shown = others.slice(0, avatarsMax).map(({ profile }) => profile);
   const moreCount = others.length - shown.length;
@@ -72,6 +76,7 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
           role="img"
           aria-label={t("Shared with {names}", { names })}
           data-tip={names}
+          style={style}
         >
           {shown.map((profile) => (
             <Avatar key={profile.id} profile={profile} sizePx={28} />
@@ -82,6 +87,7 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
       <Button
         className={styles["button"] ?? ""}
         aria-label={label}
+        style={style}
         onClick={() => openDialog({ kind: "share", entryId: folderId })}
       >
         <Icon size={18} strokeWidth={1.75} aria-hidden />
@@ -101,7 +107,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
     <section className={styles["summary"]} aria-label={t("Who has access")}>
       <h3>{t("Who has access")}</h3>
       <button type="button" onClick={() => openDialog({ kind: "share", entryId: entry.id })}>
-        {mayShare ? t("Share") : t("Show all")}
+        {mayShare ? t("Manage access") : t("Show all")}
       </button>
       {typeof people === "string" ? (
         <p>{placeholders[people]}</p>

@@ -71,13 +71,13 @@ function describeOutcome(grantees: readonly Grantee[], isKeptInOutbox: boolean):
 interface AddFormProps {
   readonly entryId: number;
   readonly input: RefObject<HTMLInputElement | null>;
-  /** The dialog, which also contains the controls for public links. */
-  readonly popup: RefObject<HTMLElement | null>;
+  /** Called if the user prefers a public link to inviting a guest. */
+  readonly onPublicLink: () => void;
   readonly onShared: (message: string) => void;
 }
 
 /** The form for sharing with more people. It asks for confirmation before it shares with anybody outside. */
-export function AddForm({ entryId, input, popup, onShared }: AddFormProps): ReactNode {
+export function AddForm({ entryId, input, onPublicLink, onShared }: AddFormProps): ReactNode {
   const [chosen, setChosen] = useState<Chosen>({ grantees: [], text: "" });
   const [role, setRole] = useState<Role>(roles.viewer);
   const [outsiders, setOutsiders] = useState<Outsiders>();
@@ -109,9 +109,7 @@ export function AddForm({ entryId, input, popup, onShared }: AddFormProps): Reac
     if (choice === "invite") return mutate({ grantees: chosen.grantees, confirmed: asked });
     if (choice === "cancel") return setOutsiders(undefined);
     edit({ ...chosen, grantees: chosen.grantees.filter((one) => !asked.outsideEmails.includes(addressOf(one) ?? "")) });
-    const toggle = popup.current?.querySelector<HTMLElement>("[data-link-switch]");
-    toggle?.focus();
-    if (toggle?.ariaChecked === "false") toggle.click();
+    onPublicLink();
   };
   // For `notFound`, show only the server's message about the unknown grantee, because the web app's standard advice is
   // about missing files.

@@ -46,7 +46,7 @@ export function LinkAddress({ address: serverAddress }: { readonly address: stri
         />
         <button type="button" onClick={copy}>
           <Icon size={16} aria-hidden />
-          <span aria-live="polite">{isCopied ? t("Copied") : t("Copy")}</span>
+          <span aria-live="polite">{isCopied ? t("Copied") : t("Copy link")}</span>
         </button>
       </div>
       {isLoopbackUrl(address) && (

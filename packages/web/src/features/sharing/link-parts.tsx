@@ -10,9 +10,14 @@ import { useNow } from "../../ui/hooks/use-now.ts";
 import { links, useLinkChange } from "./link-client.ts";
 import styles from "./link-section.module.css";
 
-/** Says how often a link has been used. */
-export function Usage({ link }: { readonly link: Link }): ReactNode {
-  return <p className={styles["note"]}>{usageOf(link, useNow())}</p>;
+/** Says how often a link has been used, after any text in `children`. */
+export function Usage({ link, children }: { readonly link: Link; readonly children?: ReactNode }): ReactNode {
+  return (
+    <p className={styles["note"]}>
+      {children}
+      {usageOf(link, useNow())}
+    </p>
+  );
 }
 
 /** Offers to take over a stopped link. */

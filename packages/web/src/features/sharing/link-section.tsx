@@ -1,10 +1,9 @@
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
-import { FolderUp, Inbox, Link2, Plus } from "lucide-react";
-import { useId, useRef, useState, type ReactNode, type RefObject } from "react";
-import { t, tRich } from "../../lib/i18n.ts";
+import { FolderUp, Globe, Inbox, Link2, LockKeyhole, Plus } from "lucide-react";
+import { useImperativeHandle, useRef, useState, type ReactNode, type Ref, type RefObject } from "react";
+import { t } from "../../lib/i18n.ts";
 import { demandsOf, isStopped, obstacleOf } from "../../lib/link-words.ts";
 import { Button } from "../../ui/button.tsx";
-import { HelpLink } from "../../ui/help-link.tsx";
 import { LinkAddress } from "./link-address.tsx";
 import { links, useLinkChange, useLinks } from "./link-client.ts";
 import { Problem, TakeOver, Usage } from "./link-parts.tsx";
@@ -12,24 +11,39 @@ import styles from "./link-section.module.css";
 import { defaultEndMs, LinkSettings, PasswordForm } from "./link-settings.tsx";
 import { LinkVisits } from "./link-visits.tsx";
 import { PublicAccessCard } from "./public-bucket.tsx";
+import { afterUnsavedInput } from "../../ui/unsaved-input.ts";
+import { CopyLinkRow } from "./copy-link.tsx";
+import { LinkAccessMenu } from "./link-access-menu.tsx";
 
 interface Linked {
   readonly id: number;
   readonly kind: "folder" | "file";
 }
 
+interface LinkSectionProps {
+  readonly entry: Linked;
+  /** Receives a function that chooses "Anyone with the link". */
+  readonly makePublic: Ref<() => void>;
+}
+
 /**
  * The part of the share dialog where owners and managers see the public links of an entry and of its parent folders.
  * Editors who may create links see only their own.
  */
-export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
+export function LinkSection({ entry, makePublic }: LinkSectionProps): ReactNode {
   const { data, error } = useLinks(entry.id);
   const policy = data?.policy;
   const [own = [], inherited = []] = [data?.links, data?.inheritedLinks].map((all) =>
     all?.filter(({ bucket }) => bucket === undefined),
   );
-  // The first card is rendered even without a link, so that its switch keeps the focus when a link is created.
   const first = own.find(({ isUploadOnly }) => !isUploadOnly);
+  const additional = own.filter((link) => link !== first);
+  // Only one card is expanded at a time, so that the dialog has one link to copy.
+  const [chosenId, setChosenId] = useState<bigint>();
+  const expanded = additional.find(({ linkId }) => linkId === chosenId) ?? first;
+  const expand = (link: Link | undefined) => setChosenId(link?.linkId);
+  const menu = useRef<HTMLButtonElement>(null);
+  const cardOf = (link: Link | undefined) => ({ menu, isExpanded: link === expanded, onExpand: () => expand(link) });
   return (
     <section
       className={styles["section"]}
@@ -42,20 +56,16 @@ export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
             (link) =>
               link.bucket && <PublicAccessCard key={link.linkId} entryId={entry.id} link={link} bucket={link.bucket} />,
           )}
-          <LinkCard entry={entry} link={first} policy={policy} />
-          {own.map(
-            (link) => link !== first && <LinkCard key={link.linkId} entry={entry} link={link} policy={policy} />,
-          )}
+          <MainCard entry={entry} link={first} policy={policy} makePublic={makePublic} {...cardOf(first)} />
+          {additional.map((link) => (
+            <AdditionalCard key={link.linkId} link={link} policy={policy} {...cardOf(link)} />
+          ))}
           {inherited.map((link) => (
             <InheritedLink key={link.linkId} link={link} />
           ))}
-          {!policy.isForbidden && <AddLinkButtons entry={entry} policy={policy} hasFirst={first !== undefined} />}
-          <p className={styles["note"]}>
-            {tRich("Learn more about <people>sharing with people</people> and <links>public links</links>.", {
-              people: (text) => <HelpLink page="how-to/share-files">{text}</HelpLink>,
-              links: (text) => <HelpLink page="how-to/share-with-a-link">{text}</HelpLink>,
-            })}
-          </p>
+          {!policy.isForbidden && (
+            <AddLinkButtons entry={entry} policy={policy} hasFirst={first !== undefined} onCreated={expand} />
+          )}
           {demandsOf(policy) !== "" && <p className={styles["note"]}>{demandsOf(policy)}</p>}
         </>
       )}
@@ -117,20 +127,22 @@ function titleOf({ isUploadOnly, allowsComments }: Link): string {
  * Creates a link that satisfies the policy. If the policy requires an expiry date, one is chosen automatically. If it
  * requires a password, `form` asks for one.
  */
-function useNewLink(entry: Linked, policy: LinkPolicy) {
-  const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement }>();
-  const create = useLinkChange((requestId, settings: { isUploadOnly: boolean; password?: string }) => {
+function useNewLink(entry: Linked, policy: LinkPolicy, onCreated: (link: Link | undefined) => void) {
+  const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement | null }>();
+  const create = useLinkChange(async (requestId, settings: { isUploadOnly: boolean; password?: string }) => {
     const expiresAtMs = BigInt(policy.requiresExpiry ? defaultEndMs(policy) : 0);
-    return links.createLink({ requestId, entryId: BigInt(entry.id), expiresAtMs, ...settings });
+    const { link } = await links.createLink({ requestId, entryId: BigInt(entry.id), expiresAtMs, ...settings });
+    onCreated(link);
   });
   const close = () => {
-    asked?.opener.focus();
+    asked?.opener?.focus();
     setAsked(undefined);
   };
-  const start = (isUploadOnly: boolean, opener: HTMLElement) => {
-    if (policy.requiresPassword) setAsked({ isUploadOnly, opener });
-    else if (!create.isPending) create.mutate({ isUploadOnly });
-  };
+  const start = (isUploadOnly: boolean, opener: HTMLElement | null) =>
+    afterUnsavedInput(() => {
+      if (policy.requiresPassword) setAsked({ isUploadOnly, opener });
+      else if (!create.isPending) create.mutate({ isUploadOnly });
+    });
   const form =
     asked === undefined ? (
       <Problem error={create.error} />
@@ -145,64 +157,108 @@ function useNewLink(entry: Linked, policy: LinkPolicy) {
   return { start, form };
 }
 
-interface LinkCardProps {
-  readonly entry: Linked;
-  /** The link, or undefined for the card whose switch creates one. */
-  readonly link: Link | undefined;
+interface CardProps {
   readonly policy: LinkPolicy;
+  /** The button of the "Link access" menu. It receives the focus after a link is revoked. */
+  readonly menu: RefObject<HTMLButtonElement | null>;
+  readonly isExpanded: boolean;
+  readonly onExpand: () => void;
 }
 
-function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
-  const titleId = useId();
-  const toggle = useRef<HTMLButtonElement>(null);
+/** The choice between the link for people with access and a public link. `link` is undefined for the former. */
+function MainCard(props: CardProps & LinkSectionProps & { readonly link: Link | undefined }): ReactNode {
+  const { entry, link, policy, menu, isExpanded, onExpand } = props;
   const [isRevoking, setRevoking] = useState(false);
-  const newLink = useNewLink(entry, policy);
-  const Icon = link?.isUploadOnly === true ? Inbox : Link2;
-  const title = link === undefined ? t("Create a public link") : titleOf(link);
+  const newLink = useNewLink(entry, policy, onExpand);
+  useImperativeHandle(props.makePublic, () => () => {
+    menu.current?.focus();
+    if (link === undefined) newLink.start(false, menu.current);
+  });
   const closeQuestion = () => {
     setRevoking(false);
-    toggle.current?.focus();
+    menu.current?.focus();
   };
+  const Icon = link === undefined ? LockKeyhole : Globe;
   return (
-    <div className={styles["card"]} role="group" aria-labelledby={titleId}>
+    <div className={styles["card"]} role="group" aria-label={t("Link access")}>
       <div className={styles["head"]}>
         <span className={styles["symbol"]} data-on={link !== undefined && obstacleOf(link) === ""}>
           <Icon size={18} aria-hidden />
         </span>
         <div className={styles["words"]}>
-          <p id={titleId}>{title}</p>
-          {link === undefined ? (
-            <p className={styles["note"]}>{t("Share with people who don’t have an account")}</p>
-          ) : (
-            <Usage link={link} />
-          )}
+          <p className={styles["note"]} aria-hidden>
+            {t("Link access")}
+          </p>
+          <LinkAccessMenu
+            ref={menu}
+            isPublic={link !== undefined}
+            isForbidden={policy.isForbidden}
+            onToggle={() => (link === undefined ? newLink.start(false, menu.current) : setRevoking(true))}
+          />
         </div>
-        <button
-          ref={toggle}
-          type="button"
-          role="switch"
-          data-link-switch
-          className={styles["toggle"]}
-          aria-checked={link !== undefined}
-          aria-labelledby={titleId}
-          disabled={link === undefined && policy.isForbidden}
-          onClick={({ currentTarget }) =>
-            link === undefined ? newLink.start(false, currentTarget) : setRevoking(!isRevoking)
-          }
-        />
+        {!isExpanded && (
+          <Button
+            look="quiet"
+            onClick={() => {
+              menu.current?.focus();
+              afterUnsavedInput(onExpand);
+            }}
+          >
+            {t("Show link")}
+          </Button>
+        )}
       </div>
       {newLink.form}
-      {link !== undefined && (
-        <div key={link.linkId} className={styles["card"]}>
-          {isRevoking && <RevokeQuestion link={link} onClose={closeQuestion} />}
-          {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
-          {isStopped(link) && <TakeOver link={link} />}
-          <LinkAddress address={link.address} />
-          <LinkSettings link={link} policy={policy} />
-          {link.visitCount > 0 && <LinkVisits link={link} />}
-        </div>
-      )}
+      {link === undefined && isExpanded && <CopyLinkRow entryId={entry.id} />}
+      {link !== undefined && isRevoking && <RevokeQuestion link={link} onClose={closeQuestion} />}
+      {link !== undefined && <Usage link={link}>{titleOf(link)} · </Usage>}
+      {link !== undefined && <LinkDetails key={link.linkId} link={link} policy={policy} isExpanded={isExpanded} />}
     </div>
+  );
+}
+
+function AdditionalCard({ link, policy, menu, isExpanded, onExpand }: CardProps & { readonly link: Link }): ReactNode {
+  const [isRevoking, setRevoking] = useState(false);
+  const Icon = link.isUploadOnly ? Inbox : Link2;
+  const closeQuestion = () => {
+    setRevoking(false);
+    menu.current?.focus();
+  };
+  return (
+    <div className={styles["card"]} role="group" aria-label={titleOf(link)}>
+      <div className={styles["head"]}>
+        <span className={styles["symbol"]} data-on={obstacleOf(link) === ""}>
+          <Icon size={18} aria-hidden />
+        </span>
+        <div className={styles["words"]}>
+          <p>{titleOf(link)}</p>
+          <Usage link={link} />
+        </div>
+        <Button look="quiet" onClick={() => (isExpanded ? setRevoking(true) : afterUnsavedInput(onExpand))}>
+          {isExpanded ? t("Revoke…") : t("Show link")}
+        </Button>
+      </div>
+      {isRevoking && <RevokeQuestion link={link} onClose={closeQuestion} />}
+      <LinkDetails link={link} policy={policy} isExpanded={isExpanded} />
+    </div>
+  );
+}
+
+function LinkDetails({
+  link,
+  policy,
+  isExpanded,
+}: Pick<CardProps, "policy" | "isExpanded"> & { readonly link: Link }): ReactNode {
+  const obstacle = obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>;
+  if (!isExpanded) return obstacle;
+  return (
+    <>
+      {obstacle}
+      {isStopped(link) && <TakeOver link={link} />}
+      <LinkAddress address={link.address} />
+      <LinkSettings link={link} policy={policy} />
+      {link.visitCount > 0 && <LinkVisits link={link} />}
+    </>
   );
 }
 
@@ -246,8 +302,15 @@ function InheritedLink({ link }: { readonly link: Link }): ReactNode {
   );
 }
 
-function AddLinkButtons({ entry, policy, hasFirst }: Omit<LinkCardProps, "link"> & { hasFirst: boolean }): ReactNode {
-  const { start, form } = useNewLink(entry, policy);
+interface AddLinkButtonsProps {
+  readonly entry: Linked;
+  readonly policy: LinkPolicy;
+  readonly hasFirst: boolean;
+  readonly onCreated: (link: Link | undefined) => void;
+}
+
+function AddLinkButtons({ entry, policy, hasFirst, onCreated }: AddLinkButtonsProps): ReactNode {
+  const { start, form } = useNewLink(entry, policy, onCreated);
   if (!hasFirst && entry.kind === "file") return null;
   return (
     <div className={styles["card"]}>

@@ -13,16 +13,18 @@ import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { isGuest } from "../auth/session.ts";
-import { useDrive } from "../files/drive-store.ts";
+import { entriesOf, storeEntries, useDrive } from "../files/drive-store.ts";
 import { ListFailure } from "../files/list/list-states.tsx";
 import { entryFromWire, isTrashed, type DriveEntry } from "../files/model/entry.ts";
 import { accessRequests } from "./access-request-client.ts";
 import styles from "./access-requests.module.css";
 import { RoleMenu } from "./role-menu.tsx";
 import dialog from "./share-dialog.module.css";
+import { loadPage } from "../files/load-folder.ts";
 
 /**
- * `/open/$entryId`: opens a file or folder wherever it is now. With `?share=true`, it also opens the share dialog. A user
+ * `/open/$entryId`: opens a file or folder wherever it is now. With `?share=true`, it also opens the share dialog.
+ * With `?move=FOLDER_ID`, it offers to move the item there. A user
  * who cannot see the item can request access, and the page opens the item as soon as access is granted. Guests cannot request access.
  */
 export function OpenPage(): ReactNode {
@@ -56,17 +58,32 @@ const malformed = { kind: "notFound", title: "", advice: "", requestId: "" } as 
 /** Replaces this page with the folder, or with the viewer on top of the folder in which the user sees the file. */
 function useOpening(entry: DriveEntry | undefined): void {
   const navigate = useNavigate();
-  const { share }: { readonly share?: unknown; readonly preview?: number } = useSearch({ strict: false });
+  const { share, move }: { readonly share?: unknown; readonly move?: unknown; readonly preview?: number } = useSearch({
+    strict: false,
+  });
   useEffect(() => {
     if (entry === undefined) return;
     const { id, parentId, kind } = entry;
+    if (typeof move === "number" && !isTrashed(entry)) {
+      void navigate({ to: "/f/$folderId", params: { folderId: String(parentId) }, replace: true }).then(() =>
+        offerMove(entry, move),
+      );
+      return;
+    }
     const params = { folderId: String(kind === "folder" ? id : parentId) };
     const search = kind === "folder" || share === true ? {} : { preview: id };
     const to = kind === "file" && isTrashed(entry) ? "/trash" : "/f/$folderId";
     void navigate({ to, params, search, replace: true }).then(() => {
       if (share === true) openDialog({ kind: "share", entryId: id });
     });
-  }, [entry, navigate, share]);
+  }, [entry, navigate, share, move]);
+}
+
+/** Opens the Move dialog. The destination is preselected if the user can see it. */
+async function offerMove(entry: DriveEntry, folderId: number): Promise<void> {
+  storeEntries([entry]);
+  if (folderId > 0) await loadPage(folderId, 0);
+  openDialog({ kind: "move", ids: [entry.id], fromId: entry.parentId, toId: entriesOf([folderId])[0]?.id });
 }
 
 function RequestForm({ entryId }: { readonly entryId: bigint }): ReactNode {

@@ -8,11 +8,9 @@ import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
-import { noteChange, useDrive } from "../files/drive-store.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
-import { withAllStale } from "../files/model/folder-pages.ts";
 import { LinkAddress } from "./link-address.tsx";
-import { links, useLinkChange, useLinks } from "./link-client.ts";
+import { links, reloadPublicMarks, useLinkChange, useLinks } from "./link-client.ts";
 import { Problem, TakeOver, Usage } from "./link-parts.tsx";
 import styles from "./link-section.module.css";
 import { LinkVisits } from "./link-visits.tsx";
@@ -81,9 +79,9 @@ function MakePrivate({ entryId, link, bucket }: PublicAccessProps): ReactNode {
   const change = useLinkChange(async (requestId) => {
     const section = opener.current?.closest("section");
     if (isOneFile) await links.makeFilePrivate({ requestId, entryId: BigInt(entryId) });
-    else await links.removeLink({ requestId, linkId: link.linkId }).then(reloadFolders);
+    else await links.removeLink({ requestId, linkId: link.linkId }).then(reloadPublicMarks);
     // This card is about to disappear, so the focus must go somewhere else.
-    section?.querySelector<HTMLElement>("[data-link-switch]")?.focus();
+    section?.querySelector<HTMLElement>("[data-link-access]")?.focus();
   });
   const cancel = () => {
     setAsking(false);
@@ -110,12 +108,6 @@ function MakePrivate({ entryId, link, bucket }: PublicAccessProps): ReactNode {
       )}
     </>
   );
-}
-
-/** The change feed reports only the bucket, but the items inside it lose their "Public" mark too. */
-function reloadFolders(): void {
-  useDrive.setState(({ folders }) => ({ folders: new Map([...folders].map(([id, one]) => [id, withAllStale(one)])) }));
-  noteChange();
 }
 
 function questionOf({ source, name }: PublicBucket, isOneFile: boolean): string {

@@ -26,12 +26,14 @@ import { noRole, type Access } from "./model/access.ts";
 import styles from "./share-dialog.module.css";
 import { Ownership } from "./team-folders.tsx";
 import { reloadAccess, useAccess, type EntryAccess } from "./use-access.ts";
+import { HelpLink } from "../../ui/help-link.tsx";
 
 /** Shows who has access to a file or folder. The owner and managers can also change that access here. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
   const { entry, access, mayShare, mayLink, isLoading, problem } = useSharedEntry(entryId);
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
+  const makePublic = useRef<() => void>(null);
   const { change, outcome, showOutcome, formerManager } = useShareChange(entryId);
   return (
     <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
@@ -45,7 +47,14 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
         >
           <Head entry={entry} mayShare={mayLink} />
           <div className={styles["body"]} aria-busy={isLoading}>
-            {mayShare && <AddForm entryId={entryId} input={input} popup={popup} onShared={showOutcome} />}
+            {mayShare && (
+              <AddForm
+                entryId={entryId}
+                input={input}
+                onPublicLink={() => makePublic.current?.()}
+                onShared={showOutcome}
+              />
+            )}
             {outcome}
             {mayShare && <AccessRequests entryId={entryId} onAnswered={showOutcome} />}
             {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
@@ -54,11 +63,10 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
                 {problem}
               </p>
             )}
-            {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
-            {access !== undefined && <p className={styles["status"]}>{describeRights(access)}</p>}
-            {access !== undefined && <CopyLinkRow entryId={entryId} />}
           </div>
-          {mayLink && entry !== undefined && <LinkSection entry={entry} />}
+          {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
+          {access !== undefined && !mayShare && <Rights entryId={entryId} access={access} />}
+          {mayLink && entry !== undefined && <LinkSection entry={entry} makePublic={makePublic} />}
           {!mayLink && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
           {access !== undefined && !isGuest() && (
             <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />
@@ -100,9 +108,17 @@ function useEntry(entryId: number): { readonly entry: DriveEntry | undefined; re
   return { entry: known ?? data, error };
 }
 
+/** Tells a user who may not add people what they can do instead. */
+function Rights({ entryId, access }: { readonly entryId: number; readonly access: EntryAccess }): ReactNode {
+  return (
+    <div className={styles["rights"]}>
+      <p className={styles["status"]}>{describeRights(access)}</p>
+      {!access.mayLink && <CopyLinkRow entryId={entryId} />}
+    </div>
+  );
+}
+
 function describeRights({ owner, role, mayLink }: EntryAccess): string {
-  if (includesRole(role, roles.manager))
-    return t("Editors and managers can see the version history. Everyone else sees only the current version.");
   if (mayLink) return t("You can create public links. Only managers can add people.");
   return owner?.kind === ProfileKind.TEAM && role === roles.editor && !isGuest()
     ? t(
@@ -128,6 +144,7 @@ function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; rea
           {entry && formatEntrySize(entry)}
         </small>
       </div>
+      <HelpLink page="how-to/share-files">{t("Help")}</HelpLink>
       <IconButton label={t("Close")} onClick={closeDialog}>
         <X size={18} />
       </IconButton>

@@ -14,9 +14,12 @@ export async function warnIfAlsoReplaced(name: string, seen: FileVersion): Promi
   // A failure only skips the warning. Nothing is lost, because both versions are kept.
   const { versions = [] } = (await drive.listVersions({ entryId: BigInt(seen.id) }).catch(ignoreHoldfastError)) ?? {};
   const { email } = useChrome.getState();
-  const authors = versions.filter(({ versionId }) => versionId > seen.versionId).map(({ authorEmail }) => authorEmail);
+  const newer = versions.filter(({ versionId }) => versionId > seen.versionId);
   // Versions are listed newest first. Authors who saved after the user are skipped, because they get their own warning.
-  const others = new Set(authors.slice(authors.indexOf(email) + 1).filter((author) => author !== email));
+  const before = newer.slice(newer.findIndex(({ authorEmail }) => authorEmail === email) + 1);
+  const others = new Set(
+    before.filter((one) => one.authorEmail !== email).map((one) => one.authorName || one.authorEmail),
+  );
   if (others.size === 0) return;
   showToast(t("“{name}” was also replaced by {people} in the meantime", { name, people: formatList([...others]) }), {
     detail: t("Your file was saved after theirs. You can find their file in the version history."),

@@ -43,7 +43,8 @@ export function OutboxSection(): ReactNode {
           <li key={keyOf(message)}>
             <time title={formatMoment(Number(message.atMs))}>{formatWhen(Number(message.atMs), nowMs)}</time>
             <span>
-              <b>{message.to}</b> <small>expires in {formatDuration(Number(message.expiresAtMs) - nowMs)}</small>
+              {message.purpose || "Message"} for <b>{message.to}</b>{" "}
+              <small>kept for another {formatDuration(Number(message.expiresAtMs) - nowMs)}</small>
             </span>
             {texts.has(keyOf(message)) && <p>{texts.get(keyOf(message))}</p>}
           </li>

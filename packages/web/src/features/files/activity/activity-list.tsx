@@ -35,7 +35,6 @@ export function ActivityList({ entryId }: { readonly entryId: number }): ReactNo
   };
   return (
     <section ref={section} className={styles["activity"]} tabIndex={-1} aria-label={t("Activity")}>
-      <h3>{t("Activity")}</h3>
       {query.error !== null && <p role="alert">{problemOf(query.error)}</p>}
       {lines?.length === 0 && <p>{t("No activity yet.")}</p>}
       <ol>

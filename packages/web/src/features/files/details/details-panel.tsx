@@ -1,7 +1,8 @@
+import { Tabs } from "@base-ui/react/tabs";
 import { sumOf } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
-import { Boxes, Download, History, MessageSquare, X } from "lucide-react";
-import { type ReactNode } from "react";
+import { Download, History, MessageSquare, X } from "lucide-react";
+import { type PropsWithChildren, type ReactNode } from "react";
 import { kindName } from "../../../lib/file-kind.ts";
 import { formatMoment, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -101,23 +102,60 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
   const sections = sectionsOf(entry);
   return (
     <div className={styles["body"]}>
-      <div className={`${styles["picture"]} ${isFile ? "" : styles["folder"]}`}>
-        {isFile ? <Picture entry={entry} /> : <FolderPicture entry={entry} />}
-      </div>
       <h2 className={styles["name"]}>{entry.name === "" ? t("My files") : entry.name}</h2>
       <p className={styles["muted"]}>{(isFile ? fileSummary(entry, tags) : folderSummary(entry)).join(" · ")}</p>
       {entry.past !== undefined && <PastNotes past={entry.past} />}
-      {sections.replicas && <ReplicaStatus entry={entry} />}
+      {sections.replicas && <ReplicaStatus entry={entry} shows="problem" />}
       {sections.locks && <LockNote entryId={entry.id} />}
-      {sections.lifecycle && <LifecycleNote entry={entry} />}
-      <EntryButtons entry={entry} sections={sections} onOpen={onOpen} />
-      {sections.access && <AccessSummary entry={entry} />}
-      <Facts entry={entry} place={place} tags={tags} />
-      {sections.checksum && <Checksum entry={entry} />}
-      {sections.keepReplaced && <KeepReplaced folderId={entry.id} />}
-      {sections.versions && <VersionTimeline entry={entry} />}
-      {sections.activity && <ActivityList entryId={entry.id} />}
+      <DetailsTabs entry={entry} sections={sections}>
+        <div className={`${styles["picture"]} ${isFile ? "" : styles["folder"]}`}>
+          {isFile ? <Picture entry={entry} /> : <FolderPicture entry={entry} />}
+        </div>
+        {sections.lifecycle && <LifecycleNote entry={entry} />}
+        <EntryButtons entry={entry} sections={sections} onOpen={onOpen} />
+        {sections.access && <AccessSummary entry={entry} />}
+        <Facts entry={entry} place={place} tags={tags} />
+        <div className={styles["storage"]}>
+          <h3>{t("Storage")}</h3>
+          {sections.replicas && <ReplicaStatus entry={entry} shows="normal" />}
+          {sections.checksum && <Checksum entry={entry} />}
+          {sections.keepReplaced && <KeepReplaced folderId={entry.id} />}
+          {sections.folderButtons && <StorageClassButton folderId={entry.id} />}
+        </div>
+      </DetailsTabs>
     </div>
+  );
+}
+
+/** Shows `children` in the first tab. There are no tabs if the entry has neither versions nor activity. */
+function DetailsTabs({ entry, sections, children }: PropsWithChildren<Omit<EntryButtonsProps, "onOpen">>): ReactNode {
+  const chosen = useSelection((state) => state.detailsTab);
+  const openHistory = useOpenHistory();
+  if (!sections.versions && !sections.activity) return children;
+  return (
+    <Tabs.Root
+      value={chosen !== "details" && sections[chosen] ? chosen : "details"}
+      onValueChange={(detailsTab: typeof chosen) => useSelection.setState({ detailsTab })}
+    >
+      <Tabs.List className={styles["tabs"] ?? ""} activateOnFocus>
+        <Tabs.Tab value="details">{t("Details")}</Tabs.Tab>
+        {sections.versions && <Tabs.Tab value="versions">{t("Versions")}</Tabs.Tab>}
+        {sections.activity && <Tabs.Tab value="activity">{t("Activity")}</Tabs.Tab>}
+      </Tabs.List>
+      <Tabs.Panel value="details">{children}</Tabs.Panel>
+      <Tabs.Panel value="versions">
+        <VersionTimeline entry={entry} />
+      </Tabs.Panel>
+      <Tabs.Panel value="activity">
+        {sections.folderButtons && (
+          <Button className={styles["history"] ?? ""} onClick={() => openHistory(entry.id)}>
+            <History size={18} strokeWidth={1.75} />
+            {t("History")}
+          </Button>
+        )}
+        <ActivityList entryId={entry.id} />
+      </Tabs.Panel>
+    </Tabs.Root>
   );
 }
 
@@ -127,31 +165,23 @@ interface EntryButtonsProps extends Pick<DetailsPanelProps, "onOpen"> {
 }
 
 function EntryButtons({ entry, sections, onOpen }: EntryButtonsProps): ReactNode {
-  const openHistory = useOpenHistory();
   const hasComments = useMayAlter("comment", entry) && entry.kind === "file" && !isTrashed(entry);
   const count = entry.openThreadCount ?? 0;
   return (
-    <>
+    <div className={styles["buttons"]}>
       {sections.download && (
-        <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id], entry.past?.atMs)}>
+        <Button onClick={() => void downloadEntries([entry.id], entry.past?.atMs)}>
           <Download size={18} strokeWidth={1.75} />
           {t("Download")}
         </Button>
       )}
-      {sections.folderButtons && (
-        <Button className={styles["download"] ?? ""} onClick={() => openHistory(entry.id)}>
-          <History size={18} strokeWidth={1.75} />
-          {t("History")}
-        </Button>
-      )}
-      {sections.folderButtons && <StorageClassButton folderId={entry.id} />}
       {hasComments && (
-        <Button className={styles["download"] ?? ""} onClick={() => onOpen(entry.id, noThreadId)}>
+        <Button onClick={() => onOpen(entry.id, noThreadId)}>
           <MessageSquare size={18} strokeWidth={1.75} />
           {count === 0 ? t("Comments") : t("Comments ({count, number} open)", { count })}
         </Button>
       )}
-    </>
+    </div>
   );
 }
 
@@ -160,13 +190,13 @@ function StorageClassButton({ folderId }: { readonly folderId: number }): ReactN
   const navigate = useNavigate();
   if (!useSession(({ signedIn }) => signedIn?.isAdmin === true)) return null;
   return (
-    <Button
-      className={styles["download"] ?? ""}
+    <button
+      type="button"
+      className={styles["summary"]}
       onClick={() => void navigate({ to: "/admin/storage", hash: `folder-${folderId}` })}
     >
-      <Boxes size={18} strokeWidth={1.75} />
       {t("Storage class…")}
-    </Button>
+    </button>
   );
 }
 

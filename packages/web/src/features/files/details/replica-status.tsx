@@ -26,10 +26,16 @@ const refreshMs = 4000;
 /** The masters read one row for each chunk, so the status of a large file is refreshed less often. */
 const refreshMsPerChunk = 5;
 
+interface ReplicaStatusProps {
+  readonly entry: DriveEntry;
+  /** The panel has a prominent place that shows only a problem, and a quiet place for any other status. */
+  readonly shows: "problem" | "normal";
+}
+
 /**
  * Shows the protection of a file in one line. When expanded, it lists the nodes that store the file's chunks.
  */
-export function ReplicaStatus({ entry }: { readonly entry: DriveEntry }): ReactNode {
+export function ReplicaStatus({ entry, shows }: ReplicaStatusProps): ReactNode {
   const nowMs = useNow();
   const { data, isError } = useQuery({
     queryKey: ["replicas", entry.id, entry.versionId],
@@ -42,12 +48,15 @@ export function ReplicaStatus({ entry }: { readonly entry: DriveEntry }): ReactN
   });
   if (data === undefined || isError)
     return (
-      <p className={`${styles["replicas"]} ${styles["summary"]}`}>
-        <ShieldQuestionMark size={16} aria-hidden />
-        {isError ? t("The replica status could not be loaded") : t("Checking replicas…")}
-      </p>
+      shows === "normal" && (
+        <p className={`${styles["replicas"]} ${styles["summary"]}`}>
+          <ShieldQuestionMark size={16} aria-hidden />
+          {isError ? t("The replica status could not be loaded") : t("Checking replicas…")}
+        </p>
+      )
     );
   const { state } = describeReplicas(data, nowMs);
+  if (shows !== (state === "healthy" || state === "inline" ? "normal" : "problem")) return null;
   const Icon = icons[state];
   return (
     <details className={styles["replicas"]} open={state === "away" || state === "lost"}>

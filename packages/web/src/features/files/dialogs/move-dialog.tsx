@@ -7,6 +7,7 @@ import { noParentId } from "../model/entry.ts";
 import { subjectOf } from "../model/item-text.ts";
 import { moveEntries } from "../move-entries.ts";
 import { FolderDialog } from "./folder-dialog.tsx";
+import { may } from "../permissions.ts";
 
 interface MoveDialogProps {
   readonly ids: readonly number[];
@@ -15,20 +16,25 @@ interface MoveDialogProps {
    * entries are copied instead of moved.
    */
   readonly fromId?: number;
+  /** The destination that is chosen at first. */
+  readonly toId?: number | undefined;
   readonly rootId: number;
 }
 
 /** Asks where to move or copy entries. */
-export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode {
+export function MoveDialog({ ids, fromId, toId, rootId }: MoveDialogProps): ReactNode {
   const isCopy = fromId === undefined;
   const subject = { ...subjectOf(entriesOf(ids)), count: ids.length };
+  // A copy starts in the folder of the original, which is how users duplicate an item without a keyboard.
+  const [parent] = entriesOf([entriesOf(ids)[0]?.parentId ?? noParentId]);
+  const copyToId = parent !== undefined && may("add", parent.id) ? parent.id : rootId;
   const title = isCopy
     ? t("{count, plural, one {Copy “{name}”} other {Copy # items}}", subject)
     : t("{count, plural, one {Move “{name}”} other {Move # items}}", subject);
   return (
     <FolderDialog
       title={title}
-      initialId={fromId === noParentId ? undefined : (fromId ?? rootId)}
+      initialId={toId ?? (fromId === noParentId ? undefined : (fromId ?? copyToId))}
       rootId={rootId}
       refusedId={fromId}
       disabledIds={ids}

@@ -72,7 +72,9 @@ export function ExtractionDialog({
       }
     >
       <div className={styles["stack"]}>
-        {isUnfinished ? <Running extraction={extraction} isWaiting={isWaiting} /> : <Result extraction={extraction} />}
+        {isUnfinished && cancel.isSuccess && <p role="alert">{t("Cancelling…")}</p>}
+        {isUnfinished && !cancel.isSuccess && <Running extraction={extraction} isWaiting={isWaiting} />}
+        {!isUnfinished && <Result extraction={extraction} />}
         {problem !== "" && (
           <p role="alert" className={styles["problem"]}>
             {problem}

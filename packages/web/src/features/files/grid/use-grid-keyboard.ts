@@ -138,7 +138,7 @@ function handleActionKey({ list, count }: GridKeyboard, event: KeyboardEvent): b
   void withSelected(source, (selected) => {
     const renamesFocused = pressed === "F2" && selected.length > 1 && focusId !== undefined && source.has(focusId);
     const ids = renamesFocused ? ([focusId] as const) : selected;
-    actionsFor(source, ids).find(hasKey)?.run(ids, list, "key");
+    actionsFor(source, ids).find(hasKey)?.run(ids, list);
   });
   return true;
 }

@@ -116,7 +116,7 @@ function click(list: List, event: MouseEvent): void {
   const doTapsOpen = isTouch && selectedCount(useSelection.getState().selection, list.source.rows.count ?? 0) === 0;
   if (hit.part === "more") return openMenuAt(list, hit, event, doTapsOpen ? endMenuSelection : undefined);
   const action = list.source.actions.find(({ label }) => label === hit.part);
-  if (action !== undefined) return void action.run([hit.id], list, "pointer");
+  if (action !== undefined) return void action.run([hit.id], list);
   if (doTapsOpen && hit.part !== "check") return list.open(hit.id);
   if (event.shiftKey) void extendTo(list.source, hit.row, hit.id);
   else if (event.ctrlKey || event.metaKey || hit.part === "check" || isTouch)

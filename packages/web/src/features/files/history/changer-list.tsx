@@ -15,8 +15,8 @@ interface ChangerListProps {
   readonly summaries: readonly ChangerSummary[] | undefined;
   readonly chosen: ChosenChanger | undefined;
   readonly onChoose: (changer: ChosenChanger | undefined) => void;
-  /** Goes to just before a changer's first change. It receives the times of the first and the last change. */
-  readonly onJump: (span: TimeRange) => void;
+  /** Chooses a changer, and goes to just before its changes. `span` has the times of the first and the last change. */
+  readonly onJump: (span: TimeRange, changer: ChosenChanger) => void;
 }
 
 /** Lists the people and devices that made the changes in the chart. Choosing one limits the chart to its changes. */
@@ -53,7 +53,7 @@ export function ChangerList({ summaries, chosen, onChoose, onJump }: ChangerList
               </button>
               <IconButton
                 label={t("Go to just before these changes ({name})", { name })}
-                onClick={() => onJump({ fromMs: safeInteger(firstAtMs), toMs: safeInteger(lastAtMs) })}
+                onClick={() => onJump({ fromMs: safeInteger(firstAtMs), toMs: safeInteger(lastAtMs) }, changer)}
               >
                 <SkipBack size={16} />
               </IconButton>

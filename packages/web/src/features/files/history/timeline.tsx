@@ -81,7 +81,9 @@ export function Timeline(props: TimelineProps): ReactNode {
           summaries={counted?.changers}
           chosen={changer}
           onChoose={(chosen) => changeSearch({ user: chosen?.userId, device: chosen?.deviceId })}
-          onJump={openSpan}
+          onJump={(span, { userId, deviceId }) =>
+            changeSearch({ ...searchAround(span, bounds), user: userId, device: deviceId })
+          }
         />
       )}
     </section>

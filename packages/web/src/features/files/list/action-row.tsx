@@ -128,7 +128,7 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
               data-secondary={isSecondary}
               aria-label={label}
               title={label}
-              onClick={() => void withSelected(source, (selected) => run(selected, list, "pointer"))}
+              onClick={() => void withSelected(source, (selected) => run(selected, list))}
             >
               <Icon size={18} strokeWidth={1.75} aria-hidden />
               <span>{barWord}</span>

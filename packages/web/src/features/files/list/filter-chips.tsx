@@ -9,12 +9,13 @@ interface FilterChipsProps {
   readonly chosen: ChosenFilters;
   /** Receives only the filters that have changed. */
   readonly onChange: (change: ChosenFilters) => void;
-  /** Additional filters. */
+  /** Additional filters, before and after the usual ones. */
+  readonly first?: ReactNode;
   readonly children?: ReactNode;
 }
 
 /** Shows a menu button for each filter. The button of an active filter shows the chosen value. */
-export function FilterChips({ chosen, onChange, children }: FilterChipsProps): ReactNode {
+export function FilterChips({ chosen, onChange, first, children }: FilterChipsProps): ReactNode {
   const open = (filter: Filter, event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
       label: filter.label,
@@ -28,6 +29,7 @@ export function FilterChips({ chosen, onChange, children }: FilterChipsProps): R
     });
   return (
     <div className={styles["chips"]} role="group" aria-label={t("Filters")}>
+      {first}
       {filters.map((filter) => {
         const choice = choiceOf(filter, chosen);
         return (
@@ -45,7 +47,8 @@ export function FilterChips({ chosen, onChange, children }: FilterChipsProps): R
         );
       })}
       {children}
-      {(chosen.person !== undefined || filters.some((filter) => choiceOf(filter, chosen) !== undefined)) && (
+      {((chosen.person ?? chosen.by ?? chosen.folder) !== undefined ||
+        filters.some((filter) => choiceOf(filter, chosen) !== undefined)) && (
         <button type="button" className={styles["clear"]} onClick={() => onChange(noFilters)}>
           {t("Clear filters")}
         </button>

@@ -117,6 +117,10 @@ export interface EntryAction {
   readonly shortcut?: string;
   readonly startsGroup?: boolean;
   readonly isDangerous?: boolean;
+  /** Whether the action is in the submenu "More". */
+  readonly isRare?: boolean;
+  /** Whether menus omit the action. Another action must achieve the same by touch. */
+  readonly isKeyboardOnly?: boolean;
   /** The text of the action's button in the selection toolbar. If this is omitted, the action has no button there. */
   readonly barWord?: string;
   /** Whether the action is hidden when the selection toolbar is narrow. The action remains available in the menu. */
@@ -140,5 +144,5 @@ export interface EntryAction {
    */
   readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource, ids: readonly number[]) => boolean;
   /** Runs the action. It may return a promise. */
-  readonly run: (ids: readonly [number, ...number[]], list: List, by: "key" | "pointer") => unknown;
+  readonly run: (ids: readonly [number, ...number[]], list: List) => unknown;
 }

@@ -25,6 +25,10 @@ export interface Filter {
 export type ChosenFilters = { readonly [Key in Filter["key"]]?: string | undefined } & {
   /** In a shared folder, the value that `authorIdOf` returns for the files to show. */
   readonly person?: number | undefined;
+  /** In a search, the e-mail address of the person who last changed the files. */
+  readonly by?: string | undefined;
+  /** In a search, the id of the folder to search in. */
+  readonly folder?: number | undefined;
 };
 
 function type(value: FileKind, label: string): Choice {
@@ -114,7 +118,14 @@ export const filters: readonly Filter[] = [
   },
 ];
 
-export const noFilters: ChosenFilters = { type: undefined, modified: undefined, size: undefined, person: undefined };
+export const noFilters: ChosenFilters = {
+  type: undefined,
+  modified: undefined,
+  size: undefined,
+  person: undefined,
+  by: undefined,
+  folder: undefined,
+};
 
 export function choiceOf({ key, choices }: Filter, chosen: ChosenFilters): Choice | undefined {
   return choices.find(({ value }) => value === chosen[key]);
@@ -128,6 +139,8 @@ export function authorIdOf({ changedBy }: DriveEntry): number {
 /** Converts the chosen filters to search conditions. Returns undefined if no filter is chosen. */
 export function conditionsOf(chosen: ChosenFilters, nowMs: number): Conditions | undefined {
   const all = filters.flatMap((filter) => choiceOf(filter, chosen)?.conditions(new Date(nowMs)) ?? []);
+  if (typeof chosen.by === "string") all.push({ changedByEmail: chosen.by });
+  if (Number.isSafeInteger(chosen.folder)) all.push({ folderId: BigInt(chosen.folder ?? 0) });
   return all.length === 0 ? undefined : (Object.assign({}, ...all) as Conditions);
 }
 

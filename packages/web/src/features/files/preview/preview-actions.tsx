@@ -26,7 +26,7 @@ export function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { rea
   const rename = (entryId: number) => openDialog({ kind: "rename", entryId });
   return actionsFor(list.source, [id])
     .filter((action) => action.isListOnly !== true && action !== downloadAction)
-    .map((action) => ({ ...action, onSelect: () => void action.run([id], { ...list, rename }, "pointer") }));
+    .map((action) => ({ ...action, onSelect: () => void action.run([id], { ...list, rename }) }));
 }
 
 /** The buttons in the viewer's header. Actions that do not fit are in a menu. */
@@ -37,13 +37,13 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
   const entry = useLoadedEntry(file.id, atMs);
   // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
-  const actions = actionsOf(file);
-  const buttons = actions.filter(({ barWord, shortcut }) => (isNarrow ? shortcut === "Del" : barWord !== undefined));
+  const actions = actionsOf(file).filter(({ isKeyboardOnly }) => !isKeyboardOnly);
+  const buttons = actions.filter(({ barWord, shortcut }) => (isNarrow ? shortcut === "Ctrl+S" : barWord !== undefined));
   const details = { label: isDetailsOpen ? t("Hide details") : t("Show details"), icon: Info, onSelect: toggleDetails };
   const fullScreen = { label: t("Full screen"), icon: Maximize, onSelect: toggleFullScreen };
   const canUseFullScreen = file.isPicture && document.fullscreenEnabled;
   const views = canUseFullScreen ? [fullScreen, details] : [details];
-  const items = [...actions.filter((action) => !buttons.includes(action)), ...(isNarrow ? views : [])];
+  const items = [...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
   return (
     <>
       {buttons.map(({ label, toggle, shortcut, icon: Icon, onSelect }) => (

@@ -24,7 +24,9 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
     if (isWithin(event, fields)) return undefined;
     if (pressed === "ArrowLeft" || pressed === "ArrowRight") {
       const id = pressed === "ArrowLeft" ? previousId : nextId;
-      return id === undefined || isWithin(event, "video, audio, [role=table]") ? undefined : () => onOpen(id);
+      return id === undefined || isWithin(event, "video, audio, [role=table], [role=tab]")
+        ? undefined
+        : () => onOpen(id);
     }
     return fileCommandOf(file, event);
   };

@@ -17,23 +17,23 @@ interface TrashChoiceProps {
   readonly error: Error | null;
 }
 
-/** Switches between the user's own trash and the trash of each team folder that the user manages. */
+/** Narrows the trash to one of the team folders that the user manages. */
 export function TrashChoice({ managed, team, error }: TrashChoiceProps): ReactNode {
   const navigate = useNavigate();
   if (error !== null && managed.length === 0) return <span role="alert">{t("Team folders could not be loaded.")}</span>;
   const choose = (anchor: Element) =>
     openMenu({
-      label: t("Choose a trash"),
+      label: t("Location"),
       anchor,
       items: [undefined, ...managed].map((one) => ({
-        label: one?.name ?? t("My files"),
+        label: one?.name ?? t("All locations"),
         onSelect: () => void navigate(addressOf(undefined, one)),
       })),
     });
-  const name = team?.name ?? t("My files");
+  const name = team?.name ?? t("All locations");
   return (
     <Button
-      aria-label={t("Trash of {name}", { name })}
+      aria-label={`${t("Location")}: ${name}`}
       aria-haspopup="menu"
       onClick={(event) => choose(event.currentTarget)}
     >

@@ -20,7 +20,6 @@ import { entryFromWire, isTrashed, type DriveEntry } from "../model/entry.ts";
 import { subjectOf } from "../model/item-text.ts";
 import { loadedIds } from "../model/rows.ts";
 import { emptyTrash, purgeEntries, restoreEntries } from "../operations.ts";
-import { may } from "../permissions.ts";
 import { itemCountOf, type EntryAction, type RowSource } from "../list/row-source.ts";
 import { addressOf, TrashChoice, TrashPath } from "./trash-navigation.tsx";
 import { pageOf } from "./trash-rows.ts";
@@ -53,7 +52,7 @@ const actions: readonly EntryAction[] = [
   },
 ];
 
-/** Selects what the page lists. Without either id, it lists the user's own trash. */
+/** Selects what the page lists. Without either id, it lists everything that the user can restore. */
 interface TrashLocation {
   /** A folder in the trash. */
   readonly folderId: number | undefined;
@@ -112,7 +111,7 @@ function useTrash({ folderId, teamFolderId }: TrashLocation) {
     input: String(teamFolderId),
     load: async (cursor = new Uint8Array(), signal, order) => {
       const request = { folderId: BigInt(folderId ?? 0), teamFolderId: BigInt(teamFolderId ?? 0), cursor, order };
-      const page = await drive.listTrash(request, { signal });
+      const page = await drive.listTrash({ ...request, includesTeamFolders: true }, { signal });
       // Drop the folder's cached rows, because they would still show its entries as deleted after the folder has been
       // restored.
       if (folderId !== undefined) forgetFolder(folderId);
@@ -153,11 +152,12 @@ function EmptyTrashButton({
   teamFolderId,
 }: { readonly listing: RowSource } & Pick<TrashLocation, "teamFolderId">): ReactNode {
   const count = itemCountOf(listing);
-  // Emptying the trash skips items from other people's folders. Only the loaded rows can be checked for such items.
-  const skippedCount = loadedIds(listing.rows).filter((id) => !may("purge", id)).length;
+  // Emptying the user's own trash skips the items of other owners. Only the loaded rows can be checked for such items.
+  const others = entriesOf(loadedIds(listing.rows)).filter(({ role }) => role !== undefined);
+  const skippedCount = teamFolderId === undefined ? others.length : 0;
   if (skippedCount === count) return null;
   const title =
-    skippedCount === 0
+    skippedCount === 0 && (teamFolderId !== undefined || listing.whole === undefined)
       ? t("{count, plural, one {Delete # item permanently?} other {Delete # items permanently?}}", { count })
       : t("Delete your own items permanently?");
   const empty = () => void emptyTrash(teamFolderId === undefined ? undefined : BigInt(teamFolderId)).catch(showFailure);

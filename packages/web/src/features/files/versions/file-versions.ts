@@ -46,14 +46,24 @@ export function versionTitle(version: Version, all: readonly Version[], atMs = n
   return formatDayAndTime(safeInteger(version.arrivedAtMs), atMs, withSeconds);
 }
 
-/** Describes who stored a version and its size: "You · 2.4 MB". */
-export function authorAndSize({ authorEmail, isAuthorGuest, isFromLink, sizeBytes }: Version): string {
-  const nameless = isFromLink === true ? t("Uploaded through a public link") : t("Deleted account");
-  const author =
-    authorEmail === useChrome.getState().email
-      ? t("You")
-      : nameOf({ name: "", email: authorEmail, isGuest: isAuthorGuest }) || nameless;
-  return `${author} · ${formatSize(safeInteger(sizeBytes))}`;
+/** Describes a version in one line: "Saved by you · 2.4 MB". */
+export function authorAndSize(version: Version): string {
+  return `${authorText(version)} · ${formatSize(safeInteger(version.sizeBytes))}`;
+}
+
+/** Says who stored a version and how, such as "Restored by Ada". */
+export function authorText({
+  authorName = "",
+  authorEmail: email,
+  isAuthorGuest,
+  isFromLink,
+  originVersionId,
+}: Version): string {
+  if (email === "") return isFromLink === true ? t("Uploaded through a public link") : t("Deleted account");
+  const isRestored = originVersionId !== undefined;
+  if (email === useChrome.getState().email) return isRestored ? t("Restored by you") : t("Saved by you");
+  const name = nameOf({ name: authorName, email, isGuest: isAuthorGuest });
+  return isRestored ? t("Restored by {name}", { name }) : t("Saved by {name}", { name });
 }
 
 /** Whether a version's content is lost, so that it can be neither downloaded nor restored. */

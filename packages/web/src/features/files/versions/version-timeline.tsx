@@ -21,6 +21,7 @@ import { useSelection } from "../selection-store.ts";
 import {
   asOfVersion,
   authorAndSize,
+  authorText,
   isLost,
   isRestorable,
   restoreVersion,
@@ -43,8 +44,7 @@ export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): Reac
   useEffect(() => {
     if (!isWanted) return;
     useSelection.setState({ areVersionsWanted: false });
-    section.current?.scrollIntoView({ block: "start" });
-    section.current?.focus();
+    section.current?.focus({ preventScroll: true });
   }, [isWanted]);
   const all = versions ?? [];
   const shown = all.filter(({ isKept }, position) => isKept || position < shownCount);
@@ -55,7 +55,6 @@ export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): Reac
   };
   return (
     <section ref={section} className={styles["versions"]} tabIndex={-1} aria-label={t("Version history")}>
-      <h3>{t("Version history")}</h3>
       {error !== null && <p role="alert">{problemOf(error)}</p>}
       <ol>
         {shown.map((version) => (
@@ -93,8 +92,9 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
           <b title={formatExactDate(safeInteger(version.arrivedAtMs))}>{title}</b>
           <small>
             {isCurrent && `${t("Current")} · `}
-            {authorAndSize(version)}
+            {formatSize(safeInteger(version.sizeBytes))}
           </small>
+          <small>{authorText(version)}</small>
           {originVersionId !== undefined && <small>{originText(origin, all, nowMs)}</small>}
           {isKept && (
             <small className={styles["pinned"]}>
