@@ -393,6 +393,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...jobSampleEvents,
   { kind: "versionsStaged", versionIds: [2600], nextVersionId: 2601 },
   { kind: "backupKeyDownloaded", userId: 1 },
+  { kind: "changesRewound", rewindId: 2, userId: 1, entryId: 2 },
 ];
 
 /** Name of the file with the encoded event. */
