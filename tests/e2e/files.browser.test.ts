@@ -260,7 +260,8 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await rowOf(page, "a.zip").click();
     await page.keyboard.press("Shift+F10");
     await expect.poll(() => page.getByRole("menuitem").count()).toBe(10);
-    await choose(item("More"), "keyboard");
+    await untilFocused(page.getByRole("menu"));
+    await item("More").press("Enter");
     await untilFocused(item("Open in a new tab"));
     expect(await axeFindings(page, "[role=menu]")).toEqual([]);
     await page.keyboard.press("ArrowLeft");

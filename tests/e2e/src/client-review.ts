@@ -50,7 +50,7 @@ export async function reviewWithClient(shown: ClusterPage, { width, input }: Way
   await press(button(manager, "More actions"), input);
   const chooser = manager.waitForEvent("filechooser");
   // On a phone, the menu also has the actions of the toolbar, so the rare ones are in a submenu.
-  if (input === "touch") await choose(manager.getByRole("menuitem", { name: "More" }), input);
+  if (input === "touch") await press(manager.getByRole("menuitem", { name: "More" }), input);
   await choose(manager.getByRole("menuitem", { name: "Upload a new version…" }), input);
   await (await chooser).setFiles({ name: "Red.svg", mimeType: "image/svg+xml", buffer: logoSvg("red") });
   await press(button(thread, "Show that version"), input);

@@ -287,7 +287,7 @@ test("a folder is marked as partly public unless all of it is public, also when 
   expect(marksOf(secretId)).toEqual(["isPublic,isPartlyPublic", "isPartlyPublic", ""]);
   send({ kind: "setBucketPolicy", bucket: "site", policy: "{ }", readPatterns: ["*"], listPrefixes: [] });
   expect(marksOf(secretId)).toEqual(["isPublic", "isPublic", "isPublic"]);
-  const entryId = Number(world.ask(asAccount(ann), "getEntry", { path: "/site" }).entry?.entryId);
+  const entryId = Number(world.ask(asAccount(ann), "getEntry", { entryId: BigInt(secretId) }).ancestors[1]?.entryId);
   const [linkId = 0] = linkIdsOf(world.tables, entryId);
   world.apply({ events: [{ kind: "linkStopped", linkId, entryId, isAppPasswordRevoked: true }], outcome: {} });
   expect(marksOf(secretId)).toEqual(["", "", ""]);

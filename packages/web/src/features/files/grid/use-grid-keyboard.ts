@@ -4,7 +4,16 @@ import { undo } from "../../../ui/toast-store.ts";
 import { fields, isWithin, popups, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
 import { loadedEntries } from "../drive-store.ts";
 import { openFolderMenu } from "../folder-menu.ts";
-import { clear, focusOn, selectAll, selectedCount, selectOnly, selectRange, toggle } from "../model/selection.ts";
+import {
+  clear,
+  focusOn,
+  selectAll,
+  selectedCount,
+  selectForMenu,
+  selectOnly,
+  selectRange,
+  toggle,
+} from "../model/selection.ts";
 import { emptyTypeAhead, findTyped, withLetter } from "../model/type-ahead.ts";
 import type { EntryAction, List, RowSource } from "../list/row-source.ts";
 import { actionsFor, openSelectionMenu, withSelected } from "../selected-entries.ts";
@@ -164,10 +173,13 @@ function latinKeyOf({ key, code }: KeyboardEvent): string {
 }
 
 /** Opens the menu for the selected entries, or the folder's menu if nothing is selected. */
-function openMenuByKey({ list, count }: GridKeyboard): void {
+function openMenuByKey({ list, count, focusRow }: GridKeyboard): void {
   const returnTo = focusTarget();
   const { left = 0, top = 0, bottom = 0 } = returnTo?.getBoundingClientRect() ?? {};
   const place = { anchor: { x: left + 48, y: count === 0 ? top : bottom }, returnTo };
+  // A list such as the search results has no folder, so the menu is for the focused entry.
+  const isForFocused = list.source.folderId === undefined && focusRow !== undefined;
+  if (isForFocused) changeSelection((selection) => selectForMenu(selection, selection.focusId ?? 0));
   if (selectedCount(useSelection.getState().selection, count) > 0) openSelectionMenu(list, place);
   else openFolderMenu(list.source.folderId, place, list.openHistory);
 }
