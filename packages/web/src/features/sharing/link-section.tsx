@@ -40,8 +40,9 @@ export function LinkSection({ entry, makePublic }: LinkSectionProps): ReactNode 
   const additional = own.filter((link) => link !== first);
   // Only one card is expanded at a time, so that the dialog has one link to copy.
   const [chosenId, setChosenId] = useState<bigint>();
-  const expanded = additional.find(({ linkId }) => linkId === chosenId) ?? first;
-  const expand = (link: Link | undefined) => setChosenId(link?.linkId);
+  const expanded =
+    chosenId === undefined ? (first ?? additional[0]) : (additional.find(({ linkId }) => linkId === chosenId) ?? first);
+  const expand = (link: Link | undefined) => setChosenId(link?.linkId ?? 0n);
   const menu = useRef<HTMLButtonElement>(null);
   const cardOf = (link: Link | undefined) => ({ menu, isExpanded: link === expanded, onExpand: () => expand(link) });
   return (
