@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from "node:crypto";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -97,6 +97,13 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     let pageProblems: readonly string[];
     const headline = (text: string | RegExp) =>
       witnesses.page.getByRole("heading", { level: 1, name: text }).waitFor({ timeout: 60_000 });
+    /** The cluster uses the disk of this computer, so the headline must also say if that disk is nearly full. */
+    const untilProtected = async () => {
+      const { blocks, bfree, bavail } = await statfs(folder);
+      const isNearlyFull = blocks - bfree > 0.85 * (blocks - bfree + bavail);
+      await headline(isNearlyFull ? /% full, but all 5 files have 3 replicas\.$/ : /^All 5 files have 3 replicas\.$/);
+      expect(await witnesses.page.getByRole("img", { name: "Healthy", exact: true }).isVisible()).toBe(!isNearlyFull);
+    };
     const leader = async () => {
       const { status } = await witnesses.edge.admin.getStatus({});
       return must(
@@ -115,8 +122,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     afterAll(() => witnesses.page.close());
 
     test("every figure matches what is on the disks", async () => {
-      await headline("All 5 files have 3 replicas.");
-      await witnesses.page.getByRole("img", { name: "Healthy", exact: true }).waitFor();
+      await untilProtected();
       expect((await expectTrueFigures(witnesses)).chunks.whole).toBeGreaterThan(0);
       expect([...visitor.problems, ...pageProblems]).toEqual([]);
     });
@@ -163,8 +169,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         await row.getByText(since).waitFor();
 
         await page.getByRole("button", { name: `Start ${name}` }).click();
-        await headline(/^All 5 files have 3 replicas\.$/);
-        await page.getByRole("img", { name: "Healthy", exact: true }).waitFor();
+        await untilProtected();
       }, 900_000);
 
     // CI covers an offline master in headline.test.ts.
