@@ -11,7 +11,13 @@ import {
   trashRetentionMsByPreset,
   type JoinToken,
 } from "@holdfast/base";
-import { createJsonLogger, createMetrics, openTracing, startHealthServer } from "@holdfast/observability/node";
+import {
+  createJsonLogger,
+  createMetrics,
+  openTracing,
+  startHealthServer,
+  StartProgress,
+} from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
   createNodeClock,
@@ -271,23 +277,22 @@ export const program = defineProgram({
     const onRefused = (error: HoldfastError): void => {
       if (values.exitOnRefusal && isHoldfastError(error, ...finalKinds)) exitRefused(error);
     };
+    const progress = new StartProgress("replicas loaded");
+    // The health endpoint uses plain HTTP. In a cluster with certificates it therefore listens on loopback only.
+    const address = `${enrolment === undefined ? host : "127.0.0.1"}:${values.healthPort}`;
+    const health = await startHealthServer({ address, metrics, logger, readiness: progress.readiness });
+    cleanup.defer(() => health.stop());
     const chunkserver = await buildChunkserver(configOf(values, joining, await readOpenFilesMax()), {
       ...ports,
       network,
       hostIdentity: () => hostIdentityFrom(networkInterfaces(), host),
       onRefused,
+      onLoaded: progress.add,
       ...(enrolment === undefined ? {} : { enrol: enrolment.enrol, onNodesRefused: enrolment.onNodesRefused }),
     });
     cleanup.defer(() => chunkserver.stop());
     for (const ballast of ballasts) ballast.start();
-    const health = await startHealthServer({
-      // The health endpoint uses plain HTTP. In a cluster with certificates it therefore listens on loopback only.
-      address: `${enrolment === undefined ? host : "127.0.0.1"}:${values.healthPort}`,
-      metrics,
-      logger,
-      readiness: () => chunkserver.readiness(),
-    });
-    cleanup.defer(() => health.stop());
+    progress.noteStarted(() => chunkserver.readiness());
     const running = cleanup.move();
     return { stop: () => running.disposeAsync() };
   },

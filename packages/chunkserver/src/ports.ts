@@ -31,6 +31,8 @@ export interface ChunkserverPorts {
   }) => Promise<void>;
   /** Called with the uuids of all nodes whose certificates are revoked. */
   readonly onNodesRefused?: (nodeUuids: readonly string[]) => void;
+  /** Called repeatedly during the start, with the number of replicas that were loaded since the previous call. */
+  readonly onLoaded?: (replicaCount: number) => void;
   /** Called each time a leader refuses this node. The node continues to retry. */
   readonly onRefused?: (error: HoldfastError) => void;
 }

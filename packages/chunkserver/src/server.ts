@@ -251,7 +251,7 @@ function listen(
     serve(ChunkControlService, createChunkControlService(deps)),
     serve(ChunkFileService, createChunkFileService({ ...deps, metrics: ports.metrics })),
     serve(ChunkScrubService, createChunkScrubService({ ...deps, clock: ports.clock })),
-    serve(ChunkRecoveryService, createChunkRecoveryService(deps)),
+    serve(ChunkRecoveryService, createChunkRecoveryService({ ...deps, timers: ports.timers })),
     serve(ChunkParityService, createChunkParityService(deps)),
   ]);
 }

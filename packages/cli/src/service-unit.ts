@@ -83,6 +83,8 @@ After=network-online.target local-fs.target remote-fs.target
 
 [Service]
 Type=exec
+# This lets "systemctl status" show the progress of a start.
+NotifyAccess=all
 User=${user}
 ExecStart=${commandLine}
 SyslogIdentifier=holdfast

@@ -2,7 +2,13 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { areEncryptionKeys, HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { createJsonLogger, createMetrics, openTracing, startHealthServer } from "@holdfast/observability/node";
+import {
+  createJsonLogger,
+  createMetrics,
+  openTracing,
+  startHealthServer,
+  StartProgress,
+} from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { maintainBallast, type MaintainedBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
@@ -24,6 +30,7 @@ import { deriveEncryptionKeys } from "@holdfast/trust";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
+import { countRows } from "./node/counted-store.ts";
 import { StartRecord } from "./node/start-record.ts";
 import type { FolderRollback } from "./recovery/rollback-guard.ts";
 import { buildMaster } from "./server.ts";
@@ -103,7 +110,8 @@ export const program = defineProgram({
     const timers = createNodeTimers();
     const random = createNodeRandom();
     const metrics = createMetrics();
-    const tracer = await openTracing({ role: "master", name: values.name, clock, timers, random, logger, metrics });
+    const basics = { clock, timers, random, logger, metrics };
+    const tracer = await openTracing({ role: "master", name: values.name, ...basics });
     cleanup.defer(() => tracer?.stop());
     const certificates = await openCertificates(config, values.authorityFile, { clock, timers, logger });
     cleanup.defer(() => certificates?.stop());
@@ -118,11 +126,7 @@ export const program = defineProgram({
     });
     cleanup.defer(() => ballast.stop());
     const network = createGrpcNetwork({
-      clock,
-      timers,
-      random,
-      metrics,
-      logger,
+      ...basics,
       tracer,
       isTrustedNetwork: values.trustedNetwork,
       ...(certificates === undefined ? {} : { security: certificates.trust }),
@@ -131,15 +135,15 @@ export const program = defineProgram({
     const authority = certificates?.authority ?? "";
     const { clusterId, chunkSizeBytes } = config;
     const cluster = { clusterId, chunkSizeBytes, authority, joinSecret, sealingKeys: added };
+    const progress = new StartProgress("rows processed");
+    const address = `${values.healthHost}:${values.healthPort}`;
+    const health = await startHealthServer({ address, metrics, logger, readiness: progress.readiness });
+    cleanup.defer(() => health.stop());
     const ports = {
-      clock,
-      timers,
-      random,
+      ...basics,
       disk: ballast.disk,
       network,
-      logger,
-      metrics,
-      openStore: (path: string) => openStoreWithin(ballast, path),
+      openStore: async (path: string) => countRows(await openStoreWithin(ballast, path), progress),
       removeStore: removeLevelStore,
       encryptionKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
       backup: { cluster, encrypt: encryptBackup },
@@ -155,10 +159,8 @@ export const program = defineProgram({
     ballast.start();
     cleanup.defer(beforeMemoryRelease(() => master.dropCachedRows()));
     cleanup.defer(followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters)));
-    const address = `${values.healthHost}:${values.healthPort}`;
-    const health = await startHealthServer({ address, metrics, logger, readiness: () => master.readiness() });
+    progress.noteStarted(() => master.readiness());
     logger.info("master.listening", { id: config.id, address: master.address, health: health.address });
-    cleanup.defer(() => health.stop());
     const running = cleanup.move();
     return { failed: master.failed.then((error) => Promise.reject(error)), stop: () => running.disposeAsync() };
   },

@@ -190,7 +190,12 @@ export class FakeNode {
       bucketDigests: options.withDigests
         ? encodeBucketDigests(Array.from({ length: 256 }, (_, bucket) => digestOf(bucket)))
         : new Uint8Array(),
-      listed: options.listed.map((bucket) => ({ bucket, chunks: inBucket(bucket).map(wire) })),
+      listed: options.listed.flatMap((bucket) => [
+        // The listing is sent in parts, as a large node sends it.
+        { bucket, chunks: [], hasMore: true },
+        { bucket, chunks: inBucket(bucket).slice(0, 1).map(wire), hasMore: true },
+        { bucket, chunks: inBucket(bucket).slice(1).map(wire) },
+      ]),
     });
   }
 }

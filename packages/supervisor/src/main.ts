@@ -20,6 +20,7 @@ import {
 import { type LocalCluster, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
 import { MachineHealth } from "./health/machine-health.ts";
+import { showServiceStatus } from "./health/service-status.ts";
 import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
 import { describeRemoteAccess } from "./machine/gateway-urls.ts";
 import {
@@ -211,6 +212,7 @@ async function main(): Promise<number> {
     return error.kind === "wrongCluster" ? exitCodes.refused : exitCodes.failed;
   }
   await announceReady(cluster, asked);
+  showServiceStatus("Holdfast has started.");
   startReleasingMemory();
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");

@@ -1,5 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { HoldfastError, secondMs } from "@holdfast/base";
+import { askAll } from "./health/machine-health.ts";
+import { showServiceStatus } from "./health/service-status.ts";
+import { StartWatch } from "./health/start-watch.ts";
 import type { ClusterOptions, RunningMachine } from "./machine/start-machine.ts";
 import { explainNotReady } from "./not-ready.ts";
 import { probeGateway } from "./probe-gateway.ts";
@@ -9,7 +12,8 @@ import { helpPages } from "./help-pages.ts";
 export const removedMessage =
   "An administrator removed this machine from the cluster, or a new machine has replaced it. To add it again, delete its data folder, and start it with its seeds or a new join token.";
 
-const readyTimeoutMs = 80_000;
+const noProgressTimeoutMs = 80_000;
+const progressIntervalMs = 5000;
 const pollMs = 100;
 /**
  * How long the supervisor waits at startup before it explains why the machine is not ready. This is also the minimum
@@ -18,15 +22,30 @@ const pollMs = 100;
 const notReadyPauseMs = 15_000;
 
 /**
- * Waits until the cluster serves requests, and periodically reports what is still missing. There is no timeout if this
- * machine depends on other machines, because they may start much later after a power cut.
+ * Waits until the cluster serves requests, and periodically reports the progress or what is still missing. The start
+ * only times out if no role makes progress. There is no timeout if this machine depends on other machines, because they
+ * may start much later after a power cut.
  */
 export async function waitUntilReady(
-  { roles, reporter, processes }: RunningMachine,
+  machine: RunningMachine,
   { origin, runPath, signal, report }: Pick<ClusterOptions, "signal" | "report"> & Record<"origin" | "runPath", string>,
 ): Promise<void> {
-  const untilMs = performance.now() + readyTimeoutMs;
+  const { roles, reporter, processes } = machine;
+  const startedAtMs = performance.now();
+  const watch = new StartWatch();
+  let watchedAtMs = startedAtMs;
   let reported: { readonly reason?: string; readonly atMs: number } = { atMs: performance.now() };
+  const show = (line: string, reason = line): void => {
+    reported = { reason, atMs: performance.now() };
+    report(line);
+    showServiceStatus(line);
+  };
+  const watchProgress = async (): Promise<void> => {
+    if (performance.now() - watchedAtMs < progressIntervalMs) return;
+    const progress = watch.note(await askAll(machine, "/readyz"), performance.now());
+    watchedAtMs = performance.now();
+    if (progress !== undefined && progress !== reported.reason) show(progress);
+  };
   for (;;) {
     if (signal.aborted)
       throw new HoldfastError("cancelled", "Holdfast was stopped before it was ready. Your data is safe.");
@@ -39,16 +58,15 @@ export async function waitUntilReady(
       return reason === undefined ? [] : [{ name: plan.name, reason }];
     });
     const reason = explainNotReady({ runPath, ended, leaderTrouble: reporter.trouble, gateway });
+    await watchProgress();
     const isStandalone = roles.isAlone && roles.state.isFirst && roles.state.host === "127.0.0.1";
-    if (isStandalone && performance.now() > untilMs)
+    if (isStandalone && performance.now() > Math.max(startedAtMs, watch.advancedAtMs) + noProgressTimeoutMs)
       throw new HoldfastError(
         "unavailable",
-        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Your data is safe. ${reason} If data folders were lost, see ${helpPages.recovery}.`,
+        `The start made no progress for ${noProgressTimeoutMs / secondMs} s, so the cluster was stopped. Your data is safe. ${reason} If data folders were lost, see ${helpPages.recovery}.`,
       );
-    if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs) {
-      reported = { reason, atMs: performance.now() };
-      report(`Holdfast is not ready yet. ${reason}`);
-    }
+    if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs)
+      show(`Holdfast is not ready yet. ${reason}`, reason);
     if (await Promise.race([reporter.removed.promise.then(() => true), delay(pollMs, false)]))
       throw new HoldfastError("wrongCluster", removedMessage);
   }

@@ -18,8 +18,7 @@ export async function corruptReplica(
   { disk, random, dataDirectories }: CorruptReplicaOptions,
   chunk: HeldChunk,
 ): Promise<boolean> {
-  for (const directory of dataDirectories) {
-    const path = new ChunkPaths(directory).file(chunk);
+  for (const path of dataDirectories.flatMap((directory) => new ChunkPaths(directory).possibleFiles(chunk))) {
     const file = await disk.open(path, "readWrite").catch(ignoringKinds("notFound"));
     if (file === undefined) continue;
     try {

@@ -204,7 +204,7 @@ describe("a corrupt drill", () => {
     withNode(async (fleet, node) => {
       await sendChunk(fleet.client, { chunkId: 1, bytes: sampleBytes(100_000), nodes: [node] });
       const { disk } = fleet.world.machine("node-1").startProcess();
-      const path = "/data/chunks/00/00/0000000000000001.1";
+      const path = "/data/chunks/00/00/0000000000000001.1.100000";
       const before = await disk.readFile(path);
       sendCommand(fleet, node, [{ kind: DrillKind.CORRUPT, chunk, remainingMs: 5000 }]);
       const differing = async (): Promise<number> => {

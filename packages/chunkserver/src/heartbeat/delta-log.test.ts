@@ -45,7 +45,7 @@ describe("DeltaLog", () => {
 
   it("limits the changes in a report", () => {
     const log = new DeltaLog();
-    for (let chunkId = 1; chunkId <= 20_001; chunkId++) log.added(chunk(chunkId));
-    expect([log.take(1).added.length, log.take(2).added.length]).toEqual([20_000, 1]);
+    for (let chunkId = 1; chunkId <= 2001; chunkId++) log.added(chunk(chunkId));
+    expect([log.take(1).added.length, log.take(2).added.length]).toEqual([2000, 1]);
   });
 });

@@ -25,7 +25,9 @@ interface Delta {
 }
 
 /** The maximum number of changes in one report. The remaining changes wait for the next report. */
-const deltasPerReportMax = 20_000;
+const deltasPerReportMax = 2000;
+/** A disk can lose millions of replicas together. The leader finds the changes beyond this limit through the digests. */
+const deltasMax = 100_000;
 
 /**
  * Tracks the inventory changes that the leader may not know about yet, keeping only the latest change of each replica.
@@ -106,6 +108,7 @@ export class DeltaLog implements InventoryListener {
     const name = chunkFileName(chunk);
     // Delete first, so that the map stays in order of the last change.
     this.#deltas.delete(name);
+    if (this.#deltas.size >= deltasMax) return;
     this.#deltas.set(name, { kind, chunk, sentSequence: undefined, isRepeated: false });
     this.#onChange();
   }

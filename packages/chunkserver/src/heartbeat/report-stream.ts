@@ -7,13 +7,14 @@ import type { NodeIdentity } from "../identity/node-identity.ts";
 import type { LatencyMeter } from "../measure/latency-meter.ts";
 import type { Replicator } from "../replicate/replicator.ts";
 import type { Scrubber } from "../scrub/scrubber.ts";
-import type { ChunkStore } from "../store/chunk-store.ts";
+import type { ChunkStore, HeldChunk } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
-import { reportToWire, type ReportSender } from "./report.ts";
+import { reportToWire, type ReportInfo, type ReportSender } from "./report.ts";
 
 /** Digests are included in a stream's first report and in every tenth report. */
 const digestEveryReports = 10;
-const bucketsPerReportMax = 16;
+/** Longer listings continue in the next report, so that they stall neither this machine nor the leader. */
+const listedPerReportMax = 2000;
 /** The stream is closed when this many reports are waiting for the master to read them. */
 const waitingReportsMax = 5;
 /**
@@ -55,6 +56,10 @@ export class ReportStream {
   readonly #options: ReportStreamOptions;
   readonly #bucketsToList = new Set<number>();
   readonly #finishedCheckIds: string[] = [];
+  /** The remaining replicas of the first bucket in `#bucketsToList`, once its listing has begun. */
+  #listing: Iterator<HeldChunk> | undefined;
+  /** Whether the last report had no room for some listings or changes. */
+  #hasBacklog = false;
   #reportCount = 0;
   #intervalTimer: Timer | undefined;
   #changeTimer: Timer | undefined;
@@ -112,8 +117,29 @@ export class ReportStream {
     if (this.requests.isClosed) return;
     this.#changeTimer ??= this.#options.timers.after(this.#options.intervals.changeDelayMs, () => {
       this.#changeTimer = undefined;
-      this.#report();
+      // A backlog must not fill the queue faster than the leader reads it.
+      if (this.#hasBacklog && this.requests.length > 0) this.reportSoon();
+      else this.#report();
     });
+  }
+
+  #continueListing(): ReportInfo["listed"] {
+    const { store } = this.#options;
+    const listed = [];
+    let count = 0;
+    for (const bucket of this.#bucketsToList) {
+      this.#listing ??= store.listBucket(bucket);
+      const chunks: HeldChunk[] = [];
+      for (let next = this.#listing.next(); next.done !== true; next = this.#listing.next()) {
+        // An earlier report may have announced the replica's removal, which the listing must not contradict.
+        if (store.has(next.value)) chunks.push(next.value);
+        if (++count === listedPerReportMax) return [...listed, { bucket, chunks, hasMore: true }];
+      }
+      listed.push({ bucket, chunks, hasMore: false });
+      this.#listing = undefined;
+      this.#bucketsToList.delete(bucket);
+    }
+    return listed;
   }
 
   #report(): void {
@@ -126,9 +152,7 @@ export class ReportStream {
     const digests = this.#reportCount % digestEveryReports === 0 ? store.bucketDigests() : [];
     this.#reportCount++;
     if (this.#isWelcome) deltas.confirm(sequence - confirmAfterReports);
-    const buckets = [...this.#bucketsToList].slice(0, bucketsPerReportMax);
-    for (const bucket of buckets) this.#bucketsToList.delete(bucket);
-    const listed = buckets.map((bucket) => ({ bucket, chunks: store.listBucket(bucket) }));
+    const listed = this.#continueListing();
     const info = {
       sender,
       node: identity.info,
@@ -144,6 +168,7 @@ export class ReportStream {
     };
     const finishedCheckIds = this.#finishedCheckIds.length > 0 && deltas.isSent ? this.#finishedCheckIds.splice(0) : [];
     this.requests.push(reportToWire({ ...info, sequence, digests, listed, finishedCheckIds }));
-    if (this.#bucketsToList.size > 0) this.reportSoon();
+    this.#hasBacklog = this.#bucketsToList.size > 0 || !deltas.isSent;
+    if (this.#hasBacklog) this.reportSoon();
   }
 }

@@ -50,7 +50,11 @@ export interface ReportInfo {
   readonly finishedCheckIds: readonly string[];
   /** Digests of all 256 buckets, or empty in reports that carry none. */
   readonly digests: readonly number[];
-  readonly listed: readonly { readonly bucket: number; readonly chunks: readonly HeldChunk[] }[];
+  readonly listed: readonly {
+    readonly bucket: number;
+    readonly chunks: readonly HeldChunk[];
+    readonly hasMore: boolean;
+  }[];
 }
 
 /** Converts a report to its wire format. */
@@ -91,8 +95,8 @@ export function reportToWire(info: ReportInfo): HeartbeatRequest {
       oldestVerifiedAtMs: BigInt(Math.floor(info.scrub.oldestVerifiedAtMs)),
       requestedAtMs: BigInt(Math.floor(info.scrub.requestedAtMs)),
     },
-    listed: info.listed.map(({ bucket, chunks }) =>
-      create(ListedBucketSchema, { bucket, chunks: chunks.map(heldChunkToWire) }),
+    listed: info.listed.map(({ bucket, chunks, hasMore }) =>
+      create(ListedBucketSchema, { bucket, hasMore, chunks: chunks.map(heldChunkToWire) }),
     ),
   });
 }

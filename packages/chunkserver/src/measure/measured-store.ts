@@ -124,7 +124,7 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.trim(key, term, skipsTrash);
   }
 
-  listTrash(): readonly HeldChunk[] {
+  listTrash(): IteratorObject<HeldChunk> {
     return this.#store.listTrash();
   }
 
@@ -136,7 +136,7 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.bucketDigests();
   }
 
-  listBucket(bucket: number): readonly HeldChunk[] {
+  listBucket(bucket: number): IteratorObject<HeldChunk> {
     return this.#store.listBucket(bucket);
   }
 

@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { equalBytes, errorCodeOf, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
 import { decodeFooter, footerSizeBytes } from "../store/chunk-file.ts";
-import { chunkKeyFromFileName, ChunkPaths, parseTrashName } from "../store/chunk-paths.ts";
+import { chunkFileName, chunkKeyFromFileName, ChunkPaths, parseTrashName } from "../store/chunk-paths.ts";
 import type { ChunkKey } from "../store/chunk-store.ts";
 import { SalvagedChunk, type Gap } from "../store/salvaged-chunk.ts";
 
@@ -72,8 +72,14 @@ export class StoppedNodes {
     return { remains, problem };
   }
 
-  async *#candidates(chunk: ChunkKey): AsyncGenerator<string> {
-    for (const folder of this.#folders) yield folder.file(chunk);
+  async *#candidates(chunk: ExpectedChunk): AsyncGenerator<string> {
+    for (const folder of this.#folders) yield* folder.possibleFiles(chunk);
+    // A file that was truncated before it got its current name has the wrong length in that name.
+    for (const paths of this.#folders) {
+      const folder = paths.folder(chunk.chunkId);
+      for (const name of await namesIn(folder))
+        if (name.startsWith(`${chunkFileName(chunk)}.`) && name !== paths.fileName(chunk)) yield `${folder}/${name}`;
+    }
     this.#strays ??= this.#findStrays();
     yield* (await this.#strays).get(chunk.chunkId) ?? [];
   }
@@ -87,8 +93,6 @@ export class StoppedNodes {
     const add = (chunkId: number | undefined, file: string): void => {
       if (chunkId !== undefined) strays.set(chunkId, [...(strays.get(chunkId) ?? []), file]);
     };
-    // These folders are only a last resort, so one that cannot be read does not stop the search.
-    const namesIn = async (folder: string) => (await readdir(folder).catch(ignoreSystemError)) ?? [];
     for (const { prepared, trash, quarantine } of this.#folders) {
       for (const name of await namesIn(prepared)) {
         const bytes = await readFile(`${prepared}/${name}`).catch(ignoreSystemError);
@@ -101,6 +105,11 @@ export class StoppedNodes {
     }
     return strays;
   }
+}
+
+/** Listings are only a last resort, so a folder that cannot be read does not stop the search. */
+async function namesIn(folder: string): Promise<readonly string[]> {
+  return (await readdir(folder).catch(ignoreSystemError)) ?? [];
 }
 
 /**

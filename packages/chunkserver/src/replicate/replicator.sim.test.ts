@@ -105,7 +105,7 @@ describe("a command to fetch a replica", () => {
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [first, second] });
-      fleet.world.machine(first.name).disk.corrupt("/data/chunks/00/00/0000000000000007.1", 1000);
+      fleet.world.machine(first.name).disk.corrupt(`/data/chunks/00/00/0000000000000007.1.${bytes.length}`, 1000);
       sendCommand(fleet, third, { sources: [first, second] });
       await fleet.until(() => addedBy(fleet, third).includes(7));
       const corrupt = fleet.leader.reportsOf(first.name).flatMap((report) => report.corrupt);
@@ -162,7 +162,9 @@ describe("a command to fetch a replica", () => {
       await sendChunk(fleet.client, { chunkId: 7, bytes: wrong, sha256: sha256Of(bytes), nodes: [second] });
       sendCommand(fleet, second, { sources: [first] });
       await fleet.sleep(5000);
-      const file = fleet.world.machine(second.name).disk.data.file("/data/chunks/00/00/0000000000000007.1");
+      const file = fleet.world
+        .machine(second.name)
+        .disk.data.file(`/data/chunks/00/00/0000000000000007.1.${bytes.length}`);
       expect(crc32(file.read(0, chunkBytes))).toBe(crc32(bytes));
     }));
 

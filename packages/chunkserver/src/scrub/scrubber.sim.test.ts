@@ -8,7 +8,7 @@ describe("Scrubber", () => {
     inFleet(1, async (fleet, nodes) => {
       for (const chunkId of [1, 2, 300])
         await sendChunk(fleet.client, { chunkId, bytes: sampleBytes(1_000_000), nodes });
-      fleet.world.machine("node-1").disk.corrupt("/data/chunks/00/01/000000000000012c.1", 500_000);
+      fleet.world.machine("node-1").disk.corrupt("/data/chunks/00/01/000000000000012c.1.1000000", 500_000);
       await fleet.until(() => fleet.leader.reports.some(({ corrupt }) => corrupt[0]?.chunkId === 300n), 60_000);
       expect(nodes[0]?.chunkserver.status().chunkCount).toBe(2);
       await fleet.sleep(60_000);
@@ -22,10 +22,10 @@ describe("Scrubber", () => {
     inFleet(1, async (fleet, nodes) => {
       for (const chunkId of [1, 2, 3]) await sendChunk(fleet.client, { chunkId, bytes: sampleBytes(1_000_000), nodes });
       const { disk } = fleet.world.machine("node-1");
-      disk.data.file("/data/chunks/00/00/0000000000000002.1").read = () => {
+      disk.data.file("/data/chunks/00/00/0000000000000002.1.1000000").read = () => {
         throw new HoldfastError("diskFailed", "EIO");
       };
-      disk.corrupt("/data/chunks/00/00/0000000000000003.1", 0);
+      disk.corrupt("/data/chunks/00/00/0000000000000003.1.1000000", 0);
       await fleet.until(() => fleet.leader.reports.some(({ corrupt }) => corrupt[0]?.chunkId === 3n), 60_000);
       expect(fleet.leader.reports.flatMap(({ missing }) => missing)).toMatchObject([{ chunkId: 2n }]);
     }));

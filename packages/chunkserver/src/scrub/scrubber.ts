@@ -126,8 +126,9 @@ export class Scrubber {
     };
     const requestedAtMs = this.#requestedAtMs;
     const startedAtMs = clock.wallMs();
-    const chunks = store.listBucket(bucket);
-    for (const chunk of chunks) {
+    let isEmpty = true;
+    for (const chunk of store.listBucket(bucket)) {
+      isEmpty = false;
       await this.#verify(chunk);
       this.#verifiedBytes.add(chunk.lengthBytes);
       const pace = (this.#verifiedAtMs[bucket] ?? 0) < requestedAtMs ? requestedPolicy : policy;
@@ -138,7 +139,7 @@ export class Scrubber {
     }
     this.#verifiedAtMs[bucket] = startedAtMs;
     // Progress on an empty bucket is not worth a disk sync, because checking that bucket again costs nothing.
-    if (chunks.length > 0) this.#isUnsaved = true;
+    if (!isEmpty) this.#isUnsaved = true;
   }
 
   /** Progress is saved rarely, because each save is a disk sync that delays clients' writes. */

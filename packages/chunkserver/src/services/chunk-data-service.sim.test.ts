@@ -171,7 +171,7 @@ describe("ChunkDataService", () => {
     inFleet(1, async (fleet, nodes) => {
       const { client, world, leader } = fleet;
       await sendChunk(client, { chunkId: 1, bytes: sampleBytes(200_000), nodes });
-      world.machine("node-1").disk.corrupt("/data/chunks/00/00/0000000000000001.1", 199_999);
+      world.machine("node-1").disk.corrupt("/data/chunks/00/00/0000000000000001.1.200000", 199_999);
       await expect(
         readChunk(client, nodes[0]?.address ?? "", { chunkId: 1, offsetBytes: 199_000, lengthBytes: 10 }),
       ).rejects.toMatchObject({ kind: "dataLoss" });

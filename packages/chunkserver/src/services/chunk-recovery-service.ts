@@ -20,6 +20,7 @@ import {
 } from "@holdfast/proto/chunk/v1/chunk";
 import { messageOf } from "@holdfast/proto/plain";
 import type { ServiceHandlers } from "@holdfast/rpc";
+import type { Timers } from "@holdfast/runtime";
 import { decodeFooter, footerSizeBytes } from "../store/chunk-file.ts";
 import type { ChunkKey, ChunkStore, HeldChunk } from "../store/chunk-store.ts";
 import { readAll } from "../store/read-all.ts";
@@ -28,26 +29,29 @@ import { heldChunkToWire } from "../wire/held-chunk-to-wire.ts";
 import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
 
 const replicasPerMessageMax = 500;
+const replicasPerPart = 2000;
 
 /** Creates the handlers of `ChunkRecoveryService`. They never remove data. */
 export function createChunkRecoveryService({
   store,
   node,
-}: ChunkControlServiceOptions): ServiceHandlers<typeof ChunkRecoveryService> {
+  timers,
+}: ChunkControlServiceOptions & { readonly timers: Timers }): ServiceHandlers<typeof ChunkRecoveryService> {
   return {
-    async listReplicas({ clusterId, bucket }) {
+    async listReplicas({ clusterId, bucket, part, ...request }) {
       checkCluster(node().clusterId, clusterId);
       if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `The bucket must be below ${bucketCount}.`);
-      return create(ListReplicasResponseSchema, { replicas: store.listBucket(bucket).map(heldChunkToWire) });
+      const partCount = request.partCount || 1 + Math.floor(store.status().chunkCount / bucketCount / replicasPerPart);
+      const replicas = store
+        .listBucket(bucket)
+        .filter(({ chunkId }) => Math.floor(chunkId / bucketCount) % partCount === part);
+      return create(ListReplicasResponseSchema, { replicas: Array.from(replicas, heldChunkToWire), partCount });
     },
 
     async *listTrash({ clusterId }) {
       checkCluster(node().clusterId, clusterId);
-      const trashed = store.listTrash();
-      for (let at = 0; at < trashed.length; at += replicasPerMessageMax)
-        yield create(ListTrashResponseSchema, {
-          replicas: trashed.slice(at, at + replicasPerMessageMax).map(heldChunkToWire),
-        });
+      for await (const replicas of inMessages(store.listTrash(), timers))
+        yield create(ListTrashResponseSchema, { replicas });
     },
 
     async restoreReplica(request) {
@@ -75,6 +79,17 @@ export function createChunkRecoveryService({
       }
     },
   };
+}
+
+/** Divides replicas into messages, and lets other work run between them. */
+async function* inMessages(replicas: Iterable<HeldChunk>, timers: Timers) {
+  const message = [];
+  for (const replica of replicas) {
+    if (message.push(heldChunkToWire(replica)) < replicasPerMessageMax) continue;
+    yield message.splice(0);
+    await timers.sleep(0);
+  }
+  if (message.length > 0) yield message;
 }
 
 /** Describes a replica with this length, whether it is in the inventory or set aside. The list is empty if there is none. */

@@ -85,6 +85,8 @@ describe("the chunk file", () => {
       "ffffffffffffffff.1",
       "000000000000000A.1",
       "0000000000000001.1.tmp",
+      "0000000000000001.1.0",
+      "0000000000000001.1.99999999",
     ]) {
       expect(chunkKeyFromFileName(name)).toBeUndefined();
     }

@@ -33,7 +33,7 @@ describe("ChunkIndex", () => {
           expect(index.lengthOf(chunk)).toBe(model.get(name));
         }
         expect(index.count).toBe(model.size);
-        const listed = Array.from({ length: 256 }, (_, bucket) => index.listBucket(bucket)).flat();
+        const listed = Array.from({ length: 256 }, (_, bucket) => [...index.listBucket(bucket)]).flat();
         expect(new Map(listed.map((chunk) => [`${chunk.chunkId}.${chunk.generation}`, chunk.lengthBytes]))).toEqual(
           model,
         );

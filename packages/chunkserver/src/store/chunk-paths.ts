@@ -1,5 +1,6 @@
 import { generationMax } from "@holdfast/base";
-import type { ChunkKey } from "./chunk-store.ts";
+import { chunkFileSizeBytes, chunkLengthFromFileSize } from "./chunk-file.ts";
+import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 /** This many consecutive chunk ids share a folder. */
 export const idsPerFolder = 256;
@@ -18,8 +19,11 @@ export class ChunkPaths {
   readonly prepared: string;
   readonly trash: string;
   readonly quarantine: string;
+  readonly #hasLegacyName: (key: ChunkKey) => boolean;
 
-  constructor(dataDirectory: string) {
+  /** `hasLegacyName` identifies the files of earlier versions that could not be renamed. */
+  constructor(dataDirectory: string, hasLegacyName: (key: ChunkKey) => boolean = () => false) {
+    this.#hasLegacyName = hasLegacyName;
     this.chunks = `${dataDirectory}/chunks`;
     this.temporary = `${dataDirectory}/tmp`;
     this.prepared = `${dataDirectory}/prepared`;
@@ -40,36 +44,60 @@ export class ChunkPaths {
     return `${this.upperFolder(chunkId)}/${hexByte(Math.floor(chunkId / idsPerFolder))}`;
   }
 
-  file(key: ChunkKey): string {
-    return `${this.folder(key.chunkId)}/${chunkFileName(key)}`;
+  fileName(chunk: HeldChunk): string {
+    return this.#hasLegacyName(chunk) ? chunkFileName(chunk) : nameWithLength(chunk);
+  }
+
+  file(chunk: HeldChunk): string {
+    return `${this.folder(chunk.chunkId)}/${this.fileName(chunk)}`;
+  }
+
+  /** Returns a replica's current path and its legacy path, for callers that have not loaded the inventory. */
+  possibleFiles(chunk: HeldChunk): readonly string[] {
+    return [nameWithLength(chunk), chunkFileName(chunk)].map((name) => `${this.folder(chunk.chunkId)}/${name}`);
   }
 }
 
-/** Returns the file name of a replica, which consists of the hexadecimal chunk id, a dot and the generation. */
+/** What a file's name says about its replica. A legacy name has no length. */
+export interface NamedReplica extends ChunkKey {
+  readonly lengthBytes: number | undefined;
+}
+
+function nameWithLength(chunk: HeldChunk): string {
+  return `${chunkFileName(chunk)}.${chunk.lengthBytes}`;
+}
+
+/**
+ * Returns the part of a file name that identifies a replica: the hexadecimal chunk id, a dot and the generation. In
+ * earlier versions, this was the whole name (the legacy name).
+ */
 export function chunkFileName(key: ChunkKey): string {
   return `${key.chunkId.toString(16).padStart(16, "0")}.${key.generation}`;
 }
 
-/** Inverse of `chunkFileName`; undefined if the name has another form. */
-export function chunkKeyFromFileName(name: string): ChunkKey | undefined {
-  const match = /^([0-9a-f]{16})\.([1-9][0-9]{0,7})$/.exec(name);
+/** Inverse of `ChunkPaths.fileName`; undefined if the name has another form. */
+export function chunkKeyFromFileName(name: string): NamedReplica | undefined {
+  const match = /^([0-9a-f]{16})\.([1-9][0-9]{0,7})(?:\.([1-9][0-9]{0,7}))?$/.exec(name);
   if (match === null) return undefined;
   const chunkId = Number.parseInt(match[1] ?? "", 16);
   const generation = Number.parseInt(match[2] ?? "", 10);
   if (!Number.isSafeInteger(chunkId) || chunkId === 0 || generation > generationMax) return undefined;
-  return { chunkId, generation };
+  const lengthBytes = match[3] === undefined ? undefined : Number(match[3]);
+  const isPossible =
+    lengthBytes === undefined || chunkLengthFromFileSize(chunkFileSizeBytes(lengthBytes)) !== undefined;
+  return isPossible ? { chunkId, generation, lengthBytes } : undefined;
 }
 
 /**
  * Returns the name of a replica's file in the trash. The name records when the replica was trimmed, and in which Raft
  * term.
  */
-export function trashName(key: ChunkKey, trim: { readonly term: number; readonly trashedAtMs: number }): string {
-  return `${trim.trashedAtMs}-${trim.term}-${chunkFileName(key)}`;
+export function trashName(chunk: HeldChunk, trim: { readonly term: number; readonly trashedAtMs: number }): string {
+  return `${trim.trashedAtMs}-${trim.term}-${nameWithLength(chunk)}`;
 }
 
 /** Inverse of `trashName`. Undefined for other names, including those of releases before 0.2. */
-export function parseTrashName(name: string): { readonly trashedAtMs: number; readonly key: ChunkKey } | undefined {
+export function parseTrashName(name: string): { readonly trashedAtMs: number; readonly key: NamedReplica } | undefined {
   const [, trashedAtMs, fileName = ""] = /^(\d{1,15})-\d+-(.+)$/.exec(name) ?? [];
   const key = chunkKeyFromFileName(fileName);
   return key === undefined ? undefined : { trashedAtMs: Number(trashedAtMs), key };

@@ -179,7 +179,7 @@ export interface ChunkStore {
    */
   trim(key: ChunkKey, term: number, skipsTrash?: boolean): Promise<void>;
   /** The trimmed replicas that are not deleted yet, in any order. */
-  listTrash(): readonly HeldChunk[];
+  listTrash(): IteratorObject<HeldChunk>;
   /**
    * Verifies a trimmed replica and durably moves it back into the inventory. Does nothing if the trash has no intact
    * copy; call `has` to find out. Disk errors are passed on.
@@ -187,8 +187,11 @@ export interface ChunkStore {
   restore(key: ChunkKey): Promise<void>;
   /** Digests of all 256 buckets in order, from memory (docs/reference/formats/chunk-file.md). */
   bucketDigests(): readonly number[];
-  /** The replicas in a bucket, in any order. */
-  listBucket(bucket: number): readonly HeldChunk[];
+  /**
+   * The replicas that are in a bucket at the time of the call, in any order. There can be hundreds of thousands, so the
+   * caller must let other work run while it iterates.
+   */
+  listBucket(bucket: number): IteratorObject<HeldChunk>;
   status(): StoreStatus;
   /** Aborts writes in progress and waits until commits have ended. Idempotent. */
   close(): Promise<void>;

@@ -13,17 +13,17 @@ describe("replicas in the trash", () => {
     const keys = [1, 2].map((chunkId) => ({ chunkId, generation: 1 }));
     for (const { chunkId } of keys)
       await settle(before.store.trim(await settle(writeChunk(before.store, chunkId, sampleBytes(10))), 7));
-    const name = (await settle(before.process.disk.list("/data/trash"))).find((one) => one.endsWith("2.1"));
+    const name = (await settle(before.process.disk.list("/data/trash"))).find((one) => one.includes("2.1."));
     const damaged = await settle(before.process.disk.open(`/data/trash/${name}`, "readWrite"));
     await settle(damaged.write(new Uint8Array(10), 0));
     before.process.crash();
     const { store } = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
-    expect(store.listTrash()).toHaveLength(2);
+    expect([...store.listTrash()]).toHaveLength(2);
     for (const key of keys) await settle(store.restore(key));
     await world.runFor(100_000);
     expect(keys.map((key) => store.has(key))).toEqual([true, false]);
     expect(await settle(store.verify({ chunkId: 1, generation: 1 }))).toBe(true);
-    expect([store.status().waitingBytes, store.listTrash()]).toEqual([0, []]);
+    expect([store.status().waitingBytes, [...store.listTrash()]]).toEqual([0, []]);
   });
 
   it("do not include a replica that the leader wants to be deleted immediately", async () => {

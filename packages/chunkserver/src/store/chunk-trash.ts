@@ -1,7 +1,8 @@
 import { isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
-import { chunkLengthFromFileSize } from "./chunk-file.ts";
+import { chunkFileSizeBytes, chunkLengthFromFileSize } from "./chunk-file.ts";
+import { bucketOf } from "./chunk-index.ts";
 import { chunkFileName, parseTrashName } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
@@ -13,6 +14,8 @@ export interface ChunkTrashOptions {
   readonly folder: string;
   /** How long a trimmed replica is kept, across restarts, unless the disk needs the space. The value may change. */
   readonly retentionMs: () => number;
+  /** See `FileChunkStoreOptions`. */
+  readonly onLoaded?: (replicaCount: number) => void;
 }
 
 interface TrashedReplica {
@@ -25,8 +28,8 @@ interface TrashedReplica {
   readonly trashedAtMs: number;
 }
 
-/** The number of files whose sizes are read concurrently at startup. */
-const concurrentStatsMax = 64;
+/** The number of files that are loaded in one step at startup. */
+const filesPerStep = 256;
 const sweepsPerRetention = 10;
 
 /**
@@ -35,9 +38,11 @@ const sweepsPerRetention = 10;
  */
 export class ChunkTrash {
   readonly #options: ChunkTrashOptions;
+  /** The oldest replica comes first. The first `#deletedCount` replicas have been deleted already. */
   readonly #replicas: TrashedReplica[] = [];
-  /** The replicas that can be restored, by `chunkFileName`. */
-  readonly #restorable = new Map<string, TrashedReplica>();
+  #deletedCount = 0;
+  /** The replicas that can be restored, by bucket and `chunkFileName`. A single map would take too long to grow. */
+  readonly #restorable = new Map<number, Map<string, TrashedReplica>>();
   #waitingBytes = 0;
   #timer: Timer | undefined;
   /** Held while files are deleted or restored, so that no file is removed twice. */
@@ -55,14 +60,29 @@ export class ChunkTrash {
   async start(): Promise<void> {
     const { disk, folder, timers, retentionMs } = this.#options;
     const names = await disk.list(folder);
-    for (let at = 0; at < names.length; at += concurrentStatsMax) {
-      const batch = names.slice(at, at + concurrentStatsMax);
-      const stats = await Promise.all(batch.map((name) => disk.stat(`${folder}/${name}`)));
-      for (const [position, name] of batch.entries()) this.add(name, stats[position]?.sizeBytes ?? 0);
+    for (let at = 0; at < names.length; at += filesPerStep) {
+      const batch = names.slice(at, at + filesPerStep);
+      const sizes = await Promise.all(batch.map((name) => this.#sizeOf(name)));
+      for (const [position, name] of batch.entries()) this.add(name, sizes[position] ?? 0);
+      this.#options.onLoaded?.(batch.length);
+      await timers.sleep(0);
     }
     this.#replicas.sort((left, right) => left.trashedAtMs - right.trashedAtMs);
     const intervalMs = Math.min(minuteMs, Math.max(secondMs, retentionMs() / sweepsPerRetention));
     this.#timer = timers.every(intervalMs, () => void this.sweep());
+  }
+
+  async #sizeOf(name: string): Promise<number | undefined> {
+    const { disk, folder } = this.#options;
+    const lengthBytes = parseTrashName(name)?.key.lengthBytes;
+    if (lengthBytes !== undefined) return chunkFileSizeBytes(lengthBytes);
+    return (await disk.stat(`${folder}/${name}`))?.sizeBytes;
+  }
+
+  #bucketOf({ chunkId }: ChunkKey): Map<string, TrashedReplica> {
+    const replicas = this.#restorable.get(bucketOf(chunkId)) ?? new Map<string, TrashedReplica>();
+    this.#restorable.set(bucketOf(chunkId), replicas);
+    return replicas;
   }
 
   stop(): void {
@@ -79,18 +99,19 @@ export class ChunkTrash {
     const chunk = key === undefined || lengthBytes === undefined ? undefined : { ...key, lengthBytes };
     const replica = { name, sizeBytes, chunk, trashedAtMs: clock.monotonicMs() - ageMs };
     this.#replicas.push(replica);
-    if (chunk !== undefined) this.#restorable.set(chunkFileName(chunk), replica);
+    if (chunk !== undefined) this.#bucketOf(chunk).set(chunkFileName(chunk), replica);
     this.#waitingBytes += sizeBytes;
   }
 
   /** Lists the replicas that can be passed to `restore`. */
-  list(): readonly HeldChunk[] {
-    return Array.from(this.#restorable.values()).flatMap(({ chunk }) => chunk ?? []);
+  *list(): Generator<HeldChunk> {
+    for (const replicas of this.#restorable.values())
+      for (const { chunk } of replicas.values()) if (chunk !== undefined) yield chunk;
   }
 
   /** Returns the path of a trashed replica's file, or undefined if there is none. */
   pathOf(key: ChunkKey): string | undefined {
-    const replica = this.#restorable.get(chunkFileName(key));
+    const replica = this.#bucketOf(key).get(chunkFileName(key));
     return replica && `${this.#options.folder}/${replica.name}`;
   }
 
@@ -100,15 +121,16 @@ export class ChunkTrash {
    */
   restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
     return this.#lock.run(async () => {
-      const replica = this.#restorable.get(chunkFileName(key));
+      const replica = this.#bucketOf(key).get(chunkFileName(key));
       if (replica?.chunk === undefined) return;
       if (await moveOut(`${this.#options.folder}/${replica.name}`, replica.chunk)) this.#forget(replica);
     });
   }
 
   #forget(replica: TrashedReplica): void {
-    const fileName = replica.chunk === undefined ? "" : chunkFileName(replica.chunk);
-    if (this.#restorable.get(fileName) === replica) this.#restorable.delete(fileName);
+    const { chunk } = replica;
+    if (chunk !== undefined && this.#bucketOf(chunk).get(chunkFileName(chunk)) === replica)
+      this.#bucketOf(chunk).delete(chunkFileName(chunk));
     this.#waitingBytes -= replica.sizeBytes;
     replica.sizeBytes = 0;
   }
@@ -139,10 +161,16 @@ export class ChunkTrash {
 
   #unlinkWhile(isWanted: (oldest: TrashedReplica) => boolean): Promise<void> {
     return this.#lock.run(async () => {
-      for (let oldest = this.#replicas[0]; oldest !== undefined && isWanted(oldest); oldest = this.#replicas[0]) {
-        this.#replicas.shift();
+      for (;;) {
+        const oldest = this.#replicas[this.#deletedCount];
+        if (oldest === undefined || !isWanted(oldest)) break;
+        this.#deletedCount++;
         await this.#unlink(oldest);
       }
+      // Removing elements from the front moves all the others, so it is done rarely.
+      if (this.#deletedCount < this.#replicas.length / 8) return;
+      this.#replicas.splice(0, this.#deletedCount);
+      this.#deletedCount = 0;
     });
   }
 

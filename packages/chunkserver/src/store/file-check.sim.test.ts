@@ -7,7 +7,7 @@ import { ChunkPaths } from "./chunk-paths.ts";
 import { readAll, sampleBytes, wholeOf, writeChunk } from "./chunk-store.contract.ts";
 
 const paths = new ChunkPaths("/data");
-const fileOf = (chunkId: number): string => paths.file({ chunkId, generation: 1 });
+const fileOf = (chunkId: number): string => paths.file({ chunkId, generation: 1, lengthBytes: 100 });
 /** This chunk is in the same folder as chunk 1. */
 const largeId = 2 ** 40 + 1;
 

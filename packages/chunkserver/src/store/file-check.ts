@@ -12,6 +12,8 @@ import type { StoredReplicas } from "./stored-replicas.ts";
 const pause = { msMin: 30 * secondMs, msPerFolder: 10, msMax: 5 * minuteMs };
 /** A quick check reads the sizes of whole folders in turn, until it has seen this many intact files. */
 const sizedFilesMin = 256;
+/** On a large disk it reads more, so that this many checks cover all files. */
+const checksPerPassMax = 1024;
 /** Some file systems store times in steps of two seconds, so a folder can change again without getting a new time. */
 const timeStepMs = 2 * secondMs;
 const overdueAfterMs = 2 * minuteMs;
@@ -97,7 +99,7 @@ export class FileCheck {
     const isAhead = (folderId: number): boolean => folderId > this.#lastSizedFolderId;
     let sizedCount = 0;
     for (const folderId of [...sorted.filter(isAhead), ...sorted.filter((each) => !isAhead(each))]) {
-      const readsSizes = depth === "full" || sizedCount < sizedFilesMin;
+      const readsSizes = depth === "full" || sizedCount < Math.max(sizedFilesMin, index.count / checksPerPassMax);
       await this.#checkFolder(folderId, readsSizes);
       this.#noteProgress();
       if (!readsSizes) continue;
@@ -139,7 +141,7 @@ export class FileCheck {
     const listed = await disk.list(path).catch(ignoringKinds("notFound", "diskFailed"));
     if (listed === undefined) folders.forget();
     const names = new Set(listed);
-    const isListed = (chunk: HeldChunk): boolean => names.has(chunkFileName(chunk));
+    const isListed = (chunk: HeldChunk): boolean => names.has(paths.fileName(chunk));
     for (const chunk of missing.listFolder(folderId).filter(isListed)) await this.#readmit(chunk);
     for (const chunk of index.listFolder(folderId)) if (readsSizes || !isListed(chunk)) await this.#checkFile(chunk);
     if (changedAtMs !== undefined && Math.abs(nowMs - changedAtMs) > timeStepMs)
@@ -171,7 +173,7 @@ export class FileCheck {
     await serial.run(chunkFileName(chunk), async () => {
       const isIntact = await replicas.isIntact(paths.file(chunk), chunk).catch(ignoringKinds("notFound", "diskFailed"));
       if (isIntact !== true || missing.remove(chunk) === undefined) return;
-      leftoverFiles.delete(chunkFileName(chunk));
+      leftoverFiles.remove(chunk);
       index.add(chunk);
       listener.added(chunk);
     });

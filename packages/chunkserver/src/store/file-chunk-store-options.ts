@@ -17,6 +17,8 @@ export interface FileChunkStoreOptions {
    * Returns the trash retention period that the leader announced. If there is none, `limits.trashRetentionMs` applies.
    */
   readonly leaderTrashRetentionMs?: () => number | undefined;
+  /** Called repeatedly during the start, with the number of replicas that were loaded since the previous call. */
+  readonly onLoaded?: (replicaCount: number) => void;
   /** Called once, when the disk fails. */
   readonly onFailed?: () => void;
 }

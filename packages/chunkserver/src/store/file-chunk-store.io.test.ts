@@ -49,9 +49,13 @@ describeChunkStore("FileChunkStore on a real disk", (body) =>
   inDirectory(async (directory) => {
     const inventory = new RecordingInventory();
     const store = await openIn(directory, inventory);
-    const fileOf = (chunkId: number): string =>
-      join(directory, "chunks/00/00", `${chunkId.toString(16).padStart(16, "0")}.1`);
-    await body({ store, inventory, damage: ({ chunkId }, offsetBytes) => flipBit(fileOf(chunkId), offsetBytes) });
+    const fileOf = (chunkId: number, lengthBytes: number): string =>
+      join(directory, "chunks/00/00", `${chunkId.toString(16).padStart(16, "0")}.1.${lengthBytes}`);
+    await body({
+      store,
+      inventory,
+      damage: ({ chunkId, lengthBytes }, offsetBytes) => flipBit(fileOf(chunkId, lengthBytes), offsetBytes),
+    });
     await store.close();
   }),
 );

@@ -14,14 +14,16 @@ import {
   writeChunk,
 } from "./chunk-store.contract.ts";
 
-const fileOf = (chunkId: number): string => `/data/chunks/00/00/${chunkId.toString(16).padStart(16, "0")}.1`;
+const fileOf = (chunkId: number, lengthBytes = 100_000): string =>
+  `/data/chunks/00/00/${chunkId.toString(16).padStart(16, "0")}.1.${lengthBytes}`;
 
 describeChunkStore("FileChunkStore", (body) =>
   inWorld(({ store, inventory, machine }) =>
     body({
       store,
       inventory,
-      damage: async ({ chunkId }, offsetBytes) => machine.disk.corrupt(fileOf(chunkId), offsetBytes),
+      damage: async ({ chunkId, lengthBytes }, offsetBytes) =>
+        machine.disk.corrupt(fileOf(chunkId, lengthBytes), offsetBytes),
     }),
   ),
 );
@@ -144,7 +146,7 @@ describe("FileChunkStore", () => {
         const chunks = await Promise.all(Array.from({ length: 12 }, (_, at) => writeChunk(store, at + 1, bytes)));
         for (const chunk of chunks) expect(await store.readUnverified(wholeOf(chunk))).toEqual(bytes);
         // Only a file that is still open can be read after it was deleted.
-        for (const { chunkId } of chunks) await process.disk.remove(fileOf(chunkId));
+        for (const { chunkId, lengthBytes } of chunks) await process.disk.remove(fileOf(chunkId, lengthBytes));
         const reads = await Promise.allSettled(chunks.map((chunk) => store.readUnverified(wholeOf(chunk))));
         expect(reads.filter(({ status }) => status === "fulfilled")).toHaveLength(8);
       },
@@ -186,12 +188,14 @@ describe("FileChunkStore", () => {
     inWorld(async ({ store, process }) => {
       const chunk = await writeChunk(store, 1, sampleBytes(10));
       await store.trim(chunk, 42);
-      expect(await process.disk.list("/data/trash")).toEqual([expect.stringMatching(/^\d+-42-0000000000000001\.1$/)]);
+      expect(await process.disk.list("/data/trash")).toEqual([
+        expect.stringMatching(/^\d+-42-0000000000000001\.1\.\d+$/),
+      ]);
       await process.timers.sleep(120_000);
       expect(await process.disk.list("/data/trash")).toEqual([]);
     }));
 
-  it("moves incomplete files to quarantine at start and files with damaged footers at first use, and ignores unknown names", async () => {
+  it("moves truncated files to quarantine at the first check and files with damaged footers at first use, and ignores unknown names", async () => {
     const world = createSimWorld(5);
     const before = await openStoreInWorld(world);
     await world.settle(
@@ -204,11 +208,12 @@ describe("FileChunkStore", () => {
     before.machine.disk.corrupt(fileOf(2), 100_000 + 8 + 20);
     before.process.crash();
     const { store, inventory, process } = await openStoreInWorld(world);
+    await world.runFor(31_000);
     expect(store.status().chunkCount).toBe(1);
     await expect(world.settle(store.info({ chunkId: 2, generation: 1 }), 1000)).rejects.toMatchObject({
       kind: "dataLoss",
     });
-    expect(inventory.events).toEqual(["corrupt 2.1"]);
+    expect(inventory.events).toEqual(["corrupt 1.1", "corrupt 2.1"]);
     expect(await world.settle(process.disk.list("/data/quarantine"), 1000)).toHaveLength(2);
     expect(await world.settle(process.disk.list("/data/chunks/00/00"), 1000)).toEqual(["notes.txt"]);
   });
@@ -249,7 +254,7 @@ describe("FileChunkStore", () => {
   it("reports a file that somebody else deleted", () =>
     inWorld(async ({ store, process, inventory }) => {
       const chunk = await writeChunk(store, 1, sampleBytes(10));
-      await process.disk.remove(fileOf(1));
+      await process.disk.remove(fileOf(1, 10));
       await expect(readAll(store, wholeOf(chunk))).rejects.toMatchObject({ kind: "dataLoss" });
       expect(inventory.events).toEqual(["added 1.1", "missing 1.1"]);
     }));
@@ -257,7 +262,7 @@ describe("FileChunkStore", () => {
   it("is the format that docs/reference/formats/chunk-file.md describes", () =>
     inWorld(async ({ store, process }) => {
       await writeChunk(store, 1, sampleBytes(65_537));
-      const file = await process.disk.readFile(fileOf(1));
+      const file = await process.disk.readFile(fileOf(1, 65_537));
       expect(file.length).toBe(65_537 + 8 + 128);
       const footer = file.subarray(65_545);
       expect(toHex(footer.subarray(0, 32))).toBe(
@@ -307,8 +312,8 @@ describe("the files that small reads keep open", () => {
   });
 
   it("are reported as missing if they are gone", async () => {
-    const { world, process, inventory, read } = await start();
-    await world.settle(process.disk.remove(fileOf(1)), 1000);
+    const { world, process, inventory, read, chunk } = await start();
+    await world.settle(process.disk.remove(fileOf(1, chunk.lengthBytes)), 1000);
     await expect(read()).rejects.toMatchObject({ kind: "dataLoss" });
     expect(inventory.events).toContain("missing 1.1");
   });

@@ -45,6 +45,7 @@ export class FileChunkStore implements ChunkStore {
   readonly #options: FileChunkStoreOptions;
   readonly #paths: ChunkPaths;
   readonly #index = new ChunkIndex();
+  readonly #legacyNames = new ChunkIndex();
   readonly #serial = new KeyedMutex();
   readonly #buffered: { bytes: number; readonly bytesMax: number };
   readonly #writing = new WritingReplicas();
@@ -56,11 +57,11 @@ export class FileChunkStore implements ChunkStore {
   readonly #publisher: Publisher;
   readonly #trimmer: Trimmer;
   /**
-   * The file names of replicas that are not in the inventory but may still be on disk, because a write, a trim or a
+   * The replicas that are not in the inventory but may still be on disk, because a write, a trim or a
    * move to quarantine failed or is unfinished. The node could find these files again after a restart, so it does not
    * report such a replica as trimmed until the file is gone.
    */
-  readonly #leftoverFiles = new Set<string>();
+  readonly #leftoverFiles = new ChunkIndex();
   readonly #health: DiskHealth;
   readonly #trash: ChunkTrash;
   readonly #quarantine: Quarantine;
@@ -72,7 +73,7 @@ export class FileChunkStore implements ChunkStore {
   constructor(options: FileChunkStoreOptions) {
     const { disk, timers, dataDirectory, limits } = options;
     this.#options = options;
-    this.#paths = new ChunkPaths(dataDirectory);
+    this.#paths = new ChunkPaths(dataDirectory, (key) => this.#legacyNames.has(key));
     this.#buffered = { bytes: 0, bytesMax: limits.bufferedBytesMax };
     this.#syncs = new Semaphore(limits.concurrentSyncsMax);
     // A delay only helps if other writes can share the directory sync.
@@ -87,7 +88,7 @@ export class FileChunkStore implements ChunkStore {
     const missing = new ChunkIndex();
     const shared = { ...options, paths: this.#paths, index: this.#index, missing, serial: this.#serial, syncFolder };
     this.#quarantine = new Quarantine({ ...options, folder: this.#paths.quarantine });
-    const onLeftover = (key: ChunkKey): void => void this.#leftoverFiles.add(chunkFileName(key));
+    const onLeftover = (chunk: HeldChunk): void => void this.#leftoverFiles.add(chunk);
     const onLoss = (): void => this.#check.wake();
     this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onLeftover, onLoss });
     this.#prepared = new PreparedFiles({ ...shared, folders: this.#folders, health: this.#health });
@@ -112,7 +113,8 @@ export class FileChunkStore implements ChunkStore {
     for (const name of await disk.list(temporary)) await disk.remove(`${temporary}/${name}`);
     await this.#prepared.recover();
     await this.#quarantine.start();
-    await loadInventory({ ...this.#options, paths: this.#paths, index: this.#index, quarantine: this.#quarantine });
+    const indexes = { index: this.#index, legacyNames: this.#legacyNames };
+    await loadInventory({ ...this.#options, ...indexes, paths: this.#paths, quarantine: this.#quarantine });
     await this.#trash.start();
     await this.#health.start();
     this.#check.start();
@@ -179,7 +181,7 @@ export class FileChunkStore implements ChunkStore {
     const lengthBytes = this.#index.lengthOf(key);
     if (lengthBytes === undefined) throw noSuchReplica(key);
     await this.readUnverified({ ...key, offsetBytes: 0, lengthBytes: 1 });
-    return { ...key, lengthBytes, path: this.#paths.file(key) };
+    return { ...key, lengthBytes, path: this.#paths.file({ ...key, lengthBytes }) };
   }
 
   async info(key: ChunkKey): Promise<CheckedInfo | undefined> {
@@ -224,7 +226,7 @@ export class FileChunkStore implements ChunkStore {
     return this.#quarantine.remove(key);
   }
 
-  listTrash(): readonly HeldChunk[] {
+  listTrash(): IteratorObject<HeldChunk> {
     return this.#trash.list();
   }
 
@@ -236,7 +238,7 @@ export class FileChunkStore implements ChunkStore {
     });
   }
 
-  /** All replicas. Do not change the inventory while iterating. */
+  /** Lists all replicas, one bucket after another. The inventory may change in the meantime. */
   held(): Iterable<HeldChunk> {
     return this.#index.all();
   }
@@ -246,13 +248,14 @@ export class FileChunkStore implements ChunkStore {
    * or this disk has failed.
    */
   removeFromInventory(key: ChunkKey): void {
-    this.#leftoverFiles.add(chunkFileName(key));
+    // The length is unknown if the replica is still being written. It is not needed, because a failed disk is not trimmed.
+    this.#leftoverFiles.add({ ...key, lengthBytes: this.#index.lengthOf(key) ?? 0 });
     this.#replicas.forget(key);
   }
 
   /** Whether the file of a removed replica may still be on this disk, so that a restart would find it. */
   mayReturn(key: ChunkKey): boolean {
-    return this.#leftoverFiles.has(chunkFileName(key));
+    return this.#leftoverFiles.has(key);
   }
 
   /** Updates the disk's state after a failed read and returns the error. */
@@ -264,7 +267,7 @@ export class FileChunkStore implements ChunkStore {
     return this.#index.digests();
   }
 
-  listBucket(bucket: number): readonly HeldChunk[] {
+  listBucket(bucket: number): IteratorObject<HeldChunk> {
     return this.#index.listBucket(bucket);
   }
 

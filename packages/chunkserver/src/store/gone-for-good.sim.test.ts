@@ -15,7 +15,7 @@ describe("a trimmed or quarantined replica", () => {
       10_000,
     );
     await world.settle(before.store.trim(trimmed, 7), 1000);
-    before.machine.disk.corrupt("/data/chunks/00/00/0000000000000002.1", 5);
+    before.machine.disk.corrupt("/data/chunks/00/00/0000000000000002.1.90000", 5);
     await world.settle(before.store.verify({ chunkId: 2, generation: 1 }), 1000);
     before.machine.powerCut();
     const after = await openStoreInWorld(world);
@@ -23,7 +23,7 @@ describe("a trimmed or quarantined replica", () => {
     expect(after.store.has({ chunkId: 2, generation: 1 })).toBe(false);
     expect(after.store.status().chunkCount).toBe(1);
     expect(await world.settle(after.process.disk.list("/data/trash"), 1000)).toEqual([
-      expect.stringMatching(/^\d+-7-0000000000000001\.1$/),
+      expect.stringMatching(/^\d+-7-0000000000000001\.1\.\d+$/),
     ]);
     expect(await world.settle(after.process.disk.list("/data/quarantine"), 1000)).toHaveLength(1);
     await world.settle(after.store.trim({ chunkId: 2, generation: 1 }, 8), 1000);
@@ -48,7 +48,7 @@ describe("a trimmed or quarantined replica", () => {
       if (after.store.has({ chunkId: 1, generation: 1 })) {
         expect(await world.settle(after.store.verify({ chunkId: 1, generation: 1 }), 1000)).toBe(true);
         expect(before.inventory.events).not.toContain("trimmed 1.1");
-      } else expect(trash).toEqual([expect.stringMatching(/^\d+-7-0000000000000001\.1$/)]);
+      } else expect(trash).toEqual([expect.stringMatching(/^\d+-7-0000000000000001\.1\.\d+$/)]);
     }
   });
 
@@ -117,7 +117,7 @@ describe("a trimmed or quarantined replica", () => {
     expect(inventory.events).toEqual(["trimmed 1.1"]);
     expect(await world.settle(process.disk.list("/data/chunks/00/00"), 1000)).toEqual([]);
     expect(await world.settle(process.disk.list("/data/trash"), 1000)).toEqual([
-      expect.stringMatching(/^\d+-7-0000000000000001\.1$/),
+      expect.stringMatching(/^\d+-7-0000000000000001\.1\.\d+$/),
     ]);
   });
 
@@ -126,7 +126,7 @@ describe("a trimmed or quarantined replica", () => {
     const { store, inventory, process, machine } = await openStoreInWorld(world);
     const key = { chunkId: 1, generation: 1 };
     await world.settle(writeChunk(store, 1, sampleBytes(90_000)), 10_000);
-    machine.disk.corrupt("/data/chunks/00/00/0000000000000001.1", 5);
+    machine.disk.corrupt("/data/chunks/00/00/0000000000000001.1.90000", 5);
     machine.disk.data.onMove = () => {
       throw new HoldfastError("noSpace", "no room for another name");
     };

@@ -3,7 +3,8 @@ import type { Logger } from "@holdfast/observability";
 import type { Disk } from "@holdfast/runtime";
 import { chunkLengthFromFileSize } from "./chunk-file.ts";
 import type { ChunkIndex } from "./chunk-index.ts";
-import { chunkKeyFromFileName, type ChunkPaths } from "./chunk-paths.ts";
+import { chunkFileName, chunkKeyFromFileName, folderIdOf, type ChunkPaths } from "./chunk-paths.ts";
+import type { ChunkKey } from "./chunk-store.ts";
 import type { Quarantine } from "./quarantine.ts";
 
 export interface LoadInventoryOptions {
@@ -12,12 +13,15 @@ export interface LoadInventoryOptions {
   readonly logger: Logger;
   readonly paths: ChunkPaths;
   readonly index: ChunkIndex;
+  /** Receives the replicas that keep their legacy names, because the disk is read-only or full. */
+  readonly legacyNames: ChunkIndex;
+  /** See `FileChunkStoreOptions`. */
+  readonly onLoaded?: (replicaCount: number) => void;
 }
 
 /**
- * Reads the inventory from file names and sizes, without opening files. A file with an impossible size is moved to
- * quarantine; one with an unknown name is ignored and logged. Every folder is synced, because a killed process may have
- * renamed a file without a sync.
+ * Reads the inventory from file names alone (ADR 135). A file with an unknown name is ignored and logged. Every folder is
+ * synced, because a killed process may have renamed a file without a sync.
  * A folder that cannot be listed is skipped and logged. Other disk errors are thrown.
  */
 export async function loadInventory(options: LoadInventoryOptions): Promise<void> {
@@ -27,26 +31,58 @@ export async function loadInventory(options: LoadInventoryOptions): Promise<void
       await loadFolder(options, `${paths.chunks}/${upper}/${folder}`);
     }
   }
+  const { count } = options.legacyNames;
+  if (count > 0) options.logger.warn("chunkserver.files_not_renamed", { directory: paths.chunks, count });
 }
 
 async function loadFolder(options: LoadInventoryOptions, folder: string): Promise<void> {
-  const { disk, logger, index, paths, quarantine } = options;
+  const { disk, logger, index, paths } = options;
   const names = await listOrSkip(options, folder);
-  const stats = await Promise.all(names.map((name) => disk.stat(`${folder}/${name}`)));
-  for (const [position, name] of names.entries()) {
-    const key = chunkKeyFromFileName(name);
-    const stat = stats[position];
-    if (key === undefined || stat?.kind !== "file" || paths.file(key) !== `${folder}/${name}`) {
+  const legacyKeys: ChunkKey[] = [];
+  let folderId: number | undefined;
+  for (const name of names) {
+    const named = chunkKeyFromFileName(name);
+    if (folderId === undefined && named !== undefined && paths.folder(named.chunkId) === folder)
+      folderId = folderIdOf(named.chunkId);
+    if (named === undefined || folderIdOf(named.chunkId) !== folderId) {
       logger.warn("chunkserver.foreign_file", { path: `${folder}/${name}` });
       continue;
     }
-    const lengthBytes = chunkLengthFromFileSize(stat.sizeBytes);
-    if (lengthBytes === undefined) {
-      logger.warn("chunkserver.torn_file", { name });
-      await quarantine.take(`${folder}/${name}`, name);
-    } else index.add({ ...key, lengthBytes });
+    const { chunkId, generation, lengthBytes } = named;
+    if (lengthBytes === undefined) legacyKeys.push(named);
+    else if (!index.add({ chunkId, generation, lengthBytes })) await setAside(options, `${folder}/${name}`, named);
   }
+  await Promise.all(legacyKeys.map((key) => loadLegacyFile(options, `${folder}/${chunkFileName(key)}`, key)));
   if (names.length > 0) await disk.syncDirectory(folder);
+  options.onLoaded?.(names.length);
+}
+
+/** Adds the length to a file's name. The rename is atomic and both names are valid, so a crash does no harm. */
+async function loadLegacyFile(options: LoadInventoryOptions, path: string, key: ChunkKey): Promise<void> {
+  const { disk, logger, index, paths, legacyNames } = options;
+  const stat = await disk.stat(path);
+  if (stat?.kind !== "file") return logger.warn("chunkserver.foreign_file", { path });
+  const lengthBytes = chunkLengthFromFileSize(stat.sizeBytes);
+  if (lengthBytes === undefined || index.has(key)) return setAside(options, path, key);
+  const chunk = { ...key, lengthBytes };
+  index.add(chunk);
+  try {
+    await disk.rename(path, paths.file(chunk));
+  } catch (error) {
+    if (!isHoldfastError(error, "noSpace", "diskFailed")) throw error;
+    legacyNames.add(chunk);
+  }
+}
+
+/** Moves a file to quarantine because its size is impossible, or because another file holds the same replica. */
+async function setAside({ quarantine, logger }: LoadInventoryOptions, path: string, key: ChunkKey): Promise<void> {
+  logger.warn("chunkserver.torn_file", { name: chunkFileName(key) });
+  try {
+    await quarantine.take(path, chunkFileName(key));
+  } catch (error) {
+    if (!isHoldfastError(error, "noSpace", "diskFailed")) throw error;
+    logger.warn("chunkserver.quarantine_failed", { chunkId: key.chunkId, reason: error.message });
+  }
 }
 
 async function listOrSkip({ disk, logger }: LoadInventoryOptions, folder: string): Promise<readonly string[]> {

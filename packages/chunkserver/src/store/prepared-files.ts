@@ -5,7 +5,7 @@ import { findDamagedBlock } from "./block-checksums.ts";
 import { chunkLengthFromFileSize, decodeFooter, decodeTail, footerSizeBytes } from "./chunk-file.ts";
 import type { ChunkFolders } from "./chunk-folders.ts";
 import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
-import type { ChunkKey } from "./chunk-store.ts";
+import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 /** The delay before the pool is refilled. All writes within this time share the syncs of their folders. */
@@ -73,7 +73,7 @@ export class PreparedFiles {
    * Returns false if no prepared file is available. Errors from `fill` and from the disk are passed on. Even after an
    * error, a restart may find the replica.
    */
-  async store(key: ChunkKey, fill: (path: string) => Promise<void>): Promise<boolean> {
+  async store(key: HeldChunk, fill: (path: string) => Promise<void>): Promise<boolean> {
     this.#recentWriteCount++;
     this.#refillLater();
     const path = this.#emptyPaths.pop();
@@ -127,7 +127,8 @@ export class PreparedFiles {
     });
     const key = completeReplicaIn(bytes);
     if (key === undefined) return;
-    if ((await disk.stat(paths.file(key))) === undefined) {
+    const stats = await Promise.all(paths.possibleFiles(key).map((file) => disk.stat(file)));
+    if (stats.every((stat) => stat === undefined)) {
       // The file's sync may have failed or never started, and repeating a failed sync proves nothing. Rewrite the file
       // instead.
       await disk.overwriteDurably(path, [bytes]);
@@ -137,7 +138,7 @@ export class PreparedFiles {
     await syncFolder(paths.folder(key.chunkId));
   }
 
-  async #giveFinalName(path: string, key: ChunkKey): Promise<void> {
+  async #giveFinalName(path: string, key: HeldChunk): Promise<void> {
     const { disk, paths, syncFolder } = this.#options;
     try {
       await disk.link(path, paths.file(key));
@@ -219,8 +220,8 @@ export class PreparedFiles {
   }
 }
 
-/** Returns the key of the replica in a file's bytes, or undefined if the file is empty or incomplete. */
-function completeReplicaIn(bytes: Uint8Array): ChunkKey | undefined {
+/** Returns the replica in a file's bytes, or undefined if the file is empty or incomplete. */
+function completeReplicaIn(bytes: Uint8Array): HeldChunk | undefined {
   const lengthBytes = chunkLengthFromFileSize(bytes.length);
   const footer = decodeFooter(bytes.subarray(-footerSizeBytes));
   if (lengthBytes === undefined || !footer.ok) return undefined;

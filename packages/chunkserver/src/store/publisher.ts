@@ -21,8 +21,8 @@ export interface PublisherOptions {
   /** Serialises operations on the same file name. */
   readonly serial: KeyedMutex;
   readonly writing: WritingReplicas;
-  /** File names of replicas that are not in the inventory but may still be on disk. */
-  readonly leftoverFiles: Set<string>;
+  /** The replicas that are not in the inventory but may still be on disk. */
+  readonly leftoverFiles: ChunkIndex;
   /** See `ChunkStore.info`. */
   readonly info: (key: ChunkKey) => Promise<ChunkInfo | undefined>;
   readonly syncFolder: (folder: string) => Promise<void>;
@@ -86,23 +86,29 @@ export class Publisher {
     // Hold the lock while filling the file, so that a trim has to wait. This is necessary because a restart would find
     // the file as soon as it is filled.
     return serial.run(name, async () => {
-      if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || leftoverFiles.has(name)) return false;
+      if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || leftoverFiles.has(chunk)) return false;
       return this.#add(chunk, () => prepared.store(chunk, fill));
     });
   }
 
   /** Adds a replica to the inventory once `store` has made it durable. `store` returns false if it wrote nothing. */
   async #add({ chunkId, generation, lengthBytes }: HeldChunk, store: () => Promise<boolean>): Promise<boolean> {
-    const { index, missing, folders, listener, leftoverFiles } = this.#options;
+    const { disk, paths, index, missing, folders, listener, leftoverFiles } = this.#options;
     const chunk = { chunkId, generation, lengthBytes };
+    const leftoverBytes = leftoverFiles.lengthOf(chunk) ?? lengthBytes;
+    if (leftoverBytes !== lengthBytes) {
+      // The leftover file has another name, so the new file would not replace it.
+      await disk.remove(paths.file({ ...chunk, lengthBytes: leftoverBytes })).catch(ignoringKinds("notFound"));
+      leftoverFiles.remove(chunk);
+    }
     // After an error the file may exist although the replica is not in the inventory.
-    leftoverFiles.add(chunkFileName(chunk));
+    leftoverFiles.add(chunk);
     missing.remove(chunk);
     const isStored = await store().catch((error: unknown) => {
       if (isHoldfastError(error, "notFound")) folders.forget();
       throw error;
     });
-    leftoverFiles.delete(chunkFileName(chunk));
+    leftoverFiles.remove(chunk);
     if (!isStored) return false;
     index.add(chunk);
     listener.added(chunk);

@@ -34,7 +34,7 @@ export interface StoredReplicasOptions {
   readonly clusterId: () => string;
   readonly syncFolder: (folder: string) => Promise<void>;
   /** Called for a replica that has left the inventory although its file may still exist. */
-  readonly onLeftover: (key: ChunkKey) => void;
+  readonly onLeftover: (chunk: HeldChunk) => void;
   /** Called when a replica turns out to be missing or damaged. */
   readonly onLoss: () => void;
 }
@@ -220,7 +220,8 @@ export class StoredReplicas {
   async #quarantine(chunk: HeldChunk): Promise<void> {
     const { paths, quarantine, logger, syncFolder, onLeftover } = this.#options;
     // While this call waited for the lock, a new replica may have replaced the damaged file.
-    if (this.#options.index.lengthOf(chunk) !== undefined) return;
+    const lengthBytes = this.#options.index.lengthOf(chunk);
+    if (lengthBytes !== undefined && paths.file({ ...chunk, lengthBytes }) === paths.file(chunk)) return;
     try {
       await quarantine.take(paths.file(chunk), chunkFileName(chunk));
       await Promise.all([syncFolder(paths.folder(chunk.chunkId)), syncFolder(paths.quarantine)]);

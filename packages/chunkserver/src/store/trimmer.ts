@@ -2,7 +2,7 @@ import { ignoringKinds, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { chunkFileName, trashName } from "./chunk-paths.ts";
-import type { ChunkKey } from "./chunk-store.ts";
+import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 import type { ChunkTrash } from "./chunk-trash.ts";
 import type { DiskHealth } from "./disk-health.ts";
 import type { PublisherOptions } from "./publisher.ts";
@@ -38,11 +38,12 @@ export class Trimmer {
       writing.noteTrimmed(name);
       await quarantine.remove(key);
       const lengthBytes = index.lengthOf(key);
-      if (lengthBytes === undefined && !leftoverFiles.has(name)) {
+      const namedBytes = lengthBytes ?? leftoverFiles.lengthOf(key);
+      if (namedBytes === undefined) {
         await prepared.forget(key);
         return listener.trimmed({ ...key, lengthBytes: 0 });
       }
-      await this.#moveToTrash(key, term, skipsTrash);
+      await this.#moveToTrash({ ...key, lengthBytes: namedBytes }, term, skipsTrash);
       await this.#makeRemovalDurable(key);
       health.noteTrashed();
       logger.info("chunkserver.copy_trimmed", { chunkId: key.chunkId, generation: key.generation, term });
@@ -50,7 +51,7 @@ export class Trimmer {
     });
   }
 
-  async #moveToTrash(key: ChunkKey, term: number, skipsTrash: boolean): Promise<void> {
+  async #moveToTrash(key: HeldChunk, term: number, skipsTrash: boolean): Promise<void> {
     const { disk, clock, paths, index, health, trash, replicas, leftoverFiles } = this.#options;
     const isInInventory = (): boolean => index.lengthOf(key) !== undefined;
     // A failed disk cannot be trusted to say whether a leftover file still exists.
@@ -67,7 +68,7 @@ export class Trimmer {
     }
     replicas.forget(key);
     // Until the folder is synced, a power cut can bring the old name back.
-    leftoverFiles.add(chunkFileName(key));
+    leftoverFiles.add(key);
   }
 
   /** Deletes the file if the disk is too full even for a rename. Errors: notFound, diskFailed. */
@@ -89,6 +90,6 @@ export class Trimmer {
     const syncing = syncFolder(paths.folder(key.chunkId)).catch(ignoringKinds("notFound"));
     await Promise.all([syncing, syncFolder(paths.trash)]);
     await prepared.forget(key);
-    leftoverFiles.delete(chunkFileName(key));
+    leftoverFiles.remove(key);
   }
 }

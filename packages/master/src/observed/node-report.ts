@@ -25,7 +25,11 @@ export interface NodeReport {
   readonly corrupt: readonly HeldReplica[];
   readonly missing: readonly HeldReplica[];
   readonly finishedCheckIds: readonly string[];
-  readonly listed: readonly { readonly bucket: number; readonly replicas: readonly HeldReplica[] }[];
+  readonly listed: readonly {
+    readonly bucket: number;
+    readonly replicas: readonly HeldReplica[];
+    readonly hasMore: boolean;
+  }[];
 }
 
 /** The properties of a node that change constantly, and are therefore not stored as events. */
@@ -163,7 +167,8 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
     corrupt: request.corrupt.map(replicaFromWire),
     missing: request.missing.map(replicaFromWire),
     finishedCheckIds: request.finishedCheckIds,
-    listed: request.listed.map(({ bucket, chunks }) => ({
+    listed: request.listed.map(({ bucket, chunks, hasMore }) => ({
+      hasMore,
       bucket: bucketOf(bucket),
       replicas: chunks.map(replicaFromWire),
     })),

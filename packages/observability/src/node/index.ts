@@ -7,3 +7,4 @@ export type { JsonLoggerOptions } from "./json-logger.ts";
 export type { LogLevel } from "../logger.ts";
 export { openLogOutput } from "./log-output.ts";
 export { openTracing } from "./open-tracing.ts";
+export { parseStartProgress, StartProgress } from "./start-progress.ts";

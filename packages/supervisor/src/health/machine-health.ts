@@ -5,6 +5,7 @@ import type { RunningMachine } from "../machine/start-machine.ts";
 import { probeGateway } from "../probe-gateway.ts";
 import { mergeMetrics } from "./merge-metrics.ts";
 import { explainUnready, type LeaderAnswer, type RoleAnswer } from "./plan.ts";
+import { StartWatch } from "./start-watch.ts";
 
 /**
  * The health of a whole machine, which `--health-port` serves (ADR 88). Once the machine has been ready, it stays ready
@@ -13,6 +14,7 @@ import { explainUnready, type LeaderAnswer, type RoleAnswer } from "./plan.ts";
 export class MachineHealth {
   readonly #stopping: AbortSignal;
   readonly #metrics = createMetrics();
+  readonly #watch = new StartWatch();
   #waitingReason = "Holdfast is starting.";
   #machine: RunningMachine | undefined;
   #hasBeenReady = false;
@@ -60,12 +62,15 @@ export class MachineHealth {
     if (machine === undefined) return this.#waitingReason;
     const { roles, reporter, processes } = machine;
     const gateway = roles.gateway && { answer: await ask(machine, roles.gateway.plan.name, "/readyz") };
-    return explainUnready({
+    const reason = explainUnready({
       exitedNames: processes().flatMap(({ plan, state }) => (state === "running" ? [] : [plan.name])),
       haveNodesJoined: reporter.readiness?.haveNodesJoined === true,
       leader: leaderAnswerOf(machine),
       gateway,
     });
+    if (reason === undefined) return undefined;
+    const progress = this.#watch.note(await askAll(machine, "/readyz"), performance.now());
+    return progress === undefined ? reason : `${progress} ${reason}`;
   }
 
   async #renderMetrics(): Promise<string> {
@@ -92,7 +97,8 @@ function ask({ healthOriginOf }: RunningMachine, name: string, path: string): Pr
   return probeGateway(`${healthOriginOf(name)}${path}`);
 }
 
-function askAll(machine: RunningMachine, path: string): Promise<{ name: string; answer: RoleAnswer }[]> {
+/** Requests a path from the health endpoint of every role. Never rejects. */
+export function askAll(machine: RunningMachine, path: string): Promise<{ name: string; answer: RoleAnswer }[]> {
   return Promise.all(
     machine.processes().map(async ({ plan: { name } }) => ({ name, answer: await ask(machine, name, path) })),
   );

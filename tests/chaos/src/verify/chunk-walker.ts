@@ -92,7 +92,7 @@ function createPackSearch(sizesByHead: ReadonlyMap<string, number>) {
   };
 }
 
-/** Returns paths relative to `chunks/`, such as "1a/2b/00000000001a2b03.1", sorted by name. */
+/** Returns paths relative to `chunks/`, such as "1a/2b/00000000001a2b03.1.4096", sorted by name. */
 export async function listChunkFiles(nodePath: string): Promise<readonly string[]> {
   const found: string[] = [];
   for (const first of await listFolder(path.join(nodePath, "chunks"))) {
@@ -106,11 +106,17 @@ export async function listChunkFiles(nodePath: string): Promise<readonly string[
 
 function misplacement(
   file: string,
-  chunk: { readonly chunkId: string; readonly generation: number; readonly clusterId: string },
+  chunk: {
+    readonly chunkId: string;
+    readonly generation: number;
+    readonly lengthBytes: number;
+    readonly clusterId: string;
+  },
   clusterId: string,
 ): string | undefined {
   const wanted = `${chunk.chunkId.slice(10, 12)}/${chunk.chunkId.slice(12, 14)}/${chunk.chunkId}.${chunk.generation}`;
-  if (file !== wanted) return `belongs to ${wanted}`;
+  // Earlier versions, which the upgrade tests run, left the length out.
+  if (file !== wanted && file !== `${wanted}.${chunk.lengthBytes}`) return `belongs to ${wanted}.${chunk.lengthBytes}`;
   return chunk.clusterId === clusterId ? undefined : `belongs to cluster ${chunk.clusterId}`;
 }
 

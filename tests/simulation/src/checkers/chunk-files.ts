@@ -48,8 +48,9 @@ export class ChunkFiles {
   }
 
   /** Whether a file with this replica's name exists, regardless of its content. */
-  isThere(machine: SimMachine, replica: Pick<ExpectedReplica, "chunkId" | "generation">): boolean {
-    return machine.disk.data.stat(pathOf(replica)) !== undefined;
+  isThere(machine: SimMachine, replica: ExpectedReplica | Pick<ExpectedReplica, "chunkId" | "generation">): boolean {
+    if ("lengthBytes" in replica) return machine.disk.data.stat(pathOf(replica)) !== undefined;
+    return findPath(machine, replica) !== undefined;
   }
 
   #contentOf(inode: Inode, lengthBytes: number): string | undefined {
@@ -61,17 +62,31 @@ export class ChunkFiles {
   }
 }
 
+/** Finds a replica's file if its length is not known. */
+export function findPath(
+  { disk: { data } }: SimMachine,
+  replica: Pick<ExpectedReplica, "chunkId" | "generation">,
+): string | undefined {
+  const prefix = pathOf({ ...replica, lengthBytes: 0 }).slice(0, -1);
+  const folder = prefix.slice(0, prefix.lastIndexOf("/"));
+  if (data.stat(folder) === undefined) return undefined;
+  return data
+    .list(folder)
+    .map((name) => `${folder}/${name}`)
+    .find((path) => path.startsWith(prefix));
+}
+
 /** Path of a replica's file. */
-export function pathOf({ chunkId, generation }: Pick<ExpectedReplica, "chunkId" | "generation">): string {
+export function pathOf({ chunkId, generation, lengthBytes }: Omit<ExpectedReplica, "sha256">): string {
   const byte = (value: number): string => (value % 256).toString(16).padStart(2, "0");
   const folder = `${byte(Math.floor(chunkId / 65_536))}/${byte(Math.floor(chunkId / 256))}`;
-  return `${chunksFolder}${folder}/${chunkId.toString(16).padStart(16, "0")}.${generation}`;
+  return `${chunksFolder}${folder}/${chunkId.toString(16).padStart(16, "0")}.${generation}.${lengthBytes}`;
 }
 
 /** The chunk id in a path below `chunks/`; undefined for other paths. */
 export function chunkIdOf(path: string): number | undefined {
   if (!path.startsWith(chunksFolder)) return undefined;
-  const name = /^([0-9a-f]{16})\.\d+$/.exec(path.slice(path.lastIndexOf("/") + 1));
+  const name = /^([0-9a-f]{16})\.\d+\.\d+$/.exec(path.slice(path.lastIndexOf("/") + 1));
   return name?.[1] === undefined ? undefined : Number.parseInt(name[1], 16);
 }
 

@@ -1,6 +1,6 @@
 /** Scenarios in which something goes wrong while a stripe is being built. */
 import { dayMs, must } from "@holdfast/base";
-import { pathOf } from "../checkers/chunk-files.ts";
+import { findPath, pathOf } from "../checkers/chunk-files.ts";
 import { membersOf } from "../checkers/protection.ts";
 import {
   type Attempt,
@@ -30,7 +30,7 @@ const interruptions: Readonly<Record<string, Interruption>> = {
   "the parity is damaged before it is verified": {
     when: "written",
     strike: async ({ sleep }, attempt) => {
-      attempt.host.machine.disk.corrupt(pathOf(attempt), 100);
+      attempt.host.machine.disk.corrupt(findPath(attempt.host.machine, attempt) ?? "", 100);
       await sleep(500);
     },
   },

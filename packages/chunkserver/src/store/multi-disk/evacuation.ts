@@ -52,9 +52,9 @@ export class Evacuation {
     const { signal } = this.#stopping;
     const counts = { done: 0, lost: 0, later: 0 };
     try {
-      for (let waiting = [...source.held()]; waiting.length > 0; waiting = [...source.held()]) {
+      do {
         counts.later = 0;
-        for (const chunk of waiting) {
+        for (const chunk of source.held()) {
           counts[await this.#move(chunk)]++;
           await timers.sleep(restMs, signal);
         }
@@ -62,7 +62,7 @@ export class Evacuation {
           logger.warn("chunkserver.evacuation_waits", { ...counts });
           await timers.sleep(retryMs, signal);
         }
-      }
+      } while (source.status().chunkCount > 0);
       logger.warn("chunkserver.evacuation_ended", { done: counts.done, lost: counts.lost });
     } catch (error) {
       if (!isHoldfastError(error, "cancelled"))

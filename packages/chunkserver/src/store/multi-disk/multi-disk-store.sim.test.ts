@@ -91,8 +91,8 @@ describeChunkStore("MultiDiskStore", async (body) => {
     await body({
       store,
       inventory: disks.inventory,
-      damage: async ({ chunkId, generation }, offsetBytes) => {
-        const name = `${chunkId.toString(16).padStart(16, "0")}.${generation}`;
+      damage: async ({ chunkId, generation, lengthBytes }, offsetBytes) => {
+        const name = `${chunkId.toString(16).padStart(16, "0")}.${generation}.${lengthBytes}`;
         const isOnA = (await disks.process?.disk.stat(`/a/chunks/00/00/${name}`)) !== undefined;
         const folder = isOnA ? "/a" : "/b";
         disks.world.machine("node").disk.corrupt(`${folder}/chunks/00/00/${name}`, offsetBytes);
@@ -168,7 +168,7 @@ describe("a node of two disks", () => {
       const lost = disks.inventory.events.filter((event) => event.startsWith("corrupt"));
       expect(lost).toHaveLength(deadCount);
       expect(stateOf(store)).toEqual({ "/a": "ok", "/b": "failed" });
-      const listed = store.bucketDigests().flatMap((_, bucket) => store.listBucket(bucket));
+      const listed = store.bucketDigests().flatMap((_, bucket) => [...store.listBucket(bucket)]);
       expect(listed).toHaveLength(20 - deadCount);
     }));
 

@@ -29,7 +29,7 @@ it("trims a chunk on the disk that receives it while an earlier write is still o
     missing: () => undefined,
   };
   const store = new MultiDiskStore({ timers: {} as Timers, logger: silentLogger, listener });
-  store.attach([first, second]);
+  await store.attach([first, second]);
   const chunk = { chunkId: 1, generation: 1, lengthBytes: 1 };
   await store.beginWrite(chunk);
   first.status.diskState = "failed";

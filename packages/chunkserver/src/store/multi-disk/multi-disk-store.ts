@@ -32,7 +32,11 @@ export interface MultiDiskStoreOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly listener: InventoryListener;
+  /** See `FileChunkStoreOptions`. */
+  readonly onLoaded?: (replicaCount: number) => void;
 }
+
+const replicasPerStep = 2000;
 
 /**
  * A `ChunkStore` that spans several disks. New replicas go to the working disk with the most free space. If a disk
@@ -84,9 +88,18 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   /** Sets the disks and reads their inventories. Called once. */
-  attach(disks: readonly StoreDisk[]): void {
+  async attach(disks: readonly StoreDisk[]): Promise<void> {
     this.#disks = disks;
-    for (const { store } of disks) for (const chunk of store?.held() ?? []) this.#union.add(chunk);
+    let count = 0;
+    for (const store of this.#stores()) {
+      for (const chunk of store.held()) {
+        // The disk's file check is already running, and may have removed the replica.
+        if (store.has(chunk)) this.#union.add(chunk);
+        if (++count % replicasPerStep !== 0) continue;
+        this.#options.onLoaded?.(replicasPerStep);
+        await this.#options.timers.sleep(0);
+      }
+    }
   }
 
   /** Starts to copy the chunks of a failed disk to the others. Idempotent. */
@@ -224,8 +237,10 @@ export class MultiDiskStore implements ChunkStore {
     return this.#stores().some((store) => store.mayReturn(key));
   }
 
-  listTrash(): readonly HeldChunk[] {
-    return this.#working().flatMap((store) => store.listTrash());
+  listTrash(): IteratorObject<HeldChunk> {
+    return this.#working()
+      .values()
+      .flatMap((store) => store.listTrash());
   }
 
   async restore(key: ChunkKey): Promise<void> {
@@ -236,7 +251,7 @@ export class MultiDiskStore implements ChunkStore {
     return this.#union.digests();
   }
 
-  listBucket(bucket: number): readonly HeldChunk[] {
+  listBucket(bucket: number): IteratorObject<HeldChunk> {
     return this.#union.listBucket(bucket);
   }
 

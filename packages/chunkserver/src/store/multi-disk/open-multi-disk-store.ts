@@ -12,7 +12,9 @@ export interface OpenMultiDiskStoreOptions extends Omit<FileChunkStoreOptions, "
  * opened.
  */
 export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Promise<MultiDiskStore> {
-  const multi = new MultiDiskStore(options);
+  // Each replica is loaded twice: into the inventory of its disk, and then into the combined inventory.
+  const onLoaded = (replicaCount: number): void => options.onLoaded?.(replicaCount / 2);
+  const multi = new MultiDiskStore({ ...options, onLoaded });
   const disks: StoreDisk[] = [];
   const failures: unknown[] = [];
   // Failures during the start are handled after all disks are open.
@@ -22,7 +24,7 @@ export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Pr
     try {
       const onFailed = (): void => reportFailure(path);
       const listener = multi.listenerFor(path);
-      const store = await openFileChunkStore({ ...options, dataDirectory: path, listener, onFailed });
+      const store = await openFileChunkStore({ ...options, dataDirectory: path, listener, onFailed, onLoaded });
       disks.push({ path, store });
     } catch (error) {
       if (!isHoldfastError(error, "diskFailed", "notFound")) {
@@ -36,7 +38,7 @@ export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Pr
     }
   }
   if (failures.length === disks.length) throw failures[0];
-  multi.attach(disks);
+  await multi.attach(disks);
   reportFailure = (path) => multi.noteFailed(path);
   for (const path of failedEarly) multi.noteFailed(path);
   return multi;

@@ -145,11 +145,14 @@ export class ReplicaSearch implements Controller {
    * call to the node are passed on.
    */
   async *listReplicas(node: NodeRow, bucket: number): AsyncGenerator<HeldReplica> {
-    const request = create(ListReplicasRequestSchema, { clusterId: this.#clusterId(), bucket });
-    const { replicas } = await this.#client(node).listReplicas(request, { timeoutMs: callTimeoutMs });
-    for (const [position, replica] of replicas.entries()) {
-      if (position > 0 && position % sliceReplicasMax === 0) await this.#options.timers.sleep(0);
-      yield heldReplicaOf(replica);
+    for (let part = 0, partCount = 0; part === 0 || part < partCount; part++) {
+      const request = create(ListReplicasRequestSchema, { clusterId: this.#clusterId(), bucket, part, partCount });
+      const response = await this.#client(node).listReplicas(request, { timeoutMs: callTimeoutMs });
+      partCount = response.partCount;
+      for (const [position, replica] of response.replicas.entries()) {
+        if (position > 0 && position % sliceReplicasMax === 0) await this.#options.timers.sleep(0);
+        yield heldReplicaOf(replica);
+      }
     }
   }
 

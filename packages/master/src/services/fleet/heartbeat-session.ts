@@ -247,6 +247,7 @@ export class HeartbeatSession {
   #start({ nodeId, nodeUuid, streamNumber }: Pick<Joined, "nodeId" | "nodeUuid" | "streamNumber">): Joined {
     const { store, digests, listingLock, submitter, clock, timers, logger } = this.#options;
     const replicas = new ReplicaReportBuffer({ nodeId, submitter, timers, logger });
+    const onFailed = (error: unknown): void => this.commands.fail(error);
     const buckets = new BucketChecker({
       nodeId,
       store,
@@ -254,17 +255,12 @@ export class HeartbeatSession {
       listingLock,
       requestListing: (wanted) => this.#push({ case: "listBuckets", value: { buckets: [...wanted] } }),
       onMatched: () => this.#options.observer.noteCompared(nodeId),
-      note: (found, whenCommitted) => {
-        for (const replica of found.unexpected) replicas.note("listed", replica);
-        for (const chunkId of found.missingChunkIds)
-          replicas.note("missing", { chunkId, generation: 0, lengthBytes: 0 });
-        if (found.missingChunkIds.length > 0)
-          logger.warn("fleet.copies_missing", { nodeId, count: found.missingChunkIds.length });
-        replicas.whenCommitted(whenCommitted);
-      },
+      reports: replicas,
+      timers,
+      logger,
+      onFailed,
     });
     const send = (command: HeartbeatResponse): boolean => this.sendCommand(command);
-    const onFailed = (error: unknown): void => this.commands.fail(error);
     const trims = new TrimSender({ nodeId, term: this.#term, store, timers, clock, send, onFailed });
     trims.start();
     const drills = new DrillSender({ nodeId, term: this.#term, store, clock, send });
@@ -298,7 +294,7 @@ export class HeartbeatSession {
     for (const replica of report.missing) joined.replicas.note("missing", replica);
     for (const checkId of report.finishedCheckIds)
       joined.replicas.whenLossesCommitted(() => this.#fileChecks.set(checkId, "finished"));
-    for (const { bucket, replicas } of report.listed) await joined.buckets.take(bucket, replicas);
+    for (const part of report.listed) await joined.buckets.take(part);
     if (report.digests.length > 0) this.#compare(joined, report.digests);
     return true;
   }
@@ -318,6 +314,7 @@ export class HeartbeatSession {
   }
 
   #noteHeld(joined: Joined, kind: "added" | "listed", replica: HeldReplica): void {
+    joined.buckets.noteHeld(replica);
     const row = readerOf(this.#options.store).get(chunkTable, [replica.chunkId]);
     // If the leader already knows that this replica was damaged, an "added" report means that the node has since
     // rewritten or verified the replica.

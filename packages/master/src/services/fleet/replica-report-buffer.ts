@@ -49,12 +49,17 @@ export class ReplicaReportBuffer {
     this.#options = options;
   }
 
+  /** Whether further reports are dropped. */
+  get isFull(): boolean {
+    return this.#waiting.size >= waitingReplicasMax;
+  }
+
   /**
    * Adds a report about a replica. A report that comes from an inventory listing never replaces a waiting report,
    * because the waiting report is newer or more precise.
    */
   note(kind: Kind, replica: HeldReplica): void {
-    if (this.#isStopped || this.#waiting.size >= waitingReplicasMax) return;
+    if (this.#isStopped || this.isFull) return;
     const present = this.#waiting.get(replica.chunkId);
     if (present !== undefined && (kind === "listed" || kind === "missing")) return;
     this.#waiting.set(replica.chunkId, { kind, replica });
@@ -111,7 +116,7 @@ export class ReplicaReportBuffer {
    * a bug.
    */
   async #flush(): Promise<void> {
-    const taken = [...this.#waiting].slice(0, flushReplicasMax);
+    const taken = this.#waiting.entries().take(flushReplicasMax).toArray();
     for (const [chunkId] of taken) this.#waiting.delete(chunkId);
     this.#isCommitting = true;
     const isCommitted = await this.#commit(taken.map(([, entry]) => entry));

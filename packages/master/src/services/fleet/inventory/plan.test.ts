@@ -1,7 +1,7 @@
 import { addDigests, replicaDigest } from "@holdfast/domain/cluster";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
+import { bucketRuns, digestWith, planBucketChecks, reconcileBucket, type BucketState } from "./plan.ts";
 
 const none: ReadonlyMap<number, BucketState> = new Map();
 const replica = (chunkId: number, lengthBytes = 10): { chunkId: number; generation: number; lengthBytes: number } => ({
@@ -44,21 +44,19 @@ describe("planBucketChecks", () => {
     const expectedDigest = replicaDigest(replica(1));
     const nodeDigest = addDigests(expectedDigest, replicaDigest(replica(257)));
     const states = new Map([
-      [3, stateAfterListing([replica(1), replica(257)], (one) => one.chunkId === 1, expectedDigest)],
+      [3, { nodeDigest, expectedDigest, extraDigest: digestWith(0, [replica(257)]), unsettledCount: 0 }],
     ]);
     expect(planBucketChecks(states, compare(nodeDigest, expectedDigest)).toList).toEqual([]);
     expect(planBucketChecks(states, compare(expectedDigest, expectedDigest)).toList).toEqual([]);
     const other = planBucketChecks(states, compare(nodeDigest + 1, expectedDigest));
     expect(planBucketChecks(other.states, compare(nodeDigest + 1, expectedDigest)).toList).toEqual([3]);
   });
-});
 
-describe("stateAfterListing", () => {
   test("a missing expected replica causes another listing, even if the node has extra replicas", () => {
     const expectedDigest = addDigests(replicaDigest(replica(1)), replicaDigest(replica(257)));
     const nodeDigest = addDigests(replicaDigest(replica(1)), replicaDigest(replica(513)));
     const states = new Map([
-      [3, stateAfterListing([replica(1), replica(513)], (one) => one.chunkId === 1, expectedDigest)],
+      [3, { nodeDigest, expectedDigest, extraDigest: digestWith(0, [replica(513)]), unsettledCount: 0 }],
     ]);
     expect(planBucketChecks(states, compare(nodeDigest, expectedDigest)).toList).toEqual([3]);
   });
@@ -70,11 +68,13 @@ describe("reconcileBucket", () => {
     fc.assert(
       fc.property(ids, ids, (expectedIds, listedIds) => {
         const expected = new Map(expectedIds.map((chunkId) => [chunkId, { generation: 1, lengthBytes: 10 }]));
-        const { unexpected, missingChunkIds } = reconcileBucket(
+        const { unexpected, present } = reconcileBucket(
           expected,
           listedIds.map((chunkId) => replica(chunkId)),
         );
-        expect(new Set(missingChunkIds)).toEqual(new Set(expectedIds.filter((id) => !listedIds.includes(id))));
+        expect(new Set(present.map((one) => one.chunkId))).toEqual(
+          new Set(expectedIds.filter((id) => listedIds.includes(id))),
+        );
         expect(new Set(unexpected.map((one) => one.chunkId))).toEqual(
           new Set(listedIds.filter((id) => !expectedIds.includes(id))),
         );
@@ -84,7 +84,11 @@ describe("reconcileBucket", () => {
 
   test("a replica with a wrong length counts as missing", () => {
     const expected = new Map([[1, { generation: 1, lengthBytes: 10 }]]);
-    expect(reconcileBucket(expected, [replica(1, 9)])).toEqual({ unexpected: [], missingChunkIds: [1] });
+    expect(reconcileBucket(expected, [replica(1, 9)])).toEqual({
+      unexpected: [],
+      present: [],
+      mismatched: [replica(1, 9)],
+    });
   });
 });
 

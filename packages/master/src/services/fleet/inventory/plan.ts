@@ -53,45 +53,26 @@ export function planBucketChecks(
   return { toList, states: next ?? states };
 }
 
-/**
- * Returns a bucket's state after its listing has been processed. Any listed replica for which `counts` still returns
- * false is ignored from now on. If an expected replica is missing from the listing, the digests still differ, so the
- * bucket will be listed again.
- */
-export function stateAfterListing(
-  listed: readonly HeldReplica[],
-  counts: (replica: HeldReplica) => boolean,
-  expectedDigest: number,
-): BucketState {
-  let nodeDigest = 0;
-  let extraDigest = 0;
-  for (const replica of listed) {
-    const digest = replicaDigest(replica);
-    nodeDigest = addDigests(nodeDigest, digest);
-    if (!counts(replica)) extraDigest = addDigests(extraDigest, digest);
-  }
-  return { nodeDigest, expectedDigest, extraDigest, unsettledCount: 0 };
+/** Adds the digests of replicas to a bucket's digest. */
+export function digestWith(digest: number, replicas: readonly HeldReplica[]): number {
+  return replicas.reduce((sum, replica) => addDigests(sum, replicaDigest(replica)), digest);
 }
 
 /**
- * Compares a listing with the replicas that were expected when the listing was requested. An expected replica counts as
- * missing if it is not listed, or is listed with a different length or generation. Unexpected replicas are returned
- * unchecked, because `decideReplicaReport` checks whether their chunks exist.
+ * Compares a part of a listing with the expected replicas. A `mismatched` replica has a different length or generation,
+ * so the expected one is still missing. Unexpected replicas are returned unchecked, because `decideReplicaReport` checks
+ * whether their chunks exist.
  */
 export function reconcileBucket(
   expected: ReadonlyMap<number, { readonly generation: number; readonly lengthBytes: number }>,
   listed: readonly HeldReplica[],
-): { readonly unexpected: readonly HeldReplica[]; readonly missingChunkIds: readonly number[] } {
-  const present = new Set<number>();
-  const unexpected: HeldReplica[] = [];
-  for (const replica of listed) {
-    const row = expected.get(replica.chunkId);
-    if (row === undefined) unexpected.push(replica);
-    else if (row.generation === replica.generation && row.lengthBytes === replica.lengthBytes)
-      present.add(replica.chunkId);
-  }
-  const missingChunkIds = [...expected.keys()].filter((chunkId) => !present.has(chunkId));
-  return { unexpected, missingChunkIds };
+): Record<"present" | "mismatched" | "unexpected", readonly HeldReplica[]> {
+  const groups = Object.groupBy(listed, ({ chunkId, generation, lengthBytes }) => {
+    const row = expected.get(chunkId);
+    if (row === undefined) return "unexpected";
+    return row.generation === generation && row.lengthBytes === lengthBytes ? "present" : "mismatched";
+  });
+  return { present: [], mismatched: [], unexpected: [], ...groups };
 }
 
 /**
