@@ -124,7 +124,7 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.trim(key, term, skipsTrash);
   }
 
-  listTrash(): IteratorObject<HeldChunk> {
+  listTrash(): IterableIterator<HeldChunk> {
     return this.#store.listTrash();
   }
 
@@ -136,7 +136,7 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.bucketDigests();
   }
 
-  listBucket(bucket: number): IteratorObject<HeldChunk> {
+  listBucket(bucket: number): IterableIterator<HeldChunk> {
     return this.#store.listBucket(bucket);
   }
 

@@ -42,10 +42,10 @@ export function createChunkRecoveryService({
       checkCluster(node().clusterId, clusterId);
       if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `The bucket must be below ${bucketCount}.`);
       const partCount = request.partCount || 1 + Math.floor(store.status().chunkCount / bucketCount / replicasPerPart);
-      const replicas = store
-        .listBucket(bucket)
-        .filter(({ chunkId }) => Math.floor(chunkId / bucketCount) % partCount === part);
-      return create(ListReplicasResponseSchema, { replicas: Array.from(replicas, heldChunkToWire), partCount });
+      const replicas = [];
+      for (const chunk of store.listBucket(bucket))
+        if (Math.floor(chunk.chunkId / bucketCount) % partCount === part) replicas.push(heldChunkToWire(chunk));
+      return create(ListReplicasResponseSchema, { replicas, partCount });
     },
 
     async *listTrash({ clusterId }) {

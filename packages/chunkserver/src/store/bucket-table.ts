@@ -45,7 +45,7 @@ export class BucketTable {
   }
 
   /** Iterates over a copy of the table, so the table may change in the meantime. */
-  list(): IteratorObject<HeldChunk> {
+  list(): IterableIterator<HeldChunk> {
     return replicasIn(this.#ids.slice(), this.#values.slice());
   }
 

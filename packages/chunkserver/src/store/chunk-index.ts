@@ -74,7 +74,7 @@ export class ChunkIndex {
   }
 
   /** See `ChunkStore.listBucket`. */
-  listBucket(bucket: number): IteratorObject<HeldChunk> {
+  listBucket(bucket: number): IterableIterator<HeldChunk> {
     return this.#tables[bucket]?.list() ?? [].values();
   }
 

@@ -230,7 +230,7 @@ export function describeChunkStore(
         const empty = store.bucketDigests();
         const chunks = [];
         for (const chunkId of [1, 257, 2]) chunks.push(await writeChunk(store, chunkId, sampleBytes(10 * chunkId)));
-        expect(new Set(store.listBucket(1).map(({ chunkId }) => chunkId))).toEqual(new Set([1, 257]));
+        expect(new Set([...store.listBucket(1)].map(({ chunkId }) => chunkId))).toEqual(new Set([1, 257]));
         expect(empty).toEqual(Array(256).fill(0));
         const filled = store.bucketDigests().flatMap((digest, bucket) => (digest > 0 ? [bucket] : []));
         expect(filled).toEqual([1, 2]);

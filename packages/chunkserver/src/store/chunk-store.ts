@@ -179,7 +179,7 @@ export interface ChunkStore {
    */
   trim(key: ChunkKey, term: number, skipsTrash?: boolean): Promise<void>;
   /** The trimmed replicas that are not deleted yet, in any order. */
-  listTrash(): IteratorObject<HeldChunk>;
+  listTrash(): IterableIterator<HeldChunk>;
   /**
    * Verifies a trimmed replica and durably moves it back into the inventory. Does nothing if the trash has no intact
    * copy; call `has` to find out. Disk errors are passed on.
@@ -191,7 +191,7 @@ export interface ChunkStore {
    * The replicas that are in a bucket at the time of the call, in any order. There can be hundreds of thousands, so the
    * caller must let other work run while it iterates.
    */
-  listBucket(bucket: number): IteratorObject<HeldChunk>;
+  listBucket(bucket: number): IterableIterator<HeldChunk>;
   status(): StoreStatus;
   /** Aborts writes in progress and waits until commits have ended. Idempotent. */
   close(): Promise<void>;

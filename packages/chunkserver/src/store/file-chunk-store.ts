@@ -226,7 +226,7 @@ export class FileChunkStore implements ChunkStore {
     return this.#quarantine.remove(key);
   }
 
-  listTrash(): IteratorObject<HeldChunk> {
+  listTrash(): IterableIterator<HeldChunk> {
     return this.#trash.list();
   }
 
@@ -267,7 +267,7 @@ export class FileChunkStore implements ChunkStore {
     return this.#index.digests();
   }
 
-  listBucket(bucket: number): IteratorObject<HeldChunk> {
+  listBucket(bucket: number): IterableIterator<HeldChunk> {
     return this.#index.listBucket(bucket);
   }
 

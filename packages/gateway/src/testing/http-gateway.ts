@@ -4,7 +4,7 @@ import { assert, must } from "@holdfast/base";
 import { silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import { createMetrics } from "@holdfast/observability/node";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
-import { pathOf } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
+import { findPath } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
 import { defaultHttpConfig, type HttpConfig } from "../http/http-config.ts";
@@ -131,11 +131,11 @@ async function damageChunk(
   });
   const { chunks } = await masters.queries.getFileLayout(request, scope());
   const { chunkId, generation } = must(chunks.at(position), "the file has that chunk");
-  const path = pathOf({ chunkId: Number(chunkId), generation });
   for (const { machine } of cluster.nodes) {
+    const path = () => findPath(machine, { chunkId: Number(chunkId), generation });
     // The last replica may not be written yet.
-    while (machine.disk.data.stat(path) === undefined) await process.timers.sleep(5);
-    machine.disk.corrupt(path, 0);
+    while (path() === undefined) await process.timers.sleep(5);
+    machine.disk.corrupt(must(path(), "the replica exists"), 0);
   }
 }
 

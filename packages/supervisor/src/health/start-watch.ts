@@ -10,7 +10,7 @@ export class StartWatch {
 
   /** The time at which a role last made progress, or -Infinity if none has. */
   get advancedAtMs(): number {
-    return Math.max(...this.#roles.values().map(({ atMs }) => atMs));
+    return Math.max(...Array.from(this.#roles.values(), ({ atMs }) => atMs));
   }
 
   /** Records the roles' answers. Returns a sentence about the roles that are making progress, or undefined if none is. */

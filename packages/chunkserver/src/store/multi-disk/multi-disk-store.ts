@@ -237,10 +237,8 @@ export class MultiDiskStore implements ChunkStore {
     return this.#stores().some((store) => store.mayReturn(key));
   }
 
-  listTrash(): IteratorObject<HeldChunk> {
-    return this.#working()
-      .values()
-      .flatMap((store) => store.listTrash());
+  *listTrash(): Generator<HeldChunk> {
+    for (const store of this.#working()) yield* store.listTrash();
   }
 
   async restore(key: ChunkKey): Promise<void> {
@@ -251,7 +249,7 @@ export class MultiDiskStore implements ChunkStore {
     return this.#union.digests();
   }
 
-  listBucket(bucket: number): IteratorObject<HeldChunk> {
+  listBucket(bucket: number): IterableIterator<HeldChunk> {
     return this.#union.listBucket(bucket);
   }
 

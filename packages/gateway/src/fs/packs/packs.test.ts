@@ -3,7 +3,7 @@ import { must, packIndexBytes } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { expect, test } from "vitest";
-import { pathOf } from "../../../../../tests/simulation/src/checkers/chunk-files.ts";
+import { findPath } from "../../../../../tests/simulation/src/checkers/chunk-files.ts";
 import { storeFile } from "../../testing/calls.ts";
 import { startSimulatedGateway } from "../../testing/simulated-gateway.ts";
 import { once } from "../limits/incoming-bytes.ts";
@@ -121,9 +121,12 @@ test.each([
   // The first file is written alone, so only the others share a pack.
   const files = await writeAll("abcdef");
   await world.runFor(1000);
-  const path = pathOf({ chunkId: 2, generation: 1 });
+  const pack = { chunkId: 2, generation: 1 };
   for (const [number, { machine }] of cluster.nodes.entries())
-    machine.disk.corrupt(path, sizeBytes * must(damagedPositions[number], "each node has a position") + 7);
+    machine.disk.corrupt(
+      findPath(machine, pack) ?? "",
+      sizeBytes * must(damagedPositions[number], "each node has a position") + 7,
+    );
   const unreadableNames = async (): Promise<string[]> => {
     const names = [];
     for (const file of files) {

@@ -116,7 +116,8 @@ export class ReplicaReportBuffer {
    * a bug.
    */
   async #flush(): Promise<void> {
-    const taken = this.#waiting.entries().take(flushReplicasMax).toArray();
+    const taken = [];
+    for (const entry of this.#waiting) if (taken.push(entry) === flushReplicasMax) break;
     for (const [chunkId] of taken) this.#waiting.delete(chunkId);
     this.#isCommitting = true;
     const isCommitted = await this.#commit(taken.map(([, entry]) => entry));
