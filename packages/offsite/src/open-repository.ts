@@ -5,11 +5,12 @@ import { Inventory } from "./chunk-index/inventory.ts";
 import { keyBytes, RepositoryKey } from "./format/cipher.ts";
 import { checkRepository, encodeConfig, readRepositoryId, repairConfig, requireRepositoryId } from "./format/config.ts";
 import { encrypterFor, ensureKeyFiles, unlockRepositoryKey } from "./format/key-files.ts";
-import { readParts, readSnapshotFile, readSnapshotFiles } from "./format/snapshot-files.ts";
+import { readSnapshotFile, readSnapshotFiles } from "./format/snapshot-files.ts";
 import { Store } from "./format/store.ts";
 import { extendLocks } from "./operations/extend-locks.ts";
 import { Prune } from "./operations/prune.ts";
 import { readChunks } from "./operations/read-chunks.ts";
+import { StreamReader } from "./operations/read-stream.ts";
 import { Verification } from "./operations/verify.ts";
 import { beginSnapshot } from "./operations/write-snapshot.ts";
 import type { Repository, RepositoryOptions } from "./repository.ts";
@@ -94,7 +95,7 @@ function repositoryOf(store: Store, { cache, objectBytes = 32 * mebibyte }: Repo
     async *readMetadata(snapshotId) {
       const file = await readSnapshotFile(store, snapshotId);
       inventory.isStale = true;
-      yield* readParts(store, file, "metadata");
+      yield* new StreamReader(context).read(file, "metadata");
     },
     readChunks: (chunks) => readChunks(context, chunks),
     async readChunk(chunk) {

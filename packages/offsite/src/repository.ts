@@ -115,7 +115,10 @@ export interface SnapshotWriter extends AsyncDisposable {
     chunks: AsyncIterable<Chunk> | Iterable<Chunk>,
     read: ReadChunk<Chunk>,
   ): Promise<void>;
-  /** Compresses, encrypts and uploads the plain `BackupRecord` stream. Call it once. */
+  /**
+   * Stores the plain `BackupRecord` stream. Each element is a block of a few KiB, which is uploaded unless the target
+   * has an intact copy, and must not change afterwards. Call it once.
+   */
   writeMetadata(metadata: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void>;
   /**
    * Checks that every object that the snapshot relies on still exists, and then makes the snapshot visible. Throws

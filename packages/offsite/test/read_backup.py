@@ -76,9 +76,16 @@ class Repository:
         files = [json.loads(self.encrypted_file(name)) for name in self.names(f"snapshots/{ID}")]
         return max(files, key=lambda file: (file["snapshot"]["sequence"], file["snapshot"]["createdAtMs"]))
 
-    def parts(self, file, kind):
-        for number in range(len(file["partBytes"][kind])):
-            yield self.encrypted_file(f"parts/{file['snapshot']['id']}-{kind}-{number}")
+    def stream(self, file, kind):
+        layout = file.get("blocks", file)
+        numbers = range(len(layout["partBytes"][kind]))
+        content = b"".join(self.encrypted_file(f"parts/{file['snapshot']['id']}-{kind}-{n}") for n in numbers)
+        for _ in range(layout.get("depths", {}).get(kind, 0)):
+            ids = [content[at : at + 16] for at in range(0, len(content), 16)]
+            wanted = set(ids)
+            blocks = {block_id: data for block_id, data in self.chunks() if block_id in wanted}
+            content = b"".join(blocks[block_id] for block_id in ids)
+        return content
 
     def index(self, name, content):
         first = content[4 : 4 + int.from_bytes(content[:4], "big")]
@@ -91,7 +98,7 @@ class Repository:
         return 0, b""
 
     def chunks(self):
-        """Yields the id and the content of every intact chunk in the repository."""
+        """Yields the id and the content of every intact chunk and block in the repository."""
         for name in self.names(f"objects/[0-9a-f]{{2}}/{ID}"):
             content = (self.root / name).read_bytes()
             index_length, entries = self.index(name, content)
@@ -116,9 +123,8 @@ def main(root, key_file, output, *rows):
     repository, output = Repository(Path(root), Path(key_file)), Path(output)
     file = repository.newest_snapshot()
     output.mkdir()
-    with open(output / "metadata", "wb") as metadata:
-        metadata.writelines(repository.parts(file, "metadata"))
-    ids = b"".join(repository.parts(file, "chunks"))
+    (output / "metadata").write_bytes(repository.stream(file, "metadata"))
+    ids = repository.stream(file, "chunks")
     wanted = {ids[at : at + 16] for at in range(0, len(ids), 16)}
     for chunk_id, data in repository.chunks():
         if chunk_id in wanted:

@@ -1,3 +1,4 @@
+export { cutBackup, encodeBackupRecord } from "./cut-backup.ts";
 export {
   formatOfLevel,
   formerEmptyDataFormat,

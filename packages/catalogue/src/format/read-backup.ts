@@ -1,7 +1,10 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { dataFormat, HoldfastError, oldestDataFormat } from "@holdfast/base";
+import { concatBytes, dataFormat, HoldfastError, oldestDataFormat } from "@holdfast/base";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { tooNewError, tooOldError } from "./data-format.ts";
+
+/** Small records are joined into pieces of this size, because every piece costs its reader a write. */
+const pieceBytesMin = 128 * 1024;
 
 /** A metadata backup whose header has been read. Disposing of it closes the source. */
 export interface BackupReader extends AsyncDisposable {
@@ -25,10 +28,16 @@ export async function readBackup(content: AsyncIterable<Uint8Array>): Promise<Ba
   if (header.format > dataFormat) throw tooNewError("This backup");
   if (header.format < oldestDataFormat) throw tooOldError("This backup");
   async function* pieces(): AsyncGenerator<Uint8Array> {
+    const waiting: Uint8Array[] = [];
+    let waitingBytes = 0;
     for await (const { record } of records) {
       if (record.case !== "rows") throw tooNewError("This backup");
-      yield record.value;
+      waiting.push(record.value);
+      if ((waitingBytes += record.value.length) < pieceBytesMin) continue;
+      yield concatBytes(waiting.splice(0));
+      waitingBytes = 0;
     }
+    if (waitingBytes > 0) yield concatBytes(waiting);
   }
   const open = cleanup.move();
   return { header, pieces: pieces(), [Symbol.asyncDispose]: () => open.disposeAsync() };

@@ -23,6 +23,8 @@ export class Inventory {
   readonly index = new ChunkIndex();
   /** Whether the target may have objects that the index lacks and that a reader needs. */
   isStale = true;
+  /** The number of refreshes that have begun. */
+  refreshCount = 0;
   /** The files that each deletion notice names, by the name of the notice. A damaged notice names none. */
   notices: ReadonlyMap<string, readonly string[]> = new Map();
   damageFiles: readonly StoredFile[] = [];
@@ -61,6 +63,7 @@ export class Inventory {
   }
 
   async #refresh(): Promise<void> {
+    this.refreshCount++;
     // Objects that this process uploads during the listing may be absent from it, and must not be marked as deleted.
     const before = this.index.presentObjects();
     // A prune deletes its notice after its objects, so in this order at least one of the two listings reveals it.

@@ -13,7 +13,7 @@ const tagBytes = 16;
 /** The number of bytes that `encryptMessage` adds. */
 export const messageOverheadBytes = nonceBytes + tagBytes;
 
-type Purpose = "repository" | "file" | "chunk" | "recipient" | "key file" | "writer";
+type Purpose = "repository" | "file" | "chunk" | "block" | "recipient" | "key file" | "writer";
 
 /** The repository key, and the keys and names that are derived from it. */
 export class RepositoryKey {
@@ -40,6 +40,11 @@ export class RepositoryKey {
       0,
       idBytes,
     );
+  }
+
+  /** Returns the id under which a block of a snapshot's metadata or of its list of chunks is stored. */
+  blockId(content: Uint8Array): Uint8Array {
+    return this.#derive("block", content).subarray(0, idBytes);
   }
 
   #derive(purpose: Purpose, data: Uint8Array | string): Uint8Array {

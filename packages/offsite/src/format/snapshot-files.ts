@@ -1,25 +1,47 @@
 /** The files of a snapshot: its description, and the parts of its metadata and of its list of chunks. */
-import { HoldfastError, mebibyte } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { mapAhead } from "@holdfast/runtime";
 import { compareSnapshots, type Snapshot } from "../core/snapshot.ts";
 import { requestAll } from "../request-all.ts";
 import { idOfName, partName, snapshotName, type PartKind } from "./names.ts";
-import type { Store } from "./store.ts";
-
-/** The content of each part except the last. It is a multiple of the size of a chunk id. */
-const partContentBytes = 8 * mebibyte;
+import type { Store, Unreadable } from "./store.ts";
 
 /** The content of a snapshot's own file. */
 export interface SnapshotFile {
   readonly snapshot: Snapshot;
   /** The size of each part on the target. */
   readonly partBytes: Readonly<Record<PartKind, readonly number[]>>;
+  /** At depth 0, the parts contain the stream itself. At depth 1 they list its blocks, at 2 that list's blocks, and so on. */
+  readonly depths: Readonly<Record<PartKind, number>>;
+}
+
+/**
+ * A snapshot that uses blocks has no `partBytes` at the top level. Builds that do not know blocks then fail to read it,
+ * instead of pruning the data that it needs.
+ */
+type StoredSnapshotFile =
+  | Omit<SnapshotFile, "depths">
+  | { readonly snapshot: Snapshot; readonly blocks: Omit<SnapshotFile, "snapshot"> };
+
+/** Writes the file that makes a snapshot visible. */
+export async function writeSnapshotFile(store: Store, { snapshot, partBytes, depths }: SnapshotFile): Promise<void> {
+  const hasBlocks = depths.metadata > 0 || depths.chunks > 0;
+  const stored: StoredSnapshotFile = hasBlocks ? { snapshot, blocks: { partBytes, depths } } : { snapshot, partBytes };
+  await store.putJson(snapshotName(snapshot.id), stored);
+}
+
+async function getSnapshotFile(store: Store, name: string): Promise<SnapshotFile | Unreadable> {
+  const stored = await store.getJson<StoredSnapshotFile>(name);
+  if (typeof stored === "string") return stored;
+  return "blocks" in stored
+    ? { snapshot: stored.snapshot, ...stored.blocks }
+    : { ...stored, depths: { metadata: 0, chunks: 0 } };
 }
 
 /** Reads the files of all snapshots, oldest first. */
 export async function readSnapshotFiles(store: Store): Promise<{ files: SnapshotFile[]; damagedIds: string[] }> {
   const listed = await store.list("snapshots");
-  const contents = await requestAll(listed, ({ name }) => store.getJson<SnapshotFile>(name));
+  const contents = await requestAll(listed, ({ name }) => getSnapshotFile(store, name));
   return {
     files: contents
       .filter((content) => typeof content !== "string")
@@ -37,7 +59,7 @@ export function noSuchSnapshot(store: Store, snapshotId: string): HoldfastError 
 /** Throws `notFound` or `dataLoss`. */
 export async function readSnapshotFile(store: Store, snapshotId: string): Promise<SnapshotFile> {
   const name = snapshotName(snapshotId);
-  const file = idOfName("snapshots", name) === undefined ? "missing" : await store.getJson<SnapshotFile>(name);
+  const file = idOfName("snapshots", name) === undefined ? "missing" : await getSnapshotFile(store, name);
   if (file === "missing") throw noSuchSnapshot(store, snapshotId);
   if (file === "damaged") throw store.unreadableError(name, file, unusable);
   return file;
@@ -62,49 +84,4 @@ export function readParts(
   kind: PartKind,
 ): AsyncGenerator<Uint8Array> {
   return mapAhead(partBytes[kind].keys(), 2, (number) => readPart(store, snapshot.id, kind, number));
-}
-
-/** Splits a stream into parts and uploads them. Wait for each call before making the next. */
-export class PartWriter {
-  /** The size on the target of each part so far. */
-  readonly partBytes: number[] = [];
-  contentBytes = 0;
-  readonly #store: Store;
-  readonly #nameOf: (number: number) => string;
-  #buffer = new Uint8Array(64 * 1024);
-  #usedBytes = 0;
-
-  constructor(store: Store, snapshotId: string, kind: PartKind) {
-    this.#store = store;
-    this.#nameOf = (number) => partName(snapshotId, kind, number);
-  }
-
-  get names(): string[] {
-    return this.partBytes.map((_, number) => this.#nameOf(number));
-  }
-
-  /** The bytes are copied, so the caller may reuse them afterwards. */
-  async write(bytes: Uint8Array): Promise<void> {
-    this.contentBytes += bytes.length;
-    for (let rest = bytes; rest.length > 0;) {
-      const slice = rest.subarray(0, partContentBytes - this.#usedBytes);
-      rest = rest.subarray(slice.length);
-      if (this.#usedBytes + slice.length > this.#buffer.length) {
-        const whole = new Uint8Array(partContentBytes);
-        whole.set(this.#buffer);
-        this.#buffer = whole;
-      }
-      this.#buffer.set(slice, this.#usedBytes);
-      this.#usedBytes += slice.length;
-      if (this.#usedBytes === partContentBytes) await this.flush();
-    }
-  }
-
-  /** Uploads the incomplete last part. */
-  async flush(): Promise<void> {
-    if (this.#usedBytes === 0) return;
-    const content = this.#buffer.subarray(0, this.#usedBytes);
-    this.partBytes.push(await this.#store.putEncrypted(this.#nameOf(this.partBytes.length), content));
-    this.#usedBytes = 0;
-  }
 }

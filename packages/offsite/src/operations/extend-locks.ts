@@ -6,7 +6,7 @@ import type { OnProgress } from "../repository.ts";
 import { requestAll } from "../request-all.ts";
 import { configNames } from "../target.ts";
 import type { RepositoryContext } from "./context.ts";
-import { forEachNeededChunk } from "./needed-chunks.ts";
+import { StreamReader } from "./read-stream.ts";
 
 /** A lock is extended by this much more than is needed, so that most runs only have to read it. */
 const spareFraction = 0.25;
@@ -16,10 +16,11 @@ const spareFraction = 0.25;
  * would otherwise depend on old files that anyone with the credentials can delete.
  */
 export async function extendLocks(
-  { store, inventory }: RepositoryContext,
+  context: RepositoryContext,
   snapshotId: string,
   onProgress: OnProgress | undefined,
 ): Promise<void> {
+  const { store, inventory } = context;
   const { locks } = store.options.target;
   const options = { signal: store.options.signal };
   const wanted = await locks?.read(snapshotName(snapshotId), options);
@@ -28,7 +29,7 @@ export async function extendLocks(
 
   await inventory.refresh();
   const objects = new Set<StoredObject>();
-  await forEachNeededChunk(store, await readSnapshotFile(store, snapshotId), (chunkId) => {
+  await new StreamReader(context).forEachNeeded(await readSnapshotFile(store, snapshotId), (chunkId) => {
     const [best] = inventory.index.copiesOf(chunkId);
     if (best !== undefined) objects.add(best.object);
   });

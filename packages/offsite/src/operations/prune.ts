@@ -14,7 +14,7 @@ import type { PruneOptions, PruneReport } from "../repository.ts";
 import { requestAll } from "../request-all.ts";
 import { checkObject } from "./check-object.ts";
 import type { RepositoryContext } from "./context.ts";
-import { forEachNeededChunk } from "./needed-chunks.ts";
+import { StreamReader } from "./read-stream.ts";
 import { ObjectWriter } from "./object-writer.ts";
 import { readCopies } from "./read-chunks.ts";
 import { deleteMarkers, listRuns } from "./run-markers.ts";
@@ -124,15 +124,18 @@ export class Prune {
       this.#hasLostChunks ||= !copies.some(isIntact);
       for (const [rank, { entry }] of copies.entries()) this.#uses[entry] = rank === 0 ? use.best : use.spare;
     };
+    const reader = new StreamReader(this.#context);
+    const { refreshCount } = inventory;
     for (const file of files) {
       try {
-        await forEachNeededChunk(store, file, markNeeded);
+        await reader.forEachNeeded(file, markNeeded);
       } catch (error) {
         if (!isHoldfastError(error, "dataLoss", "notFound")) throw error;
         return error.kind === "dataLoss" ? this.#damaged(file.snapshot.id) : this.#inUse();
       }
     }
-    return objects;
+    // The reader lists the target again if a block has moved. The marks would then describe two different states.
+    return inventory.refreshCount === refreshCount ? objects : this.#inUse();
   }
 
   /**

@@ -77,15 +77,24 @@ interface Request<Chunk> {
   readonly failures: readonly { readonly copy: ChunkCopy; readonly reason: Unreadable }[];
 }
 
-/** Implements `Repository.readChunks`. Each round tries the best untried copy of every chunk that is still wanted. */
-export async function* readChunks<Chunk extends ChunkIdentity>(
+/** Implements `Repository.readChunks`. */
+export function readChunks<Chunk extends ChunkIdentity>(
   context: RepositoryContext,
   chunks: Iterable<Chunk>,
+): AsyncGenerator<ChunkResult<Chunk>> {
+  return readById(context, chunks, (chunk) => context.store.key.chunkId(chunk));
+}
+
+/** Reads chunks or blocks. Each round tries the best untried copy of every one that is still wanted. */
+export async function* readById<Chunk>(
+  context: RepositoryContext,
+  chunks: Iterable<Chunk>,
+  idOf: (chunk: Chunk) => Uint8Array,
 ): AsyncGenerator<ChunkResult<Chunk>> {
   const { store, inventory } = context;
   const untriedCopyOf = ({ id, failures }: Request<Chunk>) =>
     inventory.index.copiesOf(id).find(({ entry }) => failures.every(({ copy }) => copy.entry !== entry));
-  let requests = Array.from(chunks, (chunk): Request<Chunk> => ({ chunk, id: store.key.chunkId(chunk), failures: [] }));
+  let requests = Array.from(chunks, (chunk): Request<Chunk> => ({ chunk, id: idOf(chunk), failures: [] }));
   while (requests.length > 0) {
     // The second refresh finds objects that a prune has written while the first one was listing the target.
     for (let attempt = 0; attempt < 2 && !requests.every(untriedCopyOf); attempt++) await inventory.refreshIfStale();

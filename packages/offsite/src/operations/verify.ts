@@ -10,7 +10,7 @@ import { noSuchSnapshot, readPart, readSnapshotFiles, type SnapshotFile } from "
 import type { VerifyOptions, VerifyReport } from "../repository.ts";
 import { checkObject } from "./check-object.ts";
 import type { RepositoryContext } from "./context.ts";
-import { forEachNeededChunk } from "./needed-chunks.ts";
+import { StreamReader } from "./read-stream.ts";
 
 const problemsMax = 100;
 
@@ -21,6 +21,8 @@ interface Needs {
   readonly lost: IdTable;
   /** How many chunks each snapshot has lost. Snapshots that have lost none are omitted. */
   readonly lostCounts: Map<SnapshotFile, number>;
+  /** The ids of the snapshots that have lost a block. */
+  readonly incompleteIds: Set<string>;
 }
 
 /** One run of `Repository.verify`. */
@@ -55,7 +57,7 @@ export class Verification {
     // If an object turns out to be damaged, or a prune has replaced it, its chunks may be intact in another one.
     for (let isFirst = true; ; isFirst = false) {
       const hasChanged = await this.#checkObjects(this.#chooseObjects(needs, isDue));
-      if (!hasChanged && !(isFirst && needs.lost.size > 0)) break;
+      if (!hasChanged && !(isFirst && needs.lost.size + needs.incompleteIds.size > 0)) break;
       await inventory.refresh();
       needs = await this.#findNeeds(files);
     }
@@ -138,14 +140,16 @@ export class Verification {
   }
 
   async #findNeeds(files: readonly SnapshotFile[]): Promise<Needs> {
-    const { store, inventory } = this.#context;
-    const needs: Needs = { objects: new Set(), lost: new IdTable(0), lostCounts: new Map() };
+    const { inventory } = this.#context;
+    const reader = new StreamReader(this.#context);
+    const needs: Needs = { objects: new Set(), lost: new IdTable(0), lostCounts: new Map(), incompleteIds: new Set() };
     for (const file of files) {
       await this.#reportingDamage(file.snapshot.id, () =>
-        forEachNeededChunk(store, file, (chunkId) => {
+        reader.forEachNeeded(file, (chunkId, isBlock) => {
           const [best] = inventory.index.copiesOf(chunkId);
           if (best !== undefined) needs.objects.add(best.object);
           if (best !== undefined && isIntact(best)) return;
+          if (isBlock) return void needs.incompleteIds.add(file.snapshot.id);
           needs.lostCounts.set(file, (needs.lostCounts.get(file) ?? 0) + 1);
           if (needs.lost.find(chunkId).length === 0) needs.lost.add(chunkId);
         }),
@@ -199,7 +203,12 @@ export class Verification {
     }
   }
 
-  #describe({ objects, lostCounts }: Needs): void {
+  #describe({ objects, lostCounts, incompleteIds }: Needs): void {
+    for (const id of incompleteIds)
+      this.#reportSnapshot(
+        id,
+        `The metadata of snapshot ${id} is incomplete, because files of the backup are missing or damaged.`,
+      );
     for (const [{ snapshot }, count] of lostCounts) {
       const { id, unreadableChunkCount } = snapshot;
       if (count <= unreadableChunkCount && this.#options.allowsIncomplete === true) continue;

@@ -58,7 +58,7 @@ test("a caller can free each chunk that it has read, even if another chunk has t
   expect(matches).toEqual([true, true, true, true]);
 });
 
-test("compressible chunks are compressed, and metadata of several parts is returned in order", async () => {
+test("compressible chunks are compressed, and metadata of several batches is returned in order", async () => {
   const { repository } = await createInMemory();
   const chunks = [chunkOf(encodeUtf8("a line of text\n".repeat(10_000))), chunkOf(new Uint8Array())];
   const metadata = [randomBytes(100), new Uint8Array(9 * mebibyte), randomBytes(100)];

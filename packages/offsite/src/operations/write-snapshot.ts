@@ -6,14 +6,15 @@ import type { Inventory } from "../chunk-index/inventory.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { checkRepository, repairConfig } from "../format/config.ts";
 import { ensureKeyFiles } from "../format/key-files.ts";
-import { randomId, snapshotName } from "../format/names.ts";
+import { partName, randomId, snapshotName, type PartKind } from "../format/names.ts";
 import { contentOf, type ChunkContent } from "../format/object.ts";
-import { PartWriter, readSnapshotFiles, type SnapshotFile } from "../format/snapshot-files.ts";
+import { readSnapshotFiles, writeSnapshotFile } from "../format/snapshot-files.ts";
 import { Store } from "../format/store.ts";
 import type { ChunkIdentity, ReadChunk, SnapshotOptions, SnapshotProgress, SnapshotWriter } from "../repository.ts";
 import type { RepositoryContext } from "./context.ts";
 import { ObjectWriter } from "./object-writer.ts";
 import { RunMarker } from "./run-markers.ts";
+import { BlockWriter, StreamWriter } from "./write-stream.ts";
 
 const readsMax = 4;
 /** Chunks that the target already has cause no I/O, so the run pauses after this many to let timers fire. */
@@ -39,8 +40,11 @@ class Run implements SnapshotWriter {
   readonly #inventory: Inventory;
   readonly #marker: RunMarker;
   readonly #objects: ObjectWriter;
-  readonly #metadata: PartWriter;
-  readonly #chunkList: PartWriter;
+  readonly #blocks: BlockWriter;
+  readonly #streams: Record<PartKind, StreamWriter>;
+  readonly #partNames: string[] = [];
+  readonly #partBytes: Record<PartKind, number[]> = { metadata: [], chunks: [] };
+  readonly #depths = { metadata: 0, chunks: 0 };
   /** The objects from earlier runs that this snapshot relies on. */
   readonly #reused = new Set<StoredObject>();
   readonly #counts = { chunkCount: 0, chunkBytes: 0, unreadableChunkCount: 0 };
@@ -56,8 +60,8 @@ class Run implements SnapshotWriter {
     this.#inventory = inventory;
     this.#marker = new RunMarker(store, this.snapshotId, options.writerId);
     this.#objects = new ObjectWriter(this.#store, inventory.index, objectBytes);
-    this.#metadata = new PartWriter(this.#store, this.snapshotId, "metadata");
-    this.#chunkList = new PartWriter(this.#store, this.snapshotId, "chunks");
+    this.#blocks = new BlockWriter({ store: this.#store, inventory, objectBytes });
+    this.#streams = { metadata: new StreamWriter(this.#blocks), chunks: new StreamWriter(this.#blocks) };
   }
 
   get progress(): SnapshotProgress {
@@ -100,8 +104,8 @@ class Run implements SnapshotWriter {
   async writeMetadata(metadata: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
     assert(this.#metadataState === "new", "the metadata is written once");
     this.#metadataState = "writing";
-    for await (const bytes of metadata) await this.#metadata.write(bytes);
-    await this.#metadata.flush();
+    for await (const bytes of metadata) await this.#streams.metadata.writeBlock(bytes);
+    await this.#endStream("metadata");
     this.#metadataState = "written";
   }
 
@@ -109,7 +113,8 @@ class Run implements SnapshotWriter {
     assert(this.#metadataState === "written" && this.#chunksState === "ready", "only a whole snapshot is finished");
     this.#chunksState = "finished";
     await this.#objects.flush();
-    await this.#chunkList.flush();
+    await this.#endStream("chunks");
+    await this.#blocks.objects.flush();
     await checkRepository(this.#store);
     const { files } = await readSnapshotFiles(this.#store);
     const { clusterId, writerId, runId, createdAtMs, findDiverged } = this.#options;
@@ -124,22 +129,27 @@ class Run implements SnapshotWriter {
       fileCount,
       fileBytes,
       ...this.progress,
-      metadataBytes: this.#metadata.contentBytes,
+      metadataBytes: this.#streams.metadata.contentBytes,
     };
-    const partBytes = { metadata: this.#metadata.partBytes, chunks: this.#chunkList.partBytes };
     if (!(await this.#isComplete())) throw this.#incompleteError();
-    await this.#store.putJson(snapshotName(snapshot.id), { snapshot, partBytes } satisfies SnapshotFile);
+    await writeSnapshotFile(this.#store, { snapshot, partBytes: this.#partBytes, depths: this.#depths });
     // A prune writes its notice and then lists the snapshots. This run has written its snapshot and now lists the
     // notices, so at least one of the two sees the other.
-    if (await this.#isComplete()) return snapshot;
-    await this.#store.delete(snapshotName(snapshot.id));
-    throw this.#incompleteError();
+    if (!(await this.#isComplete())) {
+      await this.#store.delete(snapshotName(snapshot.id));
+      throw this.#incompleteError();
+    }
+    // This comes last, because it makes objects unreliable whose other blocks this run has read back and reused.
+    for (const [object, positions] of this.#blocks.damage)
+      await this.#inventory.recordDamage(object, [...positions.union(object.damage ?? new Set<number>())]);
+    return snapshot;
   }
 
   async close(): Promise<void> {
     this.#abort.abort();
     this.#abort.release();
     await this.#objects.settle();
+    await this.#blocks.objects.settle();
     await this.#marker.stop();
   }
 
@@ -147,12 +157,21 @@ class Run implements SnapshotWriter {
     return this.close();
   }
 
+  async #endStream(kind: PartKind): Promise<void> {
+    const { root, depth } = await this.#streams[kind].end();
+    if (root.length === 0) return;
+    const name = partName(this.snapshotId, kind, 0);
+    this.#partBytes[kind].push(await this.#store.putEncrypted(name, root));
+    this.#partNames.push(name);
+    this.#depths[kind] = depth;
+  }
+
   /** Lists every chunk as needed, and yields those that have to be uploaded. */
   async *#missingAmong<Chunk extends ChunkIdentity>(chunks: AsyncIterable<Chunk> | Iterable<Chunk>) {
     let seenCount = 0;
     for await (const chunk of chunks) {
       const id = this.#store.key.chunkId(chunk);
-      await this.#chunkList.write(id);
+      await this.#streams.chunks.writeId(id);
       if (this.#reuse(id)) this.#count(chunk);
       else yield { chunk, id };
       if (++seenCount % chunksBetweenPauses === 0) await this.#store.pause();
@@ -182,7 +201,8 @@ class Run implements SnapshotWriter {
     const parts = new Set((await this.#store.list("parts")).map(({ name }) => name));
     return (
       [...this.#reused, ...this.#objects.written].every(isReliable) &&
-      [...this.#metadata.names, ...this.#chunkList.names].every((name) => parts.has(name) && !condemned.has(name))
+      [...this.#blocks.reused, ...this.#blocks.objects.written].every(isReliable) &&
+      this.#partNames.every((name) => parts.has(name) && !condemned.has(name))
     );
   }
 

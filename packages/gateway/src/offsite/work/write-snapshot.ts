@@ -1,6 +1,7 @@
 /** Copies the state of one moment to a target: first the metadata, then the chunks that the target lacks. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { must, secondMs, sumOf } from "@holdfast/base";
+import { cutBackup } from "@holdfast/catalogue/format";
 import type { Snapshot, SnapshotWriter } from "@holdfast/offsite";
 import {
   ReadSnapshotRequestSchema,
@@ -18,6 +19,8 @@ import { blameCluster, type JobContext } from "./job-context.ts";
 const everyChunk = { firstChunkId: 1n, lastChunkId: BigInt(Number.MAX_SAFE_INTEGER) };
 /** How often the chunks that have been read are released. Each release is an entry in the log. */
 const releaseIntervalMs = 10 * secondMs;
+/** The average size of a block of metadata. With 16 KiB, scattered changes would upload three times as much. */
+const blockBytes = 4096;
 
 /** The chunks of a snapshot, in the order of their ids. */
 interface ChunkList {
@@ -47,7 +50,7 @@ export async function writeSnapshot(context: JobContext): Promise<Snapshot> {
   });
   found.recipient = recipient;
   const list: ChunkList = { pages: [], lastChunkId: 0n, missingBytes: 0 };
-  await writer.writeMetadata(splitOffChunks(context, stream, { writer, list }));
+  await writer.writeMetadata(cutBackup(splitOffChunks(context, stream, { writer, list }), repository.key, blockBytes));
   await copyChunks(context, chunks, { writer, list });
   await chunks.hold(undefined);
   return await writer.finish(summary);
