@@ -26,6 +26,7 @@ export {
   masterFolderNames,
   masterFolderPattern,
   metadataBackupName,
+  backupBlocksName,
   nodeFolderNames,
   roleCertificateName,
   roleFolderPattern,

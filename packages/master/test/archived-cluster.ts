@@ -29,7 +29,12 @@ import { openSources } from "../src/recovery/node/open-sources.ts";
 import { openState, type State } from "../src/recovery/offline-master.ts";
 import { restoreTables } from "../src/recovery/restore.ts";
 import { streamBackup } from "../src/services/backup-service.ts";
-import { streamBase, streamSegment, type ArchiveSources } from "../src/services/machines/stream-archive.ts";
+import {
+  streamBase,
+  streamScheduledBackup,
+  streamSegment,
+  type ArchiveSources,
+} from "../src/services/machines/stream-archive.ts";
 import { MemoryRaft } from "../src/testing/memory-raft.ts";
 import { TestClock } from "../src/testing/test-master.ts";
 
@@ -113,7 +118,18 @@ export async function leaderOf(world: DomainWorld) {
     await writeFile(files.backupFile, streamBackup(sources, await identityToRecipient(key), signal));
     return files;
   };
-  return { state, log, clock, controls, secrets, commit, backUp, link: { ...linkTo(sources), awaitRevocation } };
+  const fetchBackup = () => streamScheduledBackup(sources, 0n, signal);
+  return {
+    fetchBackup,
+    state,
+    log,
+    clock,
+    controls,
+    secrets,
+    commit,
+    backUp,
+    link: { ...linkTo(sources), awaitRevocation },
+  };
 }
 
 function linkTo(sources: ArchiveSources): Pick<LeaderLink, "fetchSegment" | "fetchLocalSegment" | "fetchBase"> {
@@ -127,7 +143,7 @@ function linkTo(sources: ArchiveSources): Pick<LeaderLink, "fetchSegment" | "fet
     fetchSegment,
     fetchLocalSegment: fetchSegment,
     async *fetchBase() {
-      for await (const response of streamBase(sources, signal)) yield plainOf(FetchBaseResponseSchema, response);
+      for await (const response of streamBase(sources, 0n, signal)) yield plainOf(FetchBaseResponseSchema, response);
     },
   };
 }

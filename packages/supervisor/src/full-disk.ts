@@ -88,11 +88,3 @@ export async function requireSpareRoom(folder: string, lengthBytes: number, rese
     `The disk is nearly full. The remaining ${formatBytes(bavail * bsize)} are reserved for the masters.`,
   );
 }
-
-/** Yields the pieces of a non-urgent write to `folder`, and calls `requireSpareRoom` before each piece. */
-export async function* whileSpareRoom(folder: string, pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  for await (const piece of pieces) {
-    await requireSpareRoom(folder, piece.length);
-    yield piece;
-  }
-}

@@ -14,6 +14,7 @@ import {
   AnnounceStopRequestSchema,
   AwaitRevocationRequestSchema,
   FetchBackupRequestSchema,
+  type FetchBackupResponse,
   InviteMachineRequestSchema,
   MachineService,
   PrepareJoinRequestSchema,
@@ -23,7 +24,7 @@ import {
   SendDiagnosticsRequestSchema,
 } from "@holdfast/proto/machines/v1/machines";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
-import { createLeaderCaller } from "@holdfast/rpc";
+import { createLeaderCaller, type ServiceClient } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { clusterOfAuthority, ClusterTrust } from "@holdfast/trust";
@@ -40,8 +41,11 @@ export interface LeaderLink {
     readonly tokenSha256: Uint8Array;
     readonly name: string;
   }): Promise<void>;
-  /** The methods for backups, archives and diagnostics call the master that responded to the last report. */
-  fetchBackup(signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /**
+   * The methods for backups, archives and diagnostics call the master that responded to the last report. Backups and
+   * bases come from this machine's own master instead if that is up to date.
+   */
+  fetchBackup(signal: AbortSignal): AsyncIterable<FetchBackupResponse>;
   fetchBase(signal: AbortSignal): AsyncIterable<PlainOf<FetchBaseResponse>>;
   /** Returns a whole segment. */
   fetchSegment(after: Partial<ArchiveEnd> | undefined, signal: AbortSignal): Promise<PlainOf<FetchSegmentResponse>>;
@@ -76,6 +80,8 @@ const inviteTimeoutMs = 5000;
 const diagnosticsTimeoutMs = 20_000;
 /** A revocation can be delayed for this long by a local master that is behind. */
 const localSegmentTimeoutMs = 250;
+/** How long a backup or a base waits for the local master to catch up. */
+const localBackupTimeoutMs = 1000;
 
 /**
  * Connects to the masters. The machine's secret is sent to a master only if its certificate was issued by `authority`,
@@ -99,7 +105,12 @@ export function openLeaderLink(
   let leaderChange = new AbortController();
   const whileLeader = (signal: AbortSignal) => AbortSignal.any([signal, leaderChange.signal]);
   const leader = () => network.client(MachineService, leaderAddress());
+  const local = () => {
+    const address = localAddress?.();
+    return address === undefined ? undefined : network.client(MachineService, address);
+  };
   return {
+    ...archiveCalls(secret, { leader, local, whileLeader }),
     async report(report, signal) {
       const request = create(ReportRequestSchema, { ...report, secret });
       const answer = await caller.call(MachineService, (client, options) => client.report(request, options), {
@@ -122,27 +133,6 @@ export function openLeaderLink(
         timeoutMs: inviteTimeoutMs,
       });
     },
-    async *fetchBackup(signal) {
-      const request = create(FetchBackupRequestSchema, { secret });
-      for await (const { data } of leader().fetchBackup(request, { signal })) yield data;
-    },
-    async *fetchBase(signal) {
-      const request = create(FetchBaseRequestSchema, { secret });
-      for await (const response of leader().fetchBase(request, { signal: whileLeader(signal) }))
-        yield plainOf(FetchBaseResponseSchema, response);
-    },
-    fetchSegment(after, signal) {
-      const request = messageOf(FetchSegmentRequestSchema, { secret, after });
-      return joinSegment(leader().fetchSegment(request, { signal: whileLeader(signal), timeoutMs: archiveTimeoutMs }));
-    },
-    async fetchLocalSegment(after, atLeastIndex, signal) {
-      const address = localAddress?.();
-      if (address === undefined) return undefined;
-      const request = messageOf(FetchSegmentRequestSchema, { secret, after, atLeastIndex });
-      const limits = { signal, timeoutMs: localSegmentTimeoutMs };
-      // The caller then asks the leader, whose errors are reported.
-      return joinSegment(network.client(MachineService, address).fetchSegment(request, limits)).catch(() => undefined);
-    },
     async sendDiagnostics(pseudonymKey, files, signal) {
       const request = create(SendDiagnosticsRequestSchema, { secret, pseudonymKey, files });
       await leader().sendDiagnostics(request, { signal, timeoutMs: diagnosticsTimeoutMs });
@@ -158,6 +148,69 @@ export function openLeaderLink(
       await caller.call(MachineService, (client, options) => client.announceStop(request, options), limits);
     },
     close: () => network.close(),
+  };
+}
+
+type Master = ServiceClient<typeof MachineService>;
+
+interface Masters {
+  readonly leader: () => Master;
+  readonly local: () => Master | undefined;
+  /** Returns a signal that also aborts when the leader changes. */
+  readonly whileLeader: (signal: AbortSignal) => AbortSignal;
+}
+
+function archiveCalls(
+  secret: string,
+  { leader, local, whileLeader }: Masters,
+): Pick<LeaderLink, "fetchBackup" | "fetchBase" | "fetchSegment" | "fetchLocalSegment"> {
+  const fetchSegment: LeaderLink["fetchSegment"] = (after, signal) => {
+    const request = messageOf(FetchSegmentRequestSchema, { secret, after });
+    return joinSegment(leader().fetchSegment(request, { signal: whileLeader(signal), timeoutMs: archiveTimeoutMs }));
+  };
+  const askLocal = async (
+    after: ArchiveEnd,
+    atLeastIndex: number,
+    limits: { signal: AbortSignal; timeoutMs: number },
+  ) => {
+    const stream = local()?.fetchSegment(messageOf(FetchSegmentRequestSchema, { secret, after, atLeastIndex }), limits);
+    // The caller then asks the leader, whose errors are reported.
+    return stream && joinSegment(stream).catch(() => undefined);
+  };
+  /** Returns the leader's newest index if the local master has the same entry there, and the same keys. */
+  const findSharedIndex = async (signal: AbortSignal): Promise<number | undefined> => {
+    const { end, headerId } = await fetchSegment(undefined, signal);
+    const own = end && (await askLocal(end, end.index, { signal, timeoutMs: localBackupTimeoutMs }));
+    return own?.end !== undefined && own.headerId === headerId ? end?.index : undefined;
+  };
+  /** The kinds of download whose last attempt at the local master did not finish. Their next attempt uses the leader. */
+  const failed = new Set<string>();
+  async function* download<Response>(
+    kind: "backup" | "base",
+    signal: AbortSignal,
+    call: (master: Master, atLeastIndex: number, options: { signal: AbortSignal }) => AsyncIterable<Response>,
+  ): AsyncGenerator<Response> {
+    const master = failed.delete(kind) ? undefined : local();
+    const index = master && (await findSharedIndex(signal));
+    if (master === undefined || index === undefined) return yield* call(leader(), 0, { signal: whileLeader(signal) });
+    failed.add(kind);
+    yield* call(master, index, { signal });
+    failed.delete(kind);
+  }
+  return {
+    fetchSegment,
+    fetchLocalSegment: (after, atLeastIndex, signal) =>
+      askLocal(after, atLeastIndex, { signal, timeoutMs: localSegmentTimeoutMs }),
+    fetchBackup: (signal) =>
+      download("backup", signal, (master, atLeastIndex, options) =>
+        master.fetchBackup(messageOf(FetchBackupRequestSchema, { secret, atLeastIndex }), options),
+      ),
+    async *fetchBase(signal) {
+      const responses = download("base", signal, (master, atLeastIndex, options) =>
+        master.fetchBase(messageOf(FetchBaseRequestSchema, { secret, atLeastIndex }), options),
+      );
+      for await (const response of responses) yield plainOf(FetchBaseResponseSchema, response);
+    },
   };
 }
 

@@ -44,6 +44,8 @@ export const roleCertificateName = "certificate.pem";
 
 /** The encrypted file in the folder of a metadata backup. */
 export const metadataBackupName = "metadata.age";
+/** The folder next to that file which holds the rows of a scheduled backup or a base. */
+export const backupBlocksName = "blocks";
 
 /** Matches the name of a master's folder. */
 export const masterFolderPattern = /^master-\d+$/;

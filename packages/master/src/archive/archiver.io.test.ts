@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
-import { mkdir, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { dayMs, HoldfastError, must, stringifyChecksummed } from "@holdfast/base";
 import { segmentsIn } from "@holdfast/catalogue/archive";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Archiver } from "../../../supervisor/src/backups/archiver.ts";
+import { isBackupDamaged, writeBackup } from "../../../supervisor/src/backups/backup-folder.ts";
 import { describeEarlierArchives } from "../../../supervisor/src/backups/earlier-archives.ts";
 import { leaderOf, restore, rowsOf, startCluster, startMachine } from "../../test/archived-cluster.ts";
 import { SegmentCipher } from "./segment-cipher.ts";
@@ -22,6 +23,7 @@ async function archived() {
   const { bases, logs } = await machine.list();
   const files = {
     base: `${bases[0]?.path}/metadata.age`,
+    block: `${bases[0]?.path}/blocks/${(await readdir(`${bases[0]?.path}/blocks`))[0]}`,
     log: `${logs[0]?.path}`,
     position: `${machine.folder}/position.json`,
     folder: machine.folder,
@@ -31,13 +33,37 @@ async function archived() {
 
 it("reveals nothing to a machine without the keys", async () => {
   const { files } = await archived();
-  for (const file of [files.base, files.log])
+  for (const file of [files.base, files.block, files.log])
     expect(await readFile(file, "latin1")).not.toMatch(/salaries|ann@example|authority/);
   const segment = must([...segmentsIn(await readFile(files.log))][1], "it exists");
   expect(["join", ""].map((secret) => new SegmentCipher(secret).decrypt(segment)?.entries.length)).toEqual([
     1,
     undefined,
   ]);
+});
+
+it("restores a copy of a backup that shared its blocks, unless a block is forged or missing", async () => {
+  const { cluster, machine } = await archived();
+  const at = (...names: string[]) => path.join(machine.dataPath, ...names);
+  await writeBackup(at("first"), cluster.fetchBackup(), undefined);
+  await writeBackup(at("second"), cluster.fetchBackup(), at("first"));
+  const names = await readdir(at("first", "blocks"));
+  expect(await readdir(at("second", "blocks"))).toEqual(names);
+  await rm(at("first"), { recursive: true });
+  await cp(at("second"), at("copy"), { recursive: true });
+  const restoreCopy = () => restore([], { backupFile: at("copy", "metadata.age") });
+  expect((await restoreCopy()).rows).toEqual(await rowsOf(cluster.state));
+  expect(await isBackupDamaged(at("copy"))).toBe(false);
+
+  const block = at("copy", "blocks", names[0] ?? "");
+  for (const [problem, damage] of Object.entries({
+    damaged: () => writeFile(block, "forged"),
+    missing: () => rm(block),
+  })) {
+    await damage();
+    await expect(restoreCopy()).rejects.toThrow(`${block} is ${problem}`);
+    expect(await isBackupDamaged(at("copy"))).toBe(true);
+  }
 });
 
 it.each([

@@ -1,13 +1,21 @@
 import { hkdfSync } from "node:crypto";
 import { open, readFile } from "node:fs/promises";
+import path from "node:path";
 import { ReadableStream as NodeStream } from "node:stream/web";
-import { HoldfastError } from "@holdfast/base";
+import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
+import { backupBlocksName, HoldfastError, ignoreMissingFile, toHex } from "@holdfast/base";
+import { encodeBackupRecord } from "@holdfast/catalogue/format";
+import { BackupRecordSchema } from "@holdfast/proto/master/v1/backup";
+import { mapAhead } from "@holdfast/runtime";
+import { decryptBlock } from "../archive/backup-blocks.ts";
 import type { ClusterSecrets } from "../services/backup-service.ts";
 
 /** The library is loaded on first use, so that masters start faster. */
 const age = () => import("age-encryption");
 
 const otherBackups = "another backup. Every machine keeps several in the backups folder inside its data folder.";
+
+const blockReadsMax = 8;
 
 const streamOf = (source: AsyncIterable<Uint8Array>) => NodeStream.from(source) as ReadableStream<Uint8Array>;
 
@@ -77,4 +85,19 @@ export async function* decryptBackup(
   } catch (cause) {
     throw new HoldfastError("dataLoss", `${file} is damaged or incomplete. Restore ${otherBackups}`, { cause });
   }
+}
+
+/** Like `decryptBackup`, but replaces each reference to a block with the record in that block's file. */
+export function decryptWithBlocks(file: string, keyFile: string, secrets?: ClusterSecrets): AsyncGenerator<Uint8Array> {
+  const records = sizeDelimitedDecodeStream(BackupRecordSchema, decryptBackup(file, keyFile, secrets));
+  return mapAhead(records, blockReadsMax, async ({ record }) => {
+    if (record.case !== "block") return encodeBackupRecord(record);
+    const blockFile = path.join(path.dirname(file), backupBlocksName, toHex(record.value.sha256));
+    const stored = await readFile(blockFile).catch(ignoreMissingFile);
+    const content = stored && decryptBlock(record.value, stored);
+    if (content !== undefined) return content;
+    const problem =
+      stored === undefined ? "is missing. Copy the backup's whole folder, or restore" : "is damaged. Restore";
+    throw new HoldfastError("dataLoss", `${blockFile} ${problem} ${otherBackups}`);
+  });
 }

@@ -1,12 +1,7 @@
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
+import { create } from "@bufbuild/protobuf";
 import { dataFormat, HoldfastError } from "@holdfast/base";
-import {
-  BackupRecordSchema,
-  BackupResponseSchema,
-  BackupService,
-  type BackupHeader,
-} from "@holdfast/proto/master/v1/backup";
+import { encodeBackupRecord } from "@holdfast/catalogue/format";
+import { BackupResponseSchema, BackupService, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import type { SnapshotSupport, StateSnapshot } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
@@ -75,14 +70,18 @@ interface OpenedBackup extends AsyncDisposable, Pick<BackupPorts, "encrypt"> {
   readonly snapshot: StateSnapshot;
 }
 
-/** Opens a backup that contains every acknowledged change. Throws `precondition`, or any error from `ReadGate.pass`. */
+/**
+ * Opens a backup that contains every acknowledged change, or every entry up to `atLeastIndex` if that is not 0. Throws
+ * `precondition`, or any error from `ReadGate.pass`.
+ */
 export async function openBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,
   signal: AbortSignal,
+  atLeastIndex = 0,
 ): Promise<OpenedBackup> {
   if (backup === undefined || snapshots === undefined)
     throw new HoldfastError("precondition", "This cluster keeps its data in memory, so it cannot be backed up.");
-  await gate.pass({ atLeastIndex: 0, signal });
+  await gate.pass({ atLeastIndex, signal });
   const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
   const snapshot = await snapshots.open();
   return {
@@ -104,11 +103,7 @@ async function* contentOf(
     index: BigInt(snapshot.index),
     madeAtMs: BigInt(Math.floor(nowMs)),
   };
-  yield encoded({ record: { case: "header", value: header } });
+  yield encodeBackupRecord({ case: "header", value: header });
   for await (const { data } of snapshot.pieces(new Uint8Array()))
-    yield encoded({ record: { case: "rows", value: data } });
-}
-
-function encoded(record: MessageInitShape<typeof BackupRecordSchema>): Uint8Array {
-  return sizeDelimitedEncode(BackupRecordSchema, create(BackupRecordSchema, record));
+    yield encodeBackupRecord({ case: "rows", value: data });
 }

@@ -1,19 +1,12 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, must, ok, taskActors } from "@holdfast/base";
 import { compareRecords, type LogPosition } from "@holdfast/domain/accounts";
-import {
-  backupKeyTable,
-  decideInvitation,
-  decideNodesStopped,
-  decideReport,
-  findMachineBySecret,
-} from "@holdfast/domain/cluster";
+import { decideInvitation, decideNodesStopped, decideReport, findMachineBySecret } from "@holdfast/domain/cluster";
 import { clusterEpoch, requestInteger, type DecideResult } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   AnnounceStopResponseSchema,
   AwaitRevocationResponseSchema,
-  FetchBackupResponseSchema,
   InviteMachineResponseSchema,
   MachineService,
   ReportRequestSchema,
@@ -26,7 +19,6 @@ import type { Submitter } from "../application/submission.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import type { RevocationTracker } from "../archive/revocations.ts";
-import { streamBackup } from "./backup-service.ts";
 import { answerDiskKey, prepareJoin, sealNewSecret } from "./encryption/answer-machines.ts";
 import type { UnlockSecrets } from "./encryption/unlock-secrets.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
@@ -34,7 +26,7 @@ import { hashSecret, openStream } from "./machines/admit-machine.ts";
 import { answerTo, orderBackupKey, type AnswerSources } from "./machines/answer-report.ts";
 import { judgeReadiness, type ReadinessSources } from "./machines/readiness/judge-readiness.ts";
 import type { DiagnosticsRequests } from "./machines/diagnostics-requests.ts";
-import { streamBase, streamSegment, type ArchiveSources } from "./machines/stream-archive.ts";
+import { streamBase, streamScheduledBackup, streamSegment, type ArchiveSources } from "./machines/stream-archive.ts";
 
 export interface MachineServiceOptions extends AnswerSources, ArchiveSources, ReadinessSources {
   readonly submitter: Submitter;
@@ -82,9 +74,9 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       yield* streamSegment(options, request, signal);
     },
 
-    async *fetchBase({ secret }, { signal }) {
+    async *fetchBase({ secret, atLeastIndex }, { signal }) {
       using _stream = openStream(tables, secret, streamCounts);
-      yield* streamBase(options, signal);
+      yield* streamBase(options, atLeastIndex, signal);
     },
 
     fetchLabels({ secret }) {
@@ -102,12 +94,9 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       return create(AwaitRevocationResponseSchema);
     },
 
-    async *fetchBackup({ secret }, { signal }) {
+    async *fetchBackup({ secret, atLeastIndex }, { signal }) {
       using _stream = openStream(tables, secret, streamCounts);
-      const key = tables.get(backupKeyTable, []);
-      if (key === undefined) throw new HoldfastError("precondition", "The cluster does not have a backup key yet.");
-      for await (const data of streamBackup(options, key.recipient, signal))
-        yield create(FetchBackupResponseSchema, { data });
+      yield* streamScheduledBackup(options, atLeastIndex, signal);
     },
   });
 }

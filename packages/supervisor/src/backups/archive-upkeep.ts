@@ -1,6 +1,7 @@
-import { mkdir, open, rename, rm, stat } from "node:fs/promises";
+import { rename, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import {
+  backupBlocksName,
   dayMs,
   HoldfastError,
   ignoreSystemError,
@@ -22,7 +23,7 @@ import { syncFolder } from "@holdfast/runtime/node";
 import { requireSpareRoom } from "../full-disk.ts";
 import type { LeaderLink } from "../leader-link.ts";
 import type { ArchiveLog } from "./archive-log.ts";
-import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
+import { isBackupDamaged, measureBlocks, writeBackup } from "./backup-folder.ts";
 
 /**
  * A base is replaced when it reaches `ageMsMax`, or when the log after it is larger than both the base and
@@ -41,6 +42,8 @@ export class ArchiveUpkeep {
   #verified: { readonly base: ArchiveBase; readonly gapCount: number; readonly atMs: number } | undefined;
   /** The size of each base and log file at the last check, by path. */
   #sizes = new Map<string, number>();
+  /** The size of the blocks of each base. They are measured again only if a file was added or deleted. */
+  #blockSizes = new Map<string, { readonly changedAtMs: number | undefined; readonly sizeBytes: number }>();
   #checkedAtMs = -Infinity;
   #restedAtMs = 0;
   #bases: readonly ArchiveBase[] = [];
@@ -131,20 +134,12 @@ export class ArchiveUpkeep {
     const unfinished = path.join(folder, "unfinished");
     try {
       await requireSpareRoom(folder, this.#sizeOf(bases.slice(-1)));
-      await mkdir(unfinished, { recursive: true });
-      await using file = await open(path.join(unfinished, metadataBackupName), "w");
-      let base: ArchiveBase | undefined;
-      for await (const { data, ...described } of this.#link.fetchBase(signal)) {
-        await requireSpareRoom(folder, data.length);
-        await file.appendFile(data);
-        base = { ...described, path: path.join(folder, baseName(described)) };
-      }
-      await file.sync();
-      await writeBackupChecksum(unfinished);
-      await syncFolder(unfinished);
+      const last = await writeBackup(unfinished, this.#link.fetchBase(signal), bases.at(-1)?.path);
       // The log must reach the base, or a restore could not tell that the archive is current.
       const { epoch } = await this.#log.catchUp(signal);
-      if (base?.epoch !== epoch) throw new HoldfastError("unavailable", "The cluster has begun a new epoch.");
+      if (last?.epoch !== epoch) throw new HoldfastError("unavailable", "The cluster has begun a new epoch.");
+      const { index, madeAtMs, headerId } = last;
+      const base = { epoch, index, madeAtMs, headerId, path: path.join(folder, baseName(last)) };
       await rename(unfinished, base.path);
       await syncFolder(folder);
       this.#restedAtMs = performance.now() + (performance.now() - startedAtMs) * renewal.restFactor;
@@ -181,7 +176,16 @@ export class ArchiveUpkeep {
     const sizeOf = async (...names: string[]) => (await stat(path.join(...names)).catch(ignoreSystemError))?.size ?? 0;
     this.#bases = archive.bases;
     this.#sizes = new Map();
-    for (const base of archive.bases) this.#sizes.set(base.path, await sizeOf(base.path, metadataBackupName));
+    const measured = this.#blockSizes;
+    this.#blockSizes = new Map();
+    for (const { path: folder } of archive.bases) {
+      const changedAtMs = (await stat(path.join(folder, backupBlocksName)).catch(ignoreSystemError))?.ctimeMs;
+      const known = measured.get(folder);
+      const sizeBytes =
+        known !== undefined && known.changedAtMs === changedAtMs ? known.sizeBytes : await measureBlocks(folder);
+      this.#blockSizes.set(folder, { changedAtMs, sizeBytes });
+      this.#sizes.set(folder, sizeBytes + (await sizeOf(folder, metadataBackupName)));
+    }
     for (const log of archive.logs) this.#sizes.set(log.path, await sizeOf(log.path));
     return archive;
   }

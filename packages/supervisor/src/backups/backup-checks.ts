@@ -1,11 +1,11 @@
 import { stat } from "node:fs/promises";
 import path from "node:path";
-import { dayMs, ignoreSystemError, metadataBackupName } from "@holdfast/base";
-import { isBackupDamaged } from "./backup-checksum.ts";
+import { backupBlocksName, dayMs, ignoreSystemError, metadataBackupName } from "@holdfast/base";
+import { isBackupDamaged } from "./backup-folder.ts";
 import { backupName } from "./plan.ts";
 
 interface Check {
-  /** The size and change time that the backup's file had. */
+  /** The size and change time that the backup's file had, and the change time of its folder of blocks. */
   readonly fileState: string;
   /** The monotonic time of the check. */
   readonly atMs: number;
@@ -26,6 +26,12 @@ export class BackupChecks {
     return this.#checks.get(backupMs)?.isDamaged === true;
   }
 
+  /** Makes the damaged backups due for another check, because a new backup may have repaired their blocks. */
+  recheckDamaged(): void {
+    for (const [backupMs, check] of this.#checks)
+      if (check.isDamaged) this.#checks.set(backupMs, { ...check, atMs: -Infinity });
+  }
+
   /**
    * Verifies the newest of these backups that has changed or has not been verified for a day. Returns that backup if it
    * is newly found to be damaged.
@@ -35,7 +41,8 @@ export class BackupChecks {
     for (const backupMs of backupsMs.toSorted((left, right) => right - left)) {
       const folder = path.join(this.#folder, backupName(backupMs));
       const file = await stat(path.join(folder, metadataBackupName)).catch(ignoreSystemError);
-      const fileState = `${file?.size} ${file?.ctimeMs}`;
+      const blocks = await stat(path.join(folder, backupBlocksName)).catch(ignoreSystemError);
+      const fileState = `${file?.size} ${file?.ctimeMs} ${blocks?.ctimeMs}`;
       const last = this.#checks.get(backupMs);
       if (last?.fileState === fileState && performance.now() - last.atMs < dayMs) continue;
       const isDamaged = await isBackupDamaged(folder);

@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm, truncate } from "node:fs/promises";
+import { mkdtemp, readdir, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { dayMs, metadataBackupName, minuteMs } from "@holdfast/base";
@@ -14,7 +14,7 @@ async function withTwoBackups() {
     await rm(dataPath, { recursive: true });
   });
   const fetch = async function* () {
-    yield new Uint8Array(100);
+    for (const isBlock of [true, false]) yield { data: new Uint8Array(100), isBlock };
   };
   const backups = new Backups({ dataPath, intervalMs: dayMs, isKeyNew: false, fetch, report: () => undefined });
   await backups.settled();
@@ -36,6 +36,19 @@ it("deleted backups are replaced within a minute", async () => {
   await rm(folder, { recursive: true });
   await pass(minuteMs);
   expect(await list()).toHaveLength(1);
+});
+
+it("a shared block that is damaged is repaired in all backups, and is not reused", async () => {
+  const { backups, pass, list } = await withTwoBackups();
+  const [oldest = ""] = await list();
+  const [name = ""] = await readdir(path.join(oldest, "blocks"));
+  await truncate(path.join(oldest, "blocks", name), 50);
+  await pass(dayMs);
+  expect((await backups.condition()).damagedBackups).toHaveLength(1);
+  for (let count = 0; count < 3; count++) await pass(minuteMs);
+  expect(await backups.condition()).toMatchObject({ damagedBackups: [], backupFailure: "" });
+  const files = await Promise.all((await list()).map((folder) => stat(path.join(folder, "blocks", name))));
+  expect(files).toMatchObject([2, 2, 1].map((nlink) => ({ nlink, size: 100 })));
 });
 
 it.each([

@@ -1,11 +1,10 @@
-import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { readdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, ignoreSystemError, isSystemError, metadataBackupName, minuteMs } from "@holdfast/base";
+import { errorMessageOf, ignoreSystemError, isSystemError, minuteMs } from "@holdfast/base";
 import type { BackupKeyOrder } from "@holdfast/proto/machines/v1/machines";
 import { syncFolder } from "@holdfast/runtime/node";
-import { whileSpareRoom } from "../full-disk.ts";
 import { BackupChecks } from "./backup-checks.ts";
-import { writeBackupChecksum } from "./backup-checksum.ts";
+import { writeBackup, type BackupPiece } from "./backup-folder.ts";
 import { BackupKeyFile, type StoredKeys } from "./backup-key-file.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
@@ -18,7 +17,7 @@ export interface BackupsOptions {
   readonly intervalMs: number;
   /** Whether `backup.key` should replace the cluster's current backup key. */
   readonly isKeyNew: boolean;
-  readonly fetch: (signal: AbortSignal) => AsyncIterable<Uint8Array>;
+  readonly fetch: (signal: AbortSignal) => AsyncIterable<BackupPiece>;
   readonly report: (line: string) => void;
 }
 
@@ -166,11 +165,10 @@ export class Backups {
     const unfinished = path.join(this.#folder, "unfinished");
     const name = backupName(Date.now());
     try {
-      await mkdir(unfinished, { recursive: true });
-      const pieces = whileSpareRoom(unfinished, this.#options.fetch(signal));
-      await writeFile(path.join(unfinished, metadataBackupName), pieces, { flush: true });
-      await writeBackupChecksum(unfinished);
-      await syncFolder(unfinished);
+      const timesMs = await this.#readTimesMs();
+      const previous = timesMs.length === 0 ? undefined : this.#pathOf(Math.max(...timesMs));
+      await writeBackup(unfinished, this.#options.fetch(signal), previous);
+      this.#checks.recheckDamaged();
       await rename(unfinished, path.join(this.#folder, name));
       await syncFolder(this.#folder);
       await this.#prune();

@@ -80,15 +80,11 @@ export const fileKinds: readonly FileKind[] = [
   { name: "archive-log", pattern: /^node-1\/archive\/log-/, restoreSource: "backup" },
   { name: "archive-position", pattern: /^node-1\/archive\/position\.json$/, aim: /":(\d+)/, restoreSource: "backup" },
   { name: "archive-base", pattern: /^node-1\/archive\/base-[^/]+\/metadata\.age$/, restoreSource: "archive" },
+  { name: "archive-block", pattern: /^node-1\/archive\/base-[^/]+\/blocks\//, restoreSource: "archive" },
   { name: "archive-checksum", pattern: /^node-1\/archive\/base-[^/]+\/SHA256SUMS$/ },
   { name: "backup", pattern: backupFile, replacement: backupFile, restoreSource: "backup" },
-  // A missing checksum file does not count as damage, because earlier versions of Holdfast did not write one.
-  {
-    name: "backup-checksum",
-    pattern: /^backups\/[^/]+\/SHA256SUMS$/,
-    replacement: backupFile,
-    damages: ["flip", "cut"],
-  },
+  { name: "backup-block", pattern: /^backups\/\d[^/]+\/blocks\//, replacement: backupFile, restoreSource: "backup" },
+  { name: "backup-checksum", pattern: /^backups\/[^/]+\/SHA256SUMS$/, replacement: backupFile },
   // A missing key does not count as damage, because administrators are told to move it off the machine.
   {
     name: "backup-key",

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { metadataBackupName, type RestoreRequest } from "@holdfast/base";
 import { readArchive, readRecordsPosition, readSegments } from "@holdfast/catalogue/archive";
-import { decryptBackup } from "../../node/backup-encryption.ts";
+import { decryptWithBlocks } from "../../node/backup-encryption.ts";
 import type { RestoreSources } from "../restore.ts";
 
 /** Connects a restore to the files that a request names. Throws if the folder of an archive is unreadable. */
@@ -10,11 +10,11 @@ export async function openSources(request: RestoreRequest): Promise<Omit<Restore
   const archives = await Promise.all(archivePaths.map(readArchive));
   return {
     untilMs,
-    backup: backupFile === undefined ? undefined : () => decryptBackup(backupFile, keyFile),
+    backup: backupFile === undefined ? undefined : () => decryptWithBlocks(backupFile, keyFile),
     archives: archives.map((archive) => ({
       ...archive,
       isChosen: archive.path === chosenPath,
-      readBase: (base, secrets) => decryptBackup(path.join(base.path, metadataBackupName), keyFile, secrets),
+      readBase: (base, secrets) => decryptWithBlocks(path.join(base.path, metadataBackupName), keyFile, secrets),
       readSegments: (fromIndex) => readSegments(archive, fromIndex),
     })),
     records:

@@ -1,4 +1,4 @@
-/** Sends machines the segments and the bases of their log archives (ADR 127). */
+/** Sends machines their scheduled backups, and the segments and the bases of their log archives (ADR 127). */
 import { HoldfastError, must } from "@holdfast/base";
 import { backupKeyTable } from "@holdfast/domain/cluster";
 import { clusterEpoch, readCounter, requestInteger } from "@holdfast/domain/kernel";
@@ -11,10 +11,12 @@ import {
   type FetchSegmentRequest,
   type FetchSegmentResponse,
 } from "@holdfast/proto/machines/v1/archive";
+import { FetchBackupResponseSchema, type FetchBackupResponse } from "@holdfast/proto/machines/v1/machines";
 import { messageOf } from "@holdfast/proto/plain";
 import type { LogIndex, RaftNode } from "@holdfast/raft";
 import type { KeyValueStore, Random } from "@holdfast/runtime";
 import type { StateHashes } from "../../application/state-hashes.ts";
+import { splitBackup } from "../../archive/backup-blocks.ts";
 import { SegmentCipher } from "../../archive/segment-cipher.ts";
 import { openBackup, type BackupSources } from "../backup-service.ts";
 
@@ -83,12 +85,33 @@ async function buildSegment(sources: ArchiveSources, after: ArchivePosition | un
 }
 
 /** Streams a new base. Throws the same errors as `openBackup`. */
-export async function* streamBase(sources: ArchiveSources, signal: AbortSignal): AsyncGenerator<FetchBaseResponse> {
+export async function* streamBase(
+  sources: ArchiveSources,
+  atLeastIndex: bigint,
+  signal: AbortSignal,
+): AsyncGenerator<FetchBaseResponse> {
   const { recipient, headerId, epoch, secrets } = describeCluster(sources);
-  await using opened = await openBackup(sources, signal);
+  await using opened = await openBackup(sources, signal, requestInteger(atLeastIndex, "at_least_index"));
   const base = { epoch, index: opened.snapshot.index, madeAtMs: Math.floor(sources.clock.wallMs()), headerId };
-  for await (const data of opened.encrypt(recipient, opened.content, secrets))
-    yield messageOf(FetchBaseResponseSchema, { ...base, data });
+  const pieces = splitBackup(opened.content, { ...secrets, recipient }, (records) =>
+    opened.encrypt(recipient, records, secrets),
+  );
+  for await (const piece of pieces) yield messageOf(FetchBaseResponseSchema, { ...base, ...piece });
+}
+
+/** Streams a backup that only the cluster's backup key opens. Throws the same errors as `openBackup`. */
+export async function* streamScheduledBackup(
+  sources: ArchiveSources,
+  atLeastIndex: bigint,
+  signal: AbortSignal,
+): AsyncGenerator<FetchBackupResponse> {
+  const { recipient, secrets } = describeCluster(sources);
+  if (recipient === "") throw new HoldfastError("precondition", "The cluster does not have a backup key yet.");
+  await using opened = await openBackup(sources, signal, requestInteger(atLeastIndex, "at_least_index"));
+  const pieces = splitBackup(opened.content, { ...secrets, recipient }, (records) =>
+    opened.encrypt(recipient, records),
+  );
+  for await (const piece of pieces) yield messageOf(FetchBackupResponseSchema, piece);
 }
 
 function describeCluster({ backup, store, members }: ArchiveSources) {

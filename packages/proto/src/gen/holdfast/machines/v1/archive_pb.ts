@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/archive.proto.
  */
 export const file_holdfast_machines_v1_archive: GenFile = /*@__PURE__*/
-  fileDesc("CiJob2xkZmFzdC9tYWNoaW5lcy92MS9hcmNoaXZlLnByb3RvEhRob2xkZmFzdC5tYWNoaW5lcy52MSJ9Cg9BcmNoaXZlUG9zaXRpb24SDQoFZXBvY2gYASABKAQSDQoFaW5kZXgYAiABKAQSEwoLZmluZ2VycHJpbnQYAyABKAkSFAoMYWNjZXNzX2luZGV4GAQgASgEEhIKCnZlcnNpb25faWQYBSABKAQSDQoFYXRfbXMYBiABKAQihAEKDlNlZ21lbnRDb250ZW50Eg4KBmZvcm1hdBgBIAEoDRIcChRwcmV2aW91c19maW5nZXJwcmludBgCIAEoCRI0CgdlbnRyaWVzGAMgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQXJjaGl2ZWRFbnRyeRIOCgZkaWdlc3QYBCABKAwiKwoNQXJjaGl2ZWRFbnRyeRIMCgR0ZXJtGAEgASgEEgwKBGRhdGEYAiABKAwicwoTRmV0Y2hTZWdtZW50UmVxdWVzdBIOCgZzZWNyZXQYASABKAkSNAoFYWZ0ZXIYAiABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5BcmNoaXZlUG9zaXRpb24SFgoOYXRfbGVhc3RfaW5kZXgYAyABKAQijgEKFEZldGNoU2VnbWVudFJlc3BvbnNlEgwKBGRhdGEYASABKAwSMgoDZW5kGAIgASgLMiUuaG9sZGZhc3QubWFjaGluZXMudjEuQXJjaGl2ZVBvc2l0aW9uEg8KB2hhc19nYXAYAyABKAgSEAoIaGFzX21vcmUYBCABKAgSEQoJaGVhZGVyX2lkGAUgASgJIiIKEEZldGNoQmFzZVJlcXVlc3QSDgoGc2VjcmV0GAEgASgJImYKEUZldGNoQmFzZVJlc3BvbnNlEgwKBGRhdGEYASABKAwSDQoFZXBvY2gYAiABKAQSDQoFaW5kZXgYAyABKAQSEgoKbWFkZV9hdF9tcxgEIAEoBBIRCgloZWFkZXJfaWQYBSABKAliBnByb3RvMw");
+  fileDesc("CiJob2xkZmFzdC9tYWNoaW5lcy92MS9hcmNoaXZlLnByb3RvEhRob2xkZmFzdC5tYWNoaW5lcy52MSJ9Cg9BcmNoaXZlUG9zaXRpb24SDQoFZXBvY2gYASABKAQSDQoFaW5kZXgYAiABKAQSEwoLZmluZ2VycHJpbnQYAyABKAkSFAoMYWNjZXNzX2luZGV4GAQgASgEEhIKCnZlcnNpb25faWQYBSABKAQSDQoFYXRfbXMYBiABKAQihAEKDlNlZ21lbnRDb250ZW50Eg4KBmZvcm1hdBgBIAEoDRIcChRwcmV2aW91c19maW5nZXJwcmludBgCIAEoCRI0CgdlbnRyaWVzGAMgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQXJjaGl2ZWRFbnRyeRIOCgZkaWdlc3QYBCABKAwiKwoNQXJjaGl2ZWRFbnRyeRIMCgR0ZXJtGAEgASgEEgwKBGRhdGEYAiABKAwicwoTRmV0Y2hTZWdtZW50UmVxdWVzdBIOCgZzZWNyZXQYASABKAkSNAoFYWZ0ZXIYAiABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5BcmNoaXZlUG9zaXRpb24SFgoOYXRfbGVhc3RfaW5kZXgYAyABKAQijgEKFEZldGNoU2VnbWVudFJlc3BvbnNlEgwKBGRhdGEYASABKAwSMgoDZW5kGAIgASgLMiUuaG9sZGZhc3QubWFjaGluZXMudjEuQXJjaGl2ZVBvc2l0aW9uEg8KB2hhc19nYXAYAyABKAgSEAoIaGFzX21vcmUYBCABKAgSEQoJaGVhZGVyX2lkGAUgASgJIjoKEEZldGNoQmFzZVJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEIngKEUZldGNoQmFzZVJlc3BvbnNlEgwKBGRhdGEYASABKAwSDQoFZXBvY2gYAiABKAQSDQoFaW5kZXgYAyABKAQSEgoKbWFkZV9hdF9tcxgEIAEoBBIRCgloZWFkZXJfaWQYBSABKAkSEAoIaXNfYmxvY2sYBiABKAhiBnByb3RvMw");
 
 /**
  * The last log entry in an archive, and what the leader knew when it sent that entry.
@@ -227,6 +227,13 @@ export type FetchBaseRequest = Message<"holdfast.machines.v1.FetchBaseRequest"> 
    * @generated from field: string secret = 1;
    */
   secret: string;
+
+  /**
+   * See FetchSegmentRequest.
+   *
+   * @generated from field: uint64 at_least_index = 2;
+   */
+  atLeastIndex: bigint;
 };
 
 /**
@@ -237,13 +244,13 @@ export const FetchBaseRequestSchema: GenMessage<FetchBaseRequest> = /*@__PURE__*
   messageDesc(file_holdfast_machines_v1_archive, 5);
 
 /**
- * The responses of one call differ only in `data`.
+ * The responses of one call differ only in `data` and `is_block`.
  *
  * @generated from message holdfast.machines.v1.FetchBaseResponse
  */
 export type FetchBaseResponse = Message<"holdfast.machines.v1.FetchBaseResponse"> & {
   /**
-   * The next bytes of metadata.age.
+   * A whole block if `is_block` is set, and otherwise the next bytes of metadata.age.
    *
    * @generated from field: bytes data = 1;
    */
@@ -274,6 +281,11 @@ export type FetchBaseResponse = Message<"holdfast.machines.v1.FetchBaseResponse"
    * @generated from field: string header_id = 5;
    */
   headerId: string;
+
+  /**
+   * @generated from field: bool is_block = 6;
+   */
+  isBlock: boolean;
 };
 
 /**

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/backup.proto.
  */
 export const file_holdfast_master_v1_backup: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvYmFja3VwLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiIgoNQmFja3VwUmVxdWVzdBIRCglyZWNpcGllbnQYASABKAkiHgoOQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJcCgxCYWNrdXBSZWNvcmQSMgoGaGVhZGVyGAEgASgLMiAuaG9sZGZhc3QubWFzdGVyLnYxLkJhY2t1cEhlYWRlckgAEg4KBHJvd3MYAiABKAxIAEIICgZyZWNvcmQi5QIKDEJhY2t1cEhlYWRlchIOCgZmb3JtYXQYASABKA0SEgoKY2x1c3Rlcl9pZBgCIAEoCRIYChBjaHVua19zaXplX2J5dGVzGAMgASgNEg0KBWluZGV4GAQgASgEEhIKCm1hZGVfYXRfbXMYBSABKAQSTwoQbWFzdGVyX2FkZHJlc3NlcxgGIAMoCzI1LmhvbGRmYXN0Lm1hc3Rlci52MS5CYWNrdXBIZWFkZXIuTWFzdGVyQWRkcmVzc2VzRW50cnkSEQoJYXV0aG9yaXR5GAcgASgJEhMKC2pvaW5fc2VjcmV0GAggASgJEhQKDHNlYWxpbmdfa2V5cxgJIAEoCRITCgtyZXBsaWNhdGlvbhgKIAEoDRIYChBiYWNrdXBfcmVjaXBpZW50GAsgASgJGjYKFE1hc3RlckFkZHJlc3Nlc0VudHJ5EgsKA2tleRgBIAEoDRINCgV2YWx1ZRgCIAEoCToCOAEyYgoNQmFja3VwU2VydmljZRJRCgZCYWNrdXASIS5ob2xkZmFzdC5tYXN0ZXIudjEuQmFja3VwUmVxdWVzdBoiLmhvbGRmYXN0Lm1hc3Rlci52MS5CYWNrdXBSZXNwb25zZTABYgZwcm90bzM");
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvYmFja3VwLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiIgoNQmFja3VwUmVxdWVzdBIRCglyZWNpcGllbnQYASABKAkiHgoOQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCKOAQoMQmFja3VwUmVjb3JkEjIKBmhlYWRlchgBIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5CYWNrdXBIZWFkZXJIABIOCgRyb3dzGAIgASgMSAASMAoFYmxvY2sYAyABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuQmFja3VwQmxvY2tIAEIICgZyZWNvcmQiKgoLQmFja3VwQmxvY2sSDgoGc2hhMjU2GAEgASgMEgsKA2tleRgCIAEoDCLlAgoMQmFja3VwSGVhZGVyEg4KBmZvcm1hdBgBIAEoDRISCgpjbHVzdGVyX2lkGAIgASgJEhgKEGNodW5rX3NpemVfYnl0ZXMYAyABKA0SDQoFaW5kZXgYBCABKAQSEgoKbWFkZV9hdF9tcxgFIAEoBBJPChBtYXN0ZXJfYWRkcmVzc2VzGAYgAygLMjUuaG9sZGZhc3QubWFzdGVyLnYxLkJhY2t1cEhlYWRlci5NYXN0ZXJBZGRyZXNzZXNFbnRyeRIRCglhdXRob3JpdHkYByABKAkSEwoLam9pbl9zZWNyZXQYCCABKAkSFAoMc2VhbGluZ19rZXlzGAkgASgJEhMKC3JlcGxpY2F0aW9uGAogASgNEhgKEGJhY2t1cF9yZWNpcGllbnQYCyABKAkaNgoUTWFzdGVyQWRkcmVzc2VzRW50cnkSCwoDa2V5GAEgASgNEg0KBXZhbHVlGAIgASgJOgI4ATJiCg1CYWNrdXBTZXJ2aWNlElEKBkJhY2t1cBIhLmhvbGRmYXN0Lm1hc3Rlci52MS5CYWNrdXBSZXF1ZXN0GiIuaG9sZGZhc3QubWFzdGVyLnYxLkJhY2t1cFJlc3BvbnNlMAFiBnByb3RvMw");
 
 /**
  * @generated from message holdfast.master.v1.BackupRequest
@@ -75,6 +75,12 @@ export type BackupRecord = Message<"holdfast.master.v1.BackupRecord"> & {
      */
     value: Uint8Array;
     case: "rows";
+  } | {
+    /**
+     * @generated from field: holdfast.master.v1.BackupBlock block = 3;
+     */
+    value: BackupBlock;
+    case: "block";
   } | { case: undefined; value?: undefined };
 };
 
@@ -84,6 +90,34 @@ export type BackupRecord = Message<"holdfast.master.v1.BackupRecord"> & {
  */
 export const BackupRecordSchema: GenMessage<BackupRecord> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_backup, 2);
+
+/**
+ * Stands for a record that is stored in a file of the backup's folder `blocks`.
+ *
+ * @generated from message holdfast.master.v1.BackupBlock
+ */
+export type BackupBlock = Message<"holdfast.master.v1.BackupBlock"> & {
+  /**
+   * The checksum of the file, which is also its name.
+   *
+   * @generated from field: bytes sha256 = 1;
+   */
+  sha256: Uint8Array;
+
+  /**
+   * The AES-256 key that decrypts the file.
+   *
+   * @generated from field: bytes key = 2;
+   */
+  key: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.master.v1.BackupBlock.
+ * Use `create(BackupBlockSchema)` to create a new message.
+ */
+export const BackupBlockSchema: GenMessage<BackupBlock> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_backup, 3);
 
 /**
  * Everything that new masters need in addition to the rows.
@@ -165,7 +199,7 @@ export type BackupHeader = Message<"holdfast.master.v1.BackupHeader"> & {
  * Use `create(BackupHeaderSchema)` to create a new message.
  */
 export const BackupHeaderSchema: GenMessage<BackupHeader> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_backup, 3);
+  messageDesc(file_holdfast_master_v1_backup, 4);
 
 /**
  * Backs up the masters' state while they are running.
