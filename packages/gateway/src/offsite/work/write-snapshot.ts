@@ -1,6 +1,6 @@
 /** Copies the state of one moment to a target: first the metadata, then the chunks that the target lacks. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import { must, secondMs, sumOf } from "@holdfast/base";
+import { mebibyte, must, secondMs, sumOf } from "@holdfast/base";
 import { cutBackup } from "@holdfast/catalogue/format";
 import type { Snapshot, SnapshotWriter } from "@holdfast/offsite";
 import {
@@ -15,17 +15,20 @@ import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { ClusterChunks, locatedChunksMax } from "./cluster-chunks.ts";
 import { findDiverged } from "./diverged-snapshots.ts";
 import { blameCluster, type JobContext } from "./job-context.ts";
+import { Spool } from "./spool.ts";
 
 const everyChunk = { firstChunkId: 1n, lastChunkId: BigInt(Number.MAX_SAFE_INTEGER) };
 /** How often the chunks that have been read are released. Each release is an entry in the log. */
 const releaseIntervalMs = 10 * secondMs;
 /** The average size of a block of metadata. With 16 KiB, scattered changes would upload three times as much. */
 const blockBytes = 4096;
+/** A list of up to this size stays in memory, so that most clusters can be backed up even if the disk is full. */
+const listMemoryBytesMax = 32 * mebibyte;
 
 /** The chunks of a snapshot, in the order of their ids. */
 interface ChunkList {
-  /** Encoded `ReadSnapshotResponse` messages. They need about 50 bytes for each chunk, far less than objects would. */
-  readonly pages: Uint8Array[];
+  /** Encoded `ReadSnapshotResponse` messages. They need about 50 bytes for each chunk. */
+  readonly pages: Spool;
   lastChunkId: bigint;
   /** The size of the chunks that the target lacks. */
   missingBytes: number;
@@ -49,7 +52,8 @@ export async function writeSnapshot(context: JobContext): Promise<Snapshot> {
     backupRecipient: recipient,
   });
   found.recipient = recipient;
-  const list: ChunkList = { pages: [], lastChunkId: 0n, missingBytes: 0 };
+  await using pages = new Spool(context.temporaryFolder, listMemoryBytesMax);
+  const list: ChunkList = { pages, lastChunkId: 0n, missingBytes: 0 };
   await writer.writeMetadata(cutBackup(splitOffChunks(context, stream, { writer, list }), repository.key, blockBytes));
   await copyChunks(context, chunks, { writer, list });
   await chunks.hold(undefined);
@@ -85,7 +89,7 @@ async function* splitOffChunks(
     reportProgress(JobProgress_Phase.METADATA, (doneBytes += metadata.length));
     if (metadata.length > 0) yield metadata;
     if (chunks.length === 0) continue;
-    list.pages.push(toBinary(ReadSnapshotResponseSchema, message));
+    await list.pages.add(toBinary(ReadSnapshotResponseSchema, message));
     list.lastChunkId = must(chunks.at(-1), "the page has a chunk").chunkId;
     list.missingBytes += sumOf(chunks, (chunk) => (writer.has(chunk) ? 0 : chunk.lengthBytes));
   }
