@@ -102,7 +102,9 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
       const { blocks, bfree, bavail } = await statfs(folder);
       const isNearlyFull = blocks - bfree > 0.85 * (blocks - bfree + bavail);
       await headline(isNearlyFull ? /% full, but all 5 files have 3 replicas\.$/ : /^All 5 files have 3 replicas\.$/);
-      expect(await witnesses.page.getByRole("img", { name: "Healthy", exact: true }).isVisible()).toBe(!isNearlyFull);
+      await expect
+        .poll(() => witnesses.page.getByRole("img", { name: "Healthy", exact: true }).isVisible())
+        .toBe(!isNearlyFull);
     };
     const leader = async () => {
       const { status } = await witnesses.edge.admin.getStatus({});

@@ -69,7 +69,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await member.getByRole("list", { name: "Team folders" }).waitFor();
     await goWithin(member, "/trash");
     await rowOf(member, "Drafts").waitFor();
-    expect(await member.getByRole("button", { name: "Empty trash" }).count()).toBe(0);
+    await expect.poll(() => member.getByRole("button", { name: "Empty trash" }).count()).toBe(0);
     await press(member, "Location: All locations");
     await member.getByRole("menuitem", { name: "Studio" }).click();
     await rowOf(member, "Drafts").waitFor();
@@ -109,9 +109,9 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await allowAnyone(admin);
     await press(admin, "Upload-only link");
     await admin.getByRole("button", { name: "Revoke…" }).waitFor();
-    expect(await admin.getByRole("button", { name: /^Copy/ }).count()).toBe(1);
+    await expect.poll(() => admin.getByRole("button", { name: /^Copy/ }).count()).toBe(1);
     for (const part of [admin.getByRole("dialog"), admin.getByRole("group", { name: "Who has access" })])
-      expect(await part.evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0);
+      await expect.poll(() => part.evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0);
     expect(await axeFindings(admin, "[role=dialog]")).toEqual([]);
     await press(admin, "Revoke…");
     await press(admin, "Revoke link");

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { concatBytes, must } from "@holdfast/base";
+import { concatBytes, ignoreHoldfastError, must } from "@holdfast/base";
 import type { ArchiveEnd } from "@holdfast/catalogue/archive";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import {
@@ -175,7 +175,7 @@ function archiveCalls(
   ) => {
     const stream = local()?.fetchSegment(messageOf(FetchSegmentRequestSchema, { secret, after, atLeastIndex }), limits);
     // The caller then asks the leader, whose errors are reported.
-    return stream && joinSegment(stream).catch(() => undefined);
+    return stream && joinSegment(stream).catch(ignoreHoldfastError);
   };
   /** Returns the leader's newest index if the local master has the same entry there, and the same keys. */
   const findSharedIndex = async (signal: AbortSignal): Promise<number | undefined> => {

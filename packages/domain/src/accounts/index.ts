@@ -1,6 +1,7 @@
 export { isOpenProblem, readAlerts, type Alert, type AlertedProblem } from "../activity/notifications/alerts.ts";
 export { alertUrlTable, findAdministrators } from "./alerts/recipients.ts";
 export { listSuspendedOutbound } from "./suspension/copies.ts";
+export { decideKeyDownload } from "./users/backup-key-download.ts";
 export { awaitsAdministrator } from "./suspension/list-suspended.ts";
 export {
   compareRecords,

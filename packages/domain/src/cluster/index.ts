@@ -96,7 +96,7 @@ export {
   readEncryptionStatus,
   type MachineEncryptionRow,
 } from "./encryption/state.ts";
-export { backupKeyDutyOf, decideKeyDownload, findLostHolder } from "./machines/backup-key.ts";
+export { backupKeyDutyOf, findLostHolder } from "./machines/backup-key.ts";
 export { decideAssignment, type MasterAssignment } from "./machines/decide-commands.ts";
 export { decideInvitation } from "./machines/decide-invitation.ts";
 export { decideReport, findMachineBySecret, machinesWanted } from "./machines/decide-report.ts";

@@ -4,11 +4,7 @@
  * holder if the holder is removed or replaced. The log records only who the holder is, and never the private key.
  */
 import { BackupKeyOrder_Duty, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
-import { oldestAdminId } from "../../accounts/suspension/suspend.ts";
-import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { decided, refuse } from "../../kernel/refusals.ts";
-import { userName } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable, listAllMachines, type MachineRow } from "./state.ts";
 
@@ -45,25 +41,4 @@ export function backupKeyDutyOf(tables: TableReader, { machineId, wantsMaster, i
   if (holderId === 0) return BackupKeyOrder_Duty.DISCARD_COPY;
   if (holderId === machineId && !isRemoved) return BackupKeyOrder_Duty.HOLD;
   return wantsMaster ? BackupKeyOrder_Duty.KEEP_COPY : BackupKeyOrder_Duty.UNSPECIFIED;
-}
-
-/**
- * Decides whether a user may download the key (ADR 131). `availableRecipient` is the public half of the private key that
- * the leader has, if any. Errors: `denied`, `precondition`.
- */
-export function decideKeyDownload(
-  tables: TableReader,
-  userId: number,
-  availableRecipient: string | undefined,
-): DecideResult {
-  const ownerId = oldestAdminId(tables);
-  if (userId !== ownerId)
-    return refuse(
-      "denied",
-      `Only the administrator with the oldest account, ${userName(tables, ownerId)}, can download the backup key.`,
-    );
-  const key = tables.get(backupKeyTable, []);
-  if (key === undefined || key.holderId === 0 || key.recipient !== availableRecipient)
-    return refuse("precondition", "The backup key cannot be downloaded, because no machine that is online stores it.");
-  return decided({ kind: "backupKeyDownloaded", userId });
 }

@@ -1,6 +1,5 @@
 import type { DomainEvent } from "../../kernel/events.ts";
 import { alertSampleEvents } from "./sample-alert-events.ts";
-import { jobSampleEvents } from "./sample-job-events.ts";
 import { stripeSampleEvents } from "./sample-stripe-events.ts";
 import { sampleRewindEvents } from "./sample-rewind-events.ts";
 import { commentSampleEvents, threadRestoredSample } from "./sample-comment-events.ts";
@@ -39,6 +38,7 @@ import {
 } from "./sample-version-events.ts";
 import { syncSampleEvents } from "./sample-sync-events.ts";
 import { suspensionSampleEvents } from "./sample-suspension-events.ts";
+import { upkeepSampleEvents } from "./sample-upkeep-events.ts";
 import { webhookSampleEvents } from "./sample-webhook-events.ts";
 
 const sha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
@@ -389,11 +389,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...alertSampleEvents,
   ...safeguardSampleEvents,
   ...largeFileSampleEvents,
-  { kind: "timeNoted" },
-  ...jobSampleEvents,
-  { kind: "versionsStaged", versionIds: [2600], nextVersionId: 2601 },
-  { kind: "backupKeyDownloaded", userId: 1 },
-  { kind: "changesRewound", rewindId: 2, userId: 1, entryId: 2 },
+  ...upkeepSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { gatewayActor, HoldfastError, minuteMs, must, ok, safeInteger, userActor } from "@holdfast/base";
+import { decideKeyDownload } from "@holdfast/domain/accounts";
 import {
   backupKeyTable,
-  decideKeyDownload,
   defaultSettings,
   findJob,
   isWritable,

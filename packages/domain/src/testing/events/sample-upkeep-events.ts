@@ -1,0 +1,11 @@
+import type { DomainEvent } from "../../kernel/events.ts";
+import { jobSampleEvents } from "./sample-job-events.ts";
+
+/** The samples about time, jobs and other background work. */
+export const upkeepSampleEvents: readonly DomainEvent[] = [
+  { kind: "timeNoted" },
+  ...jobSampleEvents,
+  { kind: "versionsStaged", versionIds: [2600], nextVersionId: 2601 },
+  { kind: "backupKeyDownloaded", userId: 1 },
+  { kind: "changesRewound", rewindId: 2, userId: 1, entryId: 2 },
+];
