@@ -94,7 +94,6 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
   const derived = new DerivedValues();
   const pause = () => ports.timers.sleep(0);
   const names = new NameIndex({ store, logger, pause });
-  names.refill();
   copySets.readFrom(store);
   const readDigest = () => {
     store.passDelayed();
@@ -109,7 +108,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
       digests.forget();
       packs.forget();
       hashes.forget();
-      names.refill();
+      names.forget();
     },
   };
   const stateMachine: ProjectionsStateMachine = new ProjectionsStateMachine({

@@ -38,12 +38,13 @@ export function* judgeHits(
     );
   // The gateway asks for one result more than its largest page, to find out whether another page follows.
   const limit = pageLimit(request.limit, { whenZero: 50, max: 201 });
-  const answer = create(JudgeHitsResponseSchema, { isIncomplete: !names.isComplete });
+  const scope = yield* searchScope(tables, names, asker, request.filter?.folderId);
+  const answer = create(JudgeHitsResponseSchema, { isIncomplete: scope.isIncomplete });
   const positions = new Map(entryIds.map((entryId, position) => [Number(entryId), position]));
   const positionOf = (entryId: number) => positions.get(entryId) ?? 0;
   const isCurrent = (entryId: number) =>
     tables.get(entryTable, [entryId])?.versionId === Number(versionIds[positionOf(entryId)]);
-  const rows = visibleHits(yield* searchScope(tables, names, asker, request.filter?.folderId), positions, request);
+  const rows = visibleHits(scope, positions, request);
   if (order !== undefined) {
     const current = kept(rows, ({ entryId }) => isCurrent(entryId));
     const page = yield* sortedPage(current, { order, cursor, limit });

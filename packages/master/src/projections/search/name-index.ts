@@ -1,64 +1,99 @@
-import { fileKinds, isHoldfastError, kindOf } from "@holdfast/base";
-import { parseTableKey } from "@holdfast/domain/store";
-import { arrivalInRow, entryCodec, entryKind, entryTable, type EntryRecord } from "@holdfast/domain/tree";
+import { fileKinds, isHoldfastError, kindOf, must } from "@holdfast/base";
+import type { Slices } from "@holdfast/domain/kernel";
+import { idAtEnd, orderedPageAfter, parseTableKey, readerOf, type TableReader } from "@holdfast/domain/store";
+import { arrivalInRow, childrenSet, entryCodec, entryKind, entryTable, type EntryRecord } from "@holdfast/domain/tree";
 import type { Logger } from "@holdfast/observability";
-import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../../indexes/table-range.ts";
+import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { blockEntries, NameBlock, unknownDateMs } from "./name-block.ts";
 
-/** While the index is being filled, it yields to other work after this many entries. */
-const stepEntries = 1024;
+/** The number of a folder's children that are loaded at a time. */
+const pageEntries = 64;
+/** Loading in the background yields to other work after this many entries. */
+const stepEntries = 512;
+const noBytes = new Uint8Array(0);
+
+/** A folder whose children after `afterKey` have not been loaded yet. */
+interface PendingFolder {
+  readonly folderId: number;
+  readonly afterKey: Uint8Array;
+}
 
 export interface NameIndexOptions {
   readonly store: KeyValueStore;
   readonly logger: Logger;
   /** Yields to other work. */
   readonly pause: () => Promise<void>;
+  /** A search waits for this many entries, and the others are loaded in the background. The default is 20,000. */
+  readonly awaitedEntriesMax?: number;
 }
 
 /**
- * An in-memory index of the names, kinds, dates and sizes of all entries (ADR 27). It reads the existing entries in the
- * background, and is updated by every write to the store.
+ * An in-memory index of the names, kinds, dates and sizes of entries (ADR 27). It starts empty, and an account's first
+ * search loads the folders that the account can see (ADR 134).
+ *
+ * If a folder is in the index, its children are either in the index or waiting to be loaded. Every write to the store
+ * preserves this, so a folder that is restored or moved into a loaded folder is loaded too.
  */
 export class NameIndex {
   readonly #options: NameIndexOptions;
   /** The blocks, keyed by their first entry id. */
   readonly #blocks = new Map<number, NameBlock>();
   #ordered: readonly (readonly [firstId: number, block: NameBlock])[] | undefined;
-  /** The entries that were written since the current fill began. The fill may read outdated rows for them. */
-  #writtenIds: Set<number> | undefined;
-  readonly #fillLock = new Semaphore(1);
-  #isComplete = false;
+  /** The loaded root folders of accounts. They have no name, so they are not in any block. */
+  readonly #rootIds = new Set<number>();
+  /** A stack of waiting folders for each stored owner id, so that a large account does not delay the others. */
+  readonly #pending = new Map<number, PendingFolder[]>();
+  /** The owner under which each waiting folder was last queued. */
+  readonly #pendingOwnerIds = new Map<number, number>();
+  #forgottenCount = 0;
+  #loading: Promise<void> | undefined;
 
   constructor(options: NameIndexOptions) {
     this.#options = options;
   }
 
-  get isComplete(): boolean {
-    return this.#isComplete;
+  /**
+   * Loads these entries and everything below them, unless they are loaded already. `isWantedOwner` must accept every
+   * owner id that their rows can have. Returns false if some entries are still being loaded in the background.
+   */
+  *load(tables: TableReader, topIds: Iterable<number>, isWantedOwner: (ownerId: number) => boolean): Slices<boolean> {
+    const forgottenCount = this.#forgottenCount;
+    for (const entryId of topIds) {
+      if (!this.#has(entryId)) this.#set(entryId, tables.get(entryTable, [entryId]));
+      if (tables.meter.isSliceFull()) yield;
+    }
+    for (let leftCount = this.#options.awaitedEntriesMax ?? 20_000; leftCount > 0;) {
+      const ownerId = [...this.#pending.keys()].find(isWantedOwner);
+      // A snapshot may have emptied the index between two slices.
+      if (ownerId === undefined) return forgottenCount === this.#forgottenCount;
+      leftCount -= this.#loadPage(tables, ownerId);
+      if (tables.meter.isSliceFull()) yield;
+    }
+    this.#loading ??= this.#loadRest().finally(() => (this.#loading = undefined));
+    return false;
   }
 
-  /** Rebuilds the index in the background. Call this at startup, and whenever a snapshot has replaced the tables. */
-  refill(): void {
-    const writtenIds = new Set<number>();
-    this.#writtenIds = writtenIds;
-    this.#clear();
-    void this.#fillLock.run(() => this.#fill(writtenIds));
+  /** Empties the index. Call this whenever a snapshot has replaced the tables. */
+  forget(): void {
+    for (const part of [this.#blocks, this.#rootIds, this.#pending, this.#pendingOwnerIds]) part.clear();
+    this.#ordered = undefined;
+    this.#forgottenCount += 1;
   }
 
   /** Empties the index. Resolves when the store is no longer being read. */
-  stop(): Promise<void> {
-    this.#writtenIds = undefined;
-    return this.#fillLock.run(async () => this.#clear());
+  async stop(): Promise<void> {
+    this.forget();
+    await this.#loading;
   }
 
   /** Call this with every batch that is written to the store. */
   note(batch: readonly KeyValueChange[]): void {
+    if (this.#rootIds.size + this.#blocks.size === 0) return;
     for (const { key, value } of batch) {
       if (key[0] !== entryTable.tag) continue;
       const [entryId] = parseTableKey(entryTable, key);
-      this.#writtenIds?.add(entryId);
-      this.#set(entryId, value === undefined ? undefined : entryCodec.decode(value));
+      const entry = value === undefined ? undefined : entryCodec.decode(value);
+      if (this.#has(entryId) || this.#has(entry?.parentId ?? 0)) this.#set(entryId, entry);
     }
   }
 
@@ -72,32 +107,61 @@ export class NameIndex {
     return this.#blocks.get(entryId - (entryId % blockEntries));
   }
 
-  #clear(): void {
-    this.#isComplete = false;
-    this.#blocks.clear();
-    this.#ordered = undefined;
+  #has(entryId: number): boolean {
+    return this.blockOf(entryId)?.hasName(entryId % blockEntries) === true || this.#rootIds.has(entryId);
   }
 
-  async #fill(writtenIds: ReadonlySet<number>): Promise<void> {
+  /** Loads all waiting folders. The owners take turns. If the store fails, the next search tries again. */
+  async #loadRest(): Promise<void> {
     const { store, pause, logger } = this.#options;
-    const isWanted = (): boolean => this.#writtenIds === writtenIds;
-    let count = 0;
     try {
-      for await (const [[entryId], entry] of tableRange(store, entryTable)) {
-        if (!isWanted()) return;
-        if (!writtenIds.has(entryId)) this.#set(entryId, entry);
-        count += 1;
-        if (count % stepEntries === 0) await pause();
-      }
-      if (isWanted()) this.#isComplete = true;
+      while (this.#pending.size > 0)
+        for (const ownerId of this.#pending.keys()) {
+          await pause();
+          for (let count = 0; count < stepEntries && this.#pending.has(ownerId);)
+            count += this.#loadPage(readerOf(store), ownerId);
+        }
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
       logger.error("master.names_unread", { message: error.message });
     }
-    if (isWanted()) this.#writtenIds = undefined;
+  }
+
+  /** Loads the next children of one of an owner's waiting folders. Returns their number, plus one for the folder. */
+  #loadPage(tables: TableReader, ownerId: number): number {
+    const stack = this.#pending.get(ownerId) ?? [];
+    const { folderId, afterKey } = must(stack.at(-1), "a waiting owner has a folder");
+    const keys = orderedPageAfter(tables, childrenSet(folderId), { key: afterKey, limit: pageEntries });
+    // All rows are read before anything changes, so that a failed read can be repeated.
+    const children = keys.map(idAtEnd).map((entryId) => [entryId, tables.get(entryTable, [entryId])] as const);
+    stack.pop();
+    const lastKey = keys[pageEntries - 1];
+    if (lastKey !== undefined) stack.push({ folderId, afterKey: lastKey });
+    else if (this.#pendingOwnerIds.get(folderId) === ownerId) this.#pendingOwnerIds.delete(folderId);
+    for (const [entryId, entry] of children) this.#set(entryId, entry);
+    if (stack.length === 0) this.#pending.delete(ownerId);
+    return keys.length + 1;
+  }
+
+  /** Queues a folder that is new to the index, or that has changed its owner while it was waiting. */
+  #queue(folderId: number, { ownerId, childCount }: EntryRecord): void {
+    if (childCount === 0) return;
+    if (this.#has(folderId) && (this.#pendingOwnerIds.get(folderId) ?? ownerId) === ownerId) return;
+    const stack = this.#pending.get(ownerId) ?? [];
+    stack.push({ folderId, afterKey: noBytes });
+    this.#pending.set(ownerId, stack);
+    this.#pendingOwnerIds.set(folderId, ownerId);
   }
 
   #set(entryId: number, entry: EntryRecord | undefined): void {
+    const isRoot = entry?.name === "";
+    if (entry !== undefined && (isRoot || isSearchable(entry))) this.#queue(entryId, entry);
+    if (isRoot) this.#rootIds.add(entryId);
+    else this.#rootIds.delete(entryId);
+    this.#setSlot(entryId, entry);
+  }
+
+  #setSlot(entryId: number, entry: EntryRecord | undefined): void {
     const slot = entryId % blockEntries;
     const firstId = entryId - slot;
     const known = this.#blocks.get(firstId);

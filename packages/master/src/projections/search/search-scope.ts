@@ -17,6 +17,8 @@ export type NamePredicate = (name: string, spacedName: () => string) => boolean;
 export interface SearchScope {
   readonly tables: TableReader;
   readonly names: NameIndex;
+  /** Whether some of the names that the caller can see are still being loaded. */
+  readonly isIncomplete: boolean;
   /** The first ids of the blocks with an entry that "Shared with me" lists under another name, such as `foo (2).txt`. */
   readonly aliasBlockIds: ReadonlySet<number>;
   /** A quick test that lets a search skip the private blocks of other accounts. Only `seesEntry` grants access. */
@@ -28,7 +30,7 @@ export interface SearchScope {
   readonly isNamed: (block: NameBlock, entryId: number, test: NamePredicate) => boolean;
 }
 
-/** Loads the shares that the caller has received. If `belowFolderId` is not 0, only that folder's descendants are seen. */
+/** Loads the caller's shares and names. If `belowFolderId` is not 0, only that folder's descendants are seen. */
 export function* searchScope(
   tables: TableReader,
   names: NameIndex,
@@ -58,6 +60,7 @@ export function* searchScope(
     const { ownerId, isTransferring } = resolveOwnerId(tables, storedOwnerId);
     return isTransferring || ownerIds.has(ownerId);
   });
+  const isLoaded = yield* names.load(tables, [account.rootEntryId, ...sharedIds], mightSeeOwner);
   const sharedBlockIds = blockIdsOf(sharedIds);
   const mightBeShared = memoised(
     (firstId) => sharedBlockIds.has(firstId) || hasParent(names.blockOf(firstId)?.parentIds ?? [], mightSeeFolder),
@@ -65,6 +68,7 @@ export function* searchScope(
   return {
     tables,
     names,
+    isIncomplete: !isLoaded,
     aliasBlockIds: blockIdsOf(aliases.keys()),
     mightSeeBlock: (firstId, block) =>
       block.ownerIds.includes(account.userId) || (block.ownerIds.some(mightSeeOwner) && mightBeShared(firstId)),

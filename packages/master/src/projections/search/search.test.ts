@@ -10,7 +10,7 @@ import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { CachedStore } from "../../application/cached-store.ts";
 import { searchAccess } from "./search-scope.ts";
-import { NameIndex } from "./name-index.ts";
+import { NameIndex, type NameIndexOptions } from "./name-index.ts";
 import { search } from "./search.ts";
 import fc from "fast-check";
 
@@ -60,9 +60,9 @@ const file = (entryId: number, name: string, parentId = 1): DomainEvent => ({
   ownerId: 1,
 });
 
-async function open(events: readonly DomainEvent[], pause = async (): Promise<void> => undefined) {
+async function open(events: readonly DomainEvent[], options: Partial<NameIndexOptions> = {}) {
   const store: CachedStore = new CachedStore(createMemoryStore(), { onWrite: (batch) => names.note(batch) });
-  const names = new NameIndex({ store, logger: silentLogger, pause });
+  const names = new NameIndex({ store, logger: silentLogger, pause: async () => undefined, ...options });
   let atMs = 0;
   const apply = (...batch: readonly DomainEvent[]) => {
     atMs += 1;
@@ -214,21 +214,36 @@ test("the sort order holds across pages, even if the last row of a page is delet
 });
 
 test("while the index is loading, results are marked as incomplete and changes override rows that are read later", async () => {
-  const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const resumed = Promise.withResolvers<void>();
   const old = Array.from({ length: 1100 }, (_, at) => folder(at + 3, `old-${at + 3}.`));
-  const { names, ask, paths, apply } = await open(old, () => {
-    paused.resolve();
-    return resumed.promise;
-  });
-  names.refill();
-  await paused.promise;
+  const { ask, paths, apply } = await open(old, { pause: () => resumed.promise, awaitedEntriesMax: 100 });
   expect(paths("old-3.")).toEqual(["/old-3."]);
   expect(ask("old-1102")).toMatchObject({ entries: [], isIncomplete: true });
+  expect(ask("old", { userId: 2n }).isIncomplete).toBe(false);
   await apply(renamed(1101, "new name"), trashed(1100), folder(2 ** 40, "new folder"));
   resumed.resolve();
   await expect.poll(() => ask("old").isIncomplete).toBe(false);
   expect(paths("old-110")).toEqual(["/old-1102.", "/old-110."]);
   expect(paths("new")).toEqual(["/new folder", "/new name"]);
+});
+
+test("a search loads only its own account, and later the folders that arrive in it", async () => {
+  const { names, paths, apply } = await open([
+    folder(200, "given", 2, 2),
+    folder(201, "inner", 200, 2),
+    folder(202, "deep", 201, 2),
+  ]);
+  expect([paths("deep"), names.blocks()]).toEqual([[], []]);
+  await apply({
+    kind: "entryTransferred",
+    entryId: 200,
+    sourceParentId: 2,
+    targetParentId: 1,
+    targetName: "given",
+    formerOwnerId: 2,
+    ownerId: 1,
+  });
+  expect(paths("deep")).toEqual(["/given/inner/deep"]);
 });
 
 test("after any renames, the pages hold exactly the names that contain all words", async () => {

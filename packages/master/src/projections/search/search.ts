@@ -41,13 +41,13 @@ export function* search(
       phrase("A search can have at most {count} characters.", { count: textLengthMax }),
     );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
-  const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete });
+  const scope = yield* searchScope(tables, names, asker, request.filter?.folderId ?? request.newest?.belowFolderId);
+  const answer = create(SearchResponseSchema, { isIncomplete: scope.isIncomplete });
   const describe = entryDescriber(tables, asker.view);
   if (request.newest !== undefined) {
-    const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
+    const entryIds = yield* newestMatches(scope, request, request.newest);
     return { ...answer, entries: yield* mapInSlices(entryIds, describe) };
   }
-  const scope = yield* searchScope(tables, names, asker, request.filter?.folderId);
   const loose = new LooseNames(scope, looseTerms(request.text, request.loose));
   const rows = exactThenLoose(scope, loose, request);
   const { order } = request;
@@ -99,12 +99,8 @@ export function* describePage(
  * Returns the entry ids for a `NewestPage`. The blocks with the latest dates are searched first. Once the page is full,
  * any slot that is older than the page's last entry is rejected with a single comparison.
  */
-function* newestMatches(
-  tables: TableReader,
-  names: NameIndex,
-  { request, page }: { readonly request: SearchRequest; readonly page: NewestPage },
-  asker: Asker,
-): Slices<readonly number[]> {
+function* newestMatches(scope: SearchScope, request: SearchRequest, page: NewestPage): Slices<readonly number[]> {
+  const { tables, names } = scope;
   const limit = pageLimit(page.limit, { whenZero: 200, max: 1000 });
   const { filter = create(SearchFilterSchema) } = request;
   const last = {
@@ -130,7 +126,6 @@ function* newestMatches(
   const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ placed }) => placed);
   const newestOf = (rows: SortedRow[]): SortedRow[] => rows.sort(newestFirst).slice(0, limit);
   let best: SortedRow[] = [];
-  const scope = yield* searchScope(tables, names, asker, filter.folderId ?? page.belowFolderId);
   const filtered = { ...request, filter };
   for (const row of matches(scope, { blocks, slotsIn }, filtered, exactTest(scope, filtered))) {
     if (row === undefined) yield;

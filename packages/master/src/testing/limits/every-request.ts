@@ -104,9 +104,12 @@ export async function sendEveryQuery(
   const meter = new StepMeter();
   const nextSlice = meter.nextSlice.bind(meter);
   meter.nextSlice = (query, budget) => run(name, meter, () => nextSlice(query, budget));
-  const names = new NameIndex({ store, logger: silentLogger, pause: async () => undefined });
-  names.refill();
-  while (!names.isComplete) await new Promise(setImmediate);
+  const names = new NameIndex({
+    store,
+    logger: silentLogger,
+    pause: async () => undefined,
+    awaitedEntriesMax: Infinity,
+  });
   const { raft, clock } = new TestMaster();
   clock.nowMs = account.world.atMs;
   const service = queryServiceOf({ raft, clock, store }, { meter, names });
