@@ -1,5 +1,5 @@
 import { nameParts, searchForm } from "@holdfast/base";
-import { ownAccount, requestInteger, type Granted, type Slices } from "@holdfast/domain/kernel";
+import { ownAccount, personOf, requestInteger, type Granted, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import { allPlaced, memoised, ownView, resolveOwnerId, topIdOf } from "@holdfast/domain/tree";
 import { blockEntries, type NameBlock } from "./name-block.ts";
@@ -60,7 +60,8 @@ export function* searchScope(
     const { ownerId, isTransferring } = resolveOwnerId(tables, storedOwnerId);
     return isTransferring || ownerIds.has(ownerId);
   });
-  const isLoaded = yield* names.load(tables, [account.rootEntryId, ...sharedIds], mightSeeOwner);
+  const rootId = personOf(tables, account.userId)?.rootEntryId ?? 0;
+  const isLoaded = yield* names.load(tables, [rootId, ...sharedIds], mightSeeOwner);
   const sharedBlockIds = blockIdsOf(sharedIds);
   const mightBeShared = memoised(
     (firstId) => sharedBlockIds.has(firstId) || hasParent(names.blockOf(firstId)?.parentIds ?? [], mightSeeFolder),
