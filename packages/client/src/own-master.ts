@@ -19,6 +19,7 @@ const leaderQueries: ReadonlySet<string> = new Set<keyof typeof QueryService.met
   "listSparsePacks",
   "findDamagedPack",
   "listFileVersions",
+  "findChangedEntries",
   "listDueEmails",
   "getAlerts",
   "getExtractionOrder",

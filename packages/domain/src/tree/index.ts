@@ -15,7 +15,7 @@ export { lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
 export { delayedEndOf, protectionEndOf } from "./buckets/version-protection.ts";
 export { childSortKey, nameSortKey } from "./entries/collation.ts";
 export { propertiesOf, type DeadProperty } from "./entries/dead-properties.ts";
-export { childrenSet, entryTable, trashSet, versionTable } from "./entries/entries.ts";
+export { childrenSet, emptiedSet, entryTable, purgingSet, trashSet, versionTable } from "./entries/entries.ts";
 export {
   entryCodec,
   entryKind,

@@ -14,8 +14,8 @@ export interface IndexerDeps extends FileSystemDeps {
   readonly metrics: Metrics;
 }
 
-/** `IndexerDeps` with the signal that stops the jobs. */
-export type WorkDeps = IndexerDeps & { readonly signal: AbortSignal };
+/** `IndexerDeps` with the signal that stops the jobs, and a function that is called after each run of a job. */
+export type WorkDeps = IndexerDeps & { readonly signal: AbortSignal; readonly onProgress?: () => void };
 
 /** While the gateway is busy, a job pauses for its running time multiplied by this factor. */
 const restFactor = 19;
@@ -29,7 +29,7 @@ const afterFailure = { minMs: 500, maxMs: 60_000 };
  * retries.
  */
 export function backgroundWork(
-  { timers, clock, pace, logger, signal }: WorkDeps,
+  { timers, clock, pace, logger, signal, onProgress }: WorkDeps,
   restMsMax: number,
   work: () => Promise<number>,
 ): OnDemandWork {
@@ -48,6 +48,7 @@ export function backgroundWork(
     try {
       const dueInMs = await work();
       failureCount = 0;
+      onProgress?.();
       return dueInMs;
     } catch (error) {
       if (signal.aborted) return untilWoken;

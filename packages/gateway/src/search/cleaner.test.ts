@@ -12,11 +12,11 @@ test("an index is merged when it has grown by a quarter and has no more texts to
   const index = {
     ownerIds: () => new Set([7]),
     sizeBytesOf: () => sizeMebibytes * mebibyte,
-    ask: async () => [],
-    change: async () => undefined,
+    progress: { cleaned: {}, mergedBytes: {} },
     erase: async () => void mergedAtMebibytes.push(sizeMebibytes),
   };
-  const deps = { timers, clock, index, pace: { isBusy: false }, signal: new AbortController().signal };
+  const masters = { queries: { findChangedEntries: async () => ({}) } };
+  const deps = { masters, timers, clock, index, pace: { isBusy: false }, signal: new AbortController().signal };
   const cleaner = new Cleaner(deps as unknown as WorkDeps);
   cleaner.work.start();
   const growTo = async (mebibytes: number, dueAtMs = {}) => {

@@ -4,7 +4,8 @@ import { ListFileVersionsRequestSchema } from "@holdfast/proto/master/v1/search"
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import { firstStepOf } from "./core/first-step.ts";
-import type { Backlog } from "./search-index.ts";
+import { findChanged } from "./find-changed.ts";
+import type { Backlog, ChangePosition } from "./search-index.ts";
 
 /** The maximum number of files that the masters look up in one query. */
 const pageFiles = 1000;
@@ -24,9 +25,17 @@ const replaced = { bytesPerMs: 100, minMs: 1000, maxMs: 600_000 };
  */
 const grown = { bytesMin: 4 * mebibyte, factor: 1.25 };
 
+/** The cleaning of one owner's index. */
+interface Pass {
+  readonly ownerId: number;
+  afterEntryId: number;
+  ranMs: number;
+  startedAt?: ChangePosition;
+}
+
 /**
  * Erases the words of files that an owner no longer has. The change feed does not list the files in a deleted folder or
- * an emptied trash, so all of the owner's indexed files are looked up at the masters.
+ * an emptied trash, so the owner's indexed files in the id ranges that have changed are looked up at the masters.
  */
 export class Cleaner {
   readonly work: OnDemandWork;
@@ -34,10 +43,8 @@ export class Cleaner {
   /** When each owner's index is next cleaned, in monotonic time. */
   readonly #dueAtMs = new Map<number, number>();
   readonly #restUntilMs = new Map<number, number>();
-  #current: { readonly ownerId: number; afterEntryId: number; ranMs: number } | undefined;
+  #current: Pass | undefined;
   readonly #needsErasing = new Set<number>();
-  /** The size that each owner's index had when it was last merged since the gateway started. */
-  readonly #mergedBytes = new Map<number, number>();
 
   constructor(deps: WorkDeps) {
     this.#deps = deps;
@@ -70,7 +77,7 @@ export class Cleaner {
   }
 
   #hasGrown(ownerId: number): boolean {
-    const mergedBytes = this.#mergedBytes.get(ownerId) ?? 0;
+    const mergedBytes = this.#deps.index.progress.mergedBytes[ownerId] ?? 0;
     return this.#deps.index.sizeBytesOf(ownerId) >= Math.max(grown.bytesMin, grown.factor * mergedBytes);
   }
 
@@ -87,15 +94,16 @@ export class Cleaner {
     }
     const current = this.#current;
     const { ownerId } = current;
-    const lastId = index.ownerIds().has(ownerId) ? await this.#removeGone(ownerId, current.afterEntryId) : undefined;
+    const lastId = index.ownerIds().has(ownerId) ? await this.#removeGone(current) : undefined;
     if (lastId === undefined && (this.#needsErasing.has(ownerId) || this.#hasGrown(ownerId))) {
       await index.erase(ownerId);
-      this.#mergedBytes.set(ownerId, index.sizeBytesOf(ownerId));
+      index.progress.mergedBytes[ownerId] = index.sizeBytesOf(ownerId);
     }
     current.ranMs += clock.monotonicMs() - startedAtMs;
     if (lastId !== undefined) current.afterEntryId = lastId;
     else {
       this.#current = undefined;
+      index.progress.cleaned[ownerId] = current.startedAt;
       const restUntilMs = clock.monotonicMs() + restFactor * current.ranMs;
       this.#restUntilMs.set(ownerId, restUntilMs);
       if ((this.#dueAtMs.get(ownerId) ?? Infinity) < restUntilMs) this.#dueAtMs.set(ownerId, restUntilMs);
@@ -108,8 +116,15 @@ export class Cleaner {
    * Checks one page of indexed files, and removes the deleted files from the index. Returns the last id on the page, or
    * undefined if it was the last page.
    */
-  async #removeGone(ownerId: number, afterEntryId: number): Promise<number | undefined> {
+  async #removeGone(pass: Pass): Promise<number | undefined> {
     const { index, masters, signal } = this.#deps;
+    const { ownerId } = pass;
+    const since = index.progress.cleaned[ownerId];
+    const { position, afterEntryId, isPurging } = await findChanged(this.#deps, since, pass.afterEntryId);
+    pass.startedAt ??= position;
+    // The feed does not report the files that the masters have yet to remove.
+    if (isPurging) this.planForReplaced(ownerId);
+    if (afterEntryId === undefined) return undefined;
     const indexed = await index.ask(systemClient, ownerId, "files", { afterEntryId, limit: pageFiles });
     const entryIds = indexed.map(({ entryId }) => entryId);
     const request = create(ListFileVersionsRequestSchema, { entryIds: entryIds.map(BigInt) });
@@ -118,10 +133,8 @@ export class Cleaner {
       (file) => Number(file.ownerId) === ownerId && firstStepOf(file.name, Number(file.sizeBytes)) !== undefined,
     );
     const keptIds = new Set(kept.map(({ entryId }) => Number(entryId)));
-    // Send the change even if it removes no files. Its result includes the index's backlog, which shows whether words
-    // from before a restart are still waiting to be erased.
     const goneIds = entryIds.filter((entryId) => !keptIds.has(entryId));
-    await index.change(ownerId, "remove", goneIds);
+    if (goneIds.length > 0) await index.change(ownerId, "remove", goneIds);
     return entryIds[pageFiles - 1];
   }
 }

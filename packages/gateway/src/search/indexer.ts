@@ -3,12 +3,13 @@ import { extensionOf, type ClientId } from "@holdfast/base";
 import { ListFileVersionsRequestSchema, type FileVersion } from "@holdfast/proto/master/v1/search";
 import type { EntryChanged, WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
-import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken } from "@holdfast/runtime";
 import { whoMayHaveLostFiles } from "../fs/lost-files.ts";
 import { backgroundWork, type IndexerDeps, type WorkDeps } from "./background-work.ts";
 import { Backlogs } from "./backlogs.ts";
 import { Cleaner } from "./cleaner.ts";
 import { firstStepOf } from "./core/first-step.ts";
+import { findChanged } from "./find-changed.ts";
 import { createScrubber } from "./scrubber.ts";
 import {
   resumeShare,
@@ -17,6 +18,7 @@ import {
   type SearchIndex,
   type Step,
   type Version,
+  type Walk,
 } from "./search-index.ts";
 import { readBatch } from "./text-reader.ts";
 
@@ -24,18 +26,20 @@ type ChangedFile = IndexedFile & { readonly ownerId: number };
 
 /**
  * The maximum number of changed files that may wait for indexing. Above this limit, the list is dropped, and a walk
- * through all files finds the changes again.
+ * finds the changes again.
  */
 const changedMax = 20_000;
 /** The longest pause of each job while the gateway is busy. */
 const restMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning: 120_000 };
 /** While files change, the free disk space is checked this often. */
 const roomIntervalMs = 5000;
+/** While the jobs are working, their progress is stored this often. */
+const saveIntervalMs = 10_000;
 
 /**
- * Keeps a gateway's search index up to date (ADR 69). The indexer follows the change feed, and also walks through all
- * files at startup and whenever it may have missed a change. At that stage, a file is only recorded in its owner's
- * index. Separate jobs extract the file's text later.
+ * Keeps a gateway's search index up to date (ADR 69). The indexer follows the change feed, and also walks through the
+ * files that have changed since its stored position, at startup and whenever it may have missed a change. At that
+ * stage, a file is only recorded in its owner's index. Separate jobs extract the file's text later.
  */
 export class Indexer {
   readonly index: SearchIndex;
@@ -44,6 +48,7 @@ export class Indexer {
   readonly #backlogs = new Backlogs((ownerId) => this.#checkFull(ownerId));
   readonly #cleaner: Cleaner;
   readonly #scrubbing: OnDemandWork;
+  readonly #saving: OnDemandWork;
   readonly #noting: OnDemandWork;
   readonly #reading: OnDemandWork;
   /**
@@ -56,8 +61,6 @@ export class Indexer {
   readonly #changed = new Map<number, ChangedFile>();
   /** The files that are being read and have not changed during the read. See `Batch.unchangedIds`. */
   readonly #unchangedIds = new Set<number>();
-  /** The position of the current walk through all files, or undefined if no walk is in progress. */
-  #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
   #isOpen = false;
   /**
    * An owner's index accepts no more files once it has reached this size. The limit comes from `SearchIndex.checkRoom`.
@@ -73,7 +76,8 @@ export class Indexer {
   /** Starts indexing immediately. */
   constructor(deps: IndexerDeps) {
     this.index = deps.index;
-    this.#deps = { ...deps, signal: this.#stopping.signal };
+    this.#saving = new OnDemandWork({ ...deps, intervalMs: saveIntervalMs }, () => this.#save().then(() => untilWoken));
+    this.#deps = { ...deps, signal: this.#stopping.signal, onProgress: () => this.#saving.wake() };
     this.#cleaner = new Cleaner(this.#deps);
     this.#scrubbing = createScrubber(this.#deps, () => this.#isOpen);
     this.#noting = backgroundWork(this.#deps, restMsMax.noting, () => this.#noteSome());
@@ -90,7 +94,7 @@ export class Indexer {
       const isFull = this.#ownerBytesMax < Infinity;
       const waitingCount = this.#backlogs.count("text", "slow");
       setGauge("index_full", "1 while the search index is too full to add more files for its largest owners.", isFull);
-      setGauge("index_walking", "1 while the search index is compared with all files.", this.#walk !== undefined);
+      setGauge("index_walking", "1 while the search index catches up with missed changes.", this.#isWalking);
       setGauge("owners_waiting", "Owners with files whose text has yet to be read.", waitingCount);
     });
   }
@@ -103,7 +107,7 @@ export class Indexer {
   stateFor(ownerIds: ReadonlySet<number>): "following" | "walking" | "full" {
     this.#watchRoom();
     if ([...ownerIds].some((ownerId) => this.#checkFull(ownerId))) return "full";
-    return this.#walk === undefined ? "following" : "walking";
+    return this.#isWalking ? "walking" : "following";
   }
 
   /**
@@ -126,10 +130,29 @@ export class Indexer {
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.all([...this.#works().map((work) => work.stop()), this.index.stop()]);
+    await this.#save();
+  }
+
+  get #isWalking(): boolean {
+    return !this.#isOpen || this.index.progress.walk !== undefined;
+  }
+
+  async #save(): Promise<void> {
+    if (!this.#isOpen) return;
+    this.index.progress.fullOwnerIds = [...this.#fullOwnerIds];
+    await this.index.saveProgress();
   }
 
   #works(): readonly OnDemandWork[] {
-    return [this.#noting, this.#reading, this.#readingSlowly, this.#scanning, this.#cleaner.work, this.#scrubbing];
+    return [
+      this.#noting,
+      this.#reading,
+      this.#readingSlowly,
+      this.#scanning,
+      this.#cleaner.work,
+      this.#scrubbing,
+      this.#saving,
+    ];
   }
 
   /**
@@ -186,8 +209,18 @@ export class Indexer {
     for (const ownerId of this.index.ownerIds()) this.#cleaner.plan(ownerId);
   }
 
+  /** Starts a walk through all files, because the index lacks some that have not changed. */
+  #beginFullWalk(): void {
+    this.index.progress.noted = undefined;
+    this.index.progress.walk = undefined;
+    this.#beginWalk();
+  }
+
+  /** Starts a walk through the changed files. A running walk is finished first. */
   #beginWalk(): void {
-    this.#walk = { afterEntryId: 0n };
+    const { progress } = this.index;
+    if (progress.walk === undefined) progress.walk = { afterEntryId: 0 };
+    else progress.walk.needsRepeat = true;
     this.#unchangedIds.clear();
     this.#noting.wake();
   }
@@ -212,33 +245,50 @@ export class Indexer {
     this.#ownerBytesMax = bytesMax;
     const resumedIds = [...this.#fullOwnerIds].filter((id) => this.index.sizeBytesOf(id) < resumeShare * bytesMax);
     for (const ownerId of resumedIds) this.#fullOwnerIds.delete(ownerId);
-    if (resumedIds.length > 0) this.#beginWalk();
+    if (resumedIds.length > 0) this.#beginFullWalk();
   }
 
   /** Records the changed files and one page of the walk in the index. Returns the time until more work is due. */
   async #noteSome(): Promise<number> {
-    const { masters, feed, thumbnails, signal } = this.#deps;
-    const list = (afterEntryId: bigint) =>
-      masters.queries.listFileVersions(create(ListFileVersionsRequestSchema, { afterEntryId }), { signal });
+    const { feed, thumbnails, signal } = this.#deps;
+    const { progress } = this.index;
     if (!this.#isOpen) {
       // Wait for the change feed before walking. Once it is ready, it reports every later change, so no change can be
       // missed.
       await feed.whenReady(signal);
       this.#hasOcr = await thumbnails.hasOcr();
-      await this.#open((await list(0n)).clusterId);
+      await this.#open((await this.#list(0)).clusterId);
     }
     await this.#checkRoom();
     const changed = [...this.#changed.values()];
+    const index = Number(feed.lastIndex);
     for (const ownerId of new Set(changed.map((file) => file.ownerId))) this.#backlogs.markFresh(ownerId);
     await this.#note(changed);
     for (const file of changed) if (this.#changed.get(file.entryId) === file) this.#changed.delete(file.entryId);
-    const walk = this.#walk;
+    const { walk, noted } = progress;
+    if (walk === undefined && noted !== undefined && index > noted.index) progress.noted = { ...noted, index };
     if (walk === undefined || this.#ownerBytesMax === 0) return untilWoken;
-    const page = await list(walk.afterEntryId);
-    await this.#note(page.files.flatMap((file) => this.#changedFileOf(file) ?? []));
-    walk.afterEntryId = page.afterEntryId;
-    if (page.afterEntryId === 0n && this.#walk === walk) this.#walk = undefined;
+    await this.#advance(walk);
     return 0;
+  }
+
+  /** Records the next page of a walk in the index. */
+  async #advance(walk: Walk): Promise<void> {
+    const { progress } = this.index;
+    const { position, afterEntryId } = await findChanged(this.#deps, progress.noted, walk.afterEntryId);
+    walk.startedAt ??= position;
+    const page = afterEntryId === undefined ? undefined : await this.#list(afterEntryId);
+    await this.#note(page?.files.flatMap((file) => this.#changedFileOf(file) ?? []) ?? []);
+    walk.afterEntryId = Number(page?.afterEntryId ?? 0);
+    if (walk.afterEntryId > 0 || progress.walk !== walk) return;
+    progress.noted = walk.startedAt;
+    progress.walk = walk.needsRepeat === true ? { afterEntryId: 0 } : undefined;
+  }
+
+  #list(afterEntryId: number) {
+    const { masters, signal } = this.#deps;
+    const request = create(ListFileVersionsRequestSchema, { afterEntryId: BigInt(afterEntryId) });
+    return masters.queries.listFileVersions(request, { signal });
   }
 
   async #open(clusterId: string): Promise<void> {
@@ -251,10 +301,17 @@ export class Indexer {
       this.#scanning.wake();
     };
     const onLost = (ownerId: number): void => {
-      this.#beginWalk();
+      this.#beginFullWalk();
+      this.index.progress.mergedBytes[ownerId] = 0;
       onBacklog(ownerId, { dueAtMs: {}, needsErasing: false });
     };
     await this.index.open(clusterId, { onBacklog, onLost });
+    const { progress } = this.index;
+    if (this.#hasOcr && progress.hasOcr === false) this.#beginFullWalk();
+    progress.hasOcr = this.#hasOcr;
+    for (const ownerId of progress.fullOwnerIds ?? []) this.#fullOwnerIds.add(ownerId);
+    // An empty change reports the files that were still waiting to be read when the gateway stopped.
+    for (const ownerId of this.index.ownerIds()) await this.index.change(ownerId, "remove", []);
     this.#isOpen = true;
     this.#scrubbing.wake();
     this.#compareAll();

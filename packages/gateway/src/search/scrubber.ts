@@ -1,7 +1,6 @@
 import { hourMs, systemClient } from "@holdfast/base";
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
-import type { ScrubPosition } from "./search-index.ts";
 
 /** The pause between passes is the duration of a pass multiplied by `factor`, but at least `minMs`. */
 const pause = { factor: 3, minMs: hourMs };
@@ -16,7 +15,7 @@ const restMsMax = 2000;
 /**
  * Creates the job that periodically verifies every owner's index, because SQLite has no checksums and a flipped bit can
  * hide a word. An index file that fails the check is deleted, and the indexer then rebuilds it. Wake the job once the
- * index is open.
+ * index is open. An unfinished pass continues after a restart.
  */
 export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandWork {
   const { index, clock, metrics } = deps;
@@ -24,21 +23,22 @@ export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandW
     name: "holdfast_search_scrubs_total",
     help: "Completed checks of the whole search index.",
   });
-  let pass:
-    | { readonly ownerIds: number[]; readonly startedAtMs: number; position?: ScrubPosition | undefined }
-    | undefined;
+  /** When the previous step of the running pass began. */
+  let steppedAtMs: number | undefined;
   let nextPassAtMs = 0;
   return backgroundWork(deps, 10_000, async () => {
     if (!isOpen()) return untilWoken;
     const startedAtMs = clock.monotonicMs();
     if (startedAtMs < nextPassAtMs) return nextPassAtMs - startedAtMs;
-    pass ??= { ownerIds: [...index.ownerIds()], startedAtMs };
-    const current = pass;
+    const current = (index.progress.scrub ??= { ownerIds: [...index.ownerIds()], tookMs: 0 });
+    current.tookMs += startedAtMs - (steppedAtMs ?? startedAtMs);
+    steppedAtMs = startedAtMs;
     const ownerId = current.ownerIds.at(-1);
     if (ownerId === undefined) {
       passes.add();
-      pass = undefined;
-      nextPassAtMs = startedAtMs + Math.max(pause.minMs, pause.factor * (startedAtMs - current.startedAtMs));
+      index.progress.scrub = undefined;
+      steppedAtMs = undefined;
+      nextPassAtMs = startedAtMs + Math.max(pause.minMs, pause.factor * current.tookMs);
       return 0;
     }
     current.position = index.ownerIds().has(ownerId)

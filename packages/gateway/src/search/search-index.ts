@@ -60,6 +60,37 @@ export interface ScrubPosition {
   readonly tokenOffset: number;
 }
 
+/** A point in the masters' history. See `FindChangedEntriesResponse`. */
+export interface ChangePosition {
+  readonly epoch: string;
+  readonly index: number;
+}
+
+/** A walk through the files that have changed. */
+export interface Walk {
+  afterEntryId: number;
+  /** The position at which the walk read its first page. */
+  startedAt?: ChangePosition;
+  /** Whether changes may have been missed since then, so that another walk must follow. */
+  needsRepeat?: boolean;
+}
+
+/** How far the indexer's jobs have come. They change this object, and the index stores it as JSON (ADR 134). */
+export interface IndexProgress {
+  /** All changes up to this position are in the index. Without it, a walk reads all files. */
+  noted?: ChangePosition | undefined;
+  walk?: Walk | undefined;
+  hasOcr?: boolean;
+  /** The owners whose files were skipped for lack of disk space. */
+  fullOwnerIds?: readonly number[];
+  /** For each owner, the position up to which deleted files have been removed. */
+  readonly cleaned: Record<number, ChangePosition | undefined>;
+  /** The size that each owner's index had when it was last merged. */
+  readonly mergedBytes: Record<number, number>;
+  /** The running scrub: the owners that are left, the position in the last one's index, and the time taken so far. */
+  scrub?: { readonly ownerIds: number[]; position?: ScrubPosition | undefined; tookMs: number } | undefined;
+}
+
 /** The queries on one owner's index. */
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
@@ -110,6 +141,10 @@ export interface IndexListener {
 export interface SearchIndex {
   /** Opens the index, and deletes indexes of other clusters or format versions. Call it before any other method. */
   open(clusterId: string, listener: IndexListener): Promise<void>;
+  /** `open` loads the stored progress into this object, unless that progress is damaged or an index has been lost. */
+  readonly progress: IndexProgress;
+  /** Stores `progress`. A failure is ignored, because older progress only causes work to be repeated. */
+  saveProgress(): Promise<void>;
   /** The owners who have an index. `ask` accepts only these owners. */
   ownerIds(): ReadonlySet<number>;
   /** Returns the size of an owner's index on disk, or 0 if the owner has none. */

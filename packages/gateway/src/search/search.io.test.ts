@@ -194,6 +194,22 @@ test("after a restart only what has changed is read, and what was deleted meanwh
   await expect.poll(() => onDisk("xnumbat"), patiently).toEqual([]);
 });
 
+test("a restart skips the files that have not changed, unless an index file has vanished", async () => {
+  for (const isFileLost of [false, true]) {
+    const own = await startSearchingGateway();
+    onTestFinished(() => own.stop());
+    const entryId = await own.write("old.txt", "quoll");
+    await own.write("other.txt", "quoll");
+    await own.names("quoll");
+    // Only a walk over this file would add it again.
+    await own.gateway.indexer?.index.change(Number(own.caller.userId), "remove", [Number(entryId)]);
+    const switchOn = await own.switchOff();
+    for (const file of (await own.indexFiles()).keys()) if (isFileLost && file.endsWith(".sqlite")) await rm(file);
+    await switchOn();
+    expect(await own.names("quoll")).toHaveLength(isFileLost ? 2 : 1);
+  }
+});
+
 test("after a restore from a backup, the words are those of the backup", async () => {
   await edge.write("kept.txt", "tapir");
   const restore = await backUp(edge);

@@ -2,6 +2,7 @@ import type { Projection } from "../application/state-machine.ts";
 import { accountHistoryProjection } from "./account-history.ts";
 import { chunkLedgerProjection } from "./chunk-ledger.ts";
 import { eventLogProjection } from "./event-log.ts";
+import { changedEntriesProjection } from "./search/changed-entries.ts";
 import { timelineProjection } from "./timeline.ts";
 
 /** The projections that must be updated wherever log entries are applied to a master's tables. */
@@ -10,4 +11,5 @@ export const allProjections: readonly Projection[] = [
   timelineProjection,
   chunkLedgerProjection,
   accountHistoryProjection,
+  changedEntriesProjection,
 ];

@@ -40,6 +40,7 @@ import type { ReadGate } from "../application/read-gate.ts";
 import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
 import { budgetOf } from "../application/step-budget.ts";
 import { incidentsOf } from "../projections/account-history.ts";
+import { findChangedEntries } from "../projections/search/changed-entries.ts";
 import { listFileVersions } from "../projections/search/file-versions.ts";
 import { judgeHits } from "../projections/search/judge-hits.ts";
 import { searchAccess, type Asker } from "../projections/search/search-scope.ts";
@@ -131,6 +132,10 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     async listFileVersions(request, context) {
       await catchUp("listFileVersions", context);
       return listFileVersions(options.store, request);
+    },
+    async findChangedEntries(request, context) {
+      await catchUp("findChangedEntries", context);
+      return findChangedEntries(options.store, request);
     },
     async listSparsePacks(request, context) {
       await catchUp("listSparsePacks", context);

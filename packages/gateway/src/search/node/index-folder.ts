@@ -19,10 +19,12 @@ import {
   type Backlog,
   type IndexChanges,
   type IndexListener,
+  type IndexProgress,
   type IndexQueries,
   type SearchIndex,
 } from "../search-index.ts";
 import { IndexProcess, type IndexCall } from "./index-process.ts";
+import { ProgressFile } from "./progress-file.ts";
 
 /**
  * The version of the index format. Increase it whenever you change how files are read, split into words or stored. A
@@ -79,6 +81,7 @@ async function removeIndexes(directory: string, keptName?: string): Promise<void
  * deleted if any operation on it fails.
  */
 class IndexFolder implements SearchIndex {
+  readonly progress: IndexProgress = { cleaned: {}, mergedBytes: {} };
   readonly #options: IndexFolderOptions;
   /** Each owner's file always uses the same process, which keeps it open and remembers its latest search. */
   readonly #processes: readonly IndexProcess[];
@@ -88,6 +91,7 @@ class IndexFolder implements SearchIndex {
   /** The latest change of each owner's index. The next change waits for it to finish. */
   readonly #turns = new Map<number, Promise<unknown>>();
   #listener: IndexListener | undefined;
+  #progressFile: ProgressFile | undefined;
   #folder = "";
   #isFull = false;
 
@@ -117,6 +121,15 @@ class IndexFolder implements SearchIndex {
         cause: error,
       });
     }
+    const file = new ProgressFile(this.#folder);
+    const stored = await file.read();
+    if (stored?.ownerIds.every((id) => this.#ownerIds.has(id)) === true) Object.assign(this.progress, stored.progress);
+    else await file.remove();
+    this.#progressFile = file;
+  }
+
+  async saveProgress(): Promise<void> {
+    await this.#progressFile?.write({ ownerIds: [...this.#ownerIds], progress: this.progress });
   }
 
   ownerIds(): ReadonlySet<number> {
@@ -202,7 +215,7 @@ class IndexFolder implements SearchIndex {
     this.#options.logger.warn("search.index_lost", { ownerId, reason });
     // The listener is told first, so that nobody treats the index as complete while it is being deleted.
     this.#listener?.onLost(ownerId);
-    await this.#delete(ownerId);
+    await Promise.all([this.#progressFile?.remove(), this.#delete(ownerId)]);
   }
 
   async #delete(ownerId: number): Promise<void> {
