@@ -80,6 +80,7 @@ export {
   type CopySetChunkRow,
   type MoveRow,
 } from "./chunks/tables.ts";
+export { candidateGroup, canJoinStripe, reclaimablePackTable, stripeCandidateTable } from "./chunks/work-indexes.ts";
 export { ChunkWorld } from "./chunks/testing/chunk-world.ts";
 export { MemoryTables } from "./chunks/testing/memory-tables.ts";
 export { decideRefuseUnlock, decideUnattended, decideUnlockNote, type UnlockNote } from "./encryption/decide.ts";

@@ -4,6 +4,7 @@
  * may differ until the conversion, but must be equal after it.
  */
 import { startInlineConversion } from "../changes/content/staging.ts";
+import { startBackfill } from "../files/content/index-backfill.ts";
 import { requiredFeatureLevel } from "@holdfast/base";
 import type { EventOf } from "../kernel/events.ts";
 import type { EvolveContext } from "../kernel/evolve-context.ts";
@@ -15,7 +16,7 @@ import { convertLeases, leaseEvents } from "./leases.ts";
 
 /** The functions that convert the rows of feature level 10. Like `evolve`, they cannot fail, and their work is bounded. */
 const conversions: readonly ((tables: Tables, context: EvolveContext, event: EventOf<"featureLevelRaised">) => void)[] =
-  [convertClocks, convertLeases, startInlineConversion];
+  [convertClocks, convertLeases, startInlineConversion, startBackfill];
 
 /** The retired events, and the reaction that runs the conversions once. */
 export const retiredFeature = [

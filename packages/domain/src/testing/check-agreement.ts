@@ -1,5 +1,6 @@
 import { expect } from "vitest";
-import { chunkTable, garbageTable, isHeld, isSmallPack } from "../cluster/chunks/tables.ts";
+import { chunkTable, garbageTable, isHeld, isSmallPack, deadBytesOf } from "../cluster/chunks/tables.ts";
+import { reclaimablePackTable } from "../cluster/chunks/work-indexes.ts";
 import { smallPacksSet, sparsePacksSet } from "../changes/content/content-tables.ts";
 import { holdersOf, isSparse } from "../changes/content/holders.ts";
 import { childrenByKeySet } from "../tree/buckets/buckets.ts";
@@ -241,6 +242,7 @@ export function checkChunks(world: DomainWorld): void {
     expect(row.packedBytes ?? 0).toBe(listed.reduce((sum, { packedBytes }) => sum + packedBytes, 0));
     expect(orderedHas(tables, sparsePacksSet, idKey(chunkId))).toBe(isSparse(row));
     expect(orderedHas(tables, smallPacksSet, idKey(chunkId))).toBe(isSmallPack(row));
+    expect(tables.get(reclaimablePackTable, [chunkId]) !== undefined).toBe(deadBytesOf(row) > 0);
     expect(tables.get(garbageTable, [chunkId]) !== undefined).toBe(!isHeld(row));
   }
 }

@@ -52,6 +52,7 @@ const routineEvents: ReadonlySet<DomainEvent["kind"]> = new Set([
   "versionCommitted",
   "versionHashed",
   "versionsStaged",
+  "indexesBackfilled",
   "webhookDeliveryReported",
 ]);
 

@@ -23,6 +23,7 @@ import { createMastersController, type MastersControllerOptions } from "./master
 import type { PresetInForce } from "./preset-in-force.ts";
 import { createRemovedController } from "./removed/controller.ts";
 import { createRestingSubmitter } from "./resting-submitter.ts";
+import { createBackfillController } from "./backfill-controller.ts";
 import { createConversionController } from "./staging/conversion-controller.ts";
 import { createStepController } from "./step-controller.ts";
 import { StripingBacklog } from "./stripes/backlog.ts";
@@ -76,6 +77,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createThinningController({ ...steps, intervalMs: preset.purgeIntervalMs }),
     createTrashExpiryController({ ...steps, timers }),
     createConversionController(steps),
+    createBackfillController(steps),
     new LifecycleController({ ...steps, timers }),
     ...[...controllerRules].map(([name, rules]) =>
       createStepController({

@@ -1,9 +1,11 @@
 import { assert, dayMs } from "@holdfast/base";
+import { parseTableKey, tablesOf } from "@holdfast/domain/store";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
-import { versionTable } from "@holdfast/domain/tree";
+import { thinningTable, versionTable } from "@holdfast/domain/tree";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
+import { createBackfillController } from "./backfill-controller.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
 /** Creates 300 files with two versions each, and a controller that needs two steps to visit them. */
@@ -32,13 +34,15 @@ async function startThinning() {
   };
   const clock = { wallMs: () => world.atMs, monotonicMs: () => world.atMs };
   const controller = createThinningController({ intervalMs: 1000, store, submitter, clock });
-  const leftAfterStep = async () => {
+  const leftAfterStep = async (stepping = controller) => {
+    for await (const [key] of store.range({})) await store.write([{ key, value: undefined }]);
     await store.write(world.view.all().map(([key, value]) => ({ key, value })));
-    await controller.step(() => true);
+    await stepping.step(() => true);
     return world.view.rowsOf(versionTable.tag).length;
   };
   const pass = (dayCount: number) => world.runFor(dayCount * dayMs);
-  return { world, userId, parentId, pass, scan: async () => [await leftAfterStep(), await leftAfterStep()] };
+  const backfill = () => leftAfterStep(createBackfillController({ store, submitter }));
+  return { world, userId, parentId, pass, backfill, scan: async () => [await leftAfterStep(), await leftAfterStep()] };
 }
 
 test("reaches every file in limited steps, and again after its pause", async () => {
@@ -46,6 +50,19 @@ test("reaches every file in limited steps, and again after its pause", async () 
   expect(await scan()).toEqual([600, 600]);
   pass(31);
   expect(await scan()).toEqual([350, 300]);
+});
+
+test("versions from before the upgrade are thinned after a backfill, which each new leader continues", async () => {
+  const { world, pass, backfill, scan } = await startThinning();
+  for (const [key] of world.view.rowsOf(thinningTable.tag))
+    tablesOf(world.view).delete(thinningTable, parseTableKey(thinningTable, key));
+  world.fold([{ kind: "indexesBackfilled", versionIds: [], chunkIds: [], nextVersionId: 1, nextChunkId: 1 }]);
+  pass(31);
+  expect(await scan()).toEqual([600, 600]);
+  for (let step = 0; step < 3; step++) await backfill();
+  pass(1);
+  expect(await scan()).toEqual([350, 300]);
+  expect(world.view.rowsOf(thinningTable.tag)).toEqual([]);
 });
 
 test("after the clock has jumped ahead, nothing is deleted until 30 days have been recorded", async () => {

@@ -1,25 +1,21 @@
 import { isHoldfastError } from "@holdfast/base";
-import { chunkTable, deadBytesOf, type ChunkRow } from "@holdfast/domain/cluster";
-import type { PackWithDeadBytes } from "@holdfast/domain/files";
-import { parseTableKey } from "@holdfast/domain/store";
+import { chunkTable, deadBytesOf, reclaimablePackTable, type ChunkRow } from "@holdfast/domain/cluster";
+import { readBackfill, type PackWithDeadBytes } from "@holdfast/domain/files";
+import { parseTableKey, readerOf } from "@holdfast/domain/store";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "./table-range.ts";
 
-/** The result of one scan of the chunk table, kept up to date by later changes. */
+/** The result of one scan of the reclaimable packs, kept up to date by later changes. */
 interface Scan {
   readonly packs: Map<number, PackWithDeadBytes>;
   /** The dead bytes of all packs, counted for every replica. */
   deadBytes: number;
-  /**
-   * The chunks that have changed since the scan began. The scan skips them, because it would read outdated rows. This
-   * field is undefined once the scan has finished.
-   */
-  changedIds: Set<number> | undefined;
+  isComplete: boolean;
 }
 
 /**
- * An in-memory index of the packs that contain bytes of deleted files. The first query starts a background scan of the
- * chunk table, so a master that has never been the leader does not pay for the scan. Queries return undefined until the
+ * An in-memory index of the packs that contain bytes of deleted files. The first query starts a background scan of
+ * these packs, so a master that has never been the leader does not pay for the scan. Queries return undefined until the
  * scan has finished.
  */
 export class PackIndex {
@@ -47,7 +43,6 @@ export class PackIndex {
     for (const { key, value } of batch) {
       if (key[0] !== chunkTable.tag) continue;
       const [chunkId] = parseTableKey(chunkTable, key);
-      scan.changedIds?.add(chunkId);
       setRow(scan, chunkId, value === undefined ? undefined : chunkTable.value.decode(value));
     }
   }
@@ -59,20 +54,21 @@ export class PackIndex {
 
   #startOrGetScan(): Scan | undefined {
     if (this.#scan === undefined) {
-      this.#scan = { packs: new Map(), deadBytes: 0, changedIds: new Set() };
+      if (readBackfill(readerOf(this.#store)).nextChunkId !== 0) return undefined;
+      this.#scan = { packs: new Map(), deadBytes: 0, isComplete: false };
       void this.#read(this.#scan);
     }
-    return this.#scan.changedIds === undefined ? this.#scan : undefined;
+    return this.#scan.isComplete ? this.#scan : undefined;
   }
 
   /** Scans the table. If the store fails, the next query starts a new scan. The store reports any damage itself. */
   async #read(scan: Scan): Promise<void> {
     try {
-      for await (const [[chunkId], row] of tableRange(this.#store, chunkTable)) {
+      for await (const [[chunkId]] of tableRange(this.#store, reclaimablePackTable)) {
         if (this.#scan !== scan) return;
-        if (scan.changedIds?.has(chunkId) === false) setRow(scan, chunkId, row);
+        setRow(scan, chunkId, readerOf(this.#store).get(chunkTable, [chunkId]));
       }
-      scan.changedIds = undefined;
+      scan.isComplete = true;
     } catch (error) {
       if (this.#scan !== scan) return;
       if (!isHoldfastError(error)) throw error;

@@ -16,6 +16,7 @@ import {
   stripeTable,
   type ChunkRow,
 } from "./tables.ts";
+import { indexChunk } from "./work-indexes.ts";
 
 /**
  * Changes a chunk's row, or removes the chunk if `after` is undefined. Every change to a chunk row must go through this
@@ -62,6 +63,7 @@ function noteChange(tables: Tables, change: Change): void {
   for (const nodeId of nodesAfter)
     if (after !== undefined && !nodesBefore.includes(nodeId)) addToBucket(tables, { nodeId, chunkId, row: after });
   noteCorruption(tables, change);
+  indexChunk(tables, chunkId, before, after);
 }
 
 /** Returns the ids with this node's id added, in ascending order. */

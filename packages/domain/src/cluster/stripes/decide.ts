@@ -2,7 +2,7 @@
 import { parityCountOf } from "@holdfast/base";
 import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { clusterClassOf, clusterTable, nextId, nextIds } from "../../kernel/state.ts";
+import { clusterClassOf, nextId, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { copySetOf } from "../chunks/copy-set.ts";
 import { relianceIn, trimOf } from "../chunks/decide-replicas.ts";
@@ -17,11 +17,9 @@ import {
   stripeTable,
   type ChunkRow,
 } from "../chunks/tables.ts";
+import { canJoinStripe } from "../chunks/work-indexes.ts";
 import { isHeldForBackup } from "./evolve.ts";
 import { readConversion } from "./tables.ts";
-
-/** Smaller chunks keep their replicas, because a stripe would save too little to be worth its rows and reads. */
-const stripedBytesMin = 256 * 1024;
 
 /** A member of a new stripe, and the one node that will keep it. */
 export interface KeptChunk {
@@ -51,9 +49,7 @@ export type DissolveReason = "class" | "deleted" | "stranded" | "drain" | "narro
  */
 export function parityWantedFor(tables: TableReader, row: ChunkRow): number {
   const isOwnedByFiles = row.holderVersionId !== 0 && row.holderUploadId === "";
-  if (!isOwnedByFiles || row.stripeId !== undefined || row.packedBytes !== undefined) return 0;
-  const chunkSizeBytes = tables.get(clusterTable, [])?.chunkSizeBytes ?? 0;
-  if (row.lengthBytes < Math.min(stripedBytesMin, chunkSizeBytes / 4)) return 0;
+  if (!isOwnedByFiles || !canJoinStripe(tables, row)) return 0;
   return parityCountOf(row.storageClass ?? clusterClassOf(tables));
 }
 

@@ -5,6 +5,7 @@ import { evolveChunksFreed } from "../../changes/deletion/evolve-purge.ts";
 import { releaseForVersions } from "../../changes/content/holders.ts";
 import { decideContinueHolding, evolveChunksHeld } from "../../changes/content/pending-holds.ts";
 import { evolveVersionsStaged } from "../../changes/content/staging.ts";
+import { evolveIndexesBackfilled } from "./index-backfill.ts";
 import { anyEntry, idOrPath, ownView } from "../../tree/access/access.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
@@ -44,6 +45,12 @@ export const contentFeature = [
     since: "first",
     evolve: evolveVersionsStaged,
     describe: () => "Small files from before the upgrade were queued for packs",
+  }),
+  defineEvent("indexesBackfilled", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveIndexesBackfilled,
+    describe: () => "Versions and chunks from before the upgrade were indexed",
   }),
   defineEvent("chunksHeld", {
     ...unannounced,

@@ -14,11 +14,16 @@ import { versionsOf } from "../../tree/versions/versions.ts";
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || locate(tables, entryId)?.isInTrash !== false) return { events: [], outcome: {} };
-  const dateMs = startBeforeGaps(recordedTime(tables, "versions", { nowMs }), protectedMs) + protectedMs;
+  const dateMs = thinningCutoffMs(tables, nowMs);
   // Versions without an author were stored before Holdfast had a version history. They are kept, because nobody has had
   // a chance to pin them.
   const dispensable = thinnedOut([...versionsOf(tables, entry)], dateMs).filter(
     ({ authorId }) => authorId !== undefined,
   );
   return { events: purgesOfOneBatch(dispensable), outcome: {} };
+}
+
+/** Returns the date up to which versions are due. It lags behind `nowMs` after a gap in the recorded time. */
+export function thinningCutoffMs(tables: TableReader, nowMs: number): number {
+  return startBeforeGaps(recordedTime(tables, "versions", { nowMs }), protectedMs) + protectedMs;
 }

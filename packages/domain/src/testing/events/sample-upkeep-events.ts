@@ -8,4 +8,5 @@ export const upkeepSampleEvents: readonly DomainEvent[] = [
   { kind: "versionsStaged", versionIds: [2600], nextVersionId: 2601 },
   { kind: "backupKeyDownloaded", userId: 1 },
   { kind: "changesRewound", rewindId: 2, userId: 1, entryId: 2 },
+  { kind: "indexesBackfilled", versionIds: [2600], chunkIds: [7], nextVersionId: 2601, nextChunkId: 8 },
 ];

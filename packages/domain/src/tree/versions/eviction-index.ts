@@ -11,6 +11,7 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { entryTable } from "../entries/entries.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
+import { cancelThinning, scheduleThinning } from "./thinning-index.ts";
 import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 
@@ -22,7 +23,7 @@ import { versionsOf, type Version } from "./versions.ts";
 export interface OlderVersion {
   /** `ownerId` of the file's entry. */
   readonly ownerId: number;
-  readonly version: DatedVersion & Pick<Version, "versionId">;
+  readonly version: Version;
   readonly next: DatedVersion;
 }
 
@@ -44,6 +45,7 @@ export function evictableByAppSet(appPasswordId: number): OrderedSet {
 /** Adds a version to the index, unless it is pinned or listed in a versioned bucket. */
 export function indexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of indexKeysOf(older)) orderedInsert(tables, set, key);
+  scheduleThinning(tables, older.version, older.next);
 }
 
 /**
@@ -52,6 +54,7 @@ export function indexVersion(tables: Tables, older: OlderVersion): void {
  */
 export function unindexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of indexKeysOf(older)) orderedRemove(tables, set, key);
+  cancelThinning(tables, older.version, older.next);
 }
 
 /** Returns all versions of a file except the current one, oldest first. */

@@ -81,10 +81,13 @@ const tiers = [
 export function thinnedOut<V extends DatedVersion>(versions: readonly V[], dateMs: number): V[] {
   return versions.filter((version, position) => {
     const next = versions[position + 1];
-    if (!isDispensable(version) || next === undefined) return false;
-    const periodMs = tiers.find(({ ageMs }) => dateMs - next.createdAtMs >= ageMs)?.periodMs;
-    return periodMs !== undefined && !isLastOf(periodMs, version, next);
+    return isDispensable(version) && next !== undefined && dateMs >= thinningDateMs(version, next);
   });
+}
+
+/** Returns the date from which a dispensable version can be deleted because of its age, or Infinity if it never can. */
+export function thinningDateMs(version: DatedVersion, next: DatedVersion): number {
+  return next.createdAtMs + (tiers.findLast(({ periodMs }) => !isLastOf(periodMs, version, next))?.ageMs ?? Infinity);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { secondMs, sumOf } from "@holdfast/base";
 import { placementObstacle, readConversion } from "@holdfast/domain/cluster";
+import { readBackfill } from "@holdfast/domain/files";
 import { clusterClassOf, clusterTable } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
@@ -38,7 +39,7 @@ const buildsMax = 6;
 const checkIntervalMs = 250;
 
 /**
- * Converts chunks with a parity class from replicas to stripes (ADR 110). The controller makes a pass over all chunks
+ * Converts chunks with a parity class from replicas to stripes (ADR 110). The controller reads the candidates
  * when there is something new to convert. It keeps nothing in the log, so a new leader simply starts a new pass.
  */
 export function createStripingController(options: StripingControllerOptions): Controller {
@@ -120,7 +121,7 @@ class Striping {
     }
     if (this.#running === undefined) backlog.hasReturnedChunks = false;
     this.#running ??= {
-      pass: new StripingPass(this.#options.store),
+      pass: new StripingPass(this.#options.store, unstripedBytes),
       queue: [],
       startedAtMs: clock.monotonicMs(),
       layout,
@@ -225,6 +226,8 @@ class Striping {
     const away = findAwayNode(nodes);
     let stoppedReason: string | undefined;
     if (isPaused) stoppedReason = conversionPausedReason;
+    else if (readBackfill(tables).nextChunkId !== 0)
+      stoppedReason = "The conversion waits until the chunks from before the upgrade have been indexed.";
     else if (away !== undefined) stoppedReason = explainAway(away);
     else if (usable.length + withReserve.length === 0)
       stoppedReason = "The conversion waits because no node has room for parity.";

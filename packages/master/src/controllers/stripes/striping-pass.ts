@@ -1,10 +1,11 @@
-import { stripeShapeOf } from "@holdfast/base";
+import { parityCountOf, stripeShapeOf } from "@holdfast/base";
 import {
+  candidateGroup,
+  canJoinStripe,
   chunkTable,
   countMachines,
-  isFileData,
-  parityWantedFor,
   readConversion,
+  stripeCandidateTable,
   type ChunkRow,
 } from "@holdfast/domain/cluster";
 import { clusterClassOf, clusterTable } from "@holdfast/domain/kernel";
@@ -24,11 +25,11 @@ const scanRowsMax = 1024;
 const poolSizeMin = 1000;
 const poolSizePerNode = 8;
 
-/** One pass over all chunks in the order of their ids. It finds the chunks that should join a stripe, and plans stripes. */
+/** One pass over the candidates with a parity class. It finds the chunks that should join a stripe, and plans stripes. */
 export class StripingPass {
   /** The size of the chunks so far that have a parity class but keep their replicas, such as packs and small files. */
   keptBytes = 0;
-  /** The part of `keptBytes` that can never join a stripe. */
+  /** The part of `keptBytes` that can never join a stripe. It is known only when the pass is over. */
   smallBytes = 0;
   /** The size of the chunks so far that are too new to join a stripe. */
   youngBytes = 0;
@@ -39,12 +40,18 @@ export class StripingPass {
     ["parity-1", []],
     ["parity-2", []],
   ]);
-  #afterChunkId = 0;
+  #from: readonly [group: number, chunkId: number];
+  /** The unstriped bytes that have not turned up among the candidates. */
+  #unseenBytes: number;
   #isOver = false;
 
-  constructor(store: KeyValueStore) {
+  /** `unstripedBytes` is the size of all chunks that have a parity class and are not in a stripe. */
+  constructor(store: KeyValueStore, unstripedBytes: number) {
     this.#store = store;
     this.#tables = readerOf(store);
+    this.#unseenBytes = unstripedBytes;
+    const hasClusterParity = parityCountOf(clusterClassOf(this.#tables)) > 0;
+    this.#from = [hasClusterParity ? candidateGroup.clusterClass : candidateGroup.ownParity, 0];
   }
 
   get isOver(): boolean {
@@ -53,19 +60,25 @@ export class StripingPass {
 
   /** Reads the next chunks, and returns the stripes that can be planned now. Chunks stored after `untilMs` must wait. */
   async advance(nodes: readonly ReplicaNode[], untilMs: number): Promise<readonly PlannedStripe[]> {
-    const range = { prefix: [this.#afterChunkId + 1], through: [Number.MAX_SAFE_INTEGER], limit: scanRowsMax } as const;
+    const range = { prefix: this.#from, through: [candidateGroup.ownParity], limit: scanRowsMax } as const;
     let rowCount = 0;
-    for await (const [[chunkId], row] of tableRange(this.#store, chunkTable, range)) {
-      this.#examine(chunkId, row, untilMs);
-      this.#afterChunkId = chunkId;
+    for await (const [[group, chunkId], { lengthBytes }] of tableRange(this.#store, stripeCandidateTable, range)) {
+      const row = this.#tables.get(chunkTable, [chunkId]);
+      if (row !== undefined) this.#examine(chunkId, row, untilMs);
+      this.#from = [group, chunkId + 1];
+      this.#unseenBytes -= lengthBytes;
       rowCount += 1;
     }
     this.#isOver = rowCount < scanRowsMax;
+    if (this.#isOver) {
+      this.smallBytes = Math.max(0, this.#unseenBytes);
+      this.keptBytes += this.smallBytes;
+    }
     return [...this.#pools.keys()].flatMap((storageClass) => this.#plan(storageClass, nodes));
   }
 
   #examine(chunkId: number, row: ChunkRow, untilMs: number): void {
-    if (row.stripeId !== undefined || !isFileData(row)) return;
+    if (!canJoinStripe(this.#tables, row)) return;
     const tables = this.#tables;
     const storageClass = row.storageClass ?? clusterClassOf(tables);
     if (storageClass !== "parity-1" && storageClass !== "parity-2") return;
@@ -74,11 +87,7 @@ export class StripingPass {
       chunkId > readConversion(tables).immediateThroughChunkId &&
       (readVersion(tables, holderVersionId)?.createdAtMs ?? 0) > untilMs;
     // The chunks of an unfinished upload become candidates later, without any change in the copy sets.
-    if (row.holderUploadId !== "") this.youngBytes += lengthBytes;
-    else if (parityWantedFor(tables, row) === 0) {
-      this.keptBytes += lengthBytes;
-      this.smallBytes += lengthBytes;
-    } else if (isYoung()) this.youngBytes += lengthBytes;
+    if (row.holderUploadId !== "" || isYoung()) this.youngBytes += lengthBytes;
     else this.#pools.get(storageClass)?.push({ chunkId, lengthBytes, nodeIds });
   }
 

@@ -1,11 +1,13 @@
 import {
   bucketOf,
+  candidateGroup,
   chunkTable,
   copySetChunkTable,
   copySetTable,
   inventoryBucketCount,
   nodeBucketTable,
   noteCopySet,
+  stripeCandidateTable,
 } from "@holdfast/domain/cluster";
 import { tableKey, type Tables } from "@holdfast/domain/store";
 import type { KeyValueChange } from "@holdfast/runtime";
@@ -30,6 +32,13 @@ export function* chunkRows(
       value: chunkTable.value.encode({ ...content, ...places, ...holder }),
     };
   }
+}
+
+/** Rows of the index of chunks that could join a stripe. */
+export function* candidateRows(chunkCount: number): Generator<KeyValueChange, void, undefined> {
+  const value = stripeCandidateTable.value.encode({ lengthBytes });
+  for (let chunkId = 1; chunkId <= chunkCount; chunkId++)
+    yield { key: tableKey(stripeCandidateTable, [candidateGroup.clusterClass, chunkId]), value };
 }
 
 /** Rows of the chunks in their copy sets, in key order. */

@@ -5,7 +5,7 @@ import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import { addAboveFile, entryTable, sumsOf } from "@holdfast/domain/tree";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";
-import { chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";
+import { candidateRows, chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";
 import {
   largeFileRows,
   entryIdOf,
@@ -58,6 +58,7 @@ export async function fillStore(store: KeyValueStore, size: ScaleSize): Promise<
     versionRows(files),
     chunkRows(replicas, holderOf),
     copySetChunkRows(sets),
+    candidateRows(size.chunkCount),
   ])
     rowCount += await writeAll(store, rows);
   const buffer = new WriteBuffer(store);
