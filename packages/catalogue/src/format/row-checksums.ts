@@ -61,8 +61,22 @@ export class RowChecksums {
   #high = 0;
   #low = 0;
 
-  constructor(random: Random) {
+  constructor(random: Pick<Random, "bytes">) {
     this.#seed = new DataView(random.bytes(8).slice().buffer);
+  }
+
+  /** Restores checksums from the result of `parts`. Returns undefined if a part is missing. */
+  static fromParts([seed, counts, ...shards]: readonly ArrayBufferLike[]): RowChecksums | undefined {
+    if (seed === undefined || counts === undefined || shards.length !== shardCount) return undefined;
+    const checksums = new RowChecksums({ bytes: () => new Uint8Array(seed) });
+    checksums.#counts.set(new Int32Array(counts));
+    for (const [shard, slots] of shards.entries()) checksums.#shards[shard] = new Int32Array(slots);
+    return checksums;
+  }
+
+  /** Returns the memory that holds the checksums, without copying it. Masters save it in the file `checksums-1`. */
+  parts(): readonly ArrayBufferLike[] {
+    return [this.#seed, this.#counts, ...this.#shards].map(({ buffer }) => buffer);
   }
 
   /** Returns a row's checksum, or undefined if there is no such row. */

@@ -2,6 +2,7 @@ import { equalBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/ba
 import { checksumOfRow, digestKey, isDigestKey, RowChecksums, TableDigest } from "@holdfast/catalogue/format";
 import { keyText } from "@holdfast/domain/store";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Random } from "@holdfast/runtime";
+import type { ChecksumFile } from "./checksum-file.ts";
 
 type Row = readonly [key: Uint8Array, value: Uint8Array];
 
@@ -16,6 +17,8 @@ export interface CheckedStoreOptions {
    * is 500,000.
    */
   readonly awaitedRowsMax?: number;
+  /** If this file has the checksums for the stored digest, `open` reads no rows. */
+  readonly saved?: ChecksumFile | undefined;
 }
 
 /**
@@ -25,7 +28,7 @@ export interface CheckedStoreOptions {
  */
 export class CheckedStore implements KeyValueStore {
   readonly #store: KeyValueStore;
-  readonly #checksums: RowChecksums;
+  #checksums: RowChecksums;
   #onDamage: CheckedStoreOptions["onDamage"] | undefined;
   #digest = new TableDigest();
   /** The keys that were written while the checksums were loading. It is undefined once loading has finished. */
@@ -55,7 +58,9 @@ export class CheckedStore implements KeyValueStore {
     if (options.isDigestRequired) {
       if (stored === undefined) throw new HoldfastError("dataLoss", "the digest of the rows is missing");
       checked.#digest = TableDigest.decode(stored);
-      await checked.#loadInBackground(await store.snapshot(), options);
+      const saved = await options.saved?.take(stored);
+      if (saved === undefined) await checked.#loadInBackground(await store.snapshot(), options);
+      else [checked.#checksums, checked.#writtenWhileLoading] = [saved, undefined];
     } else await checked.#adopt(stored);
     checked.#onDamage = options.onDamage;
     return checked;
@@ -128,6 +133,12 @@ export class CheckedStore implements KeyValueStore {
 
   async close(): Promise<void> {
     await (await this.release()).close();
+  }
+
+  /** Saves the checksums for the next `open`, unless they are incomplete. Call this after `close`. */
+  async saveChecksums(file: ChecksumFile): Promise<void> {
+    if (this.#writtenWhileLoading === undefined && this.#writeFailure === undefined)
+      await file.save(this.#digest.encode(), this.#checksums);
   }
 
   /** Accepts the store's existing rows without checking them, and writes their digest. */

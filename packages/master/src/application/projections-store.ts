@@ -31,6 +31,7 @@ import {
   type Random,
 } from "@holdfast/runtime";
 import { CheckedStore } from "./checked-store.ts";
+import { ChecksumFile } from "./checksum-file.ts";
 import { readProgress } from "./fold-entry.ts";
 
 /**
@@ -64,6 +65,8 @@ export interface ProjectionsPlace {
 type Slot = ProjectionsPointer["slot"];
 const pointerName = masterFolderNames.projectionsPointer;
 const clearRowsMax = 1000;
+/** Smaller tables are read within a second, so their checksums are not saved. */
+const savedRowsMin = 100_000;
 
 type OnDamage = (reason: string) => void;
 
@@ -205,6 +208,7 @@ export class ProjectionsStore implements KeyValueStore {
     await this.#clearing;
     await this.#active.close();
     await this.#inactive?.close();
+    if (this.digest.rowCount >= savedRowsMin) await this.#active.saveChecksums(new ChecksumFile(this.#place));
   }
 
   /**
@@ -289,7 +293,8 @@ async function openChecked(
     const isDigestRequired = !mayLackDigest || store.get(digestKey) !== undefined;
     // Check the level first, because opening the store would add a digest, and tables that are too old must not change.
     if (!isDigestRequired) requireSupportedTables(readerOf(store), place.data);
-    return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
+    const saved = new ChecksumFile(place);
+    return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage, saved });
   } catch (error) {
     // The first error decides whether the tables are rebuilt, so a failure to close must not replace it.
     await store.close().catch(ignoreHoldfastError);

@@ -51,7 +51,7 @@ export class TableUpkeep {
     this.#options = options;
     const intervalMs = options.raftSettings.compactionCheckMs;
     this.#work = new OnDemandWork({ ...options, intervalMs }, () => this.#step());
-    // All rows were read and verified when the tables were opened, so that counts as the first scrub.
+    // LevelDB's files were verified when the tables were opened, so that counts as the first scrub.
     this.#scrubbedAtMs = options.clock.monotonicMs();
     this.#filesCheckedAtMs = this.#scrubbedAtMs;
     this.#scrubs = options.metrics.counter({
