@@ -141,7 +141,7 @@ class Run implements SnapshotWriter {
     }
     // This comes last, because it makes objects unreliable whose other blocks this run has read back and reused.
     for (const [object, positions] of this.#blocks.damage)
-      await this.#inventory.recordDamage(object, [...positions.union(object.damage ?? new Set<number>())]);
+      await this.#inventory.recordDamage(object, [...(object.damage ?? []), ...positions]);
     return snapshot;
   }
 
