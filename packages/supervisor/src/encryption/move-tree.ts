@@ -1,6 +1,19 @@
 /** Moves files into an encrypted folder. They must be copied, because the kernel refuses to rename them into it. */
 import { constants, existsSync } from "node:fs";
-import { copyFile, lstat, mkdir, open, readdir, readlink, rm, rmdir, stat, symlink, unlink } from "node:fs/promises";
+import {
+  copyFile,
+  link,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  readlink,
+  rm,
+  rmdir,
+  stat,
+  symlink,
+  unlink,
+} from "node:fs/promises";
 import path from "node:path";
 import {
   errorMessageOf,
@@ -45,6 +58,8 @@ export async function measureTree(folder: string, size: TreeSize): Promise<void>
       size.fileCount++;
       size.bytes += own.size;
       size.spareBytes = Math.max(size.spareBytes, own.size + 2 * batchMax.bytes);
+      // A file with hard links exists twice until its last link has been moved.
+      if (own.nlink > 1) size.spareBytes += Math.ceil(own.size / own.nlink);
     }
   }
 }
@@ -52,13 +67,18 @@ export async function measureTree(folder: string, size: TreeSize): Promise<void>
 /**
  * Moves everything from `source` to `target`, and leaves `source` empty. A file is deleted only after its copy is
  * durable, and is copied again if it still exists, so the move can be interrupted and repeated at any point. Errors:
- * `noSpace`, `diskFailed`.
+ * `noSpace`, `diskFailed`. Hard links, which backups use, are preserved: `copyByInode` remembers their first copy.
  */
-export async function moveTree(source: string, target: string, onMoved: (bytes: number) => void): Promise<void> {
+export async function moveTree(
+  source: string,
+  target: string,
+  onMoved: (bytes: number) => void,
+  copyByInode = new Map<bigint, string>(),
+): Promise<void> {
   let batch: { readonly name: string; readonly bytes: number }[] = [];
   const flush = async (): Promise<void> => {
     // Every copy must have ended before an error is reported, so that nothing is written after the lock is released.
-    const copies = await Promise.allSettled(batch.map(({ name }) => copyDurably(source, target, name)));
+    const copies = await Promise.allSettled(batch.map(({ name }) => copyDurably(source, target, name, copyByInode)));
     for (const copy of copies) if (copy.status === "rejected") throw copy.reason;
     await syncFolder(target);
     for (const { name, bytes } of batch) await unlink(path.join(source, name)).then(() => onMoved(bytes));
@@ -69,7 +89,7 @@ export async function moveTree(source: string, target: string, onMoved: (bytes: 
     if (found.isDirectory()) {
       if (!existsSync(path.join(target, name))) await mkdir(path.join(target, name), { mode: found.mode });
       await syncFolder(target);
-      await moveTree(path.join(source, name), path.join(target, name), onMoved);
+      await moveTree(path.join(source, name), path.join(target, name), onMoved, copyByInode);
       await rmdir(path.join(source, name));
       continue;
     }
@@ -80,7 +100,12 @@ export async function moveTree(source: string, target: string, onMoved: (bytes: 
   await flush();
 }
 
-async function copyDurably(sourceFolder: string, targetFolder: string, name: string): Promise<void> {
+async function copyDurably(
+  sourceFolder: string,
+  targetFolder: string,
+  name: string,
+  copyByInode: Map<bigint, string>,
+): Promise<void> {
   const [source, target] = [path.join(sourceFolder, name), path.join(targetFolder, name)];
   try {
     const found = await lstat(source);
@@ -88,6 +113,9 @@ async function copyDurably(sourceFolder: string, targetFolder: string, name: str
     if (found.isSymbolicLink()) return await symlink(await readlink(source), target);
     // Sockets and pipes have no content.
     if (!found.isFile()) return;
+    const { ino } = await lstat(source, { bigint: true });
+    const firstCopy = copyByInode.get(ino);
+    if (firstCopy !== undefined) return await link(firstCopy, target);
     // A master would take a copy of its start record for a sign of a rollback. An empty record means "unknown".
     const isEmptied = name === masterFolderNames.startRecord && masterFolderPattern.test(path.basename(sourceFolder));
     if (!isEmptied) await copyFile(source, target, constants.COPYFILE_EXCL);
@@ -100,6 +128,7 @@ async function copyDurably(sourceFolder: string, targetFolder: string, name: str
     // Nodes use the modification time to decide when to empty their trash.
     await copy.utimes(found.atime, found.mtime);
     await copy.sync();
+    if (found.nlink > 1) copyByInode.set(ino, target);
   } catch (cause) {
     if (!isSystemError(cause)) throw cause;
     const { kind } = toDiskError("copy", cause);
