@@ -1,7 +1,7 @@
 /** Compares off-site backups with restic: the same files, the same disk, and taking turns within one run. */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { copyFile, rm, stat, writeFile } from "node:fs/promises";
+import { copyFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -76,8 +76,7 @@ export async function measureOffsite(options: OffsiteOptions): Promise<readonly 
   for (let number = 0; number < options.runCount; number++) {
     const result = await measureRun(scene, number % 2 === 0 ? contestants : contestants.toReversed(), number);
     for (const [contestant, each] of result.figures) figures.get(contestant)?.push(each);
-    const limitBytes = result.changedBytes + 2 * (await measureMetadataBackup(scene, number));
-    const limit = `${result.changedBytes} bytes changed; the goal for Holdfast is at most ${megabytesOf(limitBytes).toFixed(1)} MB`;
+    const limit = `${result.changedBytes} bytes changed; the goal for Holdfast is no more than restic`;
     measurements = describeFigures(figures, limit);
     printReport(measurements);
   }
@@ -85,13 +84,6 @@ export async function measureOffsite(options: OffsiteOptions): Promise<readonly 
   const latency = await measureLatency(scene);
   printReport(latency);
   return [...measurements, ...latency];
-}
-
-/** Returns the size of a metadata backup in bytes. */
-async function measureMetadataBackup({ folder, holdfast }: Scene, number: number): Promise<number> {
-  const file = path.join(folder, `metadata-${number}.age`);
-  await holdfast("admin", "backup", file, "--key-file", path.join(folder, "backup.key"));
-  return (await stat(file)).size;
 }
 
 async function measureRun(scene: Scene, contestants: readonly Contestant[], number: number) {
