@@ -15,6 +15,8 @@ const age = () => import("age-encryption");
 
 const otherBackups = "another backup. Every machine keeps several in the backups folder inside its data folder.";
 
+const archiveOrOtherMachine =
+  "the log archive by passing the folder node-1 to --restore, or use a backup from another machine.";
 const blockReadsMax = 8;
 
 const streamOf = (source: AsyncIterable<Uint8Array>) => NodeStream.from(source) as ReadableStream<Uint8Array>;
@@ -90,6 +92,7 @@ export async function* decryptBackup(
 /** Like `decryptBackup`, but replaces each reference to a block with the record in that block's file. */
 export function decryptWithBlocks(file: string, keyFile: string, secrets?: ClusterSecrets): AsyncGenerator<Uint8Array> {
   const records = sizeDelimitedDecodeStream(BackupRecordSchema, decryptBackup(file, keyFile, secrets));
+  const isBase = path.basename(path.dirname(file)).startsWith("base-");
   return mapAhead(records, blockReadsMax, async ({ record }) => {
     if (record.case !== "block") return encodeBackupRecord(record);
     const blockFile = path.join(path.dirname(file), backupBlocksName, toHex(record.value.sha256));
@@ -97,7 +100,9 @@ export function decryptWithBlocks(file: string, keyFile: string, secrets?: Clust
     const content = stored && decryptBlock(record.value, stored);
     if (content !== undefined) return content;
     const problem =
-      stored === undefined ? "is missing. Copy the backup's whole folder, or restore" : "is damaged. Restore";
-    throw new HoldfastError("dataLoss", `${blockFile} ${problem} ${otherBackups}`);
+      stored === undefined
+        ? `is missing. Copy the backup's whole folder, or restore ${otherBackups}`
+        : `is damaged, and the backups next to it may share that file. Restore ${isBase ? otherBackups : archiveOrOtherMachine}`;
+    throw new HoldfastError("dataLoss", `${blockFile} ${problem}`);
   });
 }

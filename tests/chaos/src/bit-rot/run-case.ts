@@ -167,6 +167,7 @@ async function followWayOut(
     const { code } = await new CommandLine(dataPath).run(["master", "recover", "--data", survivor, "--yes"]);
     return code === 0 ? [] : undefined;
   }
+  if (message.includes("node-1 to --restore")) return restoreFlags(dataPath, path.join(dataPath, "node-1"));
   if (message.includes("another backup"))
     return restoreFlags(dataPath, backups.at(damagedPath.startsWith("backups/") ? -2 : -1));
   return message.includes("--restore") ? restoreFlags(dataPath, backups.at(-1)) : undefined;
