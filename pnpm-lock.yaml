@@ -372,6 +372,9 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../packages/base
+      '@holdfast/chunkserver':
+        specifier: workspace:*
+        version: link:../packages/chunkserver
       '@holdfast/master':
         specifier: workspace:*
         version: link:../packages/master

@@ -7,6 +7,7 @@ import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureEncryption } from "./files/encryption.ts";
 import { measureExtract } from "./files/extract.ts";
+import { growthParts, measureGrowth } from "./growth/growth.ts";
 import { measureImport } from "./files/import.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
@@ -25,7 +26,7 @@ import { type AttackName, attackNames, defaultAttacks } from "./noisy-neighbour/
 import { measureNoisyNeighbour } from "./noisy-neighbour/noisy-neighbour.ts";
 import { measureOffsite } from "./offsite/offsite.ts";
 import { printReport } from "./report.ts";
-import { measureRewind, type RewindPart, rewindParts } from "./rewind/rewind.ts";
+import { measureRewind, rewindParts } from "./rewind/rewind.ts";
 import { measureLongestPause } from "./scale/longest-pause.ts";
 import { measureErasure } from "./versus/erasure.ts";
 import { measureTracing } from "./versus/tracing.ts";
@@ -67,7 +68,14 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       (cluster) => measureRealInput(cluster, { files: options.treeFiles, largeGibibytes: options.largeGibibytes }),
       separateProcesses,
     ),
-  scale: ({ nodes, chunks, chunksPerFile, seconds, only, folder, profiles }) =>
+  scale: ({ folder = path.join(tmpdir(), "holdfast-scale-bench") }) =>
+    measureGrowth({
+      sizes: values.sizes.split(",").map((word) => Math.ceil(numberOf(word, "sizes"))),
+      parts: partsOf("scale", growthParts),
+      against: values.against.map(existing)[0],
+      folder: path.resolve(process.env["INIT_CWD"] ?? "", folder),
+    }).then(() => []),
+  "many-nodes": ({ nodes, chunks, chunksPerFile, seconds, only, folder, profiles }) =>
     measureScale({
       size: { nodeCount: nodes, chunkCount: chunks, chunksPerFile, zoneCount: 20 },
       seconds,
@@ -84,7 +92,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   rewind: () =>
     measureRewind({
-      parts: values.parts.split(",").map((word) => rewindPartOf(word)),
+      parts: partsOf("rewind", rewindParts),
       against: values.against.map(existing)[0],
       fileCount: Math.ceil(numberOf(values.changed, "changed")),
       scale: numberOf(values.scale, "scale"),
@@ -179,10 +187,10 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
-                      "rewind" uses only the first
+                      "rewind" and "scale" use only the first
   --minio PATH, --garage PATH, --weed PATH
                       the other storage systems ("peers") that "versus" measures, if they are not in PATH.
                       "erasure", which needs root, also takes --minio
@@ -213,6 +221,8 @@ Benchmarks: ${Object.keys(benches).join(", ")}
                       and the filled cluster of "search-latency", which later runs reuse
   --shares N          shares and people of "sharing", whose large folder has a hundred times as many entries (1000)
   --parts A,B         the parts of "rewind" (all): ${rewindParts.join(", ")}; the first two need --against
+                      the parts of "scale" (all): ${growthParts.join(", ")}
+  --sizes A,B         the numbers of files for "scale" (100000,1000000), which keeps its data in --folder
   --changed N         files that "rewind" changes and rewinds (100000); --scale multiplies its other sizes
   --synced N          files of "second-sync" (100000), which needs nextcloudcmd
   --tree N            files of the tree of "real-input" (10000)
@@ -220,7 +230,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --advertise-host A  uses mutual TLS inside the cluster, as between machines; A is an address of this machine
   --photos N          photos of "thumbnails" (1000; 5 GB), which needs vipsthumbnail (libvips-tools)
   --nodes N, --chunks N, --chunks-per-file N, --seconds N, --only A,B, --folder PATH, --profiles PATH
-                      the cluster size for "scale" (1000, 10000000, 4), the duration of each phase (20), the phases to run,
+                      the cluster size for "many-nodes" (1000, 10000000, 4), the duration of each phase (20), the phases to run,
                       the folder that keeps the filled cluster, and the folder for CPU profiles`;
 
 /** Parses a number, and throws if it is invalid, so that a typing mistake cannot change the measurement. */
@@ -233,7 +243,7 @@ function numberOf(text: string, flag: string): number {
 function stateOf(word: string): ScaleState {
   return (
     scaleStates.find((state) => state === word) ??
-    refuse(`"scale" knows no state "${word}" (it knows ${scaleStates.join(", ")})`)
+    refuse(`"many-nodes" knows no state "${word}" (it knows ${scaleStates.join(", ")})`)
   );
 }
 
@@ -244,11 +254,10 @@ function attackOf(word: string): AttackName {
   );
 }
 
-function rewindPartOf(word: string): RewindPart {
-  return (
-    rewindParts.find((name) => name === word) ??
-    refuse(`"rewind" has no part "${word}" (it has ${rewindParts.join(", ")})`)
-  );
+function partsOf<Part extends string>(bench: string, known: readonly Part[]): readonly Part[] {
+  const partOf = (word: string): Part =>
+    known.find((part) => part === word) ?? refuse(`"${bench}" has no part "${word}" (it has ${known.join(", ")})`);
+  return values.parts?.split(",").map(partOf) ?? known;
 }
 
 function refuse(problem: string): never {
@@ -296,7 +305,8 @@ function parseWords() {
       documents: { type: "string", default: "100000" },
       shares: { type: "string", default: "1000" },
       photos: { type: "string", default: "1000" },
-      parts: { type: "string", default: rewindParts.join() },
+      parts: { type: "string" },
+      sizes: { type: "string", default: "100000,1000000" },
       changed: { type: "string", default: "100000" },
       synced: { type: "string", default: "100000" },
       tree: { type: "string", default: "10000" },
@@ -344,6 +354,7 @@ const rare = [
   "longest-pause",
   "noisy-neighbour",
   "scale",
+  "many-nodes",
   "erasure",
   "tracing",
   "encryption",

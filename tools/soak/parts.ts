@@ -114,6 +114,7 @@ function fixedParts(settings: SoakSettings): readonly Part[] {
     exclusive("memory", 4, networkTests("small-memory.soak")),
     exclusive("restarts", 1, chaos("--rolling-restarts", "1", "--seed", seed)),
     exclusive("rolling", 4, networkTests("rolling.soak")),
+    exclusive("many-files", 60, networkTests("many-files.soak"), { isOnRequest: true }),
   ];
 }
 

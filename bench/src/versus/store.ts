@@ -74,6 +74,8 @@ export async function requireRoom(neededBytes: number): Promise<void> {
 
 /** The folder for a store's files, and the cleanup stack that stops the store. */
 export interface Place {
+  /** How long to wait for the store's output. The default is four minutes. */
+  readonly timeoutMs?: number;
   readonly folder: string;
   readonly cleanup: AsyncDisposableStack;
 }
@@ -103,7 +105,7 @@ process.on("exit", () => runningServers.forEach((stop) => stop()));
  * client spends no time reading the output.
  */
 export async function startServer(
-  { folder, cleanup }: Place,
+  { folder, cleanup, timeoutMs = 240_000 }: Place,
   [program = "", ...parameters]: readonly string[],
   settings: Readonly<Record<string, string>> = {},
   stopSignal: NodeJS.Signals = "SIGKILL",
@@ -134,7 +136,7 @@ export async function startServer(
           if (child.exitCode !== null) throw new Error(`ended with ${child.exitCode} before ${what}`);
           return condition(output());
         },
-        240_000,
+        timeoutMs,
       ).catch((cause: unknown) => {
         throw new Error(`${program}: ${String(cause)}\n${output().slice(-2000)}`, { cause });
       }),

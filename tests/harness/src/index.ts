@@ -21,6 +21,7 @@ export {
 } from "./local-machine.ts";
 export { LoopDisk, loopDiskMissing, testBackupKey } from "./loop-disk.ts";
 export { Machine, readyLine } from "./machine.ts";
+export { ManyFiles } from "./many-files.ts";
 export { canLimitMemory, createMemoryGroup, type MemoryGroup } from "./memory-group.ts";
 export { percentile, spread } from "./percentile.ts";
 export { readMetric } from "./read-metric.ts";

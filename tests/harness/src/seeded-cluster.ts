@@ -68,6 +68,7 @@ export async function untilShown(
   { origin, token }: Pick<EdgeClient, "origin" | "token">,
   what: string,
   condition: (overview: GetOverviewResponse) => boolean,
+  timeoutMs = 180_000,
 ): Promise<GetOverviewResponse> {
   const client = createClient(OverviewService, createConnectTransport({ baseUrl: origin, httpVersion: "1.1" }));
   const options = { headers: { Authorization: `Bearer ${token}` } };
@@ -76,7 +77,7 @@ export async function untilShown(
     overview = await client.getOverview({ withStatus: true }, options).catch(() => undefined);
     return overview !== undefined && condition(overview);
   };
-  await waitFor(what, isMet, 180_000).catch((cause: unknown) => {
+  await waitFor(what, isMet, timeoutMs).catch((cause: unknown) => {
     const shown = JSON.stringify(overview, (_key, value: unknown) => (typeof value === "bigint" ? `${value}` : value));
     throw new Error(`The overview never showed ${what}. It last showed ${shown}`, { cause });
   });
