@@ -74,6 +74,7 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   const store = await openStore(config, ports, {
     listener: writes,
     clusterId,
+    hasCurrentFormat: () => identity.hasCurrentFormat,
     leaderTrashRetentionMs: () => leaderTrashRetentionMs,
   });
   cleanup.defer(() => store.close());
@@ -150,7 +151,7 @@ function createFetchers(
 function openStore(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
-  deps: Required<Pick<FileChunkStoreOptions, "listener" | "clusterId" | "leaderTrashRetentionMs">>,
+  deps: Required<Pick<FileChunkStoreOptions, "listener" | "clusterId" | "hasCurrentFormat" | "leaderTrashRetentionMs">>,
 ): Promise<ChunkStore> {
   const dataDirectories = dataDirectoriesOf(config);
   const { capacityBytesMax } = config.store;

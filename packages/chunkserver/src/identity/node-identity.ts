@@ -1,7 +1,7 @@
-import { HoldfastError, nodeFolderNames, parseObject, toHex } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, nodeFolderNames, parseObject, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import { lostIdentityAdvice, type DataDirectories } from "./data-directories.ts";
-import { refuseNewer } from "./refuse-newer.ts";
+import { nodeFormatVersion, refuseNewer } from "./refuse-newer.ts";
 
 export interface NodeInfo {
   /** A random id of 32 hex digits, which is generated when the node first starts. */
@@ -20,6 +20,7 @@ export interface NodeIdentityOptions {
 }
 
 interface SavedIdentity {
+  readonly formatVersion: number;
   readonly info: NodeInfo;
   /** The name under which the node last joined the cluster. Empty if the node has never joined. */
   readonly name: string;
@@ -42,6 +43,11 @@ export class NodeIdentity {
     this.#options = options;
     this.#saved = saved;
     this.isNew = isNew;
+  }
+
+  /** Whether earlier versions refuse this node's folders, so that its files may be converted (ADR 135). */
+  get hasCurrentFormat(): boolean {
+    return this.#saved.formatVersion === nodeFormatVersion;
   }
 
   get info(): NodeInfo {
@@ -72,10 +78,22 @@ export class NodeIdentity {
     assertCluster(info.clusterId, welcome.clusterId);
     assertCluster(this.#options.expectedClusterId, welcome.clusterId);
     const { nodeId, clusterId, name, masterAddresses } = welcome;
-    const joined = { info: { nodeUuid: info.nodeUuid, clusterId, nodeId }, name, masterAddresses };
+    const joined = { ...this.#saved, info: { nodeUuid: info.nodeUuid, clusterId, nodeId }, name, masterAddresses };
     if (textOf(joined) !== textOf(this.#saved))
       await this.#options.directories.writeWithSpare(fileName, textOf(joined));
     this.#saved = joined;
+    if (!this.hasCurrentFormat) await this.#raiseFormat();
+  }
+
+  async #raiseFormat(): Promise<void> {
+    const raised = { ...this.#saved, formatVersion: nodeFormatVersion };
+    try {
+      await this.#options.directories.writeWithSpare(fileName, textOf(raised));
+      this.#saved = raised;
+    } catch (error) {
+      // A node with a full or read-only disk must still serve its replicas. The next welcome tries again.
+      if (!isHoldfastError(error, "noSpace", "diskFailed")) throw error;
+    }
   }
 }
 
@@ -118,9 +136,12 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
     );
   }
   // A crash during the first join can leave some copies without a node id, so prefer a copy that has one.
-  const newest = found.map(({ saved }) => saved).sort((left, right) => right.info.nodeId - left.info.nodeId)[0];
+  const newest = found
+    .map(({ saved }) => saved)
+    .sort((left, right) => right.info.nodeId - left.info.nodeId || right.formatVersion - left.formatVersion)[0];
   if (newest !== undefined && newest.info.clusterId !== "") assertCluster(expectedClusterId, newest.info.clusterId);
   const created = {
+    formatVersion: nodeFormatVersion,
     info: { nodeUuid: toHex(random.bytes(16)), clusterId: "", nodeId: 0 },
     name: "",
     masterAddresses: [],
@@ -132,8 +153,8 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
   return new NodeIdentity(options, saved, newest === undefined);
 }
 
-function textOf({ info, name, masterAddresses }: SavedIdentity): string {
-  return `${JSON.stringify({ formatVersion: 1, ...info, name, masterAddresses }, undefined, 2)}\n`;
+function textOf({ formatVersion, info, name, masterAddresses }: SavedIdentity): string {
+  return `${JSON.stringify({ formatVersion, ...info, name, masterAddresses }, undefined, 2)}\n`;
 }
 
 function parse(text: string, directory: string): SavedIdentity {
@@ -154,11 +175,12 @@ function savedFrom(text: string): SavedIdentity | undefined {
   if (value === undefined) return undefined;
   refuseNewer(fileName, value);
   const { formatVersion, nodeUuid, clusterId, nodeId, name = "", masterAddresses = [] } = value;
-  if (formatVersion !== 1 || typeof nodeUuid !== "string" || !/^[0-9a-f]{32}$/.test(nodeUuid)) return undefined;
+  if (formatVersion !== 1 && formatVersion !== nodeFormatVersion) return undefined;
+  if (typeof nodeUuid !== "string" || !/^[0-9a-f]{32}$/.test(nodeUuid)) return undefined;
   if (typeof clusterId !== "string" || typeof nodeId !== "number" || !Number.isSafeInteger(nodeId)) return undefined;
   if (typeof name !== "string" || !Array.isArray(masterAddresses)) return undefined;
   if (!masterAddresses.every((address) => typeof address === "string")) return undefined;
-  return { info: { nodeUuid, clusterId, nodeId }, name, masterAddresses };
+  return { formatVersion, info: { nodeUuid, clusterId, nodeId }, name, masterAddresses };
 }
 
 function assertCluster(ours: string, theirs: string): void {

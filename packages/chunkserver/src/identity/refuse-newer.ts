@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 
 /** The newest format of a node's files, including chunk files, that this version can read. */
-const formatVersion = 1;
+export const nodeFormatVersion = 2;
 
 /**
  * Throws `invalidArgument` if a newer version of Holdfast wrote the file. `advice` is appended to the error message.
@@ -12,9 +12,9 @@ export function refuseNewer(
   advice = "",
 ): void {
   const found = content?.["formatVersion"];
-  if (typeof found !== "number" || found <= formatVersion) return;
+  if (typeof found !== "number" || found <= nodeFormatVersion) return;
   throw new HoldfastError(
     "invalidArgument",
-    `${fileName} was written by a newer version of Holdfast (format ${found}, but this version supports only format ${formatVersion}). Nothing was changed. Start the newer version again.${advice}`,
+    `${fileName} was written by a newer version of Holdfast (format ${found}, but this version supports only format ${nodeFormatVersion}). Nothing was changed. Start the newer version again.${advice}`,
   );
 }

@@ -1,5 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 import type {
+  BucketPart,
   CheckDepth,
   CheckedInfo,
   ChunkKey,
@@ -136,8 +137,8 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.bucketDigests();
   }
 
-  listBucket(bucket: number): IterableIterator<HeldChunk> {
-    return this.#store.listBucket(bucket);
+  listBucket(bucket: number, part?: BucketPart): IterableIterator<HeldChunk> {
+    return this.#store.listBucket(bucket, part);
   }
 
   status(): StoreStatus {

@@ -42,9 +42,7 @@ export function createChunkRecoveryService({
       checkCluster(node().clusterId, clusterId);
       if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `The bucket must be below ${bucketCount}.`);
       const partCount = request.partCount || 1 + Math.floor(store.status().chunkCount / bucketCount / replicasPerPart);
-      const replicas = [];
-      for (const chunk of store.listBucket(bucket))
-        if (Math.floor(chunk.chunkId / bucketCount) % partCount === part) replicas.push(heldChunkToWire(chunk));
+      const replicas = Array.from(store.listBucket(bucket, { part, partCount }), heldChunkToWire);
       return create(ListReplicasResponseSchema, { replicas, partCount });
     },
 

@@ -1,5 +1,5 @@
 import { assert, bucketCount, generationMax } from "@holdfast/base";
-import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
+import type { BucketPart, ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 /** A slot's value is `generation * generationUnit + length`; lengths stay below 128 MiB. */
 const generationUnit = 2 ** 27;
@@ -45,8 +45,20 @@ export class BucketTable {
   }
 
   /** Iterates over a copy of the table, so the table may change in the meantime. */
-  list(): IterableIterator<HeldChunk> {
+  list({ part, partCount }: BucketPart = { part: 0, partCount: 1 }): IterableIterator<HeldChunk> {
+    if (partCount > 1) return this.#listPart(part, partCount).values();
     return replicasIn(this.#ids.slice(), this.#values.slice());
+  }
+
+  #listPart(part: number, partCount: number): HeldChunk[] {
+    const ids = this.#ids;
+    const found: HeldChunk[] = [];
+    for (let slot = 0; slot < ids.length; slot++) {
+      const chunkId = ids[slot] ?? 0;
+      if (chunkId !== 0 && ((chunkId / bucketCount) >>> 0) % partCount === part)
+        found.push(replicaOf(chunkId, this.#valueAt(slot)));
+    }
+    return found;
   }
 
   /** Appends every generation of a chunk to `found`. */

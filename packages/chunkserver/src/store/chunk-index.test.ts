@@ -49,6 +49,9 @@ describe("ChunkIndex", () => {
     for (let chunkId = 1; chunkId <= 50_000; chunkId++) index.add({ chunkId, generation: 1, lengthBytes: chunkId });
     for (let chunkId = 2; chunkId <= 50_000; chunkId += 2) index.remove({ chunkId, generation: 1 });
     expect(index.count).toBe(25_000);
+    const parts = [0, 1, 2].map((part) => [...index.listBucket(1, { part, partCount: 3 })]);
+    expect(parts.map(({ length }) => length)).toEqual([66, 65, 65]);
+    expect(new Set(parts.flat())).toEqual(new Set(index.listBucket(1)));
     for (let chunkId = 1; chunkId <= 50_000; chunkId++) {
       expect(index.lengthOf({ chunkId, generation: 1 })).toBe(chunkId % 2 === 1 ? chunkId : undefined);
     }

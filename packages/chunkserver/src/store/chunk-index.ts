@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { bucketCount } from "@holdfast/base";
 import { BucketTable } from "./bucket-table.ts";
 import { folderCycleIds, folderIdOf, idsPerFolder } from "./chunk-paths.ts";
-import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
+import type { BucketPart, ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 const digestModulus = 2 ** 48;
 const scratch = Buffer.alloc(16);
@@ -74,8 +74,8 @@ export class ChunkIndex {
   }
 
   /** See `ChunkStore.listBucket`. */
-  listBucket(bucket: number): IterableIterator<HeldChunk> {
-    return this.#tables[bucket]?.list() ?? [].values();
+  listBucket(bucket: number, part?: BucketPart): IterableIterator<HeldChunk> {
+    return this.#tables[bucket]?.list(part) ?? [].values();
   }
 
   /** Returns the ids of the folders that contain replicas, in any order. See `folderIdOf`. */

@@ -21,7 +21,7 @@ export class ChunkPaths {
   readonly quarantine: string;
   readonly #hasLegacyName: (key: ChunkKey) => boolean;
 
-  /** `hasLegacyName` identifies the files of earlier versions that could not be renamed. */
+  /** `hasLegacyName` identifies the files of earlier versions that have not been renamed yet. */
   constructor(dataDirectory: string, hasLegacyName: (key: ChunkKey) => boolean = () => false) {
     this.#hasLegacyName = hasLegacyName;
     this.chunks = `${dataDirectory}/chunks`;
@@ -53,8 +53,9 @@ export class ChunkPaths {
   }
 
   /** Returns a replica's current path and its legacy path, for callers that have not loaded the inventory. */
-  possibleFiles(chunk: HeldChunk): readonly string[] {
-    return [nameWithLength(chunk), chunkFileName(chunk)].map((name) => `${this.folder(chunk.chunkId)}/${name}`);
+  possibleFiles(chunk: HeldChunk): readonly [current: string, legacy: string] {
+    const folder = this.folder(chunk.chunkId);
+    return [`${folder}/${nameWithLength(chunk)}`, `${folder}/${chunkFileName(chunk)}`];
   }
 }
 

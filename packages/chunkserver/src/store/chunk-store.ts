@@ -191,7 +191,7 @@ export interface ChunkStore {
    * The replicas that are in a bucket at the time of the call, in any order. There can be hundreds of thousands, so the
    * caller must let other work run while it iterates.
    */
-  listBucket(bucket: number): IterableIterator<HeldChunk>;
+  listBucket(bucket: number, part?: BucketPart): IterableIterator<HeldChunk>;
   status(): StoreStatus;
   /** Aborts writes in progress and waits until commits have ended. Idempotent. */
   close(): Promise<void>;
@@ -202,3 +202,9 @@ export const chunkLengthBytesMax = 64 * 1024 * 1024 + stripeIndexBytesMax;
 
 /** The length of a SHA-256 digest. */
 export const sha256Bytes = 32;
+
+/** Selects one of `partCount` parts of a bucket, counted from 0. A replica's part depends only on its chunk id. */
+export interface BucketPart {
+  readonly part: number;
+  readonly partCount: number;
+}

@@ -11,6 +11,8 @@ export interface FileChunkStoreOptions {
   readonly dataDirectory: string;
   /** Returns the id of the node's cluster, or an empty string until the node has joined one. */
   readonly clusterId: () => string;
+  /** While this returns false, existing files keep their legacy names. See `NodeIdentity.hasCurrentFormat`. */
+  readonly hasCurrentFormat?: () => boolean;
   readonly listener: InventoryListener;
   readonly limits: ChunkStoreLimits;
   /**

@@ -6,6 +6,7 @@ import { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, ChunkPaths } from "./chunk-paths.ts";
 import { checkNewChunk } from "./chunk-requests.ts";
 import type {
+  BucketPart,
   CheckDepth,
   CheckedInfo,
   ChunkKey,
@@ -26,6 +27,7 @@ import type { FileChunkStoreOptions } from "./file-chunk-store-options.ts";
 import { FileChunkWrite } from "./file-chunk-write.ts";
 import { RepeatedWrite, storedWithOtherBytes } from "./repeated-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
+import { LegacyRenamer } from "./legacy-renamer.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { PreparedFiles } from "./prepared-files.ts";
 import { Publisher } from "./publisher.ts";
@@ -67,6 +69,7 @@ export class FileChunkStore implements ChunkStore {
   readonly #quarantine: Quarantine;
   readonly #replicas: StoredReplicas;
   readonly #check: FileCheck;
+  readonly #renamer: LegacyRenamer;
   #onIdle: (() => void) | undefined;
   #isClosed = false;
 
@@ -101,6 +104,7 @@ export class FileChunkStore implements ChunkStore {
     this.#publisher = new Publisher({ ...changing, folders: this.#folders, info: (key) => this.info(key) });
     const parts = { health: this.#health, trash: this.#trash, quarantine: this.#quarantine, replicas: this.#replicas };
     this.#trimmer = new Trimmer({ ...changing, ...parts });
+    this.#renamer = new LegacyRenamer({ ...shared, legacyNames: this.#legacyNames });
     this.#check = new FileCheck({ ...changing, ...parts, folders: this.#folders });
   }
 
@@ -118,6 +122,7 @@ export class FileChunkStore implements ChunkStore {
     await this.#trash.start();
     await this.#health.start();
     this.#check.start();
+    this.#renamer.start();
   }
 
   async beginWrite(chunk: NewChunk): Promise<ChunkWrite> {
@@ -267,8 +272,8 @@ export class FileChunkStore implements ChunkStore {
     return this.#index.digests();
   }
 
-  listBucket(bucket: number): IterableIterator<HeldChunk> {
-    return this.#index.listBucket(bucket);
+  listBucket(bucket: number, part?: BucketPart): IterableIterator<HeldChunk> {
+    return this.#index.listBucket(bucket, part);
   }
 
   status(): StoreStatus {
@@ -300,6 +305,7 @@ export class FileChunkStore implements ChunkStore {
     // Wait for writes that are committing.
     if (this.#writes.size > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
     await this.#check.stop();
+    await this.#renamer.stop();
     await this.#prepared.stop();
   }
 

@@ -2,7 +2,7 @@ import { HoldfastError } from "@holdfast/base";
 import type { Disk } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { openStoreInWorld, startStoreInWorld } from "../testing/store-in-world.ts";
+import { openStoreInWorld } from "../testing/store-in-world.ts";
 import { readAll, sampleBytes, wholeOf, writeChunk } from "./chunk-store.contract.ts";
 
 const folder = "/data/chunks/00/00";
@@ -26,9 +26,12 @@ test.each([1, 2, 3, 4])("renaming survives a power cut, and later starts read on
   const { world, machine, data, digests } = await worldWithLegacyNames(seed);
   const renamed = Promise.withResolvers<void>();
   data.onMove = () => renamed.resolve();
-  await world.settle(Promise.race([startStoreInWorld(world), renamed.promise]), 1000);
+  await openStoreInWorld(world);
+  await world.settle(renamed.promise, 5000);
   machine.powerCut();
-  (await openStoreInWorld(world)).process.crash();
+  const { process } = await openStoreInWorld(world);
+  await world.runFor(5000);
+  process.crash();
   expect(data.list(folder)).toEqual(currentNames);
   const wrap = (disk: Disk): Disk => ({
     ...disk,
@@ -41,6 +44,7 @@ test.each(["noSpace", "diskFailed"] as const)("files that cannot be renamed (%s)
   const { world, data, digests } = await worldWithLegacyNames();
   const wrap = (disk: Disk): Disk => ({ ...disk, rename: () => Promise.reject(new HoldfastError(kind, "Refused.")) });
   const { store } = await openStoreInWorld(world, {}, { wrap });
+  await world.runFor(5000);
   await world.settle(store.checkFiles("full"), 1000);
   expect(store.bucketDigests()).toEqual(digests);
   expect(await world.settle(readAll(store, wholeOf(first)), 1000)).toHaveLength(100);
@@ -53,5 +57,24 @@ test("a legacy file goes to quarantine if its size is impossible or its replica 
   data.file(`${folder}/${legacyNames[0]}`).truncate(5);
   data.link(`${folder}/${legacyNames[1]}`, `${folder}/${currentNames[1]}`);
   await openStoreInWorld(world);
+  await world.runFor(5000);
   expect([data.list(folder), data.list("/data/quarantine").length]).toEqual([currentNames.slice(1), 2]);
+});
+
+test("files are renamed only after the format was raised, and a read that overlaps the renaming succeeds", async () => {
+  const { world, data } = await worldWithLegacyNames();
+  const renamed = Promise.withResolvers<void>();
+  data.onMove = () => renamed.resolve();
+  const wrap = (disk: Disk): Disk => ({
+    ...disk,
+    open: (path, mode) => renamed.promise.then(() => disk.open(path, mode)),
+  });
+  let isRaised = false;
+  const { store, inventory } = await openStoreInWorld(world, {}, { wrap, hasCurrentFormat: () => isRaised });
+  const reading = readAll(store, wholeOf(first));
+  await world.runFor(5000);
+  expect(data.list(folder)).toEqual(legacyNames);
+  isRaised = true;
+  expect(await world.settle(reading, 5000)).toHaveLength(100);
+  expect(inventory.events).toEqual([]);
 });

@@ -13,7 +13,7 @@ export interface LoadInventoryOptions {
   readonly logger: Logger;
   readonly paths: ChunkPaths;
   readonly index: ChunkIndex;
-  /** Receives the replicas that keep their legacy names, because the disk is read-only or full. */
+  /** Receives the replicas whose files have legacy names. */
   readonly legacyNames: ChunkIndex;
   /** See `FileChunkStoreOptions`. */
   readonly onLoaded?: (replicaCount: number) => void;
@@ -31,8 +31,6 @@ export async function loadInventory(options: LoadInventoryOptions): Promise<void
       await loadFolder(options, `${paths.chunks}/${upper}/${folder}`);
     }
   }
-  const { count } = options.legacyNames;
-  if (count > 0) options.logger.warn("chunkserver.files_not_renamed", { directory: paths.chunks, count });
 }
 
 async function loadFolder(options: LoadInventoryOptions, folder: string): Promise<void> {
@@ -57,21 +55,16 @@ async function loadFolder(options: LoadInventoryOptions, folder: string): Promis
   options.onLoaded?.(names.length);
 }
 
-/** Adds the length to a file's name. The rename is atomic and both names are valid, so a crash does no harm. */
+/** A legacy name has no length, so the size of the file has to be read. */
 async function loadLegacyFile(options: LoadInventoryOptions, path: string, key: ChunkKey): Promise<void> {
-  const { disk, logger, index, paths, legacyNames } = options;
+  const { disk, logger, index, legacyNames } = options;
   const stat = await disk.stat(path);
   if (stat?.kind !== "file") return logger.warn("chunkserver.foreign_file", { path });
   const lengthBytes = chunkLengthFromFileSize(stat.sizeBytes);
   if (lengthBytes === undefined || index.has(key)) return setAside(options, path, key);
   const chunk = { ...key, lengthBytes };
   index.add(chunk);
-  try {
-    await disk.rename(path, paths.file(chunk));
-  } catch (error) {
-    if (!isHoldfastError(error, "noSpace", "diskFailed")) throw error;
-    legacyNames.add(chunk);
-  }
+  legacyNames.add(chunk);
 }
 
 /** Moves a file to quarantine because its size is impossible, or because another file holds the same replica. */

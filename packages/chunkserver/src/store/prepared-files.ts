@@ -22,6 +22,8 @@ export interface PreparedFilesOptions {
   readonly paths: ChunkPaths;
   readonly folders: ChunkFolders;
   readonly health: DiskHealth;
+  /** See `FileChunkStoreOptions`. */
+  readonly hasCurrentFormat?: () => boolean;
   readonly syncFolder: (folder: string) => Promise<void>;
 }
 
@@ -127,26 +129,26 @@ export class PreparedFiles {
     });
     const key = completeReplicaIn(bytes);
     if (key === undefined) return;
-    const stats = await Promise.all(paths.possibleFiles(key).map((file) => disk.stat(file)));
-    if (stats.every((stat) => stat === undefined)) {
+    const [current, legacy] = paths.possibleFiles(key);
+    if (((await disk.stat(current)) ?? (await disk.stat(legacy))) === undefined) {
       // The file's sync may have failed or never started, and repeating a failed sync proves nothing. Rewrite the file
       // instead.
       await disk.overwriteDurably(path, [bytes]);
       await folders.ensure(key.chunkId);
-      await this.#giveFinalName(path, key);
+      await this.#giveFinalName(path, key, this.#options.hasCurrentFormat?.() === false ? legacy : current);
     }
     await syncFolder(paths.folder(key.chunkId));
   }
 
-  async #giveFinalName(path: string, key: HeldChunk): Promise<void> {
+  async #giveFinalName(path: string, key: HeldChunk, finalPath = this.#options.paths.file(key)): Promise<void> {
     const { disk, paths, syncFolder } = this.#options;
     try {
-      await disk.link(path, paths.file(key));
+      await disk.link(path, finalPath);
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
       // Fall back to a rename, because the file system does not support hard links or a damaged replica still has the
       // final name.
-      await disk.rename(path, paths.file(key));
+      await disk.rename(path, finalPath);
       await syncFolder(paths.folder(key.chunkId));
     }
   }

@@ -172,16 +172,17 @@ export class StoredReplicas {
 
   async #open(chunk: HeldChunk, mode: "read" | "readCached" = "read"): Promise<DiskFile> {
     const { disk, paths, index, serial } = this.#options;
+    const path = paths.file(chunk);
     try {
-      return await disk.open(paths.file(chunk), mode);
+      return await disk.open(path, mode);
     } catch (error) {
       if (!isHoldfastError(error, "notFound")) throw error;
-      // Either a trim has just removed the replica or somebody has deleted its file. Only the latter counts as data
-      // loss.
-      throw await serial.run(chunkFileName(chunk), async () => {
-        if (index.lengthOf(chunk) === undefined) return noSuchReplica(chunk);
+      // The file has just been trimmed or renamed, or somebody has deleted it. Only a deletion counts as data loss.
+      return await serial.run(chunkFileName(chunk), async () => {
+        if (index.lengthOf(chunk) === undefined) throw noSuchReplica(chunk);
+        if (paths.file(chunk) !== path) return disk.open(paths.file(chunk), mode);
         this.handleMissing(chunk, "deleted");
-        return replicaSetAside(chunk);
+        throw replicaSetAside(chunk);
       });
     }
   }

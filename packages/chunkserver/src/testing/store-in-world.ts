@@ -40,6 +40,7 @@ export async function startStoreInWorld(
   diskOptions?: SimDiskOptions & {
     readonly leaderTrashRetentionMs?: () => number | undefined;
     readonly wrap?: (disk: Disk) => Disk;
+    readonly hasCurrentFormat?: () => boolean;
     readonly dataDirectory?: string;
   },
 ): Promise<StoreInWorld> {
@@ -54,6 +55,7 @@ export async function startStoreInWorld(
     logger: silentLogger,
     dataDirectory: diskOptions?.dataDirectory ?? "/data",
     clusterId: () => "c1",
+    hasCurrentFormat: diskOptions?.hasCurrentFormat ?? (() => true),
     listener: inventory,
     leaderTrashRetentionMs: () => diskOptions?.leaderTrashRetentionMs?.(),
     limits: { ...testLimits, ...limits },

@@ -4,6 +4,7 @@ import type { Timers } from "@holdfast/runtime";
 import { ChunkIndex } from "../chunk-index.ts";
 import { chunkFileName } from "../chunk-paths.ts";
 import type {
+  BucketPart,
   CheckDepth,
   CheckedInfo,
   ChunkKey,
@@ -249,8 +250,8 @@ export class MultiDiskStore implements ChunkStore {
     return this.#union.digests();
   }
 
-  listBucket(bucket: number): IterableIterator<HeldChunk> {
-    return this.#union.listBucket(bucket);
+  listBucket(bucket: number, part?: BucketPart): IterableIterator<HeldChunk> {
+    return this.#union.listBucket(bucket, part);
   }
 
   status(): StoreStatus {
