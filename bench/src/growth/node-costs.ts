@@ -2,7 +2,7 @@ import { closeSync, ftruncateSync, mkdirSync, openSync } from "node:fs";
 import path from "node:path";
 import { ChunkIndex } from "@holdfast/chunkserver";
 import { cpuMsOf, memoryOf } from "../process-tree.ts";
-import type { Build } from "../versus/holdfast.ts";
+import { type Build, thisBuild } from "../versus/holdfast.ts";
 import { startServer } from "../versus/store.ts";
 import { ensureFixture, type Figures, run, timeoutMs, type Trial } from "./fixture.ts";
 
@@ -22,7 +22,9 @@ export async function measureNodeStart({ build, fileCount, folder }: Trial): Pro
     await startNode(build, target);
     await run("cp", ["-al", path.join(source, "chunks"), path.join(target, "data")]);
     await run("sync");
-    firstStart = { "first start on legacy file names, processor s": (await startNode(build, target)).cpuSeconds };
+    firstStart = {
+      "first start on legacy file names, processor s": (await startNode(build, target, build === thisBuild)).cpuSeconds,
+    };
   });
   const { seconds, cpuSeconds, mebibytes, loadedCount } = await startNode(build, own);
   return {
@@ -46,7 +48,7 @@ function writeReplicas(target: string, count: number): void {
   }
 }
 
-async function startNode({ checkout }: Build, folder: string) {
+async function startNode({ checkout }: Build, folder: string, awaitsRenaming = false) {
   await using cleanup = new AsyncDisposableStack();
   const command = [
     `${checkout}/node_modules/nodejs/bin/node`,
@@ -57,12 +59,14 @@ async function startNode({ checkout }: Build, folder: string) {
   const startedAtMs = performance.now();
   const node = await startServer({ folder, cleanup, timeoutMs }, [...command, ...flags]);
   await node.until("its start", (output) => output.includes("chunkserver.started"));
-  return {
+  const cost = {
     seconds: (performance.now() - startedAtMs) / 1000,
     cpuSeconds: cpuMsOf([node.pid]) / 1000,
     mebibytes: memoryOf([node.pid]).mebibytes,
     loadedCount: Number(/"chunkCount":(\d+)/.exec(node.output())?.[1]),
   };
+  if (awaitsRenaming) await node.until("the renaming", (output) => output.includes("chunkserver.files_renamed"));
+  return cost;
 }
 
 /** Measures the longest steps of this build's inventory in memory, in processor time of the main thread. */
@@ -75,15 +79,14 @@ export async function measureIndex({ fileCount }: Trial): Promise<Figures> {
   let addingMs = 0;
   while (index.count < 40 * Math.min(fileCount, 1e6)) addingMs = Math.max(addingMs, threadMsOf(addFolder));
   const mebibytes = (process.memoryUsage.rss() - bytesBefore) / 2 ** 20;
+  const partCount = Math.ceil(index.count / 256 / 2000);
   const scansMs = [0, 128, 255].map((bucket) =>
-    threadMsOf(() => {
-      for (const replica of index.listBucket(bucket)) void replica;
-    }),
+    threadMsOf(() => [...index.listBucket(bucket, { part: 0, partCount })]),
   );
   return {
     replicas: index.count,
     "longest step while loading, ms": addingMs,
-    "longest scan of a bucket, ms": Math.max(...scansMs),
+    "longest step of a listing, ms": Math.max(...scansMs),
     "memory, MiB": mebibytes,
   };
 }
