@@ -73,7 +73,7 @@ export async function moveTree(
   source: string,
   target: string,
   onMoved: (bytes: number) => void,
-  copyByInode = new Map<bigint, string>(),
+  copyByInode = new Map<string, string>(),
 ): Promise<void> {
   let batch: { readonly name: string; readonly bytes: number }[] = [];
   const flush = async (): Promise<void> => {
@@ -104,7 +104,7 @@ async function copyDurably(
   sourceFolder: string,
   targetFolder: string,
   name: string,
-  copyByInode: Map<bigint, string>,
+  copyByInode: Map<string, string>,
 ): Promise<void> {
   const [source, target] = [path.join(sourceFolder, name), path.join(targetFolder, name)];
   try {
@@ -113,8 +113,9 @@ async function copyDurably(
     if (found.isSymbolicLink()) return await symlink(await readlink(source), target);
     // Sockets and pipes have no content.
     if (!found.isFile()) return;
-    const { ino } = await lstat(source, { bigint: true });
-    const firstCopy = copyByInode.get(ino);
+    const { dev, ino } = await lstat(source, { bigint: true });
+    const inode = `${dev}:${ino}`;
+    const firstCopy = copyByInode.get(inode);
     if (firstCopy !== undefined) return await link(firstCopy, target);
     // A master would take a copy of its start record for a sign of a rollback. An empty record means "unknown".
     const isEmptied = name === masterFolderNames.startRecord && masterFolderPattern.test(path.basename(sourceFolder));
@@ -128,7 +129,7 @@ async function copyDurably(
     // Nodes use the modification time to decide when to empty their trash.
     await copy.utimes(found.atime, found.mtime);
     await copy.sync();
-    if (found.nlink > 1) copyByInode.set(ino, target);
+    if (found.nlink > 1) copyByInode.set(inode, target);
   } catch (cause) {
     if (!isSystemError(cause)) throw cause;
     const { kind } = toDiskError("copy", cause);
