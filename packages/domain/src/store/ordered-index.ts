@@ -95,6 +95,7 @@ export const orderedFamily = {
   evictable: 44,
   evictableByApp: 45,
   evicting: 46,
+  thinning: 0xd1,
   linksOfEntry: 48,
   linkTokens: 49,
   orphanedLinks: 50,

@@ -54,7 +54,7 @@ export { addAboveFile, addSums, noSums, noteFileSize, sumsOf } from "./usage/sum
 export { isCancelled, unfinishedTable, uploadMetadataTable, uploadTable } from "./usage/upload-tables.ts";
 export { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage/usage.ts";
 export { evictableSet } from "./versions/eviction-index.ts";
-export { thinningTable } from "./versions/thinning-index.ts";
+export { dueThinningKeys, thinningSet } from "./versions/thinning-index.ts";
 export { recentVersionsMax } from "./versions/version-retention.ts";
 export {
   modificationTime,

@@ -15,7 +15,7 @@ test("an index is merged when it has grown by a quarter and has no more texts to
     progress: { cleaned: {}, mergedBytes: {} },
     erase: async () => void mergedAtMebibytes.push(sizeMebibytes),
   };
-  const masters = { queries: { findChangedEntries: async () => ({}) } };
+  const masters = { queries: { findChangedEntries: async () => ({ index: 1n }) } };
   const deps = { masters, timers, clock, index, pace: { isBusy: false }, signal: new AbortController().signal };
   const cleaner = new Cleaner(deps as unknown as WorkDeps);
   cleaner.work.start();

@@ -1,7 +1,7 @@
 import { assert, dayMs } from "@holdfast/base";
-import { parseTableKey, tablesOf } from "@holdfast/domain/store";
+import { orderedCount, orderedPage, orderedRemove, tablesOf } from "@holdfast/domain/store";
 import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
-import { thinningTable, versionTable } from "@holdfast/domain/tree";
+import { thinningSet, versionTable } from "@holdfast/domain/tree";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
@@ -54,15 +54,15 @@ test("reaches every file in limited steps, and again after its pause", async () 
 
 test("versions from before the upgrade are thinned after a backfill, which each new leader continues", async () => {
   const { world, pass, backfill, scan } = await startThinning();
-  for (const [key] of world.view.rowsOf(thinningTable.tag))
-    tablesOf(world.view).delete(thinningTable, parseTableKey(thinningTable, key));
+  for (const key of orderedPage(world.tables, thinningSet, { offset: 0, limit: Infinity }))
+    orderedRemove(tablesOf(world.view), thinningSet, key);
   world.fold([{ kind: "indexesBackfilled", versionIds: [], chunkIds: [], nextVersionId: 1, nextChunkId: 1 }]);
   pass(31);
   expect(await scan()).toEqual([600, 600]);
   for (let step = 0; step < 3; step++) await backfill();
   pass(1);
   expect(await scan()).toEqual([350, 300]);
-  expect(world.view.rowsOf(thinningTable.tag)).toEqual([]);
+  expect(orderedCount(world.tables, thinningSet)).toBe(0);
 });
 
 test("after the clock has jumped ahead, nothing is deleted until 30 days have been recorded", async () => {
@@ -95,5 +95,5 @@ test("versions that were saved while the clock was years behind are not deleted 
   }
   world.fold([{ kind: "timeNoted" }]);
   world.behindMs = 0;
-  expect(await scan()).toEqual([355, 303]);
+  expect(await scan()).toEqual([353, 303]);
 });

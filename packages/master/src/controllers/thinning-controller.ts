@@ -1,9 +1,8 @@
 import { hourMs } from "@holdfast/base";
 import { decideThinVersions, thinningCutoffMs } from "@holdfast/domain/files";
 import { dateOf, type BatchTime } from "@holdfast/domain/kernel";
-import { readerOf, type TableReader } from "@holdfast/domain/store";
-import { thinningTable } from "@holdfast/domain/tree";
-import { tableRange } from "../indexes/table-range.ts";
+import { idAtEnd, readerOf, type TableReader } from "@holdfast/domain/store";
+import { dueThinningKeys } from "@holdfast/domain/tree";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 
@@ -20,27 +19,19 @@ export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,
 ): Controller {
   const { intervalMs, store, clock } = options;
-  let from: readonly [dateMs: number, versionId: number] = [0, 0];
+  const applied = readerOf(store);
+  let afterKey: Uint8Array | undefined;
   let restsUntilMs = 0;
   return {
     name: "thinning",
     intervalMs,
     step: async (isLeading) => {
       if (clock.monotonicMs() < restsUntilMs) return restsUntilMs - clock.monotonicMs();
-      const cutoffMs = Math.max(0, thinningCutoffMs(readerOf(store), Math.floor(clock.wallMs())));
-      const range = { prefix: from, through: [Math.max(from[0], cutoffMs)], limit: stepRowsMax } as const;
-      const entryIds = new Set<number>();
-      let rowCount = 0;
-      for await (const [[dateMs, versionId], { entryId }] of tableRange(store, thinningTable, range)) {
-        from = [dateMs, versionId + 1];
-        entryIds.add(entryId);
-        rowCount += 1;
-      }
-      if (rowCount < stepRowsMax) {
-        from = [0, 0];
-        restsUntilMs = clock.monotonicMs() + restMs;
-      }
-      for (const entryId of entryIds) {
+      const cutoffMs = thinningCutoffMs(applied, Math.floor(clock.wallMs()));
+      const keys = dueThinningKeys(applied, cutoffMs, { key: afterKey ?? new Uint8Array(0), limit: stepRowsMax });
+      afterKey = keys[stepRowsMax - 1];
+      if (afterKey === undefined) restsUntilMs = clock.monotonicMs() + restMs;
+      for (const entryId of new Set(keys.map(idAtEnd))) {
         const decide = (tables: TableReader, time: BatchTime) => decideThinVersions(tables, entryId, dateOf(time));
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }

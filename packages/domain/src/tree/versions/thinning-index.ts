@@ -1,27 +1,42 @@
+import { concatBytes } from "@holdfast/base";
 import { needsUpgrade } from "../../kernel/feature-level.ts";
-import { idPart } from "../../store/key-codec.ts";
-import { defineTable, type Tables } from "../../store/tables.ts";
-import { record, uint } from "../../store/value-codec.ts";
+import {
+  orderedFamily,
+  orderedInsert,
+  orderedPageAfter,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { isDispensable, thinningDateMs, type DatedVersion } from "./version-retention.ts";
 import type { Version } from "./versions.ts";
 
-/** The older versions that will be deleted because of their age, by `thinningDateMs` and version id. */
-export const thinningTable = defineTable({
-  name: "thinning",
-  tag: 0xd1,
-  keyParts: [idPart, idPart],
-  value: record<{ readonly entryId: number }>({ entryId: uint }),
-});
+/** The older versions that will be deleted because of their age, by `thinningDateMs`, version id and entry id. */
+export const thinningSet: OrderedSet = { family: orderedFamily.thinning, group: 0 };
 
-/** Adds a version to `thinningTable` if it will ever be thinned out. `next` is the version that replaced it. */
+function keyOf(dateMs: number, { versionId, entryId }: Version): Uint8Array {
+  return concatBytes([idKey(dateMs), idKey(versionId), idKey(entryId)]);
+}
+
+/** Returns the keys of `thinningSet` after `page.key` whose versions are due at a date. */
+export function dueThinningKeys(
+  tables: TableReader,
+  dateMs: number,
+  page: { readonly key: Uint8Array; readonly limit: number },
+): readonly Uint8Array[] {
+  return orderedPageAfter(tables, thinningSet, page).filter((key) => idAtEnd(key.subarray(0, 8)) <= dateMs);
+}
+
+/** Adds a version to `thinningSet` if it will ever be thinned out. `next` is the version that replaced it. */
 export function scheduleThinning(tables: Tables, version: Version, next: DatedVersion): void {
   const dateMs = thinningDateMs(version, next);
   if (dateMs === Infinity || !isDispensable(version) || version.authorId === undefined || needsUpgrade(tables)) return;
-  tables.set(thinningTable, [dateMs, version.versionId], { entryId: version.entryId });
+  orderedInsert(tables, thinningSet, keyOf(dateMs, version));
 }
 
-/** Removes a version from `thinningTable`, if it is there. */
+/** Removes a version from `thinningSet`, if it is there. */
 export function cancelThinning(tables: Tables, version: Version, next: DatedVersion): void {
   const dateMs = thinningDateMs(version, next);
-  if (dateMs < Infinity && !needsUpgrade(tables)) tables.delete(thinningTable, [dateMs, version.versionId]);
+  if (dateMs < Infinity && !needsUpgrade(tables)) orderedRemove(tables, thinningSet, keyOf(dateMs, version));
 }
