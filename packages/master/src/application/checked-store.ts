@@ -27,6 +27,8 @@ export interface CheckedStoreOptions {
  * that the caller asks another master. Individual rows are verified only after all checksums have been loaded.
  */
 export class CheckedStore implements KeyValueStore {
+  /** Whether `open` used saved checksums instead of reading the rows. */
+  hasSkippedRows = false;
   readonly #store: KeyValueStore;
   #checksums: RowChecksums;
   #onDamage: CheckedStoreOptions["onDamage"] | undefined;
@@ -61,6 +63,7 @@ export class CheckedStore implements KeyValueStore {
       const saved = await options.saved?.take(stored);
       if (saved === undefined) await checked.#loadInBackground(await store.snapshot(), options);
       else [checked.#checksums, checked.#writtenWhileLoading] = [saved, undefined];
+      checked.hasSkippedRows = saved !== undefined;
     } else await checked.#adopt(stored);
     checked.#onDamage = options.onDamage;
     return checked;

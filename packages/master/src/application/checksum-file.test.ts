@@ -1,8 +1,11 @@
+import { dayMs } from "@holdfast/base";
+import { silentLogger } from "@holdfast/observability";
 import { replaceFile } from "@holdfast/runtime";
 import { createMemoryStore, createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { CheckedStore } from "./checked-store.ts";
-import { ChecksumFile } from "./checksum-file.ts";
+import { ChecksumFile, savedRowsMin } from "./checksum-file.ts";
+import { openStoredTables } from "./stored-tables.ts";
 
 test.each(["intact", "damaged", "outdated"])(
   "a damaged row is not served if the saved checksums are %s",
@@ -30,3 +33,25 @@ test.each(["intact", "damaged", "outdated"])(
     expect(() => after.get(bad)).toThrow("repairing");
   },
 );
+
+test("restarts from saved checksums do not postpone the scrub", async () => {
+  const world = createSimWorld(1);
+  const process = world.machine("master").startProcess();
+  const { disk, random, clock, timers } = process;
+  const stores = { openStore: (path: string) => process.openStore(path), removeStore: async () => undefined };
+  const open = () => openStoredTables({ ...stores, disk, random, clock, data: "/data", logger: silentLogger });
+  const restartDaily = async () => {
+    await disk.makeDirectory("/data");
+    let tables = await open();
+    const keys = Array.from({ length: savedRowsMin }, (_, at) => Uint8Array.of(0xfd, at >> 16, at >> 8, at));
+    await tables.projections.write(keys.map((key) => ({ key, value: key })));
+    await tables.noteScrub();
+    for (const dayCount of [1, 2]) {
+      await tables.projections.close();
+      await timers.sleep(dayMs);
+      tables = await open();
+      expect(Math.round(tables.scrubAgeMs / dayMs)).toBe(dayCount);
+    }
+  };
+  await world.settle(restartDaily(), 3 * dayMs);
+});

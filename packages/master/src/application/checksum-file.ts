@@ -4,6 +4,8 @@ import { RowChecksums } from "@holdfast/catalogue/format";
 import type { Disk, DiskFile } from "@holdfast/runtime";
 
 const headerBytes = 8;
+/** Smaller tables are read within a second, so their checksums are not saved. */
+export const savedRowsMin = 100_000;
 
 /**
  * The file in which a stopping master saves the checksums of its rows, so that the next start need not read the rows

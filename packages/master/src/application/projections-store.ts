@@ -31,7 +31,7 @@ import {
   type Random,
 } from "@holdfast/runtime";
 import { CheckedStore } from "./checked-store.ts";
-import { ChecksumFile } from "./checksum-file.ts";
+import { ChecksumFile, savedRowsMin } from "./checksum-file.ts";
 import { readProgress } from "./fold-entry.ts";
 
 /**
@@ -65,8 +65,6 @@ export interface ProjectionsPlace {
 type Slot = ProjectionsPointer["slot"];
 const pointerName = masterFolderNames.projectionsPointer;
 const clearRowsMax = 1000;
-/** Smaller tables are read within a second, so their checksums are not saved. */
-const savedRowsMin = 100_000;
 
 type OnDamage = (reason: string) => void;
 
@@ -161,9 +159,12 @@ export class ProjectionsStore implements KeyValueStore {
     return this.#active.digest;
   }
 
-  /**
-   * Deletes the inactive folder, which holds the damaged rows after `rebuild`. Call this before the first `replace`.
-   */
+  /** See `CheckedStore.hasSkippedRows`. */
+  get hasSkippedRows(): boolean {
+    return this.#active.hasSkippedRows;
+  }
+
+  /** Deletes the inactive folder, which holds the damaged rows after `rebuild`. Call this before any `replace`. */
   removeInactive(): Promise<void> {
     return this.#place.removeStore(pathOf(this.#place, otherSlot(this.#slot)));
   }

@@ -1,7 +1,8 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { replaceFile, type Clock } from "@holdfast/runtime";
+import { savedRowsMin } from "./checksum-file.ts";
 import { dropJournal } from "./drop-journal.ts";
 import { readProgress } from "./fold-entry.ts";
 import { ProjectionsStore, type ProjectionsPlace } from "./projections-store.ts";
@@ -29,6 +30,10 @@ export interface StoredTables {
   readonly damaged: Promise<Damage>;
   /** Reports damage that reading the rows does not reveal. */
   readonly onDamage: (reason: string) => void;
+  /** How long before the tables were opened all their rows were last read. It is 0 if opening them read the rows. */
+  readonly scrubAgeMs: number;
+  /** Records that all rows have been read, so that restarts do not postpone the next scrub. It never rejects. */
+  noteScrub(): Promise<void>;
   /** Resolves once any damage that has been found is recorded on disk. */
   settled(): Promise<void>;
 }
@@ -39,6 +44,8 @@ export interface StoredTables {
  */
 const damagedName = "damage.found";
 const repairedName = "damage.repaired";
+/** This file has the same format, and records when all rows were last read. */
+const scrubbedName = "scrubbed";
 
 /**
  * Opens and checks the tables. Damaged tables are replaced by the content of the snapshot file, or by empty tables if
@@ -66,7 +73,8 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
   projections ??= await ProjectionsStore.open(options, onDamage);
   await dropJournal(projections);
   const repaired = await readDamage(options, repairedName);
-  return { projections, snapshotFile, repaired, damaged, onDamage, settled: async () => noting };
+  const scrubs = await trackScrubs(options, projections);
+  return { ...scrubs, projections, snapshotFile, repaired, damaged, onDamage, settled: async () => noting };
 }
 
 /**
@@ -78,6 +86,20 @@ export function noteRepair(
   reason: string,
 ): Promise<void> {
   return writeDamage(options, repairedName, { atMs: options.clock.wallMs(), reason });
+}
+
+async function trackScrubs(options: StoredTablesOptions, projections: ProjectionsStore) {
+  const noteScrub = async (): Promise<void> => {
+    if (projections.digest.rowCount < savedRowsMin) return;
+    await writeDamage(options, scrubbedName, { atMs: options.clock.wallMs(), reason: "" }).catch(ignoreHoldfastError);
+  };
+  if (!projections.hasSkippedRows) {
+    await noteScrub();
+    return { noteScrub, scrubAgeMs: 0 };
+  }
+  const { atMs = 0 } = (await readDamage(options, scrubbedName)) ?? {};
+  // A time in the future comes from a wrong clock, and must not postpone the scrub.
+  return { noteScrub, scrubAgeMs: Math.abs(options.clock.wallMs() - atMs) };
 }
 
 async function openIntact(

@@ -51,9 +51,8 @@ export class TableUpkeep {
     this.#options = options;
     const intervalMs = options.raftSettings.compactionCheckMs;
     this.#work = new OnDemandWork({ ...options, intervalMs }, () => this.#step());
-    // LevelDB's files were verified when the tables were opened, so that counts as the first scrub.
-    this.#scrubbedAtMs = options.clock.monotonicMs();
-    this.#filesCheckedAtMs = this.#scrubbedAtMs;
+    this.#filesCheckedAtMs = options.clock.monotonicMs();
+    this.#scrubbedAtMs = this.#filesCheckedAtMs - options.tables.scrubAgeMs;
     this.#scrubs = options.metrics.counter({
       name: "holdfast_master_table_scrubs_total",
       help: "Number of times that all rows of the tables were read and found intact",
@@ -109,6 +108,7 @@ export class TableUpkeep {
       if (rowCount % scrubStepRows === 0) await this.#pause();
     }
     this.#scrubs.add();
+    await tables.noteScrub();
     try {
       for await (const _piece of tables.snapshotFile.pieces()) await this.#pause();
     } catch (error) {
