@@ -164,8 +164,5 @@ async function* findAll(session: Session, question: Question, signal: AbortSigna
     if (page.cursor === 0n) return;
     cursor = page.cursor;
   }
-  throw new HoldfastError(
-    "unavailable",
-    "The cluster has just started and is still loading file names. Try again in a minute.",
-  );
+  throw new HoldfastError("unavailable", "The cluster is still loading file names. Try again in a minute.");
 }

@@ -4,6 +4,9 @@ import { NewestPageSchema, SearchFilterSchema } from "@holdfast/proto/master/v1/
 import { listedEntryOf, pageEntriesMax, type ListedEntry } from "./listed-entry.ts";
 import type { Requester } from "./requester.ts";
 
+/** How often an incomplete search is repeated. Each attempt waits until the master has loaded more names. */
+const retriesMax = 20;
+
 /** The filter of `searchNewest`. An omitted field matches everything. */
 export interface NewestQuery {
   /** A query in the syntax of the web app's search field. */
@@ -15,7 +18,7 @@ export interface NewestQuery {
 }
 
 /**
- * Yields all matches, most recently modified first. While the leader's index is incomplete, this function throws
+ * Yields all matches, most recently modified first. If the names take too long to load, this function throws
  * `unavailable` rather than omit matches.
  */
 export async function* searchNewest(
@@ -30,8 +33,9 @@ export async function* searchNewest(
     modifiedBeforeMs: boundedMs(modifiedBeforeMs),
   });
   let newest = create(NewestPageSchema, { limit: Math.min(pageEntries, pageEntriesMax), belowFolderId });
-  for (;;) {
+  for (let retryCount = 0; ;) {
     const { entries, isIncomplete } = await requester.query("search", { text, filter, newest });
+    if (isIncomplete && retryCount++ < retriesMax) continue;
     if (isIncomplete)
       throw new HoldfastError("unavailable", phrase("The server is still starting. Search again in a moment."));
     yield* entries.map(listedEntryOf);

@@ -135,7 +135,10 @@ function FoundFolders({ typed, targetId, disabledIds, onChoose }: FoundFoldersPr
   const { data, error } = useQuery({
     queryKey: ["folders named", text],
     queryFn: async ({ signal }) => {
-      const page = await drive.search({ text, filter: { kinds: ["folder"] } }, { signal });
+      const search = () => drive.search({ text, filter: { kinds: ["folder"] } }, { signal });
+      let page = await search();
+      // Each search waits until the master has loaded more names.
+      while (page.isIncomplete) page = await search();
       const hits = page.entries
         .flatMap(({ entry, folderPath }) => (entry === undefined ? [] : { ...entryFromWire(entry), folderPath }))
         .filter(({ id }) => !disabledIds.includes(id));
