@@ -1,5 +1,5 @@
 import { isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
-import { OnDemandWork, untilWoken } from "@holdfast/runtime";
+import { forEachConcurrently, OnDemandWork, untilWoken } from "@holdfast/runtime";
 import type { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName } from "./chunk-paths.ts";
 import type { HeldChunk } from "./chunk-store.ts";
@@ -7,6 +7,7 @@ import type { FileChunkStoreOptions } from "./file-chunk-store-options.ts";
 import type { PublisherOptions } from "./publisher.ts";
 
 const retryAfterMs = 10 * minuteMs;
+const concurrencyMax = 8;
 
 export interface LegacyRenamerOptions
   extends FileChunkStoreOptions, Pick<PublisherOptions, "paths" | "index" | "serial"> {
@@ -15,13 +16,13 @@ export interface LegacyRenamerOptions
 }
 
 /**
- * Adds the length to the file names of earlier versions, one file at a time (ADR 135). A rename is atomic and both names
+ * Adds the length to the file names of earlier versions, in the background (ADR 135). A rename is atomic and both names
  * are valid, so it needs no sync.
  */
 export class LegacyRenamer {
   readonly #options: LegacyRenamerOptions;
   readonly #work: OnDemandWork;
-  #isStopped = false;
+  readonly #stopping = new AbortController();
 
   constructor(options: LegacyRenamerOptions) {
     this.#options = options;
@@ -34,21 +35,23 @@ export class LegacyRenamer {
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
+    this.#stopping.abort();
     await this.#work.stop();
   }
 
   async #run(): Promise<number> {
     const { legacyNames, hasCurrentFormat, serial, timers, logger, dataDirectory: directory } = this.#options;
     if (hasCurrentFormat?.() === false) return secondMs;
+    const { signal } = this.#stopping;
     try {
       for (const folderId of legacyNames.folderIds()) {
-        if (this.#isStopped) return untilWoken;
-        for (const chunk of legacyNames.listFolder(folderId))
-          await serial.run(chunkFileName(chunk), () => this.#rename(chunk));
-        await timers.sleep(0);
+        await forEachConcurrently(legacyNames.listFolder(folderId), { concurrencyMax, signal }, (chunk) =>
+          serial.run(chunkFileName(chunk), () => this.#rename(chunk)),
+        );
+        await timers.sleep(0, signal);
       }
     } catch (error) {
+      if (signal.aborted) return untilWoken;
       if (!isHoldfastError(error)) throw error;
       logger.warn("chunkserver.files_not_renamed", { directory, count: legacyNames.count, reason: error.message });
       return retryAfterMs;
