@@ -24,7 +24,7 @@ export async function measureRestart(trial: Trial): Promise<Figures> {
   const startedAtMs = performance.now();
   const { pid } = await start(trial.build, folder, cleanup);
   const seconds = (performance.now() - startedAtMs) / 1000;
-  await untilIdle(pid);
+  await untilSettled(pid);
   const [cpuMs, { mebibytes }] = [cpuMsOf([pid]), memoryOf([pid])];
   await cleanup.disposeAsync();
   return {
@@ -83,7 +83,7 @@ async function ensureCluster(
     await using cleanup = new AsyncDisposableStack();
     const { pid, httpOrigin } = await start(writer, target, cleanup);
     await files.upload(await signIn(httpOrigin));
-    await untilIdle(pid);
+    await untilSettled(pid);
   });
   if (build === writer) return source;
   return ensureFixture(`${source}-${build.name}`, async (target) => {
@@ -95,7 +95,10 @@ async function ensureCluster(
     // Replicas never change, so the builds can share them.
     await run("cp", ["-al", `${source}/data/node-1/chunks`, `${target}/data/node-1`]);
     await using cleanup = new AsyncDisposableStack();
-    await untilIdle((await start(build, target, cleanup)).pid);
+    const { pid, holdfast } = await start(build, target, cleanup);
+    // A copied cluster suspends some of its background work.
+    await holdfast("admin", "confirm-original", "--yes");
+    await untilSettled(pid);
   });
 }
 
@@ -109,6 +112,12 @@ async function start(build: Build, folder: string, cleanup: AsyncDisposableStack
   );
   const holdfast = async (...words: readonly string[]) => runCommandLine(build, await signIn(httpOrigin), place, words);
   return { pid, httpOrigin, holdfast };
+}
+
+/** Also waits for backups and archives, which only begin a minute after a start. */
+async function untilSettled(pid: number): Promise<void> {
+  await delay(65_000);
+  await untilIdle(pid);
 }
 
 /** Waits until the cluster has used less than a tenth of a core for ten seconds. A paced scrub stays below that. */
