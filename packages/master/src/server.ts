@@ -7,7 +7,7 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { ApplyError } from "./application/apply-error.ts";
 import { CachedStore } from "./application/cached-store.ts";
 import { CopySetIndex } from "./indexes/copy-set-index.ts";
-import { dropOldLog } from "./application/drop-old-log.ts";
+import { dropOldLog } from "./audit/drop-old-log.ts";
 import { NodeDigests } from "./indexes/node-digests.ts";
 import { PackIndex } from "./indexes/pack-index.ts";
 import { StateHashes } from "./application/state-hashes.ts";

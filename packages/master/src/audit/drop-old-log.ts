@@ -2,8 +2,8 @@ import { isHoldfastError } from "@holdfast/base";
 import { clusterTable } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
-import type { ProjectionsStateMachine } from "./state-machine.ts";
-import type { StoredTables } from "./stored-tables.ts";
+import type { ProjectionsStateMachine } from "../application/state-machine.ts";
+import type { StoredTables } from "../application/stored-tables.ts";
 
 /**
  * Writes a new snapshot file and drops the log entries that it covers, if the cluster was created below feature level

@@ -8,9 +8,9 @@ import type { CommittedEntry, LogIndex, Term } from "@holdfast/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { dropOldLog } from "./drop-old-log.ts";
-import { readProgress } from "./fold-entry.ts";
-import { ProjectionsStateMachine } from "./state-machine.ts";
-import { openStoredTables } from "./stored-tables.ts";
+import { readProgress } from "../application/fold-entry.ts";
+import { ProjectionsStateMachine } from "../application/state-machine.ts";
+import { openStoredTables } from "../application/stored-tables.ts";
 
 interface RecordedLog {
   readonly index: LogIndex;
