@@ -8,10 +8,8 @@ import { sumOf } from "../sum-of.ts";
 const magic = 0x48_46_50_41_43_4b_49_58n;
 /** An entry consists of a 64-bit version id and a 32-bit length. */
 const entryBytes = 12;
-/**
- * Every packed file is larger than this. The decoder uses this bound to reject an implausible number of entries early.
- */
-const contentBytesMin = 1024;
+/** Compaction writes far fewer entries. The limit bounds the work for a file that merely looks like a pack. */
+const entriesMax = 4096;
 
 /** The size of the footer, which holds the number of entries and the magic number. */
 export const packIndexFooterBytes = 12;
@@ -51,7 +49,7 @@ export function decodePackIndex(chunk: Uint8Array): readonly PackIndexEntry[] {
   const view = viewOf(chunk);
   const count = view.getUint32(chunk.length - packIndexFooterBytes);
   const contentBytes = chunk.length - packIndexBytes(count);
-  if (contentBytes < count * contentBytesMin) return [];
+  if (count > entriesMax || contentBytes < count) return [];
   const entries = Array.from({ length: count }, (_, position) => ({
     versionId: view.getBigUint64(contentBytes + position * entryBytes),
     lengthBytes: view.getUint32(contentBytes + position * entryBytes + 8),
