@@ -117,7 +117,7 @@ async function answerReport(
   const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
   const known = { secretSha256, proof, isAway, sealedSecret: sealNewSecret(tables, secrets, report.diskKey) };
   await submitIfChanged(options, (state, { atMs }) =>
-    decideReport(state, report, { ...known, atMs, memberIds: members().map(({ id }) => id) }),
+    decideReport(state, report, { ...known, atMs, members: members() }),
   );
   // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
   await gate.pass({ atLeastIndex: 0, signal });

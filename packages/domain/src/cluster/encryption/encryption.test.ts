@@ -52,7 +52,7 @@ function cluster() {
     });
     const sealedSecret = diskKey?.newTokenSha256 && Uint8Array.of(1);
     const proof = { isAdmitted: true, credentialSha256: undefined };
-    const context = { secretSha256: new Uint8Array(32), proof, atMs: world.atMs, memberIds: [], isAway: () => false };
+    const context = { secretSha256: new Uint8Array(32), proof, atMs: world.atMs, members: [], isAway: () => false };
     return apply(decideReport(world.tables, request, { ...context, sealedSecret }));
   };
   const machine = () => must(listAllMachines(world.tables)[0], "the machine has reported");

@@ -33,8 +33,8 @@ export interface ReportContext {
   /** The result of checking the credential that came with the report. */
   readonly proof: JoinProof;
   readonly atMs: number;
-  /** The ids of the masters in the Raft group. */
-  readonly memberIds: readonly number[];
+  /** The masters in the Raft group. */
+  readonly members: readonly { readonly id: number; readonly address: string }[];
   readonly isAway: (machineId: number) => boolean;
   /** See `EncryptionReportContext`. */
   readonly sealedSecret?: Uint8Array | undefined;
@@ -58,6 +58,11 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   const admitted = known === undefined ? admit(tables, report, context) : ok<Admitted>({ row: known });
   if (!admitted.ok) return admitted;
   const { row: before, predecessor } = admitted.value;
+  // A restore reuses the first master ids. The machine that had one before must not take it from the restoring machine.
+  const isRunning = ({ id, address }: ReportContext["members"][number]) =>
+    context.members.some((member) => member.id === id && member.address === address);
+  if (!foundersIn(tables, report, context).every(isRunning))
+    return refuse("unavailable", "The machine that restored the cluster has not reported to the leader yet.");
   const row = withReport(tables, before, report, context);
   if (row.isRemoved) return unchanged;
   const change = known === undefined ? `joined at ${row.host}` : describeChange(known, row);
@@ -190,10 +195,7 @@ function freeName(tables: TableReader, report: ReportRequest): string {
 /** Applies a machine's report to its row. Masters and nodes that belong to another machine are ignored. */
 function withReport(tables: TableReader, row: MachineRow, report: ReportRequest, context: ReportContext): MachineRow {
   const machines = listAllMachines(tables);
-  const founders = report.masters
-    .filter(({ id }) => context.proof.isAdmitted && id <= foundingMasterIdMax && context.memberIds.includes(id))
-    .filter(({ id }) => !machines.some(({ masters }) => masters.some((master) => master.id === id)))
-    .map(({ id, address }) => ({ id, address, isLeaving: false }));
+  const founders = foundersIn(tables, report, context);
   const masters = row.masters.map((master) => ({
     ...master,
     address: report.masters.find(({ id }) => id === master.id)?.address ?? master.address,
@@ -213,6 +215,18 @@ function withReport(tables: TableReader, row: MachineRow, report: ReportRequest,
     gatewayUrl: roles.hasGateway ? report.gatewayUrl : "",
     nodeIds: [...row.nodeIds, ...newNodeIds],
   };
+}
+
+/** Returns the reported masters that founded or restored the cluster, and do not belong to a machine yet. */
+function foundersIn(
+  tables: TableReader,
+  report: ReportRequest,
+  { proof, members }: ReportContext,
+): MachineRow["masters"] {
+  return report.masters
+    .filter(({ id }) => proof.isAdmitted && id <= foundingMasterIdMax && members.some((member) => member.id === id))
+    .filter(({ id }) => !listAllMachines(tables).some(({ masters }) => masters.some((master) => master.id === id)))
+    .map(({ id, address }) => ({ id, address, isLeaving: false }));
 }
 
 function nodeIdsOf(tables: TableReader, { nodeUuids }: ReportRequest): readonly number[] {

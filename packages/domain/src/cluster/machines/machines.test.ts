@@ -43,7 +43,7 @@ function founded(fields: Partial<ReportRequest> = {}) {
         secretSha256: hashOf(number),
         proof,
         atMs: 0,
-        memberIds: [1, 2],
+        members: [founder, { ...founder, id: 2 }],
         isAway: (id) => awayIds.includes(id),
       }),
     );
@@ -70,6 +70,15 @@ it("gives new machines the missing roles and unique names; a repeated report cha
   const { report, roles } = founded();
   expect([report(2), report(3), report(4), report(4)]).toEqual([1, 1, 1, 0]);
   expect(roles()).toEqual(["box master gateway", "box-2 master gateway", "box-3 master", "box-4"]);
+});
+
+it("does not give a restored master to the machine that had its id before", () => {
+  const { world, report } = founded({ masters: [] });
+  const former = { masters: [{ ...founder, address: "attic:7300" }] };
+  expect(report(2, former, 1)).toContain("has not reported");
+  report(1, { masters: [founder] });
+  report(2, former, 1);
+  expect(listMachines(world.tables)).toMatchObject([{ masters: [{ id: 1 }] }, { masters: [] }]);
 });
 
 it("does not count the roles of a machine that is offline", () => {
