@@ -104,6 +104,11 @@ export function parseTrashName(name: string): { readonly trashedAtMs: number; re
   return key === undefined ? undefined : { trashedAtMs: Number(trashedAtMs), key };
 }
 
+/** Whether a name in `tmp` or `prepared` is the node's own. Some NAS systems add a folder to every folder. */
+export function isTemporaryName(name: string): boolean {
+  return /^[0-9a-f]+$/.test(name);
+}
+
 function hexByte(value: number): string {
   return (value % 256).toString(16).padStart(2, "0");
 }

@@ -205,6 +205,9 @@ describe("FileChunkStore", () => {
     const torn = await world.settle(before.process.disk.open(fileOf(1), "readWrite"), 1000);
     await world.settle(torn.truncate(65_670), 1000);
     await world.settle(before.process.disk.open("/data/chunks/00/00/notes.txt", "create"), 1000);
+    // A Synology NAS creates such folders everywhere.
+    for (const folder of ["tmp", "prepared", "trash"])
+      await world.settle(before.process.disk.makeDirectory(`/data/${folder}/@eaDir/thumbnails`), 1000);
     before.machine.disk.corrupt(fileOf(2), 100_000 + 8 + 20);
     before.process.crash();
     const { store, inventory, process } = await openStoreInWorld(world);

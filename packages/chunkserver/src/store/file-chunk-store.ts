@@ -3,7 +3,7 @@ import { crc32OfTable } from "./block-checksums.ts";
 import { equalBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { ChunkFolders } from "./chunk-folders.ts";
 import { ChunkIndex } from "./chunk-index.ts";
-import { chunkFileName, ChunkPaths } from "./chunk-paths.ts";
+import { chunkFileName, ChunkPaths, isTemporaryName } from "./chunk-paths.ts";
 import { checkNewChunk } from "./chunk-requests.ts";
 import type {
   BucketPart,
@@ -114,7 +114,7 @@ export class FileChunkStore implements ChunkStore {
     const { chunks, temporary, trash, quarantine } = this.#paths;
     for (const folder of [chunks, temporary, trash, quarantine]) await disk.makeDirectory(folder);
     await disk.syncDirectory(dataDirectory);
-    for (const name of await disk.list(temporary)) await disk.remove(`${temporary}/${name}`);
+    for (const name of await disk.list(temporary)) if (isTemporaryName(name)) await disk.remove(`${temporary}/${name}`);
     await this.#prepared.recover();
     await this.#quarantine.start();
     const indexes = { index: this.#index, legacyNames: this.#legacyNames };

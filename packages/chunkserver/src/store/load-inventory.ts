@@ -52,7 +52,8 @@ async function loadFolder(options: LoadInventoryOptions, folder: string): Promis
   }
   await Promise.all(legacyKeys.map((key) => loadLegacyFile(options, `${folder}/${chunkFileName(key)}`, key)));
   if (names.length > 0) await disk.syncDirectory(folder);
-  options.onLoaded?.(names.length);
+  // An empty folder also counts, because a cold disk can take minutes to list thousands of them.
+  options.onLoaded?.(Math.max(1, names.length));
 }
 
 /** A legacy name has no length, so the size of the file has to be read. */

@@ -4,7 +4,7 @@ import type { Disk, Random, Timer, Timers } from "@holdfast/runtime";
 import { findDamagedBlock } from "./block-checksums.ts";
 import { chunkLengthFromFileSize, decodeFooter, decodeTail, footerSizeBytes } from "./chunk-file.ts";
 import type { ChunkFolders } from "./chunk-folders.ts";
-import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
+import { chunkFileName, isTemporaryName, type ChunkPaths } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
@@ -62,7 +62,7 @@ export class PreparedFiles {
     const { disk, paths, syncFolder } = this.#options;
     const names = await disk.list(paths.prepared).catch(ignoringKinds("notFound"));
     if (names === undefined) return;
-    for (const name of names) {
+    for (const name of names.filter(isTemporaryName)) {
       await this.#recoverFile(`${paths.prepared}/${name}`);
       await this.#remove(`${paths.prepared}/${name}`);
     }
