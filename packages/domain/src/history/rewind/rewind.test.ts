@@ -312,3 +312,12 @@ test("a folder that no longer fits below its former parent is skipped", () => {
   });
   expect(world.skipped(world.rewind({ changer: laptop }))).toEqual(["/top/moved LIMIT"]);
 });
+
+test("a file is not listed if somebody has already restored the right version by hand", () => {
+  const entryId = world.save(topId, "a", 1);
+  world.mark();
+  world.as(annId, 7).save(topId, "a", 2);
+  world.as(annId).send({ kind: "restoreVersion", entryId, versionId: entryId });
+  expect(world.skipped(world.rewind({ changer: laptop }))).toEqual([]);
+  expect(world.tree()).toEqual(["a=1"]);
+});

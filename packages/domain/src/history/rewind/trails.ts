@@ -201,7 +201,7 @@ export function followVersions(step: Step, { entryId, entry }: IdentifiedEntry):
     isOutdated: version !== undefined && verdicts[0] !== "own" && !isSameContent(version, current),
     isInexact: hasKept ? gapFromId !== Infinity : gapFromId <= selection.from.end.version,
     hasKept,
-    isBlocked: hidden > position && wanted !== undefined && !isSameContent(wanted, version ?? current),
+    isBlocked: hidden > position && wanted !== undefined && contentIdOf(wanted) !== contentIdOf(version ?? current),
     userIds: versions.slice(0, position).map((one) => changerOfVersion(one, entry.ownerId).userId),
   };
 }
@@ -223,6 +223,10 @@ function firstSurviving(step: Step, versions: readonly Version[], verdicts: read
 
 /** Returns whether two versions were restored from one another, and have the same modification time. */
 function isSameContent(one: Version, other: Version | undefined): boolean {
-  if (other === undefined || (one.contentId ?? one.versionId) !== (other.contentId ?? other.versionId)) return false;
+  if (other === undefined || contentIdOf(one) !== contentIdOf(other)) return false;
   return modificationTimeOf(one) === modificationTimeOf(other);
+}
+
+function contentIdOf({ contentId, versionId }: Version): number {
+  return contentId ?? versionId;
 }
