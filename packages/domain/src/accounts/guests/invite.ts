@@ -16,21 +16,15 @@ import { accountByEmail, accountsByEmail, usersSet, type Account } from "../../k
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { accountAttemptKey, dailyInvitationsMax, decideCountAttempts } from "../users/attempts.ts";
-import { checkEmail } from "../users/checks.ts";
+import { checkMailbox } from "../users/checks.ts";
 import { checkGuestLimits } from "./limits.ts";
 
 /** No more guests can be invited once the cluster has this many accounts, because some queries read all accounts. */
 const accountsMax = 20_000;
 
-/**
- * Matches a single mailbox at a domain name. It excludes every character with which a mail server would find a second
- * recipient or a display name in the address.
- */
-const mailboxPattern = /^[^\s@<>()[\]\\,;:"]+@(?:[\p{L}\p{M}\p{N}-]+\.)+[\p{L}\p{M}\p{N}-]+$/u;
-
-/** Whether an invitation can be sent to a normalised address. */
+/** Whether a guest can be invited at a normalised address. Its domain name must have a dot. */
 export function isInvitable(email: string): boolean {
-  return checkEmail(email) === undefined && mailboxPattern.test(email);
+  return checkMailbox(email) === undefined && /@.+\./u.test(email);
 }
 
 /**

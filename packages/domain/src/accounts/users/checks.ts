@@ -20,6 +20,17 @@ export function checkEmail(email: string): Phrase | undefined {
   return utf8Length(email) > emailBytesMax ? phrase("The e-mail address is too long.") : undefined;
 }
 
+/**
+ * Matches a single mailbox at a host. It excludes invisible characters, and every character with which a mail server
+ * would find a second recipient or a display name in the address.
+ */
+const mailboxPattern = /^[^\s\p{Cf}@<>()[\]\\,;:"]+@(?:[\p{L}\p{M}\p{N}-]+\.)*[\p{L}\p{M}\p{N}-]+$/u;
+
+/** Like `checkEmail`, but also requires that an invitation could be sent to the address. */
+export function checkMailbox(email: string): Phrase | undefined {
+  return checkEmail(email) ?? (mailboxPattern.test(email) ? undefined : phrase("Enter a valid e-mail address."));
+}
+
 const personNameBytesMax = 200;
 
 /** Returns an error message if a user's name is invalid. An empty name is valid. */

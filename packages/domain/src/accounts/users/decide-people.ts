@@ -10,7 +10,7 @@ import { clusterTable, nextId } from "../../kernel/state.ts";
 import { accountsByEmail, personOf, usersSet, usersTable, type Account, type UserRecord } from "../../kernel/users.ts";
 import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkEmail, checkPersonName } from "./checks.ts";
+import { checkMailbox, checkPersonName } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { checkLink } from "./links.ts";
 
@@ -26,7 +26,7 @@ export function decideInviteUser(
   if (tables.get(clusterTable, []) === undefined) return notInitialised();
   const email = normaliseEmail(command.email);
   const name = command.name.trim();
-  const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
+  const problem = checkMailbox(email) ?? checkPersonName(name) ?? checkLink(command);
   if (problem !== undefined) return invalid(problem);
   const [present, another] = accountsByEmail(tables, email);
   const conversion = another === undefined ? convertGuest(tables, present, command) : undefined;

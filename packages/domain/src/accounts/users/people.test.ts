@@ -270,3 +270,20 @@ describe("a deleted account", () => {
     expect(orderedCount(world.tables, usersSet)).toBe(0);
   });
 });
+
+it.each(["'q@example.org'", "(b@example.org)", "mailto:m@example.org", "d@example.org.", "f@#", "z\u200b@example.org"])(
+  "an invitation to the badly pasted address %s is refused",
+  (email) => {
+    const cluster = new DomainWorld();
+    const invitation = {
+      kind: "inviteUser",
+      name: "",
+      isAdmin: false,
+      quotaBytes: 0,
+      tokenSha256: cluster.token(),
+      lifetimeMs: 1000,
+    } as const;
+    expect(() => cluster.must({ ...invitation, email })).toThrow("invalidArgument");
+    cluster.must({ ...invitation, email: "o'neil+files@nas" });
+  },
+);

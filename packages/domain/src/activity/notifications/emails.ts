@@ -118,6 +118,8 @@ function* unsentFor(tables: TableReader, kinds: NotificationKinds, userId: numbe
   if (refusesEmails || user?.isDisabled !== false) return [];
   // Notifications quote names that users choose. They must not reach an outside address whose owner never signed in.
   if (isGuest(user) && (user.lastSignInAtMs === 0 || areGuestsOff(tables))) return [];
+  // A person who has not accepted their invitation could not open the links yet.
+  if (user.passwordHash === "" && user.lastSignInAtMs === 0) return [];
   const unsent = yield* notificationsFor(tables, kinds, userId, ({ number }, kind) => {
     return number > emailedThroughNumber && (number > readThroughNumber || kind?.isUrgent === true);
   });

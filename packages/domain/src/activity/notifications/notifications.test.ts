@@ -103,3 +103,11 @@ it("an offer is shown while it is valid, and both owners see the transfer in the
     Array(2).fill("became the owner of “Plans”"),
   );
 });
+
+it("a person who has not accepted their invitation gets no e-mail about a share, but finds it later", () => {
+  const { world, share, send, told } = setUp();
+  const person = { email: "zoe@example.org", name: "", isAdmin: false, quotaBytes: 0 };
+  const { userId } = world.must({ kind: "inviteUser", ...person, tokenSha256: world.token(), lifetimeMs: 1000 });
+  share("Plans", userId);
+  expect([send(), told(userId).length]).toEqual([[], 1]);
+});
