@@ -299,6 +299,8 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
   });
 
   test("files with too few replicas are listed, and fsck finds and deletes unreadable files", async () => {
+    // An empty file needs no node, so it must survive.
+    await shown.cluster.put("empty.txt", Buffer.alloc(0));
     await open("Storage", "Health");
     await press("Run check");
     await page.getByText("No files have missing chunks. There are no unused chunks.").waitFor();
@@ -333,7 +335,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await press(/^Delete .* permanently$/);
     await page.getByText("No files have missing chunks.").waitFor();
     expect(await shown.names("/")).not.toContain("song idea.flac");
-    expect(await shown.names("/")).toContain("notes.md");
+    expect(await shown.names("/")).toContain("empty.txt");
 
     await page.goto("/admin/nodes/node-1");
     await page.getByText("Disk usage is not available.").waitFor();

@@ -272,7 +272,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await rowOf(page, "a.zip").getByRole("img", { name: "Starred" }).waitFor();
     await untilFocused(rowOf(page, "a.zip"));
     await page.keyboard.press("Alt+Enter");
-    await page.getByRole("tabpanel", { name: "Details" }).getByText("Stored on the masters").waitFor();
+    await page.getByRole("tabpanel", { name: "Details" }).getByRole("heading", { name: "Storage" }).waitFor();
     await expect.poll(() => page.getByRole("button", { name: /^Share…?$/ }).count()).toBe(1);
     await page.getByRole("tab", { name: "Details" }).press("ArrowRight");
     await page.getByRole("tabpanel", { name: "Versions" }).getByText("Saved by you").waitFor();

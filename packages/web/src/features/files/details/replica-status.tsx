@@ -59,7 +59,7 @@ export function ReplicaStatus({ entry, shows }: ReplicaStatusProps): ReactNode {
   if (shows !== (state === "healthy" || state === "inline" ? "normal" : "problem")) return null;
   const Icon = icons[state];
   return (
-    <details className={styles["replicas"]} open={state === "away" || state === "lost"}>
+    <details className={styles["replicas"]} open={shows === "problem"}>
       <summary className={`${styles["summary"]} ${styles[state]}`}>
         <Icon size={16} aria-hidden />
         {summaryOf(data, state, nowMs)}
