@@ -65,7 +65,9 @@ export async function waitUntilReady(
         "unavailable",
         `The start made no progress for ${noProgressTimeoutMs / secondMs} s, so the cluster was stopped. Your data is safe. ${reason} If data folders were lost, see ${helpPages.recovery}.`,
       );
-    if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs)
+    // The reason would advise starting a role that is only slow.
+    const isAdvancing = performance.now() - watch.advancedAtMs < noProgressTimeoutMs / 2;
+    if (!isAdvancing && reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs)
       show(`Holdfast is not ready yet. ${reason}`, reason);
     if (await Promise.race([reporter.removed.promise.then(() => true), delay(pollMs, false)]))
       throw new HoldfastError("wrongCluster", removedMessage);

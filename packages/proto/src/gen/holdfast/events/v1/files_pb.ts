@@ -1630,9 +1630,7 @@ export type ExtentsMoved = Message<"holdfast.events.v1.ExtentsMoved"> & {
   extents: MovedExtent[];
 
   /**
-   * The compaction's id. It comes from the same counter as version ids, so that recovery records can follow compactions
-   * in order. From feature level 8, the id is 0 if all the versions were staged files, because older backups and
-   * recovery records already contain the content of those files.
+   * The compaction's id, which comes from the same counter as version ids. It is 0 if all the versions were staged files.
    *
    * @generated from field: uint64 compaction_id = 3;
    */
