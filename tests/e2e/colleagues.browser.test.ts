@@ -95,9 +95,9 @@ describe.skipIf(mustSkipBrowser("colleagues"))("links for colleagues, last chang
       .getByRole("row", { name: /a draft/ })
       .getByTitle(collaborator.email)
       .waitFor();
-    await press(owner, "Changed by");
+    await owner.getByRole("columnheader").getByRole("button", { name: "Changed by" }).click();
     expect(await axeFindingsInBothThemes(owner)).toEqual([]);
-    await press(owner, "People");
+    await owner.locator("[aria-haspopup=menu]", { hasText: "Changed by" }).click();
     await choose(owner, "You");
     await owner.getByText("1 of 2 items").waitFor();
     await rowOf(owner, "brief.txt").waitFor();

@@ -77,7 +77,7 @@ describe.skipIf(mustSkipBrowser("search"))("search in the web app", () => {
     await page.getByRole("searchbox").pressSequentially("gable");
     await page.keyboard.press("Enter");
     await untilFocused(rowOf(page, "gable 2.bin"));
-    await page.getByRole("button", { name: "In “Lake house”" }).click();
+    await page.getByRole("button", { name: "Search only in “Lake house”" }).click();
     await rowOf(page, "gable 2.bin").waitFor({ state: "detached" });
     await rowOf(page, "gable 1.bin").waitFor();
     await page.getByRole("button", { name: "Changed by" }).click();

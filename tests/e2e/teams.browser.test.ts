@@ -81,7 +81,6 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await goWithin(admin, "/admin/sharing");
     await press(admin, "New team folder");
     await fill("Name", "Atelier");
-    await fill("Manager", seedAccount.email);
     await submit("Create team folder");
     const entryId = await idOf("/Team folders/Atelier");
     const api = apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
@@ -90,8 +89,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await member.getByRole("button", { name: /^Access/ }).click();
     await member.getByText("ask a manager to turn on “Editors can create public links”").waitFor();
     await closeDialog(member);
-    await goWithin(admin, `/f/${entryId}`);
-    await press(admin, "Share");
+    await choose("Atelier", "Members");
     const setting = admin.getByRole("checkbox", { name: "Editors can create public links" });
     await setting.press("Space");
     await expect.poll(() => setting.isChecked()).toBe(true);
@@ -116,10 +114,13 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await press(admin, "Revoke…");
     await press(admin, "Revoke link");
     await admin.getByText("Anyone with the link can upload files").waitFor({ state: "detached" });
+    await press(admin, "Add another link");
+    await admin.getByRole("button", { name: "Revoke…" }).waitFor();
     await press(admin, "Link access: Anyone with the link");
     await admin.getByRole("menuitemradio", { name: /^Only people with access/ }).click();
     await admin.getByRole("menu").waitFor({ state: "detached" });
-    await untilFocused(admin.getByRole("button", { name: "Revoke link" }));
+    await admin.getByText("Revoke all 2 links").waitFor();
+    await untilFocused(admin.getByRole("button", { name: "Revoke links" }));
     await admin.keyboard.press("Enter");
     await untilFocused(admin.getByRole("button", { name: "Link access: Only people with access" }));
     await closeDialog(admin);

@@ -43,7 +43,7 @@ test("a team folder has its own quota and trash, and the administrator who creat
   expect(teamsOf(bob)).toMatchObject([{ name: "Design", usedBytes: 2n, trashBytes: 2n, role: roles.editor }]);
   const teamTrash = (userId: number) => world.ask(asAccount(userId), "listTrash", { teamFolderId: BigInt(designId) });
   expect(teamTrash(ann).entries).toMatchObject([{ name: "logo" }]);
-  expect(() => teamTrash(bob)).toThrow("Only the owner and managers can share");
+  expect(() => teamTrash(bob)).toThrow("Only managers can open or empty the trash");
   expect([teamsOf(admin), received(admin)]).toEqual([[], []]);
 });
 

@@ -101,6 +101,8 @@ export function trashOwner(teamFolderId: number): Resource<number> {
     if (!account.ok) return account;
     if (teamFolderId === 0) return ok(account.value.userId);
     const found = aliveEntry("share", teamFolderId)(tables, principal);
+    if (!found.ok && found.error.kind === "denied")
+      return refuse("denied", phrase("Only managers can open or empty the trash of a team folder."));
     if (!found.ok) return found;
     return found.value.entry.parentId === 0 ? ok(found.value.ownerId) : invalid("The folder is not a team folder");
   };

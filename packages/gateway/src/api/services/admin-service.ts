@@ -92,7 +92,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
         sender: server.sender,
         isImplicitTls: server.isImplicitTls,
       };
-      return { settings, isOverridden: gateway.messages.hasMailFlags };
+      return { settings, isOverridden: gateway.messages.hasMailFlags, pageUrl: gateway.config.pageUrl };
     },
   },
   setMailSettings: {

@@ -30,7 +30,7 @@ export function isDelayed(copyCount: number, dueInMs: number): boolean {
  */
 export function explainLimit({ targets, dueInMs, bytesPerSecond, bytesPerSecondMax, yielding }: RepairMoment): string {
   if (isDelayed(targets.length, dueInMs))
-    return `Repair starts in ${spanText(dueInMs)}, unless the replicas come back.`;
+    return `Repair starts in ${spanText(Math.max(dueInMs, 1000))}, unless the replicas come back.`;
   if (targets.length === 0) return noTargetLimit;
   if (yielding !== undefined) return `Repair is throttled to keep reads on ${yielding} fast.`;
   if (bytesPerSecond === 0) return "";

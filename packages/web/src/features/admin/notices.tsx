@@ -33,7 +33,7 @@ function DrillNotice({ drill }: { readonly drill: Fleet["drills"][number] }): Re
   const [now, setNow] = useState(nowMs());
   useEffect(() => every(redrawMs, () => setNow(nowMs())), []);
   const word = drillWord(drill.kind);
-  const title = word === "unknown" ? word : drillTexts[word].title.toLowerCase();
+  const title = word === "unknown" ? word : drillTexts[word].title;
   const command = { command: { case: "stopDrill" as const, value: { drillId: BigInt(drill.drillId) } } };
   const stop = useMutation({
     mutationFn: () => admin.changeFleet({ requestId: randomHex(), command }),
@@ -42,7 +42,7 @@ function DrillNotice({ drill }: { readonly drill: Fleet["drills"][number] }): Re
   return (
     <li>
       <p>
-        <Shape tone="warn" /> Drill on {nameOf(drill.nodeId)}: {title}.{" "}
+        <Shape tone="warn" /> The “{title}” drill is running on {nameOf(drill.nodeId)}.{" "}
         <span className={styles["muted"]}>Ends automatically in </span>
         <span data-testid="countdown" className={styles["countdown"]}>
           {countdown(drill.endsAtMs - now)}

@@ -177,6 +177,15 @@ export const entryActions: readonly EntryAction[] = [
     run: (ids) => openDialog({ kind: "copy", ids }),
   },
   {
+    label: t("Duplicate"),
+    isRare: true,
+    icon: FolderOutput,
+    shortcut: "Ctrl+D",
+    needs: "change",
+    appliesTo: (single, source) => mayCopy() && (single !== undefined || source.folderId !== undefined),
+    run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
+  },
+  {
     label: t("Star"),
     isRare: true,
     icon: Star,
@@ -266,14 +275,5 @@ export const entryActions: readonly EntryAction[] = [
     isListOnly: true,
     appliesTo: mayCopy,
     run: (ids) => putOnClipboard(ids, "copy"),
-  },
-  {
-    label: t("Duplicate"),
-    isKeyboardOnly: true,
-    icon: FolderOutput,
-    shortcut: "Ctrl+D",
-    needs: "change",
-    appliesTo: (single, source) => mayCopy() && (single !== undefined || source.folderId !== undefined),
-    run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
   },
 ];

@@ -17,6 +17,7 @@ import { useNow } from "../../ui/hooks/use-now.ts";
 import styles from "./notification-bell.module.css";
 import { openShareDialog } from "./share-search.ts";
 import { useNotifications } from "./use-notifications.ts";
+import { useSelection } from "../files/selection-store.ts";
 
 const Warnings = lazy(() => import("./warning-notices.tsx").then((module) => ({ default: module.WarningNotices })));
 
@@ -153,8 +154,12 @@ function Item({ notification, isNew, onFollow }: ItemProps): ReactNode {
   const { who, text, actor } = notification;
   const nowMs = useNow();
   const atMs = safeInteger(notification.atMs);
+  const follow = () => {
+    if (notification.kind === "changesRewound") useSelection.setState({ isDetailsOpen: true, detailsTab: "activity" });
+    onFollow();
+  };
   return (
-    <Link {...targetOf(notification)} className={styles["item"]} onClick={onFollow}>
+    <Link {...targetOf(notification)} className={styles["item"]} onClick={follow}>
       <Avatar profile={actor ?? { id: 0n, kind: ProfileKind.PERSON, name: "", email: who }} sizePx={32} />
       <span className={styles["words"]}>
         <b>

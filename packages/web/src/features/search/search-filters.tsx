@@ -1,7 +1,7 @@
 import { Popover } from "@base-ui/react/popover";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { Check, ChevronDown, Folder } from "lucide-react";
-import { useState, type ReactNode } from "react";
+import { useState, type KeyboardEvent, type ReactNode } from "react";
 import { submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
@@ -45,7 +45,7 @@ function FolderFilter({ folderId, chosen, onChange }: FilterProps & { readonly f
       onClick={() => onChange({ folder: isOn ? undefined : folderId })}
     >
       <Icon size={16} aria-hidden />
-      <span className={styles["folder"]}>{t("In “{folder}”", { folder })}</span>
+      <span className={styles["folder"]}>{t("Search only in “{folder}”", { folder })}</span>
     </button>
   );
 }
@@ -77,6 +77,13 @@ function PersonFilter({ chosen, onChange }: FilterProps): ReactNode {
   );
 }
 
+function moveFocus(event: KeyboardEvent): void {
+  if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
+  event.preventDefault();
+  const next = document.activeElement?.[event.key === "ArrowDown" ? "nextElementSibling" : "previousElementSibling"];
+  if (next instanceof HTMLElement) next.focus();
+}
+
 /** Suggests people as the user types. A full address also works, because disabled accounts are not suggested. */
 function PersonChoice({ onChoose }: { readonly onChoose: (email: string | undefined) => void }): ReactNode {
   const ownEmail = useChrome(({ email }) => email);
@@ -94,10 +101,14 @@ function PersonChoice({ onChoose }: { readonly onChoose: (email: string | undefi
         ]
       : people;
   return (
-    <form className={styles["people"]} onSubmit={submitHandler(() => choices[0] && onChoose(choices[0].email))}>
+    <form
+      className={styles["people"]}
+      onKeyDown={moveFocus}
+      onSubmit={submitHandler(() => choices[0] && onChoose(choices[0].email))}
+    >
       <input
         aria-label={t("Name or e-mail address")}
-        placeholder={t("Name or e-mail address")}
+        placeholder={t("Type to find a person")}
         autoComplete="off"
         onChange={({ target }) => setText(target.value.trim())}
       />

@@ -49,7 +49,7 @@ export function LinkAccessMenu({ ref, isPublic, isForbidden, onToggle }: LinkAcc
                 >
                   <span className={dialog["words"]}>
                     {choice.label}
-                    <small>{choice.hint}</small>
+                    <small>{isPublic && !choice.isPublic ? t("Revoke public links") : choice.hint}</small>
                   </span>
                   {choice.isPublic === isPublic && <Check size={16} aria-hidden />}
                 </Menu.RadioItem>

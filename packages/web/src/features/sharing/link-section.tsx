@@ -14,6 +14,7 @@ import { PublicAccessCard } from "./public-bucket.tsx";
 import { afterUnsavedInput } from "../../ui/unsaved-input.ts";
 import { CopyLinkRow } from "./copy-link.tsx";
 import { LinkAccessMenu } from "./link-access-menu.tsx";
+import { randomHex } from "../../lib/random.ts";
 
 interface Linked {
   readonly id: number;
@@ -22,6 +23,8 @@ interface Linked {
 
 interface LinkSectionProps {
   readonly entry: Linked;
+  /** False for an editor, who does not see the links that other people created. */
+  readonly seesAllLinks: boolean;
   /** Receives a function that chooses "Anyone with the link". */
   readonly makePublic: Ref<() => void>;
 }
@@ -30,13 +33,15 @@ interface LinkSectionProps {
  * The part of the share dialog where owners and managers see the public links of an entry and of its parent folders.
  * Editors who may create links see only their own.
  */
-export function LinkSection({ entry, makePublic }: LinkSectionProps): ReactNode {
+export function LinkSection(props: LinkSectionProps): ReactNode {
+  const { entry } = props;
   const { data, error } = useLinks(entry.id);
   const policy = data?.policy;
   const [own = [], inherited = []] = [data?.links, data?.inheritedLinks].map((all) =>
     all?.filter(({ bucket }) => bucket === undefined),
   );
-  const first = own.find(({ isUploadOnly }) => !isUploadOnly);
+  const readable = own.filter(({ isUploadOnly }) => !isUploadOnly);
+  const [first] = readable;
   const additional = own.filter((link) => link !== first);
   // Only one card is expanded at a time, so that the dialog has one link to copy.
   const [chosenId, setChosenId] = useState<bigint>();
@@ -57,7 +62,13 @@ export function LinkSection({ entry, makePublic }: LinkSectionProps): ReactNode 
             (link) =>
               link.bucket && <PublicAccessCard key={link.linkId} entryId={entry.id} link={link} bucket={link.bucket} />,
           )}
-          <MainCard entry={entry} link={first} policy={policy} makePublic={makePublic} {...cardOf(first)} />
+          <MainCard
+            {...props}
+            readable={readable}
+            hasOtherAccess={data.inheritedLinks.length > 0 || data.links.length > own.length}
+            policy={policy}
+            {...cardOf(first)}
+          />
           {additional.map((link) => (
             <AdditionalCard key={link.linkId} link={link} policy={policy} {...cardOf(link)} />
           ))}
@@ -96,10 +107,7 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
     <section className={styles["section"]} aria-label={t("Your links")}>
       {data?.links.map((link) => (
         <div key={link.linkId} className={styles["card"]}>
-          <p>
-            {titleOf(link)}
-            {link.hasPassword && ` · ${t("Password set")}`}
-          </p>
+          <p>{titleOf(link)}</p>
           <p className={styles["note"]}>
             {t(
               "You created this link before you moved the item here. The link stops working if you lose permission to edit the item.",
@@ -119,7 +127,11 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
   );
 }
 
-function titleOf({ isUploadOnly, allowsComments }: Link): string {
+function titleOf(link: Link): string {
+  return link.hasPassword ? t("{access} (password required)", { access: accessOf(link) }) : accessOf(link);
+}
+
+function accessOf({ isUploadOnly, allowsComments }: Link): string {
   if (allowsComments) return t("Anyone with the link can view, download and comment");
   return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
 }
@@ -166,9 +178,17 @@ interface CardProps {
   readonly onExpand: () => void;
 }
 
-/** The choice between the link for people with access and a public link. `link` is undefined for the former. */
-function MainCard(props: CardProps & LinkSectionProps & { readonly link: Link | undefined }): ReactNode {
-  const { entry, link, policy, menu, isExpanded, onExpand } = props;
+interface MainCardProps extends CardProps, LinkSectionProps {
+  /** The entry's own links that can read it. The card shows the first one, and "Only people with access" revokes all. */
+  readonly readable: readonly Link[];
+  /** Whether a public bucket or a link to a parent folder includes the entry. */
+  readonly hasOtherAccess: boolean;
+}
+
+/** The choice between the link for people with access and a public link. */
+function MainCard(props: MainCardProps): ReactNode {
+  const { entry, readable, policy, menu, isExpanded, onExpand } = props;
+  const [link] = readable;
   const [isRevoking, setRevoking] = useState(false);
   const newLink = useNewLink(entry, policy, onExpand);
   useImperativeHandle(props.makePublic, () => () => {
@@ -211,7 +231,12 @@ function MainCard(props: CardProps & LinkSectionProps & { readonly link: Link | 
       </div>
       {newLink.form}
       {link === undefined && isExpanded && <CopyLinkRow entryId={entry.id} />}
-      {link !== undefined && isRevoking && <RevokeQuestion link={link} onClose={closeQuestion} />}
+      {link !== undefined && isRevoking && (
+        <RevokeQuestion revoked={readable} onClose={closeQuestion}>
+          {props.hasOtherAccess && <p>{t("Public access through a parent folder or an S3 bucket is not affected.")}</p>}
+          {!props.seesAllLinks && <p>{t("Any links that other people created will keep working.")}</p>}
+        </RevokeQuestion>
+      )}
       {link !== undefined && <Usage link={link}>{titleOf(link)} · </Usage>}
       {link !== undefined && <LinkDetails key={link.linkId} link={link} policy={policy} isExpanded={isExpanded} />}
     </div>
@@ -239,7 +264,7 @@ function AdditionalCard({ link, policy, menu, isExpanded, onExpand }: CardProps 
           {isExpanded ? t("Revoke…") : t("Show link")}
         </Button>
       </div>
-      {isRevoking && <RevokeQuestion link={link} onClose={closeQuestion} />}
+      {isRevoking && <RevokeQuestion revoked={[link]} onClose={closeQuestion} />}
       <LinkDetails link={link} policy={policy} isExpanded={isExpanded} />
     </div>
   );
@@ -263,23 +288,39 @@ function LinkDetails({
   );
 }
 
+interface RevokeQuestionProps {
+  readonly revoked: readonly Link[];
+  readonly onClose: () => void;
+  /** Describes the public access that will remain. */
+  readonly children?: ReactNode;
+}
+
 /**
- * Asks for confirmation before revoking a link. Revoking cannot be undone, because a new link would have a different
+ * Asks for confirmation before revoking links. Revoking cannot be undone, because a new link would have a different
  * URL.
  */
-function RevokeQuestion({ link, onClose }: { readonly link: Link; readonly onClose: () => void }): ReactNode {
-  const remove = useLinkChange(async (requestId) => {
-    await links.removeLink({ requestId, linkId: link.linkId });
+function RevokeQuestion({ revoked, onClose, children }: RevokeQuestionProps): ReactNode {
+  const count = revoked.length;
+  const remove = useLinkChange(async () => {
+    for (const { linkId } of revoked) await links.removeLink({ requestId: randomHex(), linkId });
     onClose();
   });
   return (
     <div className={styles["form"]}>
-      <p role="alert">{t("Revoke this link? It will stop working immediately. This cannot be undone.")}</p>
+      <div role="alert">
+        <p>
+          {t(
+            "{count, plural, one {Revoke this link? It will} other {Revoke all # links that can open this item? They will}} stop working immediately. This cannot be undone.",
+            { count },
+          )}
+        </p>
+        {children}
+      </div>
       <div className={styles["buttons"]}>
         <Button look="danger" autoFocus onClick={() => remove.isPending || remove.mutate()}>
-          {t("Revoke link")}
+          {count === 1 ? t("Revoke link") : t("Revoke links")}
         </Button>
-        <Button onClick={onClose}>{t("Keep link")}</Button>
+        <Button onClick={onClose}>{count === 1 ? t("Keep link") : t("Keep links")}</Button>
       </div>
       <Problem error={remove.error} />
     </div>

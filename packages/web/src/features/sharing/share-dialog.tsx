@@ -66,7 +66,9 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           </div>
           {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
           {access !== undefined && !mayShare && <Rights entryId={entryId} access={access} />}
-          {mayLink && entry !== undefined && <LinkSection entry={entry} makePublic={makePublic} />}
+          {mayLink && entry !== undefined && (
+            <LinkSection entry={entry} seesAllLinks={mayShare} makePublic={makePublic} />
+          )}
           {!mayLink && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
           {access !== undefined && !isGuest() && (
             <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />

@@ -26,6 +26,7 @@ interface UploadPanelProps {
 }
 
 const collapseAfterMs = 5000;
+const closeAfterMs = 20_000;
 const rowPx = 56;
 const problemsMax = 20;
 /** The distance from the left edge of a wide window to the right edge of the toasts. */
@@ -65,6 +66,13 @@ function keepToastsAbove(corner: HTMLDivElement): () => void {
   };
 }
 
+const clearFinished = () => changeUploads((queue) => queue.clearFinished());
+
+/** Closes an idle panel after a while, so that a later upload is counted on its own. */
+function useAutoClose(isIdle: boolean): void {
+  useEffect(() => (isIdle ? after(closeAfterMs, clearFinished) : undefined), [isIdle]);
+}
+
 /** Shows the progress, errors and controls of this tab's uploads. */
 export function UploadProgress(): ReactNode {
   const summary = useUploads((view) => view.summary);
@@ -79,10 +87,11 @@ export function UploadProgress(): ReactNode {
     // On a public link page the panel stays open, because it covers nothing and is the sender's only confirmation.
     return isLinkPage ? undefined : after(collapseAfterMs, () => setOpen(false));
   }, [isAllDone, isAsking, hasFailed]);
+  useAutoClose(isAllDone && !isOpen && !isLinkPage);
   const changeAll = (how: Parameters<typeof changeItems>[1]) => changeItems(uploadQueue().items.values(), how);
   const close = () => {
     changeAll("cancel");
-    changeUploads((queue) => queue.clearFinished());
+    clearFinished();
   };
   return (
     <section className={`${styles["panel"]} ${isAsking && isOpen ? styles["wide"] : ""}`} aria-label={t("Uploads")}>

@@ -111,7 +111,7 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
       <dl className={styles["figures"]}>
         {figure("Unreadable", filesLost === 0 ? "no files" : lostFilesText(filesLost), filesLost > 0)}
         {isPlainlyReplicated(cluster)
-          ? figure("Replicas per chunk", replicasText(chunksByReplicas))
+          ? figure("Replicas left", replicasText(chunksByReplicas))
           : figure("Readable files survive", survivalText(chunksByReplicas))}
         {figure("To copy", copyText(prediction))}
         {receivers.map((receiver) => (

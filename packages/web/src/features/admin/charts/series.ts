@@ -140,7 +140,7 @@ export const replicationHealth: Series = {
   title: "Chunks",
   lines: [
     { name: "fully protected", valueOf: totalCount, color: "var(--ok)" },
-    { name: "at risk", valueOf: shortCount, color: "var(--chart-2)" },
+    { name: "at risk", valueOf: shortCount, color: "var(--warn)" },
     { name: "unreadable", valueOf: (sample) => sample.chunksMissing, color: "var(--crit)" },
   ],
   topMin: 1,
@@ -149,7 +149,7 @@ export const replicationHealth: Series = {
     if (total === 0) return "none yet";
     if (shortCount(sample) === 0) return `${formatCount(total)} fully protected`;
     const unreadable = sample.chunksMissing === 0 ? "" : `, ${formatCount(sample.chunksMissing)} unreadable`;
-    return `${formatCount(sample.chunksUnder)} of ${formatCount(total)} at risk${unreadable}`;
+    return `${formatCount(sample.chunksUnder)} of ${formatCount(total)} chunks at risk${unreadable}`;
   },
   remark: (history) => `at risk: ${shortChunks.remark(history)}`,
 };

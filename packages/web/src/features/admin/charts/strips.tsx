@@ -25,7 +25,7 @@ const flipPercent = 55;
  * Time labels are shown only within this part of the axis. Outside it, they would be cut off or overlap the label
  * "now".
  */
-const labelledPercent = { from: 4, to: 85 };
+const labelledPercent = { from: 4, to: 80 };
 const spokenGapsMax = 3;
 
 /** The moment that the user points at. `sample` is undefined if nothing was recorded at that moment. */

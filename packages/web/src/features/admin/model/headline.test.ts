@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
-import { Liveness } from "@holdfast/proto/model/v1/model";
+import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { headlineOf } from "./headline.ts";
 import { snapshotFromWire } from "./snapshot.ts";
@@ -85,6 +85,20 @@ test.each([
     "warn",
     `A disk is full, but ${whole.toLowerCase()}`,
   ],
+  [
+    "several full disks",
+    {},
+    [{ kind: "disk_filling" }, { kind: "disk_filling" }],
+    "warn",
+    `2 disks are nearly full, but ${whole.toLowerCase()}`,
+  ],
+  [
+    "a failed node",
+    { nodes: [{ name: "node-2", liveness: Liveness.LIVE, intent: Intent.FAILED }], chunks: { under: 14n } },
+    [],
+    "warn",
+    "node-2 is marked as failed, and 14 chunks have too few replicas.",
+  ],
   ["empty", { files: {} }, [], "ok", "The cluster is ready for your files."],
   ["without nodes", { files: {}, nodes: [] }, [], "warn", "No node has joined yet."],
 ])("%s", (_name, fields, problems, tone, text) => {
@@ -100,8 +114,8 @@ test.each([
 });
 
 test.each([
-  [36n, "All 36 files, and 36 in the trash, have 3 replicas."],
-  [71n, "1 file, and 71 in the trash, have 3 replicas."],
+  [36n, "All 36 files and 36 more in the trash have 3 replicas."],
+  [71n, "1 file and 71 more in the trash have 3 replicas."],
   [72n, "All 72 files (in the trash) have 3 replicas."],
 ])("counts %s trashed files separately", (trashedFileCount, text) => {
   const status = create(GetClusterStatusResponseSchema, {

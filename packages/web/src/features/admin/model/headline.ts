@@ -37,7 +37,7 @@ export function headlineOf(
 ): Headline {
   const trashedCount = Number(capacity?.trashedFileCount ?? 0n);
   const data = restore === undefined ? describeData(cluster, trashedCount, atRisk) : restoring;
-  const failure = findFailure(cluster, problems);
+  const failure = findFailure(cluster, problems) ?? findFailedNodes(cluster) ?? findFullDisks(problems);
   const ofData = problems.find(({ kind }) => dataProblemKinds.includes(kind));
   const isCritical = data.tone === "crit" || problems.some(({ kind }) => kind === "no_redundancy");
   const advice = `${data.advice} ${failure?.advice ?? remedyOf(ofData)}`.trim();
@@ -50,7 +50,7 @@ export function headlineOf(
         ? `${failure.text}.`
         : `${failure.text}, ${data.tone === "ok" ? "but" : "and"} ${clause}`,
     advice,
-    problem: failure.problem,
+    problem: failure.problem ?? ofData,
   };
 }
 
@@ -80,8 +80,7 @@ function findFailure({ nodes }: Cluster, problems: readonly Problem[]): Omit<Hea
   const problem =
     offline[0] ??
     problems.find(({ kind, severity }) => severity === "critical" && !dataProblemKinds.includes(kind)) ??
-    problems.find(({ kind }) => kind === "master_away" || kind === "disk_failed") ??
-    problems.find(({ kind }) => kind === "disk_filling");
+    problems.find(({ kind }) => kind === "master_away" || kind === "disk_failed");
   return (
     problem && {
       text: problem.title,
@@ -94,6 +93,24 @@ function findFailure({ nodes }: Cluster, problems: readonly Problem[]): Omit<Hea
   );
 }
 
+/** Names the nodes that are marked as failed, until their replicas have been repaired. */
+function findFailedNodes({ nodes, chunks }: Cluster): Omit<Headline, "tone"> | undefined {
+  const names = nodes.filter(({ intent }) => intent === "failed").map(({ name }) => name);
+  if (names.length === 0 || chunks.under + chunks.missing === chunks.converting) return undefined;
+  return {
+    text: `${listFewWords(names)} ${names.length === 1 ? "is" : "are"} marked as failed`,
+    advice: "Replace a broken node, or return a working one to service.",
+  };
+}
+
+function findFullDisks(problems: readonly Problem[]): Omit<Headline, "tone"> | undefined {
+  const full = problems.filter(({ kind }) => kind === "disk_filling");
+  const [problem] = full;
+  if (full.length > 1)
+    return { text: `${full.length} disks are nearly full`, advice: "Free up space, or add a machine.", problem };
+  return problem && { text: problem.title, advice: remedyOf(problem), problem };
+}
+
 /** The state of the data during a restore, when chunks without a replica are not lost. */
 const restoring: Headline = {
   tone: "warn",
@@ -101,13 +118,13 @@ const restoring: Headline = {
   advice: "A file can be read as soon as its contents have been copied back from the off-site backup.",
 };
 
-/** Returns the opening words of a sentence about all files, such as "All 36 files, and 4 in the trash,". */
+/** Returns the opening words of a sentence about all files, such as "All 36 files and 4 more in the trash". */
 function describeFiles(totalCount: number, trashedCount: number): string {
   const count = Math.max(0, totalCount - trashedCount);
   const all = (fileCount: number) => (fileCount === 1 ? "The only file" : `All ${formatCount(fileCount)} files`);
   if (count === totalCount) return all(totalCount);
   if (count === 0) return `${all(totalCount)} (in the trash)`;
-  return `${count === 1 ? "1 file" : all(count)}, and ${formatCount(trashedCount)} in the trash,`;
+  return `${count === 1 ? "1 file" : all(count)} and ${formatCount(trashedCount)} more in the trash`;
 }
 
 function describeData(cluster: Cluster, trashedCount: number, atRisk: FilesAtRisk | undefined): Headline {

@@ -1,6 +1,6 @@
 import { formatBytes, safeInteger, sumOf } from "@holdfast/base";
 import type { ClassChange, PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
-import { formatCount, formatDuration, formatItems } from "../../../lib/format.ts";
+import { formatDuration, formatItems } from "../../../lib/format.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Tone } from "./headline.ts";
 import { fewestFailuresLeft, isPlainlyReplicated, moreFailuresText } from "./protection.ts";
@@ -93,12 +93,14 @@ export function absenceText(
   return `${formatItems(shortCount, "chunk")} would have too few replicas`;
 }
 
-/** Describes how many chunks have each number of replicas, such as "7 with none, 410 with 1". */
+/** Describes how many chunks have each number of replicas, such as "none for 7 chunks, 1 for 410 chunks". */
 export function replicasText(chunksByReplicas: readonly number[]): string {
   const parts = chunksByReplicas
     .map((count, replicaCount) => ({ count, replicaCount }))
     .filter(({ count }) => count > 0)
-    .map(({ count, replicaCount }) => `${formatCount(count)} with ${replicaCount === 0 ? "none" : replicaCount}`);
+    .map(
+      ({ count, replicaCount }) => `${replicaCount === 0 ? "none" : replicaCount} for ${formatItems(count, "chunk")}`,
+    );
   return parts.length === 0 ? "none" : parts.join(", ");
 }
 

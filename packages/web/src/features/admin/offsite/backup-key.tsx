@@ -11,6 +11,7 @@ import pages from "../parts/pages.module.css";
 import { Setting } from "../settings/setting.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { offsiteProblemOf } from "./use-offsite.ts";
+import { HelpLink } from "../../../ui/help-link.tsx";
 
 /** Shows where the backup key is, and offers to download it while a machine still has it (ADR 131). */
 export function BackupKey(): ReactNode {
@@ -36,9 +37,16 @@ export function BackupKey(): ReactNode {
             {holder !== undefined &&
               ` Then delete ${holder.condition?.backupKeyFile} on ${holder.name}, so that a stolen disk does not include it.`}
           </p>
+          {!isSecureContext && (
+            <p>
+              This connection is not encrypted. To download the key,{" "}
+              <HelpLink page="administration/set-up-https">set up HTTPS</HelpLink> or open Holdfast on localhost. You
+              can also copy the file from the server.
+            </p>
+          )}
           <div className={pages["buttons"]}>
             <Actions>
-              <Button disabled={isPending} onClick={() => mutate()}>
+              <Button disabled={isPending || !isSecureContext} onClick={() => mutate()}>
                 Download the key
               </Button>
             </Actions>

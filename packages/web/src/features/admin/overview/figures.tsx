@@ -183,8 +183,8 @@ function Upkeep(): ReactNode {
   const view = useAdmin();
   const { repair, balancing, scrub, backup, archive, masters } = upkeepOf(view, view.fleet, nowMs());
   const rows = [
-    ["Repair", repair, "/admin/storage", "health"],
-    ["Balancing", balancing, "/admin/storage", "health"],
+    ["Repair", view.isStale ? "not known" : repair, "/admin/storage", "health"],
+    ["Balancing", view.isStale ? "not known" : balancing, "/admin/storage", "health"],
     ["Scrub", scrub, "/admin/storage", "health"],
     ["Metadata backup", backup, "/admin/backup", undefined],
     ["Log archive", archive, "/admin/backup", undefined],

@@ -83,6 +83,7 @@ function MachineActions(): ReactNode {
           <button
             type="button"
             className={parts["textButton"]}
+            data-tip="A node stores data on this machine. To use another computer, add a machine."
             onClick={(event) => openAdminDialog({ kind: "addNode" }, event.currentTarget)}
           >
             Add a node

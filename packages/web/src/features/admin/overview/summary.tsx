@@ -57,7 +57,7 @@ function describeSilence({ overview }: Snapshot, seenAtMs: number): Headline {
   const names = overview.machines.filter(({ masterIds }) => masterIds.length > 0).map(({ name }) => name);
   const where = names.length === 0 ? "the masters" : listWords(names);
   return {
-    tone: "unknown",
+    tone: "crit",
     text: "The cluster is not responding.",
     advice: `Check that Holdfast is running on ${where}, and that the network works. This page shows the last known state, at ${formatClock(seenAtMs)}.`,
   };

@@ -35,7 +35,7 @@ export function DiskBar({ fill, label }: { readonly fill: DiskFill | undefined; 
   const other = otherBytes === 0 ? "" : ` and ${formatBytes(otherBytes)} of other data`;
   const text = `${formatBytes(usedBytes)} of chunks${other} on a ${formatBytes(sizeBytes)} disk`;
   return (
-    <span className={styles["disk"]} data-tip={text} data-full={share > fullShare}>
+    <span className={styles["disk"]} data-tip={text} data-full={share >= fullShare}>
       {label}
       <span role="img" aria-label={text}>
         {usedBytes > 0 && <i style={{ width: `${(100 * usedBytes) / sizeBytes}%` }} />}

@@ -57,7 +57,7 @@ function InviteDialog({ guest: chosenGuest }: { readonly guest: Invitee | undefi
     guest === undefined
       ? {
           title: "Invite people",
-          text: "Each person receives a link where they can choose a password.",
+          text: "Holdfast creates a link where each person can choose a password. If e-mail is not set up, you send the links yourself.",
           verb: people.length > 1 ? `Invite ${people.length} people` : "Invite",
         }
       : {

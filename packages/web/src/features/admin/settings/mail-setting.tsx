@@ -1,5 +1,5 @@
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
-import { useState, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -22,6 +22,7 @@ type Fields = typeof emptyFields;
 /** The section of the Settings page in which an administrator configures and tests the mail server. */
 export function MailSetting(): ReactNode {
   const { data, error, refetch } = useQuery({ queryKey: ["mailSettings"], queryFn: () => admin.getMailSettings({}) });
+  const [isUnsaved, setUnsaved] = useState(false);
   return (
     <Setting
       title="E-mail"
@@ -39,14 +40,25 @@ export function MailSetting(): ReactNode {
           until you restart it without that flag.
         </p>
       )}
+      {data !== undefined && !`${data.pageUrl}/`.startsWith(`${location.origin}/`) && (
+        <p className={pages["small"]}>
+          Links in e-mails lead to <code>{data.pageUrl}</code>, which is not the address that you are using. To change
+          it, start Holdfast with <code>--public-url</code>.
+        </p>
+      )}
       <ActionForm>
         {/* The key resets the fields when the stored settings change. */}
         {data !== undefined && (
-          <ServerForm key={JSON.stringify(fieldsOf(data.settings))} stored={data.settings} onSaved={refetch} />
+          <ServerForm
+            key={JSON.stringify(fieldsOf(data.settings))}
+            stored={data.settings}
+            onSaved={refetch}
+            onEdited={setUnsaved}
+          />
         )}
       </ActionForm>
       <ActionForm>
-        <TestMessage />
+        <TestMessage isUnsaved={isUnsaved} />
       </ActionForm>
     </Setting>
   );
@@ -60,10 +72,11 @@ function fieldsOf(stored: MailSettings | undefined): Fields {
 
 interface ServerFormProps {
   readonly stored: MailSettings | undefined;
+  readonly onEdited: (isUnsaved: boolean) => void;
   readonly onSaved: () => Promise<unknown>;
 }
 
-function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
+function ServerForm({ stored, onEdited, onSaved }: ServerFormProps): ReactNode {
   const [fields, setFields] = useState(fieldsOf(stored));
   const { host, port, user, password, sender, isImplicitTls } = fields;
   const { mutate, error, isPending } = useMutation({
@@ -83,6 +96,7 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
     onChange: (text: string) => setFields({ ...fields, [name]: text }),
   });
   const isChanged = JSON.stringify(fields) !== JSON.stringify(fieldsOf(stored));
+  useEffect(() => onEdited(isChanged), [isChanged, onEdited]);
   const keepsPassword = user !== "" && host === stored?.host && Number(port) === stored.port && user === stored.user;
   return (
     <form className={pages["stack"]} onSubmit={submitHandler(() => isPending || mutate("save"))}>
@@ -122,7 +136,7 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
   );
 }
 
-function TestMessage(): ReactNode {
+function TestMessage({ isUnsaved }: { readonly isUnsaved: boolean }): ReactNode {
   const [address, setAddress] = useState(useSession.getState().signedIn?.email ?? "");
   const { mutate, data, error, isPending } = useMutation({ mutationFn: () => admin.sendTestMessage({ address }) });
   return (
@@ -135,14 +149,18 @@ function TestMessage(): ReactNode {
           autoComplete="off"
           onChange={setAddress}
         />
-        <Button type="submit">{isPending ? "Sending…" : "Send a test message"}</Button>
+        <Button type="submit" disabled={isUnsaved}>
+          {isPending ? "Sending…" : "Send a test message"}
+        </Button>
       </form>
       {/* The error's own message is shown, because `problemOf` would hide what the mail server replied. */}
       <Problem text={error?.message ?? ""} />
       <p className={pages["small"]} role="status">
-        {data?.isKept === true &&
+        {isUnsaved && "Save the mail server before you send a test message."}
+        {!isUnsaved &&
+          data?.isKept === true &&
           "No server is set up for this message, or sending is suspended, so it was placed in the outbox on the People page."}
-        {data?.isKept === false && "The test message was sent."}
+        {!isUnsaved && data?.isKept === false && "The test message was sent."}
       </p>
     </>
   );

@@ -1,5 +1,6 @@
-import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
+import { formatBytes, HoldfastError, includesRole, listWords, roles } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
+import { useNavigate } from "@tanstack/react-router";
 import { Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { emailInput } from "../../../lib/form-text.ts";
@@ -8,6 +9,9 @@ import { nameOf } from "../../../lib/profile-words.ts";
 import { useQuery } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
+import { useSession } from "../../auth/session.ts";
+import { openShareDialog } from "../../notifications/share-search.ts";
+import { teams } from "../../sharing/team-client.ts";
 import { teamAdmin } from "../admin-client.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
 import { Field, FormDialog, SelectField } from "../parts/form-dialog.tsx";
@@ -27,11 +31,22 @@ export function TeamFoldersPage(): ReactNode {
     queryFn: async () => (await teamAdmin.listAllTeamFolders({})).teamFolders,
     refetchInterval: refreshMs,
   });
+  const { data: joined } = useQuery({
+    queryKey: ["admin", "joined team folders"],
+    queryFn: async () => (await teams.listTeamFolders({})).teamFolders,
+  });
+  const navigate = useNavigate();
   const [dialog, show] = useState<ReactNode>();
   const close = () => show(undefined);
   const rowOf = (team: TeamFolder): NamedRow => {
     const props = { team, onClose: close };
     const appoint = { label: "Assign a manager…", onSelect: () => show(<AppointDialog {...props} />) };
+    const managed = joined?.find(({ teamId, role }) => teamId === team.teamId && includesRole(role, roles.manager));
+    const members = managed && {
+      label: "Members…",
+      onSelect: () =>
+        void navigate({ to: "/open/$entryId", params: { entryId: String(managed.entryId) }, search: openShareDialog }),
+    };
     return {
       name: team.name,
       cells: [
@@ -40,6 +55,7 @@ export function TeamFoldersPage(): ReactNode {
         <Stored key="stored" usedBytes={Number(team.usedBytes)} quotaBytes={Number(team.quotaBytes)} />,
       ],
       actions: [
+        ...(members === undefined ? [] : [members]),
         ...(team.managers.length === 0 ? [appoint] : []),
         { label: "Edit…", onSelect: () => show(<SettingsDialog {...props} />) },
         { label: "Delete…", isDangerous: true, onSelect: () => show(<RemoveDialog {...props} />) },
@@ -110,14 +126,17 @@ function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamD
         />
       )}
       {team === undefined && (
-        <ManagerField hint="The manager adds the members. Creating the folder doesn’t give you access to it." />
+        <ManagerField
+          defaultValue={useSession.getState().signedIn?.email ?? ""}
+          hint="The manager adds the members. If you choose someone else, you won’t have access to the folder."
+        />
       )}
     </FormDialog>
   );
 }
 
 /** A failure to load the suggestions is not reported, because the administrator can still type a name. */
-function ManagerField({ hint }: { readonly hint: string }): ReactNode {
+function ManagerField(props: { readonly hint: string; readonly defaultValue?: string }): ReactNode {
   const people = (usePeople().data ?? []).filter(({ standing }) => standing !== "disabled");
   const groups = (useGroups().data ?? []).map(({ name }) => ({ value: name, label: "Group" }));
   const suggestions = [...people.map(({ email, name }) => ({ value: email, label: name })), ...groups];
@@ -127,7 +146,7 @@ function ManagerField({ hint }: { readonly hint: string }): ReactNode {
       name="manager"
       placeholder="E-mail address or group"
       required
-      hint={hint}
+      {...props}
       suggestions={suggestions}
     />
   );

@@ -1,7 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import type { ChangerSummary, NamedChanger } from "@holdfast/proto/rewind/v1/model";
 import { Globe, Laptop, Link2, RotateCcw, SkipBack } from "lucide-react";
-import type { ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
@@ -22,6 +22,13 @@ interface ChangerListProps {
 /** Lists the people and devices that made the changes in the chart. Choosing one limits the chart to its changes. */
 export function ChangerList({ summaries, chosen, onChoose, onJump }: ChangerListProps): ReactNode {
   const email = useChrome((chrome) => chrome.email);
+  // A jump changes the period and therefore the ranking. The rows keep their order, so that none moves under the pointer.
+  const [order, setOrder] = useState<readonly ChangerSummary[]>([]);
+  const rankOf = (summary: ChangerSummary) => {
+    const rank = order.findIndex((other) => summaryKey(other) === summaryKey(summary));
+    return rank === -1 ? order.length : rank;
+  };
+  const rows = chosen === undefined ? summaries : summaries?.toSorted((one, other) => rankOf(one) - rankOf(other));
   return (
     <div className={styles["changers"]}>
       <div className={styles["changersHead"]}>
@@ -34,7 +41,7 @@ export function ChangerList({ summaries, chosen, onChoose, onJump }: ChangerList
       </div>
       {summaries?.length === 0 && <p>{t("No changes in this period")}</p>}
       <ul>
-        {summaries?.map(({ changer: named, counts, firstAtMs, lastAtMs }) => {
+        {rows?.map(({ changer: named, counts, firstAtMs, lastAtMs }) => {
           const changer = changerFromWire(named?.changer);
           const isChosen = [keyOf(changer), keyOf({ userId: changer.userId })].includes(keyOf(chosen));
           const name = changerName(named, email);
@@ -53,7 +60,10 @@ export function ChangerList({ summaries, chosen, onChoose, onJump }: ChangerList
               </button>
               <IconButton
                 label={t("Go to just before these changes ({name})", { name })}
-                onClick={() => onJump({ fromMs: safeInteger(firstAtMs), toMs: safeInteger(lastAtMs) }, changer)}
+                onClick={() => {
+                  setOrder(rows);
+                  onJump({ fromMs: safeInteger(firstAtMs), toMs: safeInteger(lastAtMs) }, changer);
+                }}
               >
                 <SkipBack size={16} />
               </IconButton>
@@ -63,6 +73,10 @@ export function ChangerList({ summaries, chosen, onChoose, onJump }: ChangerList
       </ul>
     </div>
   );
+}
+
+function summaryKey({ changer }: ChangerSummary) {
+  return keyOf(changerFromWire(changer?.changer));
 }
 
 function iconOf(named: NamedChanger | undefined) {

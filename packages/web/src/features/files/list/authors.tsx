@@ -74,10 +74,10 @@ export function PeopleFilter({ folderId, chosen: { person }, onChange }: PeopleF
       className={`${chips["chip"]} ${name === undefined ? "" : chips["chosen"]}`}
       aria-haspopup="menu"
       aria-busy={isLoading}
-      aria-label={name && `${t("People")}: ${name}`}
+      aria-label={name && `${t("Changed by")}: ${name}`}
       onClick={({ currentTarget }) => startLoading(() => open(currentTarget))}
     >
-      {name ?? t("People")}
+      {name ?? t("Changed by")}
       <ChevronDown size={16} aria-hidden />
     </button>
   );

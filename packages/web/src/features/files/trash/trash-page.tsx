@@ -161,7 +161,11 @@ function EmptyTrashButton({
       ? t("{count, plural, one {Delete # item permanently?} other {Delete # items permanently?}}", { count })
       : t("Delete your own items permanently?");
   const empty = () => void emptyTrash(teamFolderId === undefined ? undefined : BigInt(teamFolderId)).catch(showFailure);
-  return <Button onClick={() => askToDelete(title, empty)}>{t("Empty trash")}</Button>;
+  const text =
+    skippedCount === 0
+      ? undefined
+      : t("Items that belong to team folders or other people stay in the trash. This cannot be undone.");
+  return <Button onClick={() => askToDelete(title, empty, text)}>{t("Empty trash")}</Button>;
 }
 
 function RestoreButton({ folder }: { readonly folder: DriveEntry }): ReactNode {
@@ -180,6 +184,6 @@ function RestoreButton({ folder }: { readonly folder: DriveEntry }): ReactNode {
   );
 }
 
-function askToDelete(title: string, onConfirm: () => void): void {
-  openDialog({ kind: "confirm", title, text: t("This cannot be undone."), verb: t("Delete permanently"), onConfirm });
+function askToDelete(title: string, onConfirm: () => void, text = t("This cannot be undone.")): void {
+  openDialog({ kind: "confirm", title, text, verb: t("Delete permanently"), onConfirm });
 }
