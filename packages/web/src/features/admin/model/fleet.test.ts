@@ -45,7 +45,7 @@ describe("a prediction", () => {
     );
     expect(survivalText([7, 0, 410, 3])).toBe("1 more failure");
     expect(firstSentence("node-4.old holds some. Drain it.")).toBe("node-4.old holds some.");
-    expect(replicasText([7, 0, 410])).toBe("7 with none, 410 with 2");
+    expect(replicasText([7, 0, 410])).toBe("none for 7 chunks, 2 for 410 chunks");
     expect(replicasText([])).toBe("none");
   });
 });
