@@ -97,7 +97,7 @@ describe.skipIf(mustSkipBrowser("colleagues"))("links for colleagues, last chang
       .waitFor();
     await owner.getByRole("columnheader").getByRole("button", { name: "Changed by" }).click();
     expect(await axeFindingsInBothThemes(owner)).toEqual([]);
-    await owner.locator("[aria-haspopup=menu]", { hasText: "Changed by" }).click();
+    await owner.getByRole("group", { name: "Filters" }).getByRole("button", { name: "Changed by" }).click();
     await choose(owner, "You");
     await owner.getByText("1 of 2 items").waitFor();
     await rowOf(owner, "brief.txt").waitFor();

@@ -83,7 +83,8 @@ function useOpening(entry: DriveEntry | undefined): void {
 async function offerMove(entry: DriveEntry, folderId: number): Promise<void> {
   storeEntries([entry]);
   if (folderId > 0) await loadPage(folderId, 0);
-  openDialog({ kind: "move", ids: [entry.id], fromId: entry.parentId, toId: entriesOf([folderId])[0]?.id });
+  const toId = entriesOf([folderId]).find(({ kind }) => kind === "folder")?.id;
+  openDialog({ kind: "move", ids: [entry.id], fromId: entry.parentId, toId });
 }
 
 function RequestForm({ entryId }: { readonly entryId: bigint }): ReactNode {
