@@ -41,6 +41,8 @@ import { advanceWalk, chargeReads, type Budget } from "./walk.ts";
 
 /** Reading a version costs one more unit for each this many chunks that its row lists. */
 const chunkIdsPerCost = 1000;
+/** A step is smaller than a usual batch, because changing the class of a chunk writes up to five rows. */
+const stepCostMax = batchCostMax / 2;
 
 /** Whether a change has not reached all chunks yet. */
 export function isApplyingClasses(tables: TableReader): boolean {
@@ -65,7 +67,7 @@ export function classPassDueAtMs(tables: TableReader): number {
 /** Returns the next step, if one is due. */
 export function decideClassPass(tables: TableReader, atMs: number): Decision {
   const isDue = classPassDueAtMs(tables) <= atMs;
-  return { events: isDue ? [{ kind: "classPassAdvanced", costMax: batchCostMax }] : [], outcome: {} };
+  return { events: isDue ? [{ kind: "classPassAdvanced", costMax: stepCostMax }] : [], outcome: {} };
 }
 
 /** Carries out one step. Walks come first, so a chunk is never weakened while a stronger class is on its way to it. */
