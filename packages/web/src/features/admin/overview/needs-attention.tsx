@@ -97,7 +97,7 @@ function ProblemItem({ problem, children }: { readonly problem: Problem; readonl
           ) : (
             <Shape tone={tone} size={14} label={severity} />
           )}
-          <span>{title}</span>
+          <span title={title}>{title}</span>
           <ChevronRight size={14} aria-hidden />
         </summary>
         <div>
