@@ -79,7 +79,7 @@ test.for(destinationKinds)(
     expect(problems.filter(({ severity }) => severity === "critical").map((each) => each.kind)).toEqual([
       "restore_running",
     ]);
-    expect(await checkDownloads(client, files)).toEqual(sizes.map((size) => (size <= 4096 ? "intact" : 503)));
+    expect(await checkDownloads(client, files)).toEqual(sizes.map(() => 503));
     expect(await (await client.get(files[3]?.entryId ?? 0n)).text()).toContain("still being restored");
     await expect(holdfast("admin", "fsck", "--give-up", "--include-offline", "--yes")).rejects.toThrow("too early");
     await expect(holdfast("admin", "offsite", "resume", "away")).rejects.toThrow("being restored");
@@ -159,7 +159,7 @@ test(
     await machine.stop();
 
     machine.start({ flags: ["--abandon-restore"] });
-    await machine.untilPrinted("Holdfast is ready", "1 file could not be restored", "file-1.bin");
+    await machine.untilPrinted("Holdfast is ready", "2 files could not be restored", "file-0.bin", "file-1.bin");
     const restored = await signIn(machine.origin);
     const { entries } = await restored.drive.listFolder({ folderId: restored.rootId });
     expect(entries.map(({ name }) => name)).toEqual(files.map(({ name }) => name));
