@@ -14,7 +14,6 @@ import { formatNames } from "./model/names.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
 import { reloadAccess } from "./use-access.ts";
-import { useTeamFolders } from "./team-client.ts";
 
 const namesShownMax = 3;
 
@@ -80,9 +79,7 @@ interface AddFormProps {
 /** The form for sharing with more people. It asks for confirmation before it shares with anybody outside. */
 export function AddForm({ entryId, input, onPublicLink, onShared }: AddFormProps): ReactNode {
   const [chosen, setChosen] = useState<Chosen>({ grantees: [], text: "" });
-  const isTeamFolder = useTeamFolders().data?.some((team) => Number(team.entryId) === entryId) === true;
-  const [chosenRole, setRole] = useState<Role>();
-  const role = chosenRole ?? (isTeamFolder ? roles.editor : roles.viewer);
+  const [role, setRole] = useState<Role>(roles.viewer);
   const [outsiders, setOutsiders] = useState<Outsiders>();
   const { mutate, isPending, error, reset } = useMutation({
     mutationFn: async ({ grantees, confirmed }: { grantees: readonly Grantee[]; confirmed?: Outsiders }) => {
