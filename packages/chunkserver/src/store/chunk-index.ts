@@ -29,7 +29,7 @@ export function bucketOf(chunkId: number): number {
 export class ChunkIndex {
   readonly #tables = Array.from<BucketTable | undefined>({ length: bucketCount });
   readonly #digests = new Float64Array(bucketCount);
-  /** The number of replicas in each folder that has any, by folder id. There are at most 65,536 folders. */
+  /** The number of replicas in each non-empty folder, by folder id. There are at most 65,536 folders. */
   readonly #folderCounts = new Map<number, number>();
   /** The values of `chunkId / folderCycleIds`, rounded down, that have occurred. */
   readonly #cycles = new Set<number>();

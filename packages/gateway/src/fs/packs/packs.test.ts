@@ -56,7 +56,7 @@ async function start(config: Parameters<typeof startSimulatedGateway>[0] = {}) {
           files.map(({ entryId }) => gateway.files(caller, scope()).remove({ id: entryId }, { isPermanent: true })),
         ),
       ),
-    /** Returns the number of events of a kind in each log entry that has any. */
+    /** Counts the events of one kind in each log entry, and omits the entries without such events. */
     perEntry: (kind: string) => batches.map((kinds) => kinds.filter((one) => one === kind).length).filter(Boolean),
   };
 }
