@@ -9,6 +9,7 @@ export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "@holdfast
 
 const counter = "featureLevel";
 const lastOldEntryCounter = "featureLevel:10:lastEntryId";
+const upgradeIndexCounter = "featureLevel:11:index";
 
 /** Returns the feature level that the cluster has reached. */
 export function readLevel(tables: TableReader): number {
@@ -39,6 +40,16 @@ export function upgradeEvents(tables: TableReader): readonly EventOf<"featureLev
   const row = tables.get(recordedDateTable, []);
   const recordedDate = row && recordedDateTable.value.encode(row);
   return eventsToReach(tables, requiredFeatureLevel).map((event) => ({ ...event, recordedDate }));
+}
+
+/** Records the log index at which the tables of an earlier build are converted. */
+export function noteUpgrade(tables: Tables, { index }: { readonly index: number }): void {
+  setCounter(tables, upgradeIndexCounter, index);
+}
+
+/** Returns the index that `noteUpgrade` recorded, or 0. */
+export function readUpgradeIndex(tables: TableReader): number {
+  return readCounter(tables, upgradeIndexCounter);
 }
 
 /** Whether the events of a level may be written. */

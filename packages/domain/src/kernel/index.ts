@@ -20,6 +20,7 @@ export {
   newestFeatureLevel,
   oldestFeatureLevel,
   readLevel,
+  readUpgradeIndex,
   upgradeEvents,
 } from "./feature-level.ts";
 export {

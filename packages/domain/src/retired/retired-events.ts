@@ -8,7 +8,7 @@ import { startBackfill } from "../files/content/index-backfill.ts";
 import { requiredFeatureLevel } from "@holdfast/base";
 import type { EventOf } from "../kernel/events.ts";
 import type { EvolveContext } from "../kernel/evolve-context.ts";
-import { needsUpgrade } from "../kernel/feature-level.ts";
+import { needsUpgrade, noteUpgrade } from "../kernel/feature-level.ts";
 import { defineEvent, defineReaction, unannounced } from "../kernel/feature.ts";
 import type { Tables } from "../store/tables.ts";
 import { convertClocks, retiredClocks } from "./clocks.ts";
@@ -16,7 +16,7 @@ import { convertLeases, leaseEvents } from "./leases.ts";
 
 /** The functions that convert the rows of feature level 10. Like `evolve`, they cannot fail, and their work is bounded. */
 const conversions: readonly ((tables: Tables, context: EvolveContext, event: EventOf<"featureLevelRaised">) => void)[] =
-  [convertClocks, convertLeases, startInlineConversion, startBackfill];
+  [convertClocks, convertLeases, startInlineConversion, startBackfill, noteUpgrade];
 
 /** The retired events, and the reaction that runs the conversions once. */
 export const retiredFeature = [

@@ -34,7 +34,7 @@ test.each(["intact", "damaged", "outdated"])(
   },
 );
 
-test("restarts from saved checksums do not postpone the scrub", async () => {
+test("restarts from saved checksums neither postpone the scrub nor start it again", async () => {
   const world = createSimWorld(1);
   const process = world.machine("master").startProcess();
   const { disk, random, clock, timers } = process;
@@ -52,6 +52,12 @@ test("restarts from saved checksums do not postpone the scrub", async () => {
       tables = await open();
       expect(Math.round(tables.scrubAgeMs / dayMs)).toBe(dayCount);
     }
+    expect(tables.scrubStart).toBeUndefined();
+    await tables.noteScrub(keys[50_000]);
+    await tables.projections.close();
+    tables = await open();
+    expect(tables.scrubStart).toEqual(keys[50_000]);
+    expect(tables.scrubAgeMs).toBeGreaterThan(dayMs);
   };
   await world.settle(restartDaily(), 3 * dayMs);
 });

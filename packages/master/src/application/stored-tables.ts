@@ -1,4 +1,4 @@
-import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
+import { fromHex, HoldfastError, ignoreHoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { replaceFile, type Clock } from "@holdfast/runtime";
@@ -32,8 +32,10 @@ export interface StoredTables {
   readonly onDamage: (reason: string) => void;
   /** How long before the tables were opened all their rows were last read. It is 0 if opening them read the rows. */
   readonly scrubAgeMs: number;
-  /** Records that all rows have been read, so that restarts do not postpone the next scrub. It never rejects. */
-  noteScrub(): Promise<void>;
+  /** The key at which an interrupted scrub continues. */
+  readonly scrubStart: Uint8Array | undefined;
+  /** Records for the next start that a scrub is complete, or that it was interrupted at a key. It never rejects. */
+  noteScrub(reachedKey?: Uint8Array): Promise<void>;
   /** Resolves once any damage that has been found is recorded on disk. */
   settled(): Promise<void>;
 }
@@ -44,8 +46,10 @@ export interface StoredTables {
  */
 const damagedName = "damage.found";
 const repairedName = "damage.repaired";
-/** This file has the same format, and records when all rows were last read. */
+/** This file has the same format, and records when all rows were last read, or where a scrub was interrupted. */
 const scrubbedName = "scrubbed";
+/** Only the start of the key is recorded, because the rest may contain a file name. */
+const scrubKeyBytes = 4;
 
 /**
  * Opens and checks the tables. Damaged tables are replaced by the content of the snapshot file, or by empty tables if
@@ -89,17 +93,22 @@ export function noteRepair(
 }
 
 async function trackScrubs(options: StoredTablesOptions, projections: ProjectionsStore) {
-  const noteScrub = async (): Promise<void> => {
+  const noteScrub = async (reachedKey?: Uint8Array): Promise<void> => {
     if (projections.digest.rowCount < savedRowsMin) return;
-    await writeDamage(options, scrubbedName, { atMs: options.clock.wallMs(), reason: "" }).catch(ignoreHoldfastError);
+    const note =
+      reachedKey === undefined
+        ? { atMs: options.clock.wallMs(), reason: "" }
+        : { atMs: 0, reason: toHex(reachedKey.subarray(0, scrubKeyBytes)) };
+    await writeDamage(options, scrubbedName, note).catch(ignoreHoldfastError);
   };
   if (!projections.hasSkippedRows) {
     await noteScrub();
-    return { noteScrub, scrubAgeMs: 0 };
+    return { noteScrub, scrubAgeMs: 0, scrubStart: undefined };
   }
-  const { atMs = 0 } = (await readDamage(options, scrubbedName)) ?? {};
+  const { atMs = 0, reason = "" } = (await readDamage(options, scrubbedName)) ?? {};
+  const scrubStart = reason === "" ? undefined : fromHex(reason);
   // A time in the future comes from a wrong clock, and must not postpone the scrub.
-  return { noteScrub, scrubAgeMs: Math.abs(options.clock.wallMs() - atMs) };
+  return { noteScrub, scrubStart, scrubAgeMs: Math.abs(options.clock.wallMs() - atMs) };
 }
 
 async function openIntact(

@@ -1,7 +1,8 @@
 import { isHoldfastError } from "@holdfast/base";
-import { clusterTable } from "@holdfast/domain/kernel";
+import { clusterTable, readUpgradeIndex } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
+import type { LogIndex } from "@holdfast/raft";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { StoredTables } from "../application/stored-tables.ts";
 
@@ -10,8 +11,8 @@ import type { StoredTables } from "../application/stored-tables.ts";
  * 10. Call this function before Raft starts.
  *
  * Such a cluster can still have log entries and a snapshot file from level 9, which this build can't apply. Without
- * this step, a master that joins the cluster or rebuilds its tables would have to apply them. The tables don't show at
- * which index the level rose, so the log is dropped at every start.
+ * this step, a master that joins the cluster or rebuilds its tables would have to apply them. A snapshot file
+ * from after the upgrade to this build is new enough, and is kept.
  */
 export async function dropOldLog(
   { projections, snapshotFile }: StoredTables,
@@ -21,6 +22,9 @@ export async function dropOldLog(
   const cluster = readerOf(projections).get(clusterTable, []);
   // Only clusters that were created at level 10 or later have an ETag suffix.
   if (cluster === undefined || (cluster.etagSuffix ?? "") !== "") return;
+  const upgradeIndex = readUpgradeIndex(readerOf(projections));
+  if (upgradeIndex > 0 && snapshotFile.index >= upgradeIndex)
+    return stateMachine.dropLogThrough(upgradeIndex as LogIndex);
   const snapshot = await stateMachine.openDurableSnapshot();
   try {
     await snapshotFile.write(snapshot, async () => undefined);

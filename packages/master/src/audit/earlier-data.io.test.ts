@@ -6,7 +6,7 @@ import { readerOf, tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/s
 import { silentLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, Term } from "@holdfast/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { dropOldLog } from "./drop-old-log.ts";
 import { readProgress } from "../application/fold-entry.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
@@ -111,6 +111,10 @@ test.each([
     await run(dropOldLog(tables, machine, silentLogger));
     const expected = isDropped ? [recorded.index, recorded.index] : [0, undefined];
     expect([tables.snapshotFile.index, machine.obsoleteThroughIndex()]).toEqual(expected);
+    await change((rows) => rows.set(counterTable, ["featureLevel:11:index"], { value: recorded.index }));
+    const write = vi.spyOn(tables.snapshotFile, "write");
+    await run(dropOldLog(tables, machine, silentLogger));
+    expect(write).not.toHaveBeenCalled();
   },
 );
 

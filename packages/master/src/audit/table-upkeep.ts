@@ -39,6 +39,7 @@ export class TableUpkeep {
   readonly #work: OnDemandWork;
   readonly #scrubs: Counter;
   #scrubbedAtMs: number;
+  #scrubStart: Uint8Array | undefined;
   #filesCheckedAtMs: number;
   #snapshotFailedAtMs = Number.NEGATIVE_INFINITY;
   /**
@@ -53,6 +54,7 @@ export class TableUpkeep {
     this.#work = new OnDemandWork({ ...options, intervalMs }, () => this.#step());
     this.#filesCheckedAtMs = options.clock.monotonicMs();
     this.#scrubbedAtMs = this.#filesCheckedAtMs - options.tables.scrubAgeMs;
+    this.#scrubStart = options.tables.scrubStart;
     this.#scrubs = options.metrics.counter({
       name: "holdfast_master_table_scrubs_total",
       help: "Number of times that all rows of the tables were read and found intact",
@@ -79,6 +81,7 @@ export class TableUpkeep {
     try {
       if (clock.monotonicMs() - this.#filesCheckedAtMs >= fileCheckMs) await this.#checkFiles();
       if (clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs) await this.#scrub();
+      if (this.#isStopped) return untilWoken;
       const snapshotInMs = await this.#renewSnapshot();
       const checkAtMs = Math.min(this.#scrubbedAtMs + intervalMs, this.#filesCheckedAtMs + fileCheckMs);
       return Math.min(snapshotInMs, checkAtMs - clock.monotonicMs());
@@ -99,13 +102,17 @@ export class TableUpkeep {
   }
 
   async #scrub(): Promise<void> {
-    const { tables, clock, logger } = this.#options;
+    const { tables, clock, timers, logger } = this.#options;
     this.#scrubbedAtMs = clock.monotonicMs();
-    // Reading a row or a piece verifies its checksum.
+    // Reading a row or a piece verifies its checksum. A continued scrub cannot notice missing rows, but every other
+    // scrub and every backup does.
+    const range = this.#scrubStart === undefined ? {} : { start: this.#scrubStart };
+    this.#scrubStart = undefined;
     let rowCount = 0;
-    for await (const _row of tables.projections.range({})) {
-      rowCount += 1;
-      if (rowCount % scrubStepRows === 0) await this.#pause();
+    for await (const [key] of tables.projections.range(range)) {
+      if (++rowCount % scrubStepRows !== 0) continue;
+      await timers.sleep(pauseMs);
+      if (this.#isStopped) return tables.noteScrub(key);
     }
     this.#scrubs.add();
     await tables.noteScrub();

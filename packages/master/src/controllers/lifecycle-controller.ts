@@ -2,11 +2,19 @@ import { controllerActor, dayMs, isHoldfastError, ok, secondMs } from "@holdfast
 import { evolve, foldersInUse, judgeDecision } from "@holdfast/domain";
 import { isBeingRewound } from "@holdfast/domain/history";
 import { lifecycleControllerName, recordedTime } from "@holdfast/domain/kernel";
-import { bucketStep, firstCursor, hasCrowdedBacklog, uploadsStep, type Cursor, type Step } from "@holdfast/domain/s3";
+import {
+  bucketStep,
+  hasCrowdedBacklog,
+  passToRun,
+  savingPass,
+  uploadsStep,
+  type Pass,
+  type Step,
+} from "@holdfast/domain/s3";
 import { idAtEnd, orderedPageAfter, readerOf, stepReader, type TableReader } from "@holdfast/domain/store";
 import { lifecyclesSet } from "@holdfast/domain/tree";
 import { untilWoken, type Timers } from "@holdfast/runtime";
-import { StatelessStepError, type Controller } from "./controller.ts";
+import { StatelessStepError, submitEvents, type Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";
 
 /** This many buckets take turns, so that a large bucket does not delay the others. */
@@ -21,7 +29,7 @@ type Options = Pick<StepControllerOptions, "store" | "submitter" | "clock"> & {
 
 /**
  * Applies lifecycle rules (ADR 112). The controller passes through each bucket when its rules are set, and then after
- * every midnight UTC. Its positions are kept only in memory, because a new leader can safely repeat a pass.
+ * every midnight UTC.
  */
 export class LifecycleController implements Controller {
   readonly name = lifecycleControllerName;
@@ -29,11 +37,11 @@ export class LifecycleController implements Controller {
   readonly #options: Options;
   readonly #applied: TableReader;
   /** The day of the current round of passes, counted from 1970. */
-  #day: number | undefined;
+  #day = -1;
   /** The key in `lifecyclesSet` of the last bucket whose pass has started. Rules that are set later follow it. */
   #startedKey: Uint8Array = noBytes;
-  /** The positions of the running passes, by folder id. */
-  readonly #cursors = new Map<number, Cursor>();
+  /** The running passes, by folder id. */
+  readonly #passes = new Map<number, Pass>();
   /** The position of the pass through the unfinished uploads, if it is running. */
   #uploadKey: Uint8Array | undefined;
 
@@ -61,33 +69,43 @@ export class LifecycleController implements Controller {
     if (day !== this.#day) [this.#day, this.#startedKey] = [day, noBytes];
     const page = { key: this.#startedKey, limit: Math.max(0, runningMax - this.#readyPasses().length) };
     for (const key of orderedPageAfter(this.#applied, lifecyclesSet, page)) {
-      this.#cursors.set(idAtEnd(key), firstCursor);
+      this.#startPass(idAtEnd(key));
       this.#startedKey = key;
       this.#uploadKey ??= noBytes;
     }
+  }
+
+  #startPass(folderId: number): void {
+    const pass = passToRun(this.#applied, folderId, this.#day, this.#passes.get(folderId));
+    if (pass !== undefined) this.#passes.set(folderId, pass);
   }
 
   /**
    * Returns the passes that are waiting neither for webhook events to be sent, nor for a rewind that may pause their
    * rules. The end of either wakes the controller.
    */
-  #readyPasses(): readonly (readonly [number, Cursor])[] {
-    return [...this.#cursors].filter(
+  #readyPasses(): readonly (readonly [number, Pass])[] {
+    return [...this.#passes].filter(
       ([folderId]) => !hasCrowdedBacklog(this.#applied, folderId) && !isBeingRewound(this.#applied, folderId),
     );
   }
 
   /** Runs one step of each pass that is ready. */
   async #advancePasses(isLeading: () => boolean): Promise<void> {
-    for (const [folderId, cursor] of this.#readyPasses()) {
+    for (const [folderId, pass] of this.#readyPasses()) {
       if (!isLeading()) return;
-      const next = await this.#run((tables) => bucketStep(tables, folderId, cursor)).catch((error: unknown) => {
+      const next = await this.#run((tables) => bucketStep(tables, folderId, pass.cursor)).catch((error: unknown) => {
         // A bug that one bucket causes must not keep the rules of all other buckets from running.
-        if (!isHoldfastError(error)) this.#cursors.delete(folderId);
+        if (!isHoldfastError(error)) this.#passes.delete(folderId);
         throw error;
       });
-      if (next === undefined) this.#cursors.delete(folderId);
-      else this.#cursors.set(folderId, next);
+      const saving = (tables: TableReader) => savingPass(tables, folderId, pass, next);
+      if (saving(this.#applied).length > 0) await submitEvents(this.#options.submitter, this.name, saving);
+      if (next === undefined) {
+        this.#passes.delete(folderId);
+        // More objects have expired since a pass from an earlier day examined them.
+        if (pass.day !== this.#day) this.#startPass(folderId);
+      } else this.#passes.set(folderId, { ...pass, cursor: next, stepCount: pass.stepCount + 1 });
     }
     const afterKey = this.#uploadKey;
     if (afterKey !== undefined) this.#uploadKey = await this.#run((tables) => uploadsStep(tables, afterKey));

@@ -56,6 +56,15 @@ export const lifecycleFeature = [
     describe: ({ userId }, tables) => `Lifecycle rules of a revoked key of ${userName(tables, userId)} paused`,
     activity: [pauseActivity],
   }),
+  defineEvent("lifecyclePassSaved", {
+    ...unannounced,
+    since: "first",
+    evolve(tables, { entryId, day, prefixIndex, after }) {
+      const row = tables.get(lifecycleTable, [entryId]);
+      if (row !== undefined) tables.set(lifecycleTable, [entryId], { ...row, pass: { day, prefixIndex, after } });
+    },
+    describe: ({ entryId }, tables) => `Progress of the lifecycle rules of ${entryName(tables, entryId)} saved`,
+  }),
   defineEvent("oldVersionsExpired", {
     ...unannounced,
     since: "first",

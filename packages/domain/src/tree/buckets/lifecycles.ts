@@ -3,7 +3,7 @@ import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { LifecycleConfigurationSchema, type LifecycleConfiguration } from "@holdfast/proto/model/v1/lifecycle";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Changer } from "../../kernel/changer.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
@@ -15,7 +15,18 @@ import {
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { blob, later, optionalFlag, optionalUint, record, remembered, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  later,
+  nested,
+  optionalFlag,
+  optionalOf,
+  optionalUint,
+  record,
+  remembered,
+  text,
+  uint,
+} from "../../store/value-codec.ts";
 
 export type Configuration = PlainOf<LifecycleConfiguration>;
 export type Rule = Configuration["rules"][number];
@@ -34,7 +45,11 @@ export interface LifecycleRecord extends Credential {
   readonly deviceId?: number | undefined;
   /** Set if a rewind has paused the rules. Use `isPausedByUser`, which also covers disconnected keys. */
   readonly isPaused?: boolean | undefined;
+  /** The position of the last long pass with these rules. */
+  readonly pass?: SavedPass | undefined;
 }
+
+type SavedPass = Omit<EventOf<"lifecyclePassSaved">, "kind" | "entryId">;
 
 /** The rules of folders with `hasLifecycle`; key: entry id. Every read of an object in the folder needs the row. */
 export const lifecycleTable = defineTable({
@@ -52,6 +67,7 @@ export const lifecycleTable = defineTable({
       accessEpoch: accessEpochField,
       deviceId: later(optionalUint),
       isPaused: later(optionalFlag),
+      pass: later(optionalOf(nested<SavedPass>({ day: uint, prefixIndex: optionalUint, after: text }))),
     }),
   ),
 });

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/s3.proto.
  */
 export const file_holdfast_events_v1_s3: GenFile = /*@__PURE__*/
-  fileDesc("Chtob2xkZmFzdC9ldmVudHMvdjEvczMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSLPAQoMTGlmZWN5Y2xlU2V0EhAKCGVudHJ5X2lkGAEgASgEEhUKDWNvbmZpZ3VyYXRpb24YAiABKAwSFAoGd2VpZ2h0GMQTIAEoDUgAiAEBEg8KB3VzZXJfaWQYAyABKAQSEAoIaWRfZmxvb3IYBCABKAQSGgoMYWNjZXNzX2Vwb2NoGM4TIAEoBEgBiAEBEhcKCWRldmljZV9pZBiAFCABKARIAogBAUIJCgdfd2VpZ2h0Qg8KDV9hY2Nlc3NfZXBvY2hCDAoKX2RldmljZV9pZCIUChJMaWZlY3ljbGVUaW1lTm90ZWQiJgoST2xkVmVyc2lvbnNFeHBpcmVkEhAKCGVudHJ5X2lkGAEgASgEIk0KDEZvbGRlck1hcmtlZBIQCghlbnRyeV9pZBgBIAEoBBISCgppc19pbXBsaWVkGAIgASgIEhcKD29iamVjdF9tZXRhZGF0YRgDIAEoDCJSChFPYmplY3RNZXRhZGF0YVNldBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhcKD29iamVjdF9tZXRhZGF0YRgDIAEoDCJkCgxPYmplY3RBY2xTZXQSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBIbCg5wdWJsaWNfbGlua19pZBgDIAEoBEgAiAEBQhEKD19wdWJsaWNfbGlua19pZCJFChFQdWJsaWNOYW1lQ2xhaW1lZBIMCgRuYW1lGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEIiIKElB1YmxpY05hbWVSZWxlYXNlZBIMCgRuYW1lGAEgASgJIjcKEUJ1Y2tldFNldHRpbmdzU2V0EhAKCGVudHJ5X2lkGAEgASgEEhAKCHNldHRpbmdzGAIgASgMIjQKC0tleXNJbmRleGVkEhAKCGVudHJ5X2lkGAEgASgEEhMKC2NoaWxkX2NvdW50GAIgASgNIoUCCg1WZXJzaW9uaW5nU2V0EhAKCGVudHJ5X2lkGAEgASgEEhkKDGlzX3N1c3BlbmRlZBgCIAEoCEgAiAEBEhwKD2hhc19vYmplY3RfbG9jaxgDIAEoCEgBiAEBEhkKDGRlZmF1bHRfbW9kZRgEIAEoCUgCiAEBEhkKDGRlZmF1bHRfZGF5cxgFIAEoDUgDiAEBEhoKDWRlZmF1bHRfeWVhcnMYBiABKA1IBIgBAUIPCg1faXNfc3VzcGVuZGVkQhIKEF9oYXNfb2JqZWN0X2xvY2tCDwoNX2RlZmF1bHRfbW9kZUIPCg1fZGVmYXVsdF9kYXlzQhAKDl9kZWZhdWx0X3llYXJzIvIBCg5WZXJzaW9uTG9ja1NldBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhsKDnJldGVudGlvbl9tb2RlGAMgASgJSACIAQESHAoPcmV0YWluX3VudGlsX21zGAQgASgESAGIAQESGwoOaGFzX2xlZ2FsX2hvbGQYBSABKAhIAogBARIYCgtpc19ieXBhc3NlZBgGIAEoCEgDiAEBQhEKD19yZXRlbnRpb25fbW9kZUISChBfcmV0YWluX3VudGlsX21zQhEKD19oYXNfbGVnYWxfaG9sZEIOCgxfaXNfYnlwYXNzZWQitQEKEURlbGV0ZU1hcmtlckFkZGVkEhEKCWJ1Y2tldF9pZBgBIAEoBBILCgNrZXkYAiABKAkSEQoJbWFya2VyX2lkGAMgASgEEg8KB2lzX251bGwYBCABKAgSGgoMc3RvcmVkX2F0X21zGPwRIAEoBEgAiAEBEhwKDm9yaWdpbmFsX2F0X21zGMwSIAEoBEgBiAEBQg8KDV9zdG9yZWRfYXRfbXNCEQoPX29yaWdpbmFsX2F0X21zIkgKE0RlbGV0ZU1hcmtlclJlbW92ZWQSEQoJYnVja2V0X2lkGAEgASgEEgsKA2tleRgCIAEoCRIRCgltYXJrZXJfaWQYAyABKAQirgEKCkZpbGVIaWRkZW4SEAoIZW50cnlfaWQYASABKAQSGAoQc291cmNlX3BhcmVudF9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIRCglidWNrZXRfaWQYBCABKAQSCwoDa2V5GAUgASgJEhEKCW1hcmtlcl9pZBgGIAEoBBIcCg5vcmlnaW5hbF9hdF9tcxjMEiABKARIAIgBAUIRCg9fb3JpZ2luYWxfYXRfbXMiOgoMRmlsZVJldmVhbGVkEhAKCGVudHJ5X2lkGAEgASgEEhgKEHRhcmdldF9wYXJlbnRfaWQYAiABKAQiZQoVV2ViaG9va0Rlc3RpbmF0aW9uU2V0EjwKC2Rlc3RpbmF0aW9uGAEgASgLMicuaG9sZGZhc3Qud2ViaG9va3MudjEuU3RvcmVkRGVzdGluYXRpb24SDgoGY2hhbmdlGAIgASgJIkEKGVdlYmhvb2tEZXN0aW5hdGlvblJlbW92ZWQSFgoOZGVzdGluYXRpb25faWQYASABKA0SDAoEbmFtZRgCIAEoCSJpChZXZWJob29rUXVldWVDb250cm9sbGVkEhYKDmRlc3RpbmF0aW9uX2lkGAEgASgNEjcKDHF1ZXVlX2FjdGlvbhgCIAEoDjIhLmhvbGRmYXN0LndlYmhvb2tzLnYxLlF1ZXVlQWN0aW9uIi0KE1dlYmhvb2tRdWV1ZUZlbGxEdWUSFgoOZGVzdGluYXRpb25faWQYASABKA0iWQoTV2ViaG9va1F1ZXVlQ2xhaW1lZBIWCg5kZXN0aW5hdGlvbl9pZBgBIAEoDRIQCghsZWFzZV9pZBgCIAEoCRIYChBsZWFzZV9lbmRzX2F0X21zGAMgASgEIocBChdXZWJob29rRGVsaXZlcnlSZXBvcnRlZBIWCg5kZXN0aW5hdGlvbl9pZBgBIAEoDRIQCghzZXF1ZW5jZRgCIAEoBBIOCgZjdXJzb3IYAyABKAwSDQoFZXJyb3IYBCABKAkSEAoIbGVhc2VfaWQYBSABKAkSEQoJZHVlX2F0X21zGAYgASgEIiwKEldlYmhvb2tRdWV1ZVRpZGllZBIWCg5kZXN0aW5hdGlvbl9pZBgBIAEoDSIjCg9MaWZlY3ljbGVQYXVzZWQSEAoIZW50cnlfaWQYASABKAQiPAoWRGV2aWNlTGlmZWN5Y2xlc1BhdXNlZBIPCgd1c2VyX2lkGAEgASgEEhEKCWRldmljZV9pZBgCIAEoBGIGcHJvdG8z", [file_holdfast_webhooks_v1_model]);
+  fileDesc("Chtob2xkZmFzdC9ldmVudHMvdjEvczMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSLPAQoMTGlmZWN5Y2xlU2V0EhAKCGVudHJ5X2lkGAEgASgEEhUKDWNvbmZpZ3VyYXRpb24YAiABKAwSFAoGd2VpZ2h0GMQTIAEoDUgAiAEBEg8KB3VzZXJfaWQYAyABKAQSEAoIaWRfZmxvb3IYBCABKAQSGgoMYWNjZXNzX2Vwb2NoGM4TIAEoBEgBiAEBEhcKCWRldmljZV9pZBiAFCABKARIAogBAUIJCgdfd2VpZ2h0Qg8KDV9hY2Nlc3NfZXBvY2hCDAoKX2RldmljZV9pZCIUChJMaWZlY3ljbGVUaW1lTm90ZWQiJgoST2xkVmVyc2lvbnNFeHBpcmVkEhAKCGVudHJ5X2lkGAEgASgEIm4KEkxpZmVjeWNsZVBhc3NTYXZlZBIQCghlbnRyeV9pZBgBIAEoBBILCgNkYXkYAiABKA0SGQoMcHJlZml4X2luZGV4GAMgASgNSACIAQESDQoFYWZ0ZXIYBCABKAlCDwoNX3ByZWZpeF9pbmRleCJNCgxGb2xkZXJNYXJrZWQSEAoIZW50cnlfaWQYASABKAQSEgoKaXNfaW1wbGllZBgCIAEoCBIXCg9vYmplY3RfbWV0YWRhdGEYAyABKAwiUgoRT2JqZWN0TWV0YWRhdGFTZXQSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBIXCg9vYmplY3RfbWV0YWRhdGEYAyABKAwiZAoMT2JqZWN0QWNsU2V0EhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSGwoOcHVibGljX2xpbmtfaWQYAyABKARIAIgBAUIRCg9fcHVibGljX2xpbmtfaWQiRQoRUHVibGljTmFtZUNsYWltZWQSDAoEbmFtZRgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBCIiChJQdWJsaWNOYW1lUmVsZWFzZWQSDAoEbmFtZRgBIAEoCSI3ChFCdWNrZXRTZXR0aW5nc1NldBIQCghlbnRyeV9pZBgBIAEoBBIQCghzZXR0aW5ncxgCIAEoDCI0CgtLZXlzSW5kZXhlZBIQCghlbnRyeV9pZBgBIAEoBBITCgtjaGlsZF9jb3VudBgCIAEoDSKFAgoNVmVyc2lvbmluZ1NldBIQCghlbnRyeV9pZBgBIAEoBBIZCgxpc19zdXNwZW5kZWQYAiABKAhIAIgBARIcCg9oYXNfb2JqZWN0X2xvY2sYAyABKAhIAYgBARIZCgxkZWZhdWx0X21vZGUYBCABKAlIAogBARIZCgxkZWZhdWx0X2RheXMYBSABKA1IA4gBARIaCg1kZWZhdWx0X3llYXJzGAYgASgNSASIAQFCDwoNX2lzX3N1c3BlbmRlZEISChBfaGFzX29iamVjdF9sb2NrQg8KDV9kZWZhdWx0X21vZGVCDwoNX2RlZmF1bHRfZGF5c0IQCg5fZGVmYXVsdF95ZWFycyLyAQoOVmVyc2lvbkxvY2tTZXQSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBIbCg5yZXRlbnRpb25fbW9kZRgDIAEoCUgAiAEBEhwKD3JldGFpbl91bnRpbF9tcxgEIAEoBEgBiAEBEhsKDmhhc19sZWdhbF9ob2xkGAUgASgISAKIAQESGAoLaXNfYnlwYXNzZWQYBiABKAhIA4gBAUIRCg9fcmV0ZW50aW9uX21vZGVCEgoQX3JldGFpbl91bnRpbF9tc0IRCg9faGFzX2xlZ2FsX2hvbGRCDgoMX2lzX2J5cGFzc2VkIrUBChFEZWxldGVNYXJrZXJBZGRlZBIRCglidWNrZXRfaWQYASABKAQSCwoDa2V5GAIgASgJEhEKCW1hcmtlcl9pZBgDIAEoBBIPCgdpc19udWxsGAQgASgIEhoKDHN0b3JlZF9hdF9tcxj8ESABKARIAIgBARIcCg5vcmlnaW5hbF9hdF9tcxjMEiABKARIAYgBAUIPCg1fc3RvcmVkX2F0X21zQhEKD19vcmlnaW5hbF9hdF9tcyJIChNEZWxldGVNYXJrZXJSZW1vdmVkEhEKCWJ1Y2tldF9pZBgBIAEoBBILCgNrZXkYAiABKAkSEQoJbWFya2VyX2lkGAMgASgEIq4BCgpGaWxlSGlkZGVuEhAKCGVudHJ5X2lkGAEgASgEEhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSEQoJYnVja2V0X2lkGAQgASgEEgsKA2tleRgFIAEoCRIRCgltYXJrZXJfaWQYBiABKAQSHAoOb3JpZ2luYWxfYXRfbXMYzBIgASgESACIAQFCEQoPX29yaWdpbmFsX2F0X21zIjoKDEZpbGVSZXZlYWxlZBIQCghlbnRyeV9pZBgBIAEoBBIYChB0YXJnZXRfcGFyZW50X2lkGAIgASgEImUKFVdlYmhvb2tEZXN0aW5hdGlvblNldBI8CgtkZXN0aW5hdGlvbhgBIAEoCzInLmhvbGRmYXN0LndlYmhvb2tzLnYxLlN0b3JlZERlc3RpbmF0aW9uEg4KBmNoYW5nZRgCIAEoCSJBChlXZWJob29rRGVzdGluYXRpb25SZW1vdmVkEhYKDmRlc3RpbmF0aW9uX2lkGAEgASgNEgwKBG5hbWUYAiABKAkiaQoWV2ViaG9va1F1ZXVlQ29udHJvbGxlZBIWCg5kZXN0aW5hdGlvbl9pZBgBIAEoDRI3CgxxdWV1ZV9hY3Rpb24YAiABKA4yIS5ob2xkZmFzdC53ZWJob29rcy52MS5RdWV1ZUFjdGlvbiItChNXZWJob29rUXVldWVGZWxsRHVlEhYKDmRlc3RpbmF0aW9uX2lkGAEgASgNIlkKE1dlYmhvb2tRdWV1ZUNsYWltZWQSFgoOZGVzdGluYXRpb25faWQYASABKA0SEAoIbGVhc2VfaWQYAiABKAkSGAoQbGVhc2VfZW5kc19hdF9tcxgDIAEoBCKHAQoXV2ViaG9va0RlbGl2ZXJ5UmVwb3J0ZWQSFgoOZGVzdGluYXRpb25faWQYASABKA0SEAoIc2VxdWVuY2UYAiABKAQSDgoGY3Vyc29yGAMgASgMEg0KBWVycm9yGAQgASgJEhAKCGxlYXNlX2lkGAUgASgJEhEKCWR1ZV9hdF9tcxgGIAEoBCIsChJXZWJob29rUXVldWVUaWRpZWQSFgoOZGVzdGluYXRpb25faWQYASABKA0iIwoPTGlmZWN5Y2xlUGF1c2VkEhAKCGVudHJ5X2lkGAEgASgEIjwKFkRldmljZUxpZmVjeWNsZXNQYXVzZWQSDwoHdXNlcl9pZBgBIAEoBBIRCglkZXZpY2VfaWQYAiABKARiBnByb3RvMw", [file_holdfast_webhooks_v1_model]);
 
 /**
  * The lifecycle rules of a folder were replaced or removed (ADR 112).
@@ -112,6 +112,46 @@ export const OldVersionsExpiredSchema: GenMessage<OldVersionsExpired> = /*@__PUR
   messageDesc(file_holdfast_events_v1_s3, 2);
 
 /**
+ * The leader saved the position of a long pass through a bucket, so that the next leader can continue it.
+ *
+ * @generated from message holdfast.events.v1.LifecyclePassSaved
+ */
+export type LifecyclePassSaved = Message<"holdfast.events.v1.LifecyclePassSaved"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * The day on which the pass began, counted from 1970.
+   *
+   * @generated from field: uint32 day = 2;
+   */
+  day: number;
+
+  /**
+   * The position among the prefixes of the rules. It is absent if the pass is complete.
+   *
+   * @generated from field: optional uint32 prefix_index = 3;
+   */
+  prefixIndex?: number | undefined;
+
+  /**
+   * The last key that the pass has reached.
+   *
+   * @generated from field: string after = 4;
+   */
+  after: string;
+};
+
+/**
+ * Describes the message holdfast.events.v1.LifecyclePassSaved.
+ * Use `create(LifecyclePassSavedSchema)` to create a new message.
+ */
+export const LifecyclePassSavedSchema: GenMessage<LifecyclePassSaved> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_s3, 3);
+
+/**
  * A folder changed from implied to ordinary, or from ordinary to implied. From feature level 9.
  *
  * @generated from message holdfast.events.v1.FolderMarked
@@ -143,7 +183,7 @@ export type FolderMarked = Message<"holdfast.events.v1.FolderMarked"> & {
  * Use `create(FolderMarkedSchema)` to create a new message.
  */
 export const FolderMarkedSchema: GenMessage<FolderMarked> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 3);
+  messageDesc(file_holdfast_events_v1_s3, 4);
 
 /**
  * An object's tags were changed. From feature level 9.
@@ -176,7 +216,7 @@ export type ObjectMetadataSet = Message<"holdfast.events.v1.ObjectMetadataSet"> 
  * Use `create(ObjectMetadataSetSchema)` to create a new message.
  */
 export const ObjectMetadataSetSchema: GenMessage<ObjectMetadataSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 4);
+  messageDesc(file_holdfast_events_v1_s3, 5);
 
 /**
  * The ACL of a version was changed. From feature level 10.
@@ -207,7 +247,7 @@ export type ObjectAclSet = Message<"holdfast.events.v1.ObjectAclSet"> & {
  * Use `create(ObjectAclSetSchema)` to create a new message.
  */
 export const ObjectAclSetSchema: GenMessage<ObjectAclSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 5);
+  messageDesc(file_holdfast_events_v1_s3, 6);
 
 /**
  * A public bucket name was given to a folder, and is now reserved for the folder's owner. From feature level 10.
@@ -236,7 +276,7 @@ export type PublicNameClaimed = Message<"holdfast.events.v1.PublicNameClaimed"> 
  * Use `create(PublicNameClaimedSchema)` to create a new message.
  */
 export const PublicNameClaimedSchema: GenMessage<PublicNameClaimed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 6);
+  messageDesc(file_holdfast_events_v1_s3, 7);
 
 /**
  * A public bucket name became available to all accounts. From feature level 10.
@@ -255,7 +295,7 @@ export type PublicNameReleased = Message<"holdfast.events.v1.PublicNameReleased"
  * Use `create(PublicNameReleasedSchema)` to create a new message.
  */
 export const PublicNameReleasedSchema: GenMessage<PublicNameReleased> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 7);
+  messageDesc(file_holdfast_events_v1_s3, 8);
 
 /**
  * A folder's bucket settings were changed. From feature level 9.
@@ -281,7 +321,7 @@ export type BucketSettingsSet = Message<"holdfast.events.v1.BucketSettingsSet"> 
  * Use `create(BucketSettingsSetSchema)` to create a new message.
  */
 export const BucketSettingsSetSchema: GenMessage<BucketSettingsSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 8);
+  messageDesc(file_holdfast_events_v1_s3, 9);
 
 /**
  * The next batch of a folder's children was added to the index that sorts them by S3 key. From feature level 9.
@@ -307,7 +347,7 @@ export type KeysIndexed = Message<"holdfast.events.v1.KeysIndexed"> & {
  * Use `create(KeysIndexedSchema)` to create a new message.
  */
 export const KeysIndexedSchema: GenMessage<KeysIndexed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 9);
+  messageDesc(file_holdfast_events_v1_s3, 10);
 
 /**
  * A folder's versioning or Object Lock settings were changed. See holdfast.model.v1.Versioning. From feature level 9.
@@ -351,7 +391,7 @@ export type VersioningSet = Message<"holdfast.events.v1.VersioningSet"> & {
  * Use `create(VersioningSetSchema)` to create a new message.
  */
 export const VersioningSetSchema: GenMessage<VersioningSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 10);
+  messageDesc(file_holdfast_events_v1_s3, 11);
 
 /**
  * A version's retention or legal hold was changed. From feature level 9.
@@ -399,7 +439,7 @@ export type VersionLockSet = Message<"holdfast.events.v1.VersionLockSet"> & {
  * Use `create(VersionLockSetSchema)` to create a new message.
  */
 export const VersionLockSetSchema: GenMessage<VersionLockSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 11);
+  messageDesc(file_holdfast_events_v1_s3, 12);
 
 /**
  * A delete marker was added to a key in a bucket. From feature level 9.
@@ -452,7 +492,7 @@ export type DeleteMarkerAdded = Message<"holdfast.events.v1.DeleteMarkerAdded"> 
  * Use `create(DeleteMarkerAddedSchema)` to create a new message.
  */
 export const DeleteMarkerAddedSchema: GenMessage<DeleteMarkerAdded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 12);
+  messageDesc(file_holdfast_events_v1_s3, 13);
 
 /**
  * A delete marker was removed. From feature level 9.
@@ -481,7 +521,7 @@ export type DeleteMarkerRemoved = Message<"holdfast.events.v1.DeleteMarkerRemove
  * Use `create(DeleteMarkerRemovedSchema)` to create a new message.
  */
 export const DeleteMarkerRemovedSchema: GenMessage<DeleteMarkerRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 13);
+  messageDesc(file_holdfast_events_v1_s3, 14);
 
 /**
  * A file was hidden by a delete marker. It is removed from its folder, but the bucket keeps it. From feature level 9.
@@ -532,7 +572,7 @@ export type FileHidden = Message<"holdfast.events.v1.FileHidden"> & {
  * Use `create(FileHiddenSchema)` to create a new message.
  */
 export const FileHiddenSchema: GenMessage<FileHidden> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 14);
+  messageDesc(file_holdfast_events_v1_s3, 15);
 
 /**
  * A file that was hidden by a delete marker was returned to a folder. From feature level 9.
@@ -556,7 +596,7 @@ export type FileRevealed = Message<"holdfast.events.v1.FileRevealed"> & {
  * Use `create(FileRevealedSchema)` to create a new message.
  */
 export const FileRevealedSchema: GenMessage<FileRevealed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 15);
+  messageDesc(file_holdfast_events_v1_s3, 16);
 
 /**
  * A destination for webhooks was added or changed.
@@ -582,7 +622,7 @@ export type WebhookDestinationSet = Message<"holdfast.events.v1.WebhookDestinati
  * Use `create(WebhookDestinationSetSchema)` to create a new message.
  */
 export const WebhookDestinationSetSchema: GenMessage<WebhookDestinationSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 16);
+  messageDesc(file_holdfast_events_v1_s3, 17);
 
 /**
  * A destination for webhooks was removed. A controller deletes its events.
@@ -606,7 +646,7 @@ export type WebhookDestinationRemoved = Message<"holdfast.events.v1.WebhookDesti
  * Use `create(WebhookDestinationRemovedSchema)` to create a new message.
  */
 export const WebhookDestinationRemovedSchema: GenMessage<WebhookDestinationRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 17);
+  messageDesc(file_holdfast_events_v1_s3, 18);
 
 /**
  * An administrator resumed a destination, discarded its events or dismissed its warning.
@@ -630,7 +670,7 @@ export type WebhookQueueControlled = Message<"holdfast.events.v1.WebhookQueueCon
  * Use `create(WebhookQueueControlledSchema)` to create a new message.
  */
 export const WebhookQueueControlledSchema: GenMessage<WebhookQueueControlled> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 18);
+  messageDesc(file_holdfast_events_v1_s3, 19);
 
 /**
  * A destination has waiting events, and any lease or delay has ended, so a gateway may claim them.
@@ -650,7 +690,7 @@ export type WebhookQueueFellDue = Message<"holdfast.events.v1.WebhookQueueFellDu
  * Use `create(WebhookQueueFellDueSchema)` to create a new message.
  */
 export const WebhookQueueFellDueSchema: GenMessage<WebhookQueueFellDue> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 19);
+  messageDesc(file_holdfast_events_v1_s3, 20);
 
 /**
  * A gateway received a lease on the events of a destination.
@@ -682,7 +722,7 @@ export type WebhookQueueClaimed = Message<"holdfast.events.v1.WebhookQueueClaime
  * Use `create(WebhookQueueClaimedSchema)` to create a new message.
  */
 export const WebhookQueueClaimedSchema: GenMessage<WebhookQueueClaimed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 20);
+  messageDesc(file_holdfast_events_v1_s3, 21);
 
 /**
  * The gateway that held the lease reported its progress. See holdfast.master.v1.ReportWebhookDelivery.
@@ -732,7 +772,7 @@ export type WebhookDeliveryReported = Message<"holdfast.events.v1.WebhookDeliver
  * Use `create(WebhookDeliveryReportedSchema)` to create a new message.
  */
 export const WebhookDeliveryReportedSchema: GenMessage<WebhookDeliveryReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 21);
+  messageDesc(file_holdfast_events_v1_s3, 22);
 
 /**
  * Some rows of discarded events, or of a removed destination, were deleted.
@@ -751,7 +791,7 @@ export type WebhookQueueTidied = Message<"holdfast.events.v1.WebhookQueueTidied"
  * Use `create(WebhookQueueTidiedSchema)` to create a new message.
  */
 export const WebhookQueueTidiedSchema: GenMessage<WebhookQueueTidied> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 22);
+  messageDesc(file_holdfast_events_v1_s3, 23);
 
 /**
  * The lifecycle rules of a folder were paused, because a rewind undid one of their deletions (ADR 125).
@@ -770,7 +810,7 @@ export type LifecyclePaused = Message<"holdfast.events.v1.LifecyclePaused"> & {
  * Use `create(LifecyclePausedSchema)` to create a new message.
  */
 export const LifecyclePausedSchema: GenMessage<LifecyclePaused> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 23);
+  messageDesc(file_holdfast_events_v1_s3, 24);
 
 /**
  * All lifecycle rules that a revoked S3 key or app password had set were paused (ADR 125).
@@ -794,5 +834,5 @@ export type DeviceLifecyclesPaused = Message<"holdfast.events.v1.DeviceLifecycle
  * Use `create(DeviceLifecyclesPausedSchema)` to create a new message.
  */
 export const DeviceLifecyclesPausedSchema: GenMessage<DeviceLifecyclesPaused> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_s3, 24);
+  messageDesc(file_holdfast_events_v1_s3, 25);
 

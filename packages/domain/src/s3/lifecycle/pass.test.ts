@@ -1,0 +1,39 @@
+import { must } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
+import { firstCursor, type Cursor } from "./find-expired.ts";
+import { passToRun, savingPass } from "./pass.ts";
+
+const middle = { prefixIndex: 0, after: "m" };
+
+function startPass() {
+  const world = new LifecycleWorld();
+  world.must(setLifecycle([{ expirationDays: 30 }]));
+  const onDay = (day: number) => passToRun(world.tables, world.bucketId, day);
+  const pass = must(onDay(7), "the bucket has rules");
+  const saving = (stepCount: number, next?: Cursor) =>
+    savingPass(world.tables, world.bucketId, { ...pass, stepCount }, next);
+  return { world, onDay, saving };
+}
+
+test("a new leader continues a long pass, and does not repeat it on the same day", () => {
+  const { world, onDay, saving } = startPass();
+  world.fold(saving(99, middle));
+  for (const day of [7, 8]) expect(onDay(day)).toMatchObject({ day: 7, cursor: middle });
+  world.fold(saving(3));
+  expect(onDay(7)).toBeUndefined();
+  expect(onDay(8)).toMatchObject({ day: 8, cursor: firstCursor });
+});
+
+test("a short pass adds nothing to the log", () => {
+  const { saving } = startPass();
+  expect([...saving(0, middle), ...saving(1)]).toEqual([]);
+});
+
+test("new rules start a new pass, which the pass of the old rules cannot advance", () => {
+  const { world, onDay, saving } = startPass();
+  world.fold(saving(99, middle));
+  world.must(setLifecycle([{ expirationDays: 1 }]));
+  expect(saving(199, middle)).toEqual([]);
+  expect(onDay(7)).toMatchObject({ cursor: firstCursor });
+});
