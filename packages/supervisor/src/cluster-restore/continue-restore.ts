@@ -1,6 +1,6 @@
 /** Connects a `RestoreJob` to the running cluster, and tells the administrator how the restore has ended. */
 import { existsSync } from "node:fs";
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { open, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { create } from "@bufbuild/protobuf";
 import {
@@ -61,10 +61,10 @@ export function reportLostContents(options: Omit<ContinueOptions, "source">): ()
     report(
       "Files whose contents no longer exist will be listed when all nodes are online. If a node is lost, run: holdfast admin fsck",
     );
-    const files = await listUnreadableFiles(connect(options, authority, signal, cleanup), Infinity);
-    if (files.length === 0) return report("The contents of all restored files still exist.");
-    await reportFiles(options, files, [
-      `Warning: The contents of ${counted(files.length, "restored file")} no longer exist.`,
+    const files = await saveList(data, listUnreadableFiles(connect(options, authority, signal, cleanup), Infinity));
+    if (files.count === 0) return report("The contents of all restored files still exist.");
+    reportFiles(options, files, [
+      `Warning: The contents of ${counted(files.count, "restored file")} no longer exist.`,
       "Upload them again, restore them from an off-site backup, or delete them with `holdfast admin fsck --give-up`.",
     ]);
   };
@@ -101,9 +101,9 @@ async function run(options: ContinueOptions, signal: AbortSignal): Promise<void>
   else outcome = await (record?.stage === "incomplete" ? job.fillGaps() : job.run());
   // A machine that has joined says nothing about a restore that it had no part in.
   if (record === undefined && outcome.wasEndedElsewhere) return;
-  const files = outcome.hasGaps ? await listUnreadableFiles(link) : [];
-  await announceEnd(options, files, outcome.failure);
-  await save(files.length === 0 ? "complete" : "incomplete");
+  const files = await saveList(options.data, outcome.hasGaps ? listUnreadableFiles(link) : []);
+  announceEnd(options, files, outcome.failure);
+  await save(files.count === 0 ? "complete" : "incomplete");
 }
 
 async function reopen(source: RestoreSource, signal: AbortSignal): Promise<OpenSource> {
@@ -116,35 +116,51 @@ async function reopen(source: RestoreSource, signal: AbortSignal): Promise<OpenS
   }
 }
 
-async function announceEnd(
-  { data, report }: ContinueOptions,
-  files: readonly string[],
-  failure: string,
-): Promise<void> {
-  if (files.length === 0) {
-    await rm(path.join(data.runPath, listName), { force: true });
+function announceEnd({ data, report }: ContinueOptions, files: SavedList, failure: string): void {
+  if (files.count === 0) {
     return report(
       `The restore is complete. Off-site backups stay suspended until you resume them. For the remaining steps, see ${helpPages.restore}.`,
     );
   }
-  await reportFiles({ data, report }, files, [
-    `Error: The restore has finished, but ${counted(files.length, "file")} could not be restored.`,
+  reportFiles({ data, report }, files, [
+    `Error: The restore has finished, but ${counted(files.count, "file")} could not be restored.`,
     failure,
     "All other files are intact. If you have another copy of the backup, restart with --restore and its location to fill the gaps.",
   ]);
 }
 
-/** Saves the list of files, and prints its beginning after an introduction. */
-async function reportFiles(
+interface SavedList {
+  readonly count: number;
+  readonly firstLines: readonly string[];
+}
+
+/** Writes the list of affected files, which may be too long for memory. An empty list removes the file. */
+async function saveList(
+  { runPath }: ContinueOptions["data"],
+  lines: AsyncIterable<string> | readonly string[],
+): Promise<SavedList> {
+  const listFile = path.join(runPath, listName);
+  const list = { count: 0, firstLines: [] as string[] };
+  await using file = await open(`${listFile}.partial`, "w", 0o600);
+  for await (const line of lines) {
+    if (list.count++ < printedFilesMax) list.firstLines.push(line);
+    await file.appendFile(`${line}\n`);
+  }
+  await rename(`${listFile}.partial`, listFile);
+  if (list.count === 0) await rm(listFile);
+  return list;
+}
+
+/** Prints an introduction and the beginning of the list. */
+function reportFiles(
   { data, report }: Pick<ContinueOptions, "data" | "report">,
-  files: readonly string[],
+  files: SavedList,
   introduction: readonly string[],
-): Promise<void> {
+): void {
   const listFile = path.join(data.runPath, listName);
-  await writeFile(listFile, `${files.join("\n")}\n`, { mode: 0o600 });
   const sentences = [...introduction, `The affected files are listed in ${listFile}.`];
   // The output may go to the system's journal, which must not reveal the names in an encrypted data folder.
-  const printed = hasDiskKeyFile(data.path) ? [] : files.slice(0, printedFilesMax);
+  const printed = hasDiskKeyFile(data.path) ? [] : files.firstLines;
   report([sentences.filter(Boolean).join(" "), ...printed].join("\n  "));
 }
 
@@ -173,11 +189,11 @@ function connect(
   return { ...ports, clusterId, chunkSizeBytes, network, leader, signal };
 }
 
-/** Returns a line with the owner and the path of each file version and upload that cannot be read. */
-async function listUnreadableFiles(
+/** Yields a line with the owner and the path of each file version and upload that cannot be read. */
+async function* listUnreadableFiles(
   { leader, timers, signal }: ClusterLink,
   waitMsMax = minuteMs,
-): Promise<readonly string[]> {
+): AsyncGenerator<string> {
   // The files on a node that is still starting cannot be read either, although they have been restored.
   for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += pollMs) {
     const request = create(GetFsckStatusRequestSchema);
@@ -192,12 +208,10 @@ async function listUnreadableFiles(
       timeoutMs: minuteMs,
     });
   });
-  const lines: string[] = [];
   for await (const finding of findings) {
     const { ownerEmail, path: filePath } = "version" in finding ? finding.version : finding.upload;
     const note = "upload" in finding ? " (unfinished upload)" : finding.version.isCurrent ? "" : " (older version)";
     // Quoting escapes the control characters that an S3 key may contain.
-    lines.push(`${ownerEmail}: ${JSON.stringify(filePath)}${note}`);
+    yield `${ownerEmail}: ${JSON.stringify(filePath)}${note}`;
   }
-  return lines;
 }
