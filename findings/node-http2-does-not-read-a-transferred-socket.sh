@@ -3,7 +3,7 @@
 # Seen:  in Node.js 26, that server sends its settings, so the client sees a working connection, but it never reads a
 #        request. A transferred socket does not read until it is asked to, and node:http2 does not ask. Calling read(0)
 #        first avoids this.
-# So:    calls hang without an error on unencrypted connections. Holdfast's connection threads call read(0) first.
+# So:    calls hang without an error on unencrypted connections. Calling read(0) first avoids this.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -20,7 +20,6 @@ const otherSources = {
   init: "supervisor/src/seeds/main.ts",
   encryption: "supervisor/src/encryption/main.ts",
   "offsite-job": "gateway/src/offsite/node/main.ts",
-  "connection-thread": "rpc/src/node/threads/main.ts",
 };
 const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${name}/src/main.ts`);
 
@@ -38,7 +37,6 @@ export const programs = [
   "previews",
   "init",
   "encryption",
-  "connection-thread",
   "offsite-job",
 ].map((name) => ({
   source: sourceOf(name),

@@ -113,8 +113,7 @@ afterEach(async () => {
 });
 
 describe("the chunkserver process", () => {
-  // `threads.io.test.ts` in packages/rpc is the cheaper test of connections on threads.
-  it.runIf(inject("isSoak"))("stores every byte of a long series of large writes, which moves to threads", async () => {
+  it.runIf(inject("isSoak"))("stores every byte of a long series of large writes", async () => {
     const nodes = [await startNode("a"), await startNode("b"), await startNode("c")];
     const source = randomBytes(5 * mebibyte);
     const bytesOf = (chunkId: number) => source.subarray(chunkId, chunkId + 4 * mebibyte);

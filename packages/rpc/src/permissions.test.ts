@@ -7,7 +7,6 @@ import { FleetService } from "@holdfast/proto/master/v1/nodes";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { WatchService } from "@holdfast/proto/master/v1/watch";
 import { RaftService } from "@holdfast/proto/raft/v1/raft";
-import { BulkConnectionService } from "@holdfast/proto/rpc/v1/rpc";
 import { LocalNodesService } from "@holdfast/proto/supervisor/v1/supervisor";
 import { describe, expect, test } from "vitest";
 import { identityOfUri, uriOfIdentity, type PeerRole } from "./peer-identity.ts";
@@ -30,7 +29,6 @@ describe("call permissions", () => {
     // A supervisor writes chunks during a restore. Only a machine with the authority's key can act in that role.
     [ChunkDataService, roles, "node"],
     [ChunkControlService, ["master", "node", "gateway"], "node"],
-    [BulkConnectionService, roles, "node"],
     [ChunkScrubService, ["gateway"], "node"],
     [LocalNodesService, ["gateway"], "supervisor"],
     [JoinService, roles, "master"],

@@ -31,7 +31,6 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   // This entry only allows opening the shared stream. The permission for each call on that stream is checked
   // separately.
   "holdfast.rpc.v1.MultiplexService": ["gateway", "master", "node", "supervisor"],
-  "holdfast.rpc.v1.BulkConnectionService": ["gateway", "master", "node", "supervisor"],
   // New processes have no certificate yet; the service checks their credentials itself.
   "holdfast.master.v1.JoinService": "anybody",
   // Supervisors authenticate with a secret instead, because a certificate could expire while their machine is offline.
@@ -48,7 +47,6 @@ const serverOf: Readonly<Record<string, PeerRole>> = {
   "holdfast.chunk.v1.ChunkScrubService": "node",
   "holdfast.chunk.v1.ChunkRecoveryService": "node",
   "holdfast.chunk.v1.ChunkParityService": "node",
-  "holdfast.rpc.v1.BulkConnectionService": "node",
   "holdfast.supervisor.v1.LocalNodesService": "supervisor",
 };
 

@@ -16,12 +16,6 @@ export interface CallContext {
    * trustworthy: a node may be forwarding bytes that it has not verified yet.
    */
   readonly isSameProcess?: boolean;
-  /**
-   * Frees the memory of the large requests that have arrived, whose byte arrays become empty. Call it only if nothing
-   * reads them any more, including disk writes and other calls. It is optional, because garbage collection frees them
-   * too, although much later. Undefined if the transport cannot free its messages.
-   */
-  readonly freeRequests?: (() => void) | undefined;
   /** The server's span for this call, if the call is traced. */
   readonly span?: Span | undefined;
 }

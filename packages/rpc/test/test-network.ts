@@ -9,8 +9,6 @@ export interface TestNetwork {
   readonly network: Network;
   /** Returns the number of calls that the network has made over a transport. */
   callCount(transport: string): number;
-  /** Returns the number of accepted connections that the network has moved to a thread. */
-  threadedAcceptCount(): number;
 }
 
 /** A network without encryption that uses gRPC even within this process. */
@@ -26,7 +24,6 @@ export function createTestNetwork(options: Partial<GrpcNetworkOptions> = {}): Te
       ...options,
     }),
     callCount: (transport) => Number(new RegExp(`transport="${transport}"} (\\d+)`).exec(metrics.render())?.[1] ?? 0),
-    threadedAcceptCount: () => Number(/side="server"} (\d+)/.exec(metrics.render())?.[1] ?? 0),
   };
 }
 

@@ -15,11 +15,6 @@ export function allocateAligned(sizeBytes: number): Uint8Array {
   return new Uint8Array(buffer, byteOffset, sizeBytes);
 }
 
-/** Records that a view begins at an aligned address. Use it for aligned memory that another thread has transferred. */
-export function markAligned({ buffer, byteOffset }: Uint8Array): void {
-  startByBuffer.set(buffer, byteOffset);
-}
-
 /** Whether a view is known to begin at an aligned address. */
 export function isAligned({ buffer, byteOffset }: Uint8Array): boolean {
   const start = startByBuffer.get(buffer);

@@ -1,5 +1,5 @@
 export { alignedInterval, untilNextMultipleMs } from "./aligned-interval.ts";
-export { alignmentBytes, allocateAligned, isAligned, markAligned } from "./aligned-memory.ts";
+export { alignmentBytes, allocateAligned } from "./aligned-memory.ts";
 export { ballastFileName } from "./ballast/ballast.ts";
 export { maintainBallast, type MaintainedBallast } from "./ballast/maintain-ballast.ts";
 export { createCache, type Cache } from "./cache.ts";

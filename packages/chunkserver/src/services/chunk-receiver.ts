@@ -40,7 +40,6 @@ export class ChunkReceiver {
   #forwarder: ChunkForwarder | undefined;
   #write: ChunkWrite | undefined;
   #localError: HoldfastError | undefined;
-  #areAllDurable = true;
 
   constructor(options: ChunkReceiverOptions, acks: AsyncQueue<WriteChunkResponse>) {
     this.#options = options;
@@ -58,8 +57,6 @@ export class ChunkReceiver {
       await this.#commit(checksums);
       span?.end(this.#localError?.kind);
       await this.#forwarder?.finished();
-      // After a failure, the disk or the next node's connection may still be reading the data.
-      if (this.#areAllDurable) context.freeRequests?.();
     } catch (error) {
       this.#forwarder?.abort();
       throw error;
@@ -135,7 +132,6 @@ export class ChunkReceiver {
   /** Holds an acknowledgement back briefly, so that all acknowledgements of the chain are sent in one packet. */
   #queueAck(ack: WriteChunkResponse): void {
     const { timers, forwardLimits } = this.#options;
-    this.#areAllDurable &&= ack.isDurable;
     this.#pendingAcks.push(ack);
     this.#ackTimer ??= timers.after(forwardLimits.ackDelayMs, () => this.#sendAcks());
   }

@@ -16,7 +16,7 @@ import {
 } from "@holdfast/base";
 import { isVolumeFolder } from "@holdfast/runtime";
 import { findUnmounted, syncFolder } from "@holdfast/runtime/node";
-import { systemCalls } from "@holdfast/runtime/thread";
+import { systemCalls } from "@holdfast/runtime/system-calls";
 import { requestAll } from "../request-all.ts";
 import { configNames, type ByteRange, type Target, type TargetFile, type TransferOptions } from "../target.ts";
 import { slicesOf } from "./slices.ts";

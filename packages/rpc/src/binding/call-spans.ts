@@ -32,13 +32,12 @@ export function traceCall<T>(span: Span, call: () => Promise<T> | AsyncIterable<
 export function tracedContextOf(tracer: Tracer, method: DescMethod, call: IncomingCall): CallContext {
   const span = tracer.continueTrace(nameOf(method), call.traceparent ?? "");
   span?.annotate(attributesOf(method));
-  const { requestId, peer, caller, isSameProcess = false, freeRequests } = call;
+  const { requestId, peer, caller, isSameProcess = false } = call;
   return {
     requestId,
     peer,
     caller,
     isSameProcess,
-    freeRequests,
     span,
     get signal() {
       return call.signal;

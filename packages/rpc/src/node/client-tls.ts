@@ -13,14 +13,14 @@ export interface ClientTlsOptions {
 
 /** Provides the TLS 1.3 options for the outgoing connections of a network. */
 export class ClientTls {
-  readonly #security: Pick<NetworkSecurity, "clusterId" | "current" | "ignoresDates">;
+  readonly #security: NetworkSecurity;
   /**
    * The most recent TLS context. It is reused until the certificates change, because creating a context is expensive
    * and a client may try to connect many times.
    */
   #latest: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
-  constructor(security: Pick<NetworkSecurity, "clusterId" | "current" | "ignoresDates">) {
+  constructor(security: NetworkSecurity) {
     this.#security = security;
   }
 

@@ -15,11 +15,9 @@ import { GrpcJsConnection } from "./grpc-js/grpc-js-client.ts";
 import { Http2Connection } from "./http2/http2-client.ts";
 import { MultiplexClient } from "./multiplex/multiplex-client.ts";
 import { listenRemotely } from "./remote-listener.ts";
-import { hasBulkRoute, routingOf, type Route } from "./routes.ts";
-import { ThreadedClient, type ThreadedClientOptions } from "./threads/threaded-client.ts";
-import { ThreadedServer } from "./threads/threaded-server.ts";
+import { routingOf, type Route } from "./routes.ts";
 
-export interface GrpcNetworkOptions extends DispatcherOptions, ThreadedClientOptions {
+export interface GrpcNetworkOptions extends DispatcherOptions {
   /**
    * If false, calls use gRPC even when the listener is in this process. Tests of gRPC need this. The default is true.
    */
@@ -45,19 +43,15 @@ export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
 
 /** The connections to one server. Each connection is opened when a call first needs it. */
 class Connections {
-  /** Takes over from `http2Bulk` while much data is being transferred. */
-  readonly threaded: ThreadedClient;
   readonly #byName: Readonly<Record<Route["connection"], WireTransport & { close(): void }>>;
   readonly #shared: Partial<Record<Route["connection"], MultiplexClient>> = {};
   readonly #options: GrpcNetworkOptions;
 
-  constructor(server: RemoteServer, role: PeerRole, options: GrpcNetworkOptions) {
+  constructor(server: RemoteServer, options: GrpcNetworkOptions) {
     const { clock, timers } = options;
     const http2 = new Http2Connection(server, timers);
     const grpcJs = new GrpcJsConnection(server, { clock, timers, reach: () => http2.reach() });
-    const http2Bulk = new Http2Connection(server, timers);
-    this.#byName = { http2, http2Bulk, grpcJs };
-    this.threaded = new ThreadedClient({ address: server.address, role }, http2Bulk, options);
+    this.#byName = { http2, http2Bulk: new Http2Connection(server, timers), grpcJs };
     this.#options = options;
   }
 
@@ -76,11 +70,10 @@ class Connections {
 
   close(): void {
     for (const connection of Object.values(this.#byName)) connection.close();
-    this.threaded.close();
   }
 }
 
-type TransportName = "direct" | "multiplexed" | "http2Thread" | Route["connection"];
+type TransportName = "direct" | "multiplexed" | Route["connection"];
 
 class GrpcNetwork implements Network {
   readonly #options: GrpcNetworkOptions;
@@ -108,10 +101,8 @@ class GrpcNetwork implements Network {
   async listen(address: string, services: readonly ServedService[]): Promise<Listener> {
     const ports = this.#options;
     this.#requireEncryptionOrTrust(address, "Listening on");
-    const threaded = new ThreadedServer(ports);
-    const carriesBulk = services.some(({ service }) => hasBulkRoute(service));
-    const dispatcher = new Dispatcher(carriesBulk ? [...services, threaded.announcements] : services, ports);
-    const remote = await listenRemotely(address, dispatcher, threaded, ports);
+    const dispatcher = new Dispatcher(services, ports);
+    const remote = await listenRemotely(address, dispatcher, ports);
     const local = new LocalListener(remote.address, dispatcher, ports);
     let closing: Promise<unknown> | undefined;
     return {
@@ -145,8 +136,6 @@ class GrpcNetwork implements Network {
         const { connection, isMultiplexed } = this.#options.route ?? routeOf(dataBytes);
         const shared = isMultiplexed ? connections.shared(connection) : undefined;
         if (shared !== undefined) return this.#counted("multiplexed", shared);
-        const threaded = connection === "http2Bulk" ? connections.threaded.transportFor(dataBytes) : undefined;
-        if (threaded !== undefined) return this.#counted("http2Thread", threaded);
         return this.#counted(connection, connections.plain(connection));
       };
     };
@@ -158,7 +147,7 @@ class GrpcNetwork implements Network {
     const known = this.#connections.get(key);
     if (known !== undefined) return known;
     const tls = this.#tls;
-    const connections = new Connections({ address, tls: tls && (() => tls.optionsFor(role)) }, role, this.#options);
+    const connections = new Connections({ address, tls: tls && (() => tls.optionsFor(role)) }, this.#options);
     this.#connections.set(key, connections);
     return connections;
   }

@@ -8,24 +8,20 @@ import { grpcJsServerName } from "./grpc-js/grpc-js-options.ts";
 import { GrpcJsServer } from "./grpc-js/grpc-js-server.ts";
 import { Http2Server } from "./http2/http2-server.ts";
 import { ServerTls } from "./server-tls.ts";
-import type { ThreadedServer } from "./threads/threaded-server.ts";
 
 /** How long `close` waits for the last responses to be sent before it destroys the sockets. */
 const lastAnswersMs = 200;
 
 /**
- * Serves other processes on one port. A connection that its client has announced goes to a thread. A connection goes to
- * grpc-js if the client has a cluster certificate and requests grpc-js through the TLS server name (SNI). All other
- * connections go to the HTTP/2 server, which can explain why it refuses a call. Throws `precondition` if the address
- * cannot be used.
+ * Serves other processes on one port. A connection goes to grpc-js if the client has a cluster certificate and requests
+ * grpc-js through the TLS server name (SNI). All other connections go to the HTTP/2 server, which can explain why it
+ * refuses a call. Throws `precondition` if the address cannot be used.
  */
 export async function listenRemotely(
   address: string,
   dispatcher: Dispatcher,
-  threaded: ThreadedServer,
   ports: DispatcherOptions,
 ): Promise<Listener> {
-  const onFailed = (message: string): void => ports.logger.debug("rpc.session_failed", { message });
   let warnedAtMs = -Infinity;
   // Refused clients keep retrying, so the warning is written at most once a minute.
   const onVersionMismatch = (peer: string): void => {
@@ -33,7 +29,7 @@ export async function listenRemotely(
     warnedAtMs = ports.clock.monotonicMs();
     ports.logger.warn("rpc.version_mismatch", { peer, reason: versionMismatch().message });
   };
-  const http2 = new Http2Server(dispatcher, { ...ports, onFailed, onVersionMismatch });
+  const http2 = new Http2Server(dispatcher, ports, onVersionMismatch);
   let grpcJs: GrpcJsServer | undefined;
   let closing: Promise<void> | undefined;
   const sockets = new Set<Socket>();
@@ -51,7 +47,6 @@ export async function listenRemotely(
   const tls = security && new ServerTls(security.current(), acceptSecure);
   security?.onChanged(() => tls?.renew(security.current()));
   const server = createServer((socket) => {
-    if (threaded.takeIfAnnounced(socket, dispatcher)) return;
     track(socket);
     (tls ?? http2).accept(socket);
   });
@@ -62,14 +57,12 @@ export async function listenRemotely(
     dispatcher.drain();
     http2.drain();
     grpcJs?.drain();
-    const drained = threaded.drain();
     const ending = ports.timers.after(graceMs, () => dispatcher.abortCalls());
     const destroying = ports.timers.after(graceMs + lastAnswersMs, () => {
       // Reverse order destroys each TLS socket before the TCP socket that it wraps.
       for (const socket of [...sockets].reverse()) socket.destroy();
-      threaded.destroy();
     });
-    await Promise.all([closed, drained]);
+    await closed;
     ending.cancel();
     destroying.cancel();
   };

@@ -1,10 +1,10 @@
-import type { DescMethod, DescService } from "@bufbuild/protobuf";
+import type { DescMethod } from "@bufbuild/protobuf";
 
 /** Describes how a call travels to another process (ADR 51). */
 export interface Route {
   /**
    * `http2` is our own gRPC implementation on `node:http2`. `http2Bulk` is the same implementation on a separate
-   * connection for file data, which moves to a thread under load (ADR 94). `grpcJs` is `@grpc/grpc-js`.
+   * connection for file data. `grpcJs` is `@grpc/grpc-js`.
    */
   readonly connection: "http2" | "http2Bulk" | "grpcJs";
   /** Whether the call is multiplexed onto the connection's shared stream, instead of opening its own stream. */
@@ -45,11 +45,6 @@ const routes: Readonly<Record<string, Route>> = {
  * other calls on that stream.
  */
 const hotDataBytesMax = 256 * 1024;
-
-/** Whether the service's large calls use the connection for file data. */
-export function hasBulkRoute({ typeName }: DescService): boolean {
-  return routes[typeName] === bulk;
-}
 
 /** Chooses the route for one call of a method. See `CallOptions.dataBytes`. */
 export type RouteOf = (dataBytes: number | undefined) => Route;

@@ -10,7 +10,7 @@ import type { NetworkSecurity, TlsCredentials } from "./network-security.ts";
 export type TlsPeer = { readonly identity: PeerIdentity } | { readonly rejection: string };
 
 /** Reads the client's identity from the certificate of its connection. */
-export function readPeer(session: ServerHttp2Session, { clusterId }: Pick<NetworkSecurity, "clusterId">): TlsPeer {
+export function readPeer(session: ServerHttp2Session, { clusterId }: NetworkSecurity): TlsPeer {
   const socket = session.socket;
   if (!(socket instanceof TLSSocket)) return { rejection: "This connection is not encrypted." };
   const certificate = socket.getPeerX509Certificate();

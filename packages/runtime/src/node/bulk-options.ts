@@ -18,7 +18,7 @@ export interface BulkOptions {
  * - The semi-space sizes limit the young generation. With a smaller minimum, an idle server would collect it twice a
  *   second. `--heap-growing-percent` stops the heap from growing to four times the size of its live data.
  * - V8's memory reducer shrinks an idle heap, but also discards optimised code. It is turned off, because
- *   `process-memory.ts` releases memory instead. That module and `buffer-garbage.ts` need `--expose-gc`. Without
+ *   `process-memory.ts` releases memory instead. That module needs `--expose-gc`. Without
  *   `--no-flush-bytecode`, these collections would discard the bytecode of request handlers while the server is idle.
  * - A request calls hundreds of functions, but each of them only once. The first `--invocation-count` flag makes V8's
  *   fast compiler (Maglev) optimise them four times sooner than usual. The second flag reserves the slow compiler

@@ -13,8 +13,6 @@ export interface SystemCalls {
   dropFromPageCache(descriptor: number): void;
   /** Returns the address of an array's memory, which is valid only while the caller keeps a reference to the array. */
   addressOf(bytes: Uint8Array): bigint;
-  /** Returns a view of memory that another thread has lent to this one. Do not use the view after returning the memory. */
-  bytesAt(address: bigint, lengthBytes: number): Uint8Array;
   /** Collects the exit status of a child process if it has exited, so that it does not remain a zombie. */
   reap(pid: number): void;
   /** Returns the free pages of the C heap to the kernel. Does nothing without glibc. See malloc_trim(3). */
@@ -45,7 +43,7 @@ function load(): SystemCalls | undefined {
   // The layout of `struct iovec` below is only correct on 64-bit systems.
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
-    const { dlopen, getRawPointer, toBuffer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
+    const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
     const {
       posix_fadvise: advise,
       preadv2,
@@ -62,7 +60,6 @@ function load(): SystemCalls | undefined {
     const addressOf = ({ buffer, byteOffset }: Uint8Array) => getRawPointer(buffer as ArrayBuffer) + BigInt(byteOffset);
     return {
       addressOf,
-      bytesAt: (address, lengthBytes) => toBuffer(address, lengthBytes, false),
       dropFromPageCache: (descriptor) => void advise(descriptor, 0n, 0n, fadviseDontNeed),
       reap: (pid) => void waitpid(pid, 0n, wnohang),
       trimHeap: loadTrimHeap(dlopen),

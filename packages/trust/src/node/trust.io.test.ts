@@ -2,13 +2,11 @@ import { generateKeyPairSync } from "node:crypto";
 import { on } from "node:events";
 import { connect, type SecureClientSessionOptions, type Settings } from "node:http2";
 import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
-import { availableParallelism, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import path from "node:path";
-import { Readable } from "node:stream";
 import { create } from "@bufbuild/protobuf";
 import { createMetrics, createRecordingLogger, silentLogger } from "@holdfast/observability";
 import { ChunkControlService, StatChunkRequestSchema, StatChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
-import { ChunkDataService, ReadChunkRequestSchema, ReadChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import {
   CommandService,
   ExecuteGroupResponseSchema,
@@ -224,37 +222,6 @@ test("each call on a shared stream is checked: its role, and whether its node ha
   await expect(order).rejects.toMatchObject({ kind: "denied", message: "node-1 was removed." });
   expect(node.metrics.render()).toContain('transport="multiplexed"} 3');
 });
-
-test.runIf(process.platform === "linux" && availableParallelism() > 1)(
-  "a connection on a thread uses the renewed certificates, and each of its calls is checked",
-  async () => {
-    routing = { hasDirectCalls: false };
-    const world = await World.create();
-    const otherUuid = "cd".repeat(16);
-    const [server, client] = [await world.party("node", nodeUuid), await world.party("node", "ef".repeat(16))];
-    const address = await server.listen(
-      serve(ChunkDataService, {
-        writeChunk: () => expect.unreachable("nothing is written"),
-        async *readChunk(_request, { caller }) {
-          seen = caller;
-          yield create(ReadChunkResponseSchema);
-        },
-      }),
-    );
-    const data = client.network.client(ChunkDataService, address);
-    const read = (dataBytes: number) =>
-      Readable.from(data.readChunk(create(ReadChunkRequestSchema), { dataBytes })).toArray();
-    // The main thread's connection keeps the first certificate, so only the thread's connection can show the second.
-    await read(2 ** 20);
-    client.trust.use(await world.credentials("node", otherUuid));
-    await expect
-      .poll(() => read(2 ** 24).then(() => seen), { timeout: 20_000, interval: 10 })
-      .toEqual({ clusterId, role: "node", id: otherUuid });
-    expect(server.metrics.render()).toContain('holdfast_rpc_threaded_connections_total{side="server"} 1');
-    server.trust.refuse(new Map([[otherUuid, "node-2 was removed."]]));
-    await expect(read(2 ** 20)).rejects.toMatchObject({ kind: "denied", message: "node-2 was removed." });
-  },
-);
 
 networkContract("grpc-js on both sides, with mutual TLS", async () => {
   routing = { hasDirectCalls: false, route: { connection: "grpcJs", isMultiplexed: false } };

@@ -20,7 +20,7 @@ import { versionedPath } from "../../protocol-version.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { describeChainError } from "../tls-peer.ts";
 import { limitHandshake } from "./limit-handshake.ts";
-import { MessageChannel, type BorrowingSender } from "./message-channel.ts";
+import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
 
@@ -61,14 +61,6 @@ export class Http2Connection implements WireTransport {
     return call;
   }
 
-  /** Returns the IP addresses of both ends, or undefined if there is no established connection. */
-  addresses(): { readonly local: string; readonly remote: string } | undefined {
-    const session = this.#session;
-    if (session === undefined || session.connecting || session.destroyed) return undefined;
-    const { localAddress: local, remoteAddress: remote } = session.socket;
-    return local === undefined || remote === undefined ? undefined : { local, remote };
-  }
-
   close(): void {
     for (const call of [...this.#calls]) call.cancel(clientStopping());
     this.#session?.close();
@@ -101,7 +93,7 @@ export class Http2Connection implements WireTransport {
 }
 
 /** Starts an HTTP/2 session on a socket that is connecting to host:port. The session ends if that takes too long. */
-export function startSession(socket: Socket, address: string, timers: Timers): ClientHttp2Session {
+function startSession(socket: Socket, address: string, timers: Timers): ClientHttp2Session {
   const options = { settings: http2Settings, maxSessionMemory: sessionMemoryMb, createConnection: () => socket };
   const session = connect(`${socket instanceof TLSSocket ? "https" : "http"}://${address}`, options);
   const overdue = timers.after(connectMsMax, () => session.destroy(new Error("the connection attempt timed out")));
@@ -117,7 +109,7 @@ export function startSession(socket: Socket, address: string, timers: Timers): C
 }
 
 /** A call on its own HTTP/2 stream. The session must not be closed or destroyed when the call is created. */
-export class Http2ClientCall implements ClientCall, BorrowingSender {
+class Http2ClientCall implements ClientCall {
   /** Resolves when the stream has closed. */
   readonly closed: Promise<void>;
   readonly #stream: ClientHttp2Stream;
@@ -170,10 +162,6 @@ export class Http2ClientCall implements ClientCall, BorrowingSender {
   async send(message: EncodedMessage): Promise<void> {
     if (!this.#isOver) await this.#channel.send(message);
     if (this.#isOver) throw callOver();
-  }
-
-  post(message: EncodedMessage, onReleased: () => void): void {
-    this.#channel.post(message, onReleased);
   }
 
   flush(): void {

@@ -7,49 +7,39 @@ import {
 } from "node:http2";
 import type { Socket } from "node:net";
 import { toHex, type HoldfastError } from "@holdfast/base";
-import type { Random, Timers } from "@holdfast/runtime";
+import type { Timers } from "@holdfast/runtime";
 import { callerGone, deadlinePassed, timeoutMsMax, type EncodedMessage, type RemoteCall } from "../../binding/call.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import { createVersionRefusals, methodPathOf } from "../../protocol-version.ts";
-import { identityOf, readPeer, type TlsPeer } from "../tls-peer.ts";
-import { MessageChannel, type BorrowingSender } from "./message-channel.ts";
+import type { Dispatcher, DispatcherOptions } from "../dispatcher.ts";
+import { identityOf, readPeer } from "../tls-peer.ts";
+import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { parseTimeout } from "./timeout-header.ts";
 
 /** How long a client may continue to send requests after the server has ended the call. */
 const discardRequestsMs = 1_000;
 
-/** Receives the calls of an `Http2Server`. See `Dispatcher` for the meaning of the members. */
-export interface CallAcceptor {
-  readonly security: { readonly clusterId: string } | undefined;
-  readonly paths: ReadonlySet<string>;
-  accept(path: string, call: RemoteCall & BorrowingSender, peer: TlsPeer | undefined): void;
-}
-
-interface Http2ServerPorts {
-  readonly timers: Timers;
-  readonly random: Random;
-  /** Called when a connection fails. Its calls are aborted too, so the reason is only of interest for debugging. */
-  readonly onFailed: (reason: string) => void;
-  /** Called with the address of a client whose call was refused because of its protocol version. */
-  readonly onVersionMismatch?: (peer: string) => void;
-}
-
 /** Serves gRPC directly on `node:http2`. It does not listen itself: the caller passes it accepted connections. */
 export class Http2Server {
   readonly #server = createServer({ settings: http2Settings, maxSessionMemory: sessionMemoryMb });
   readonly #sessions = new Set<ServerHttp2Session>();
 
-  constructor(dispatcher: CallAcceptor, { timers, random, onFailed, onVersionMismatch }: Http2ServerPorts) {
+  /** `onVersionMismatch` receives the address of a client whose call was refused because of its protocol version. */
+  constructor(
+    dispatcher: Dispatcher,
+    { timers, random, logger }: DispatcherOptions,
+    onVersionMismatch: (peer: string) => void,
+  ) {
     this.#server.on("session", (session) => {
       this.#sessions.add(session);
       const peer = dispatcher.security && readPeer(session, dispatcher.security);
       const client = { peer: `${session.socket.remoteAddress}:${session.socket.remotePort}`, caller: identityOf(peer) };
       session.on("close", () => this.#sessions.delete(session));
-      session.on("error", (error) => onFailed(error.message));
+      session.on("error", (error) => logger.debug("rpc.session_failed", { message: error.message }));
       const refusalOfVersion = createVersionRefusals();
       session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         const given = headers[requestIdHeader];
@@ -57,7 +47,7 @@ export class Http2Server {
         const receivedPath = headers[":path"] ?? "";
         const path = methodPathOf(receivedPath, given !== undefined);
         if (path === undefined) {
-          onVersionMismatch?.(client.peer);
+          onVersionMismatch(client.peer);
           return refuse(stream, trailersOf(refusalOfVersion(receivedPath), requestId));
         }
         if (!dispatcher.paths.has(path)) return refuse(stream, unknownMethodTrailers);
@@ -93,7 +83,7 @@ interface CallInfo {
   readonly caller: PeerIdentity | undefined;
 }
 
-class Http2ServerCall implements RemoteCall, BorrowingSender {
+class Http2ServerCall implements RemoteCall {
   readonly requestId: string;
   readonly traceparent: string | undefined;
   readonly peer: string;
@@ -149,11 +139,6 @@ class Http2ServerCall implements RemoteCall, BorrowingSender {
     if (this.#isOver()) throw callerGone();
     await this.#channel.send(message);
     if (this.#isOver()) throw callerGone();
-  }
-
-  post(message: EncodedMessage, onReleased: () => void): void {
-    if (this.#isOver()) onReleased();
-    else this.#channel.post(message, onReleased);
   }
 
   flush(): void {

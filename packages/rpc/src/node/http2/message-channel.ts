@@ -17,28 +17,18 @@ export interface MessageChannelOptions {
   readonly beforeWrite?: () => void;
 }
 
-/** A call that can send memory which it has only borrowed. */
-export interface BorrowingSender {
-  /**
-   * Sends a message without back-pressure. `onReleased` is called once the message has been written or dropped, and its
-   * memory is not read after that.
-   */
-  post(message: EncodedMessage, onReleased: () => void): void;
-}
-
 /**
  * Sends and receives gRPC messages on an HTTP/2 stream, with back-pressure. All messages from one turn of the event
  * loop are sent in one packet. Without this batching, the stream would send the first message alone, and the peer would
  * have to wake up again for the rest.
  */
-export class MessageChannel implements BorrowingSender {
+export class MessageChannel {
   readonly #stream: Http2Stream;
   readonly #timers: Timers;
   readonly #beforeWrite: (() => void) | undefined;
   readonly #parser = new MessageParser();
   #messages: Buffer[] = [];
   readonly #gathered: Uint8Array[] = [];
-  readonly #releases: (() => void)[] = [];
   #flushing: Timer | undefined;
   #unreadBytes = 0;
   #unsentBytes = 0;
@@ -59,18 +49,17 @@ export class MessageChannel implements BorrowingSender {
   /** Sends a message, and resolves when the channel can accept another or the stream has closed. */
   async send(message: EncodedMessage): Promise<void> {
     if (this.#isClosed) return;
-    this.#gather(message);
+    for (const piece of frameMessage(message)) {
+      this.#gathered.push(piece);
+      this.#unsentBytes += piece.length;
+    }
+    if (this.#unsentBytes > unsentBytesMax) this.flush();
+    else this.#flushing ??= this.#timers.after(0, () => this.flush());
     while (this.#unsentBytes > unsentBytesMax && !this.#isClosed) {
       await new Promise<void>((resolve) => {
         this.#wakeSender = resolve;
       });
     }
-  }
-
-  post(message: EncodedMessage, onReleased: () => void): void {
-    if (this.#isClosed) return onReleased();
-    this.#releases.push(onReleased);
-    this.#gather(message);
   }
 
   /** Writes the buffered messages to the stream. Call it before ending the stream. */
@@ -79,21 +68,14 @@ export class MessageChannel implements BorrowingSender {
     this.#flushing = undefined;
     const pieces = this.#gathered.splice(0);
     const last = pieces.pop();
-    const releases = this.#releases.splice(0);
-    const release = (): void => {
-      for (const onReleased of releases) onReleased();
-    };
-    if (last === undefined || this.#isClosed || this.#stream.destroyed || this.#stream.closed) return release();
+    if (last === undefined || this.#isClosed || this.#stream.destroyed || this.#stream.closed) return;
     this.#beforeWrite?.();
     const sizeBytes = sizeOf(pieces) + last.length;
     // Corking the stream combines several writes into one packet. It is skipped for a single piece, where it would only
     // add overhead.
     if (pieces.length > 0) this.#stream.cork();
     for (const piece of pieces) this.#stream.write(piece);
-    this.#stream.write(last, () => {
-      release();
-      this.#sent(sizeBytes);
-    });
+    this.#stream.write(last, () => this.#sent(sizeBytes));
     if (pieces.length > 0) this.#stream.uncork();
   }
 
@@ -127,15 +109,6 @@ export class MessageChannel implements BorrowingSender {
     this.#isClosed = true;
     this.#wakeSender?.();
     this.#finish();
-  }
-
-  #gather(message: EncodedMessage): void {
-    for (const piece of frameMessage(message)) {
-      this.#gathered.push(piece);
-      this.#unsentBytes += piece.length;
-    }
-    if (this.#unsentBytes > unsentBytesMax) this.flush();
-    else this.#flushing ??= this.#timers.after(0, () => this.flush());
   }
 
   #take(chunk: Buffer, onBroken: (error: HoldfastError) => void): void {

@@ -2,7 +2,7 @@
 // @generated from file holdfast/rpc/v1/rpc.proto (package holdfast.rpc.v1, syntax proto3)
 /* eslint-disable */
 
-// The services of the transport itself.
+// Carries many short calls on one gRPC stream (docs/internals/adr/0051-hot-calls-share-a-stream.md).
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/rpc/v1/rpc.proto.
  */
 export const file_holdfast_rpc_v1_rpc: GenFile = /*@__PURE__*/
-  fileDesc("Chlob2xkZmFzdC9ycGMvdjEvcnBjLnByb3RvEg9ob2xkZmFzdC5ycGMudjEiOgoQTXVsdGlwbGV4UmVxdWVzdBImCgZmcmFtZXMYASADKAsyFi5ob2xkZmFzdC5ycGMudjEuRnJhbWUiOwoRTXVsdGlwbGV4UmVzcG9uc2USJgoGZnJhbWVzGAEgAygLMhYuaG9sZGZhc3QucnBjLnYxLkZyYW1lIuUBCgVGcmFtZRIPCgdjYWxsX2lkGAEgASgNEgwKBHBhdGgYAiABKAkSEgoKcmVxdWVzdF9pZBgDIAEoCRISCgp0aW1lb3V0X21zGAQgASgNEhQKB21lc3NhZ2UYBSABKAxIAIgBARIUCgxjcmVkaXRfYnl0ZXMYBiABKA0SDwoHaXNfbGFzdBgHIAEoCBINCgVlcnJvchgIIAEoDBIUCgxpc19jYW5jZWxsZWQYCSABKAgSEgoKaXNfY2xvc2luZxgKIAEoCBITCgt0cmFjZXBhcmVudBgLIAEoCUIKCghfbWVzc2FnZSIwChlBbm5vdW5jZUNvbm5lY3Rpb25SZXF1ZXN0EhMKC3NvdXJjZV9wb3J0GAEgASgNIhwKGkFubm91bmNlQ29ubmVjdGlvblJlc3BvbnNlMmoKEE11bHRpcGxleFNlcnZpY2USVgoJTXVsdGlwbGV4EiEuaG9sZGZhc3QucnBjLnYxLk11bHRpcGxleFJlcXVlc3QaIi5ob2xkZmFzdC5ycGMudjEuTXVsdGlwbGV4UmVzcG9uc2UoATABMoYBChVCdWxrQ29ubmVjdGlvblNlcnZpY2USbQoSQW5ub3VuY2VDb25uZWN0aW9uEiouaG9sZGZhc3QucnBjLnYxLkFubm91bmNlQ29ubmVjdGlvblJlcXVlc3QaKy5ob2xkZmFzdC5ycGMudjEuQW5ub3VuY2VDb25uZWN0aW9uUmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("Chlob2xkZmFzdC9ycGMvdjEvcnBjLnByb3RvEg9ob2xkZmFzdC5ycGMudjEiOgoQTXVsdGlwbGV4UmVxdWVzdBImCgZmcmFtZXMYASADKAsyFi5ob2xkZmFzdC5ycGMudjEuRnJhbWUiOwoRTXVsdGlwbGV4UmVzcG9uc2USJgoGZnJhbWVzGAEgAygLMhYuaG9sZGZhc3QucnBjLnYxLkZyYW1lIuUBCgVGcmFtZRIPCgdjYWxsX2lkGAEgASgNEgwKBHBhdGgYAiABKAkSEgoKcmVxdWVzdF9pZBgDIAEoCRISCgp0aW1lb3V0X21zGAQgASgNEhQKB21lc3NhZ2UYBSABKAxIAIgBARIUCgxjcmVkaXRfYnl0ZXMYBiABKA0SDwoHaXNfbGFzdBgHIAEoCBINCgVlcnJvchgIIAEoDBIUCgxpc19jYW5jZWxsZWQYCSABKAgSEgoKaXNfY2xvc2luZxgKIAEoCBITCgt0cmFjZXBhcmVudBgLIAEoCUIKCghfbWVzc2FnZTJqChBNdWx0aXBsZXhTZXJ2aWNlElYKCU11bHRpcGxleBIhLmhvbGRmYXN0LnJwYy52MS5NdWx0aXBsZXhSZXF1ZXN0GiIuaG9sZGZhc3QucnBjLnYxLk11bHRpcGxleFJlc3BvbnNlKAEwAWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.rpc.v1.MultiplexRequest
@@ -143,40 +143,8 @@ export const FrameSchema: GenMessage<Frame> = /*@__PURE__*/
   messageDesc(file_holdfast_rpc_v1_rpc, 2);
 
 /**
- * @generated from message holdfast.rpc.v1.AnnounceConnectionRequest
- */
-export type AnnounceConnectionRequest = Message<"holdfast.rpc.v1.AnnounceConnectionRequest"> & {
-  /**
-   * The TCP port that the caller will connect from.
-   *
-   * @generated from field: uint32 source_port = 1;
-   */
-  sourcePort: number;
-};
-
-/**
- * Describes the message holdfast.rpc.v1.AnnounceConnectionRequest.
- * Use `create(AnnounceConnectionRequestSchema)` to create a new message.
- */
-export const AnnounceConnectionRequestSchema: GenMessage<AnnounceConnectionRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_rpc_v1_rpc, 3);
-
-/**
- * @generated from message holdfast.rpc.v1.AnnounceConnectionResponse
- */
-export type AnnounceConnectionResponse = Message<"holdfast.rpc.v1.AnnounceConnectionResponse"> & {
-};
-
-/**
- * Describes the message holdfast.rpc.v1.AnnounceConnectionResponse.
- * Use `create(AnnounceConnectionResponseSchema)` to create a new message.
- */
-export const AnnounceConnectionResponseSchema: GenMessage<AnnounceConnectionResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_rpc_v1_rpc, 4);
-
-/**
  * A cheaper way to call a server's other services. Every server provides it, and clients may still call those services
- * directly (docs/internals/adr/0051-hot-calls-share-a-stream.md).
+ * directly.
  *
  * @generated from service holdfast.rpc.v1.MultiplexService
  */
@@ -195,26 +163,4 @@ export const MultiplexService: GenService<{
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_rpc_v1_rpc, 0);
-
-/**
- * Lets a node recognise a connection for file data before it has read anything from it, which is when it can still pass
- * the connection to a thread (docs/internals/adr/0094-bulk-connections-run-on-threads.md).
- *
- * @generated from service holdfast.rpc.v1.BulkConnectionService
- */
-export const BulkConnectionService: GenService<{
-  /**
-   * Announces that the caller is about to connect from the same IP address as this call. The announcement is only a
-   * hint and expires after a few seconds. It grants nothing, because the new connection is authenticated like any
-   * other. Errors: unauthenticated, denied.
-   *
-   * @generated from rpc holdfast.rpc.v1.BulkConnectionService.AnnounceConnection
-   */
-  announceConnection: {
-    methodKind: "unary";
-    input: typeof AnnounceConnectionRequestSchema;
-    output: typeof AnnounceConnectionResponseSchema;
-  },
-}> = /*@__PURE__*/
-  serviceDesc(file_holdfast_rpc_v1_rpc, 1);
 
