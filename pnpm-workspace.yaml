@@ -44,6 +44,7 @@ catalog:
   "@hyzyla/pdfium": 2.1.13
   "@imagemagick/magick-wasm": 0.0.43
   "@jsquash/jxl": 1.3.0
+  "@napi-rs/blake-hash": 1.3.4
   "@napi-rs/canvas": 1.2.1
   "@noble/hashes": 2.5.0
   "@opentelemetry/api": 1.10.0

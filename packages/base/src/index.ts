@@ -275,6 +275,8 @@ export {
   strongerClass,
 } from "./storage-class.ts";
 export type { StorageClass, StripeShape } from "./storage-class.ts";
+export { algorithmOfDigest, chunkDigest, digestAlgorithms, digestHashBytes } from "./formats/chunk-digest.ts";
+export { hashOfDigest, isChunkDigest, type ChunkDigest } from "./formats/chunk-digest.ts";
 export { decodeStripeIndex, encodeStripeIndex, parityBytesOf, stripeIndexBytesMax } from "./formats/stripe-index.ts";
 export { sumTerms, type Term } from "./bytes/weighted-sum.mjs";
 export type { IndexedChunk, StripeIndex } from "./formats/stripe-index.ts";

@@ -1,4 +1,4 @@
-import { checkPath, HoldfastError, must, normaliseName } from "@holdfast/base";
+import { checkPath, HoldfastError, must, normaliseName, type ChunkDigest } from "@holdfast/base";
 import { extentsOf, holdersOf, trashCount, wholeChunk, type Extent } from "@holdfast/domain/changes";
 import { chunkTable, memberIdsOf, stripeTable, type ChunkRow } from "@holdfast/domain/cluster";
 import {
@@ -77,8 +77,8 @@ export interface CatalogueExtent {
   readonly chunk: CatalogueChunk;
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  /** The SHA-256 of this range. */
-  readonly sha256: Uint8Array;
+  /** The digest of this range. */
+  readonly sha256: ChunkDigest;
 }
 
 /** A chunk, with the checksums that the masters have recorded for it. */
@@ -86,7 +86,7 @@ export interface CatalogueChunk {
   readonly chunkId: number;
   readonly generation: number;
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number | undefined;
 }
 
@@ -207,7 +207,7 @@ export class Catalogue implements AsyncDisposable {
    * every chunk, and regularly yields undefined, so that the caller can pause.
    */
   *versionsUsing(
-    isAffected: (sha256: Uint8Array, chunk: Pick<ChunkRow, "lengthBytes" | "crc32">) => boolean,
+    isAffected: (sha256: ChunkDigest, chunk: Pick<ChunkRow, "lengthBytes" | "crc32">) => boolean,
   ): Generator<VersionPlace | undefined> {
     // Only a version with several chunks can be found twice.
     const seenLongIds = new Set<number>();

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, type ChunkDigest } from "@holdfast/base";
 import { ChunkDataService, WriteChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse } from "@holdfast/proto/chunk/v1/chunk";
 import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
@@ -27,7 +27,7 @@ export interface SendLimits {
 
 /** The checksums of a chunk. They must come from one pass over the same memory, because nodes verify only the CRC-32. */
 export interface ChunkChecksums {
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number;
 }
 
@@ -41,8 +41,7 @@ export interface ChunkToSend {
   readonly generation: number;
   /** The data, in order. */
   readonly pieces: readonly Uint8Array[];
-  /** The checksums of `pieces`. The data is sent while they are being computed. */
-  readonly checksums: Promise<ChunkChecksums>;
+  readonly checksums: ChunkChecksums;
   /** If set, the nodes may use their reserved disk space for this chunk. See `WriteHeader` for details. */
   readonly reserveReplicaCount?: number;
 }
@@ -81,7 +80,7 @@ export interface SendOutcome {
 /**
  * Makes one attempt to send a chunk to its nodes. Once the minimum number of replicas is durable, it waits up to
  * `graceMs` for the other replicas and then lets them finish in the background. The promise also resolves when the
- * attempt has failed, so the caller must check the outcome. Errors: cancelled, and those of `checksums`.
+ * attempt has failed, so the caller must check the outcome. Errors: cancelled.
  */
 export function sendChunk(
   options: ChunkSenderOptions,
@@ -177,20 +176,8 @@ class SendOnce {
       this.#noteProgress();
       yield create(WriteChunkRequestSchema, { frame: { case: "data", value } });
     }
-    yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: await this.#waitForChecksums() } });
-  }
-
-  /** Waits for the chunk's checksums. No node is blamed if they are late or cannot be computed. */
-  async #waitForChecksums(): Promise<ChunkChecksums> {
-    this.#stall?.cancel();
-    try {
-      return await this.#chunk.checksums;
-    } catch (error) {
-      this.#abandon(error);
-      throw error;
-    } finally {
-      this.#noteProgress();
-    }
+    this.#noteProgress();
+    yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: this.#chunk.checksums } });
   }
 
   #takeAck(chain: Chain, ack: WriteChunkResponse): void {

@@ -52,8 +52,7 @@ export interface ChunkWriterOptions extends ChunkSenderOptions {
 export interface ChunkContent {
   /** The data, in order. The caller must not modify it until `onUnused` has been called. */
   readonly pieces: readonly Uint8Array[];
-  /** The checksums of `pieces`, which may still be being computed. */
-  readonly checksums: Promise<ChunkChecksums>;
+  readonly checksums: ChunkChecksums;
   /**
    * Called when no node or connection can still read `pieces`, so that the memory can be reused. It is not called if
    * any attempt has failed.
@@ -68,7 +67,7 @@ export interface ChunkContent {
 export function chunkContentOf(pieces: readonly Uint8Array[], knownSha256?: Uint8Array): ChunkContent {
   const bytes = concatBytes(pieces);
   const sha256 = knownSha256 ?? new Uint8Array(hash("sha256", bytes, "buffer"));
-  return { pieces: [bytes], checksums: Promise.resolve({ sha256, crc32: crc32(bytes) }) };
+  return { pieces: [bytes], checksums: { sha256, crc32: crc32(bytes) } };
 }
 
 /** Writes each chunk to the nodes that its grant names, and tries other nodes if any of them fail. */
@@ -126,7 +125,7 @@ export class ChunkWriter {
         const outcome = await sendChunk(this.#options, chunk, destination, scope);
         this.#noteFailedNode(attempt.note(outcome), chunk.chunkId);
         if (attempt.isDone) {
-          const written = await attempt.writtenChunk(content);
+          const written = attempt.writtenChunk(content);
           attempt = undefined;
           // Let the caller reuse the memory only if no node can still be reading it. A node that has not answered yet,
           // or that was part of an earlier attempt, might still be reading.
@@ -163,7 +162,7 @@ export class ChunkWriter {
         await sendChunk(this.#options, chunk, { places, writeCopiesMin: places.length }, scope),
       );
       if (!attempt.isDone) throw tooFewReplicas(failed?.error);
-      return await attempt.writtenChunk(content);
+      return attempt.writtenChunk(content);
     } catch (error) {
       this.release([granted]);
       throw error;
@@ -235,12 +234,12 @@ class GrantAttempt {
     return this.#isChunkIdUsable && this.#places.length >= this.writeCopiesMin;
   }
 
-  async writtenChunk(content: ChunkContent): Promise<WrittenChunk> {
+  writtenChunk(content: ChunkContent): WrittenChunk {
     return create(WrittenChunkSchema, {
       chunkId: this.granted.chunkId,
       generation: firstGeneration,
       lengthBytes: lengthOf(content.pieces),
-      ...(await content.checksums),
+      ...content.checksums,
       nodeIds: this.granted.places.map(({ nodeId }) => nodeId),
       confirmedNodeIds: [...this.#confirmed],
     });

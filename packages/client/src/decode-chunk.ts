@@ -1,10 +1,10 @@
 /** Decodes a chunk from the other members of its stripe, for a read that cannot use the chunk's own replica (ADR 110). */
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, sumOf, systemClient, unreadableWords, weightsOf, type Term } from "@holdfast/base";
+import { HoldfastError, sumOf, systemClient, unreadableWords, weightsOf, type Term } from "@holdfast/base";
 import type { Stripe, StripeMember } from "@holdfast/proto/chunk/v1/stripe";
 import { ChunkLayoutSchema, GetStripeRequestSchema } from "@holdfast/proto/master/v1/content";
 import { FairSemaphore } from "@holdfast/runtime";
-import type { StartHash } from "@holdfast/runtime/hashes";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import { firstResults, type Attempt, type StartAttempt } from "./attempts.ts";
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import type { ByteRange, ChunkFrames, WantedChunk } from "./chunk-plan.ts";
@@ -21,7 +21,6 @@ export interface DecoderOptions {
   readonly masters: Pick<MasterClient, "queries">;
   readonly replicas: ReplicaChoice;
   readonly buffers: BufferPool;
-  readonly startHash: StartHash;
   readonly sumTerms: SumTerms;
 }
 
@@ -75,7 +74,7 @@ export class ChunkDecoder {
   }
 
   /**
-   * Decodes the wanted bytes. A whole chunk is compared with the SHA-256 in the log. A range is computed from the same
+   * Decodes the wanted bytes. A whole chunk is compared with the digest in the log. A range is computed from the same
    * range of the other members, which their nodes verify against the block checksums, as they do for any partial read.
    * Errors: dataLoss, unavailable (no stripe, or too few members could be read), tooBusy, cancelled.
    */
@@ -97,7 +96,8 @@ export class ChunkDecoder {
       const frames = await this.#combine(decoding, sources);
       // Once a read is cancelled, the memory that it has borrowed may change.
       throwIfCancelled(scope);
-      if (read.isWhole) await this.#verify(frames, layout.sha256);
+      if (read.isWhole && !matchesDigest(frames, layout.sha256))
+        throw new HoldfastError("dataLoss", "A chunk that was decoded from its stripe does not match its digest.");
       return frames;
     });
   }
@@ -150,14 +150,6 @@ export class ChunkDecoder {
     await Promise.all(sums);
     for (const source of sources) if (!source.isBorrowed) for (const frame of source.frames) buffers.recycle(frame);
     return frames;
-  }
-
-  async #verify(frames: ChunkFrames, sha256: Uint8Array): Promise<void> {
-    const hash = this.#options.startHash("sha256");
-    const digests = hash.update([...frames, "finish"]);
-    hash.close();
-    if (!(await digests).some((digest) => equalBytes(digest, sha256)))
-      throw new HoldfastError("dataLoss", "A chunk that was decoded from its stripe does not match its SHA-256.");
   }
 }
 

@@ -120,7 +120,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const toAllReplicas = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { clusterInfo, chunks };
   const replicas = new ReplicaChoice(clock, isLocal);
-  const decoding = { buffers, startHash, sumTerms: machine?.sumTerms ?? sumOnEventLoop };
+  const decoding = { buffers, sumTerms: machine?.sumTerms ?? sumOnEventLoop };
   const chunkReader = new ChunkReader({ ...options, ...decoding, replicas, localReplicas, limits });
   const reader = { masters, clock, timers, chunks: chunkReader };
   const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };

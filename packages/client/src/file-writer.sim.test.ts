@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
-import { HoldfastError, must } from "@holdfast/base";
-import { startLocalHash, type StartHash } from "@holdfast/runtime/hashes";
+import { algorithmOfDigest, digestAlgorithms, HoldfastError, must } from "@holdfast/base";
+import { matchesDigest, startLocalHash, type StartHash } from "@holdfast/runtime/hashes";
 import { describe, expect, it } from "vitest";
 import { ContentHasher } from "./content-hasher.ts";
 import {
@@ -26,7 +26,8 @@ describe("writing", () => {
         written.chunks.forEach((chunk, index) => {
           const expected = content.subarray(index * testChunkSizeBytes, (index + 1) * testChunkSizeBytes);
           expect(chunk).toMatchObject({ lengthBytes: expected.length, generation: 1, crc32: crc32(expected) });
-          expect(new Uint8Array(chunk.sha256)).toEqual(sha256Of(expected));
+          expect(algorithmOfDigest(chunk.sha256)).toBe(digestAlgorithms.blake3);
+          expect(matchesDigest([expected], chunk.sha256)).toBe(true);
           expect(chunk.nodeIds).toHaveLength(3);
           expect(new Set(chunk.confirmedNodeIds)).toEqual(new Set(chunk.nodeIds));
           expect(nodes.nodes.filter((node) => node.chunks.has(chunk.chunkId))).toHaveLength(3);
@@ -44,11 +45,11 @@ describe("writing", () => {
   );
 
   it.each([
-    { chunkCount: 1, needsSha256: false, passCount: 1, isKnown: true },
+    { chunkCount: 1, needsSha256: false, passCount: 0, isKnown: false },
     { chunkCount: 1, needsSha256: true, passCount: 1, isKnown: true },
-    { chunkCount: 3, needsSha256: false, passCount: 3, isKnown: false },
-    { chunkCount: 3, needsSha256: true, passCount: 5, isKnown: true },
-  ])("hashes $passCount chunks to write $chunkCount if needsSha256 is $needsSha256", (expected) =>
+    { chunkCount: 3, needsSha256: false, passCount: 0, isKnown: false },
+    { chunkCount: 3, needsSha256: true, passCount: 3, isKnown: true },
+  ])("computes the SHA-256 of $passCount chunks to write $chunkCount if needsSha256 is $needsSha256", (expected) =>
     withClient(async ({ bytes, scope }) => {
       let hashedBytes = 0;
       const counting: StartHash = (algorithm) => {
@@ -77,7 +78,7 @@ describe("writing", () => {
         },
         close: () => undefined,
       });
-      const hasher = new ContentHasher(faulty, { needsSha256: false });
+      const hasher = new ContentHasher(faulty, { needsSha256: true });
       const written = bytes.write(inPieces(sampleBytes(10), 10), scope, { hasher });
       if (kind === "failed") await expect(written).rejects.toThrow("The thread failed.");
       else expect((await written).chunks[0]?.confirmedNodeIds).toHaveLength(3);

@@ -1,14 +1,5 @@
-import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import {
-  equalBytes,
-  gatewayActor,
-  HoldfastError,
-  sumOf,
-  toHex,
-  unreadableReason,
-  unreadableWords,
-} from "@holdfast/base";
+import { gatewayActor, HoldfastError, sumOf, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -21,6 +12,7 @@ import { ReportBadReplicaSchema } from "@holdfast/proto/master/v1/content";
 import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/content";
 import type { CallOptions, Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import { crc32 } from "@node-rs/crc32";
 import type { ChunkFrames, WantedChunk } from "./chunk-plan.ts";
 import type { LocalReplicas, UnverifiedBytes } from "./local-replicas.ts";
@@ -303,14 +295,14 @@ export class HedgedRead {
 }
 
 /**
- * Verifies an extent against its CRC-32, which is much faster than its SHA-256. Chunks from earlier releases have only
- * the SHA-256.
+ * Verifies an extent against its CRC-32, which is much faster than its digest. Chunks from earlier releases have only
+ * the digest.
  */
 function matchesChecksum(layout: ChunkLayout, { frames, crc32: known }: UnverifiedBytes): boolean {
   if (frames.reduce((sum, frame) => sum + frame.length, 0) !== layout.lengthBytes) return false;
   if (layout.crc32 !== undefined)
     return (known ?? frames.reduce((sum, frame) => crc32(frame, sum), 0)) === layout.crc32;
-  return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
+  return matchesDigest(frames, layout.sha256);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The operations on a repository, which is the content of a target (docs/reference/formats/offsite-backup.md). */
 import type { HoldfastError } from "@holdfast/base";
+import type { ChunkDigest } from "@holdfast/base";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { Portion } from "./core/coverage.ts";
 import type { Snapshot } from "./core/snapshot.ts";
@@ -7,10 +8,10 @@ import type { Target } from "./target.ts";
 
 /**
  * Identifies a chunk's content by the values in its row of the masters' tables. The CRC-32 is part of the identity, so
- * that a chunk with a wrongly recorded SHA-256 is never mistaken for another one (ADR 97).
+ * that a chunk with a wrongly recorded digest is never mistaken for another one (ADR 97).
  */
 export interface ChunkIdentity {
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   /** Undefined or 0 if the row has none. */
   readonly crc32?: number | undefined;
   readonly lengthBytes: number;

@@ -1,9 +1,9 @@
 """Reads the newest snapshot of an off-site backup without Holdfast.
 
-Usage: read_backup.py REPOSITORY BACKUP_KEY_FILE OUTPUT [SHA256:CRC32:LENGTH ...]
+Usage: read_backup.py REPOSITORY BACKUP_KEY_FILE OUTPUT [DIGEST:CRC32:LENGTH ...]
 
 Writes OUTPUT/metadata, and each chunk of the snapshot as OUTPUT/<chunk id>. Prints the snapshot's id, and then the
-chunk id for each SHA256:CRC32:LENGTH. This program uses only what docs/reference/formats/offsite-backup.md says.
+chunk id for each DIGEST:CRC32:LENGTH. This program uses only what docs/reference/formats/offsite-backup.md says.
 It requires the packages cryptography, pyrage and zstandard.
 """
 
@@ -115,8 +115,8 @@ class Repository:
                 if zlib.crc32(data) == crc:
                     yield chunk_id, data
 
-    def chunk_id(self, sha256, crc, length):
-        return derive(self.key, "chunk", bytes.fromhex(sha256) + struct.pack(">II", int(crc), int(length)))[:16]
+    def chunk_id(self, digest, crc, length):
+        return derive(self.key, "chunk", bytes.fromhex(digest) + struct.pack(">II", int(crc), int(length)))[:16]
 
 
 def main(root, key_file, output, *rows):

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { chunkDigest } from "../formats/chunk-digest.ts";
 import { concatBytes } from "./bytes.ts";
 import { StripeCoder } from "./parity.ts";
 import type { StripeShape } from "../storage-class.ts";
@@ -62,7 +63,7 @@ describe("the index of a parity chunk", () => {
   const dataChunks = [300, 900, 500, 1].map((lengthBytes, position) => ({
     chunkId: 2 ** 40 + position,
     lengthBytes,
-    sha256: new Uint8Array(32).fill(position),
+    sha256: chunkDigest(position % 2, new Uint8Array(32).fill(position)),
   }));
   const index = { dataChunks, parityChunkIds: [70, 71], parityNumber: 1 };
   const tail = encodeStripeIndex(index);

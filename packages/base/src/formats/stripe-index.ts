@@ -5,12 +5,12 @@
 import { ByteReader } from "../bytes/byte-reader.ts";
 import { ByteWriter } from "../bytes/byte-writer.ts";
 import { equalBytes } from "../bytes/bytes.ts";
+import { algorithmOfDigest, chunkDigest, digestHashBytes, hashOfDigest, type ChunkDigest } from "./chunk-digest.ts";
 
 /** "HFSTRIPE" in ASCII. */
 const magic = Uint8Array.of(0x48, 0x46, 0x53, 0x54, 0x52, 0x49, 0x50, 0x45);
-const sha256Bytes = 32;
 const idBytes = 8;
-const dataEntryBytes = idBytes + 4 + sha256Bytes;
+const dataEntryBytes = idBytes + 4 + digestHashBytes;
 /** The footer holds the two member counts, the position among the parity chunks, and the magic number. */
 const footerBytes = 3 + magic.length;
 
@@ -21,7 +21,7 @@ export const stripeIndexBytesMax = 4 * dataEntryBytes + 2 * idBytes + footerByte
 export interface IndexedChunk {
   readonly chunkId: number;
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
 }
 
 export interface StripeIndex {
@@ -40,9 +40,11 @@ export function parityBytesOf(dataChunks: readonly { readonly lengthBytes: numbe
 export function encodeStripeIndex({ dataChunks, parityChunkIds, parityNumber }: StripeIndex): Uint8Array {
   const writer = new ByteWriter();
   for (const { chunkId, lengthBytes, sha256 } of dataChunks) {
-    writer.bigEndian(chunkId, idBytes);
+    // An id has at most 53 bits, which leaves its first byte for the algorithm.
+    writer.byte(algorithmOfDigest(sha256));
+    writer.bigEndian(chunkId, idBytes - 1);
     writer.bigEndian(lengthBytes, 4);
-    writer.bytes(sha256);
+    writer.bytes(hashOfDigest(sha256));
   }
   for (const chunkId of parityChunkIds) writer.bigEndian(chunkId, idBytes);
   for (const number of [dataChunks.length, parityChunkIds.length, parityNumber]) writer.byte(number);
@@ -64,11 +66,10 @@ export function decodeStripeIndex(
   const indexBytes = dataCount * dataEntryBytes + parityCount * idBytes + footerBytes;
   if (dataCount < 2 || dataCount > 4 || parityCount > 2 || indexBytes > tail.length) return undefined;
   const reader = new ByteReader(tail, tail.length - indexBytes);
-  const dataChunks = Array.from({ length: dataCount }, () => ({
-    chunkId: reader.bigEndian(idBytes),
-    lengthBytes: reader.bigEndian(4),
-    sha256: reader.copy(sha256Bytes),
-  }));
+  const dataChunks = Array.from({ length: dataCount }, () => {
+    const [algorithm, chunkId, lengthBytes] = [reader.byte(), reader.bigEndian(idBytes - 1), reader.bigEndian(4)];
+    return { chunkId, lengthBytes, sha256: chunkDigest(algorithm, reader.copy(digestHashBytes)) };
+  });
   const parityChunkIds = Array.from({ length: parityCount }, () => reader.bigEndian(idBytes));
   const isOwn = !reader.isFailed && parityChunkIds[parityNumber] === chunk.chunkId;
   if (!isOwn || parityBytesOf(dataChunks) + indexBytes !== chunk.lengthBytes) return undefined;

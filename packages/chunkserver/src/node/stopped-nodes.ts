@@ -1,7 +1,14 @@
-import { hash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import { crc32 } from "node:zlib";
-import { equalBytes, errorCodeOf, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
+import {
+  equalBytes,
+  errorCodeOf,
+  HoldfastError,
+  ignoreSystemError,
+  isSystemError,
+  type ChunkDigest,
+} from "@holdfast/base";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import { decodeFooter, footerSizeBytes } from "../store/chunk-file.ts";
 import { chunkFileName, chunkKeyFromFileName, ChunkPaths, parseTrashName } from "../store/chunk-paths.ts";
 import type { ChunkKey } from "../store/chunk-store.ts";
@@ -10,7 +17,7 @@ import { SalvagedChunk, type Gap } from "../store/salvaged-chunk.ts";
 /** A chunk with the checksums that the masters have recorded for it. */
 interface ExpectedChunk extends ChunkKey {
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number | undefined;
 }
 
@@ -114,12 +121,12 @@ async function namesIn(folder: string): Promise<readonly string[]> {
 
 /**
  * Checks a chunk file against the masters' record. The footer shows that the file belongs to this chunk, and the CRC-32
- * that its data is undamaged. Only if that fails is the much slower SHA-256 computed.
+ * that its data is undamaged. Only if that fails is the much slower digest computed.
  */
 function isIntact(file: Uint8Array, { lengthBytes, sha256, crc32: expectedCrc32 }: ExpectedChunk): boolean {
   const data = file.subarray(0, lengthBytes);
   if (data.length < lengthBytes) return false;
   const footer = decodeFooter(file.subarray(-footerSizeBytes));
   if (footer.ok && equalBytes(footer.value.sha256, sha256) && crc32(data) === expectedCrc32) return true;
-  return equalBytes(hash("sha256", data, "buffer"), sha256);
+  return matchesDigest([data], sha256);
 }

@@ -7,7 +7,7 @@ import type { Random } from "@holdfast/runtime";
 
 const answerTimeoutMs = 5000;
 
-/** A replica whose own checksums match but whose SHA-256 differs from the one in the log. */
+/** A replica whose own checksums match but whose digest differs from the one in the log. */
 export interface BadSource {
   readonly chunkId: number;
   readonly nodeId: number;

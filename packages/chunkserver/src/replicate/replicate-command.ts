@@ -1,6 +1,5 @@
-import { safeInteger } from "@holdfast/base";
+import { isChunkDigest, safeInteger } from "@holdfast/base";
 import type { ReplicateChunk } from "@holdfast/proto/master/v1/nodes";
-import { sha256Bytes } from "../store/chunk-store.ts";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import { checkNewChunk, invalid } from "../store/chunk-requests.ts";
 import type { ReplicaSource } from "./source-reader.ts";
@@ -28,7 +27,7 @@ export interface ReplicateCommand {
 export function replicateCommandFromWire(wire: ReplicateChunk): ReplicateCommand {
   const chunk = { ...chunkKeyFromWire(wire), lengthBytes: wire.lengthBytes, sha256: wire.sha256 };
   checkNewChunk(chunk);
-  if (chunk.sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
+  if (!isChunkDigest(chunk.sha256)) throw invalid("a digest must be a SHA-256 or a BLAKE3 hash");
   const sources = wire.sources.slice(0, sourcesMax).map(({ nodeId, address }) => ({ nodeId, address }));
   const stripe = wire.stripe && stripeFromWire(wire.stripe);
   if (sources.length === 0 && stripe === undefined) throw invalid("a replicate command must have at least one source");

@@ -1,9 +1,9 @@
-import { equalBytes, errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { equalBytes, errorMessageOf, HoldfastError, isHoldfastError, type ChunkDigest } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { Semaphore, type Clock } from "@holdfast/runtime";
 import { chunkFileName } from "../store/chunk-paths.ts";
 import type { ChunkChecksums, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
-import { differentSha256, HashedWrite } from "../store/hashed-write.ts";
+import { differentDigest, HashedWrite } from "../store/hashed-write.ts";
 import type { BadSource } from "./bad-source-reporter.ts";
 import type { ThrottlePolicy } from "./policy.ts";
 import type { ReplicateCommand } from "./replicate-command.ts";
@@ -38,7 +38,7 @@ export interface ReplicatorOptions {
   /** Notified when a requested replica already exists, so that the replica is reported to the leader again. */
   readonly listener: InventoryListener;
   readonly throttle: CopyThrottle;
-  /** Called when a source sent bytes that do not match the SHA-256 in the command. */
+  /** Called when a source sent bytes that do not match the digest in the command. */
   readonly onBadSource: (bad: BadSource) => void;
   readonly limits: ReplicateLimits;
 }
@@ -49,7 +49,7 @@ export interface FetchProgress {
   readonly fetchedBytes: number;
 }
 
-/** A chunk that was copied although its data does not match the SHA-256 in the log (ADR 92). */
+/** A chunk that was copied although its data does not match the digest in the log (ADR 92). */
 export interface WrongSha256 {
   readonly chunkId: number;
   readonly foundAtMs: number;
@@ -61,12 +61,12 @@ interface Pull extends FetchProgress {
   /** False while the fetch is waiting in the queue. */
   isRunning: boolean;
   ended: Promise<void>;
-  /** The sources whose data matched the CRC-32 in the log but not the SHA-256, with the SHA-256 of that data. */
-  readonly doubted: { readonly nodeId: number; readonly sha256: Uint8Array }[];
+  /** The sources whose data matched the CRC-32 in the log but not the digest, with the digest of that data. */
+  readonly doubted: { readonly nodeId: number; readonly sha256: ChunkDigest }[];
 }
 
 /**
- * Fetches replicas that the leader requested. It asks the sources in turn, verifies length and SHA-256, and stores the
+ * Fetches replicas that the leader requested. It asks the sources in turn, verifies length and digest, and stores the
  * chunk like any other write. If no source delivers a member of a stripe, the member is decoded instead. The store's
  * listener reports the replica. A failure is only logged: the leader repeats the command with up-to-date sources.
  */
@@ -161,7 +161,7 @@ export class Replicator {
         if (signal.aborted) continue;
         const { kind, message: reason } = error;
         logger.warn("chunkserver.source_failed", { ...keyFields(command), sourceNodeId: source.nodeId, kind, reason });
-        // A source reports damaged blocks itself, but it cannot detect a wrong SHA-256.
+        // A source reports damaged blocks itself, but it cannot detect a wrong digest.
         if (kind === "checksumMismatch" && !pull.doubted.some(({ nodeId }) => nodeId === source.nodeId))
           this.#options.onBadSource({ chunkId: chunk.chunkId, nodeId: source.nodeId });
       }
@@ -191,7 +191,7 @@ export class Replicator {
     pull.fetchedBytes = 0;
     const { store, sources, metrics } = this.#options;
     const write = await store.beginWrite({ ...chunk, reserveReplicaCount: Number(command.mayUseReserve === true) });
-    const hashed = new HashedWrite(chunk, write);
+    const hashed = new HashedWrite(chunk, write, chunk.sha256);
     try {
       for await (const data of sources.read(source, chunk, signal)) {
         await hashed.append(data);
@@ -214,7 +214,7 @@ export class Replicator {
 
   /**
    * Throws `checksumMismatch` unless a source's data may be stored. Data that matches only the CRC-32 can also mean that
-   * the writer recorded a wrong SHA-256. Reporting its sources as damaged would then discard intact replicas, so they
+   * the writer recorded a wrong digest. Reporting its sources as damaged would then discard intact replicas, so they
    * are reported only when another source has sent data that matches. If all sources send the same data instead, that
    * data is stored (ADR 92).
    */
@@ -227,7 +227,7 @@ export class Replicator {
     }
     if (found.crc32 === command.crc32) pull.doubted.push(found);
     const agreeing = pull.doubted.filter(({ sha256 }) => equalBytes(sha256, found.sha256));
-    if (agreeing.length < sources.length) throw differentSha256(chunk);
+    if (agreeing.length < sources.length) throw differentDigest(chunk);
     this.#wrongSha256 = { chunkId: chunk.chunkId, foundAtMs: Math.floor(clock.wallMs()) };
     logger.error("chunkserver.recorded_sha256_wrong", { ...keyFields(command), sourceCount: sources.length });
   }

@@ -7,6 +7,7 @@ import {
 } from "@holdfast/proto/chunk/v1/stripe";
 import { ReplicateChunkSchema } from "@holdfast/proto/master/v1/nodes";
 import { messageOf } from "@holdfast/proto/plain";
+import { startChunkHash } from "@holdfast/runtime/hashes";
 import { expect, test } from "vitest";
 import { sha256Of } from "../store/chunk-store.contract.ts";
 import { inFleet, sendChunk, type FleetInWorld, type NodeInWorld } from "../testing/fleet-in-world.ts";
@@ -14,6 +15,14 @@ import { inFleet, sendChunk, type FleetInWorld, type NodeInWorld } from "../test
 const contents = [70_001, 300, 65_536].map((length, number) =>
   Uint8Array.from({ length }, (_, index) => (index * (31 + number)) % 251),
 );
+
+/** The second member has a BLAKE3 digest, so that the stripe mixes both algorithms. */
+function digestAt(position: number, bytes: Uint8Array): Uint8Array {
+  if (position !== 1) return sha256Of(bytes);
+  const hash = startChunkHash();
+  hash.update(bytes);
+  return hash.digest();
+}
 
 /** Stores three data chunks of unequal length on the first nodes, and returns the calls for a stripe with two parity chunks. */
 async function prepare(fleet: FleetInWorld, nodes: readonly NodeInWorld[]) {
@@ -23,12 +32,12 @@ async function prepare(fleet: FleetInWorld, nodes: readonly NodeInWorld[]) {
     chunkId: at + 1,
     generation: 1,
     lengthBytes: bytes.length,
-    sha256: sha256Of(bytes),
+    sha256: digestAt(at, bytes),
     crc32: crc32(bytes),
     places: [{ nodeId: at + 1, address: nodeAt(at).address }],
   }));
   for (const [at, bytes] of contents.entries())
-    await sendChunk(fleet.client, { chunkId: at + 1, bytes, nodes: [nodeAt(at)] });
+    await sendChunk(fleet.client, { chunkId: at + 1, bytes, sha256: digestAt(at, bytes), nodes: [nodeAt(at)] });
   const memberAt = (position: number) => must(members[position], "the stripe has the member");
   const stripe = { members, parityCount: 2 };
   const clientAt = (position: number) => fleet.client.client(ChunkParityService, nodeAt(position).address);

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import {
   concatBytes,
@@ -9,9 +8,11 @@ import {
   parityBytesOf,
   StripeCoder,
   stripeIndexBytesMax,
+  type ChunkDigest,
 } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore } from "@holdfast/runtime";
+import { matchesDigest, startChunkHash } from "@holdfast/runtime/hashes";
 import { invalid } from "../store/chunk-requests.ts";
 import type { CheckedInfo, ChunkInfo, ChunkStore } from "../store/chunk-store.ts";
 import { HashedWrite } from "../store/hashed-write.ts";
@@ -27,7 +28,7 @@ export interface StripeWorkerOptions {
   readonly sources: SourceReader;
   readonly throttle: CopyThrottle;
   readonly logger: Logger;
-  /** Called when a source sent bytes that do not match the SHA-256 in the log. */
+  /** Called when a source sent bytes that do not match the digest in the log. */
   readonly onBadSource: (bad: BadSource) => void;
   /** See `ReplicateLimits`. */
   readonly limits: { readonly pullsMax: number };
@@ -50,7 +51,7 @@ const pieceBytes = 1024 * 1024;
 
 /**
  * Creates parity, verifies new stripes, and rebuilds lost members (ADR 110). Every member that is read and every member
- * that is rebuilt is compared with its SHA-256 in the log, so wrong bytes never get a new checksum.
+ * that is rebuilt is compared with its digest in the log, so wrong bytes never get a new checksum.
  */
 export class StripeWorker {
   readonly #options: StripeWorkerOptions;
@@ -109,17 +110,16 @@ export class StripeWorker {
       }
       for (const [position, { lengthBytes, sha256 }] of targets.entries()) {
         const decoded = must(coder.results[position], "every target has a result");
-        const hash = createHash("sha256").update(decoded.subarray(0, lengthBytes));
+        const isIntact = matchesDigest([decoded.subarray(0, lengthBytes)], sha256);
         const padding = decoded.subarray(lengthBytes);
-        if (!equalBytes(hash.digest(), sha256) || Buffer.compare(padding, new Uint8Array(padding.length)) !== 0)
-          throw wrongParity(stripe);
+        if (!isIntact || Buffer.compare(padding, new Uint8Array(padding.length)) !== 0) throw wrongParity(stripe);
       }
     });
   }
 
   /**
    * Puts a data chunk together from the intact blocks of all members, including replicas in quarantine or in the trash.
-   * It is stored only if it matches its SHA-256. Errors: dataLoss, unavailable, invalidArgument, noSpace, diskFailed.
+   * It is stored only if it matches its digest. Errors: dataLoss, unavailable, invalidArgument, noSpace, diskFailed.
    */
   salvage(stripe: Stripe, chunkId: number, call: StripeCall): Promise<void> {
     return this.#run(call, async () => {
@@ -187,7 +187,7 @@ export class StripeWorker {
   async #read({ member, source }: Reading, coder: StripeCoder | undefined, signal: AbortSignal) {
     const { sources, logger, onBadSource } = this.#options;
     const { chunkId } = member;
-    const hash = createHash("sha256");
+    const hash = startChunkHash(member.sha256);
     let offsetBytes = 0;
     let checksum = 0;
     let tail: Uint8Array = new Uint8Array();
@@ -206,7 +206,7 @@ export class StripeWorker {
       return undefined;
     }
     if (offsetBytes === member.lengthBytes && equalBytes(hash.digest(), member.sha256)) return tail;
-    // If the CRC-32 matches, the SHA-256 in the log may be wrong, and a report would discard an intact replica (ADR 92).
+    // If the CRC-32 matches, the digest in the log may be wrong, and a report would discard an intact replica (ADR 92).
     if (!signal.aborted && checksum !== member.crc32) onBadSource({ chunkId, nodeId: source.nodeId });
     return undefined;
   }
@@ -215,12 +215,12 @@ export class StripeWorker {
   async #write(
     { chunkId, generation }: ChunkInfo,
     parts: readonly Uint8Array[],
-    sha256: Uint8Array | undefined,
+    sha256: ChunkDigest | undefined,
   ): Promise<CheckedInfo> {
     const chunk = { chunkId, generation, lengthBytes: parts.reduce((sum, part) => sum + part.length, 0) };
     // The leader chooses a full node only if the member replaces other data there, so the write may use the reserve.
     const write = await this.#options.store.beginWrite({ ...chunk, reserveReplicaCount: 1 });
-    const hashed = new HashedWrite(chunk, write);
+    const hashed = new HashedWrite(chunk, write, sha256);
     try {
       for (const part of parts)
         for (let at = 0; at < part.length; at += pieceBytes) await hashed.append(part.subarray(at, at + pieceBytes));

@@ -1,7 +1,7 @@
-import { encodeStripeIndex, type StripeShape } from "@holdfast/base";
+import { encodeStripeIndex, isChunkDigest, type StripeShape } from "@holdfast/base";
 import type { Stripe as WireStripe } from "@holdfast/proto/chunk/v1/stripe";
 import { checkNewChunk, invalid } from "../store/chunk-requests.ts";
-import { sha256Bytes, type ChunkInfo } from "../store/chunk-store.ts";
+import { type ChunkInfo } from "../store/chunk-store.ts";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ReplicaSource } from "./source-reader.ts";
 
@@ -31,7 +31,7 @@ export function stripeFromWire({ members: wire, parityCount }: WireStripe): Stri
   });
   for (const chunk of members.slice(0, dataCount)) {
     checkNewChunk(chunk);
-    if (chunk.sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
+    if (!isChunkDigest(chunk.sha256)) throw invalid("a digest must be a SHA-256 or a BLAKE3 hash");
   }
   return { dataCount, parityCount, members };
 }

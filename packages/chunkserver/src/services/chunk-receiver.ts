@@ -1,18 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, stackOf, type AsyncQueue } from "@holdfast/base";
+import { HoldfastError, isChunkDigest, stackOf, type AsyncQueue } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse, WriteHeader, WriteTrailer } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, type CallContext, type Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
-import {
-  sha256Bytes,
-  type ChunkChecksums,
-  type ChunkStore,
-  type ChunkWrite,
-  type NewChunk,
-} from "../store/chunk-store.ts";
+import { type ChunkChecksums, type ChunkStore, type ChunkWrite, type NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder, type ForwardLimits } from "./chunk-forwarder.ts";
 import { checkCluster, frameBytesMax, headerFromWire, newChunkFromWire } from "../wire/chunk-requests-from-wire.ts";
@@ -109,7 +103,7 @@ export class ChunkReceiver {
   }
 
   #takeTrailer(request: WriteChunkRequest, { sha256, crc32 }: WriteTrailer): ChunkChecksums {
-    if (sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
+    if (!isChunkDigest(sha256)) throw invalid("a digest must be a SHA-256 or a BLAKE3 hash");
     if (crc32 === undefined) throw invalid("the trailer lacks a CRC-32");
     void this.#forwarder?.push(request);
     return { sha256, crc32 };

@@ -1,7 +1,17 @@
 import { crc32 } from "node:zlib";
-import { assert, equalBytes, ok, refused, type Result } from "@holdfast/base";
+import {
+  algorithmOfDigest,
+  assert,
+  chunkDigest,
+  equalBytes,
+  hashOfDigest,
+  isChunkDigest,
+  ok,
+  refused,
+  type Result,
+} from "@holdfast/base";
 import { blockSizeBytes, checksumBytes } from "./block-checksums.ts";
-import { chunkLengthBytesMax, sha256Bytes, type ChunkInfo, type ChunkKey } from "./chunk-store.ts";
+import { chunkLengthBytesMax, type ChunkInfo, type ChunkKey } from "./chunk-store.ts";
 
 /** The size of a chunk file's footer. The byte format is specified in docs/reference/formats/chunk-file.md. */
 export const footerSizeBytes = 128;
@@ -12,11 +22,12 @@ const clusterIdSizeBytes = 48;
 /** The offset of each field in the footer, which begins with `magic`. */
 const offsets = {
   formatVersion: 8,
+  digestAlgorithm: 10,
   blockSize: 12,
   chunkId: 16,
   generation: 24,
   length: 28,
-  sha256: 32,
+  hash: 32,
   clusterId: 64,
   tableCrc: 112,
   footerCrc: 124,
@@ -49,7 +60,7 @@ export function chunkLengthFromFileSize(fileSizeBytes: number): number | undefin
 
 /** Encodes a footer with its own CRC-32. */
 export function encodeFooter(footer: ChunkFooter): Uint8Array {
-  assert(footer.sha256.length === sha256Bytes, "a SHA-256 has 32 bytes");
+  assert(isChunkDigest(footer.sha256), "the digest is well-formed");
   assert(footer.clusterId.length <= clusterIdSizeBytes, "a cluster id fits the footer");
   const bytes = Buffer.alloc(footerSizeBytes);
   magic.copy(bytes, 0);
@@ -58,7 +69,8 @@ export function encodeFooter(footer: ChunkFooter): Uint8Array {
   bytes.writeBigUInt64BE(BigInt(footer.chunkId), offsets.chunkId);
   bytes.writeUInt32BE(footer.generation, offsets.generation);
   bytes.writeUInt32BE(footer.lengthBytes, offsets.length);
-  bytes.set(footer.sha256, offsets.sha256);
+  bytes.writeUInt8(algorithmOfDigest(footer.sha256), offsets.digestAlgorithm);
+  bytes.set(hashOfDigest(footer.sha256), offsets.hash);
   bytes.write(footer.clusterId, offsets.clusterId, clusterIdSizeBytes, "ascii");
   bytes.writeUInt32BE(footer.tableCrc, offsets.tableCrc);
   bytes.writeUInt32BE(crc32(bytes.subarray(0, offsets.footerCrc)), offsets.footerCrc);
@@ -75,12 +87,14 @@ export function decodeFooter(encoded: Uint8Array): Result<ChunkFooter, string> {
   const version = bytes.readUInt16BE(offsets.formatVersion);
   if (version !== formatVersion) return refused(`format version ${version} is not known`);
   if (bytes.readUInt32BE(offsets.blockSize) !== blockSizeBytes) return refused("block size is not known");
+  const sha256 = chunkDigest(bytes.readUInt8(offsets.digestAlgorithm), bytes.subarray(offsets.hash, offsets.clusterId));
+  if (!isChunkDigest(sha256)) return refused("hash algorithm is not known");
   const paddedClusterId = bytes.toString("ascii", offsets.clusterId, offsets.clusterId + clusterIdSizeBytes);
   return ok({
     chunkId: Number(bytes.readBigUInt64BE(offsets.chunkId)),
     generation: bytes.readUInt32BE(offsets.generation),
     lengthBytes: bytes.readUInt32BE(offsets.length),
-    sha256: new Uint8Array(bytes.subarray(offsets.sha256, offsets.sha256 + sha256Bytes)),
+    sha256,
     clusterId: paddedClusterId.split("\0", 1).join(""),
     tableCrc: bytes.readUInt32BE(offsets.tableCrc),
   });

@@ -1,4 +1,4 @@
-import { stripeIndexBytesMax } from "@holdfast/base";
+import { stripeIndexBytesMax, type ChunkDigest } from "@holdfast/base";
 
 /** Identifies a replica on a node. */
 export interface ChunkKey {
@@ -32,13 +32,13 @@ export interface NewChunk extends HeldChunk {
 
 /** The checksums of a whole chunk. */
 export interface ChunkChecksums {
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number;
 }
 
 /** The information in the footer of a replica's file. */
 export interface ChunkInfo extends HeldChunk {
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
 }
 
 export interface CheckedInfo extends ChunkInfo {
@@ -80,7 +80,7 @@ export type CheckDepth = "quick" | "full";
 
 /** The checksums that the log records for a chunk. Old chunks have no CRC-32. */
 export interface RecordedChecksums {
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number | undefined;
 }
 
@@ -118,7 +118,7 @@ export interface ChunkWrite {
    */
   append(bytes: Uint8Array): Promise<void>;
   /**
-   * Verifies the data against the CRC-32, and stores the replica durably together with the SHA-256. Throws
+   * Verifies the data against the CRC-32, and stores the replica durably together with the digest. Throws
    * `invalidArgument` if there is less data than announced, and `checksumMismatch` if the data does not match or the
    * chunk already exists with different checksums. Also throws `noSpace` or `diskFailed` for disk problems.
    */
@@ -199,9 +199,6 @@ export interface ChunkStore {
 
 /** The maximum length of a chunk. A parity chunk is as long as the largest data chunk plus its index. */
 export const chunkLengthBytesMax = 64 * 1024 * 1024 + stripeIndexBytesMax;
-
-/** The length of a SHA-256 digest. */
-export const sha256Bytes = 32;
 
 /** Selects one of `partCount` parts of a bucket, counted from 0. A replica's part depends only on its chunk id. */
 export interface BucketPart {

@@ -229,6 +229,6 @@ function completeReplicaIn(bytes: Uint8Array): HeldChunk | undefined {
   if (lengthBytes === undefined || !footer.ok) return undefined;
   const tail = decodeTail(bytes.subarray(lengthBytes), { ...footer.value, lengthBytes });
   if (!tail.ok) return undefined;
-  // Use the checksums that this node verified before it acknowledged the replica. The SHA-256 is not one of them.
+  // Use the checksums that this node verified before it acknowledged the replica. The digest is not one of them.
   return findDamagedBlock(bytes.subarray(0, lengthBytes), tail.value.table, 0) === undefined ? footer.value : undefined;
 }

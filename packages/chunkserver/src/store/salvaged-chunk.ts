@@ -1,6 +1,6 @@
 /** Puts a chunk together block by block, from damaged replicas and from the other members of its stripe (ADR 110). */
-import { hash } from "node:crypto";
 import { equalBytes, must, StripeCoder } from "@holdfast/base";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import { blockSizeBytes, findDamagedBlock } from "./block-checksums.ts";
 import { decodeFooter, footerSizeBytes } from "./chunk-file.ts";
 import type { ChunkInfo } from "./chunk-store.ts";
@@ -31,7 +31,7 @@ export class SalvagedChunk {
     return this.#missingBlocks.size === 0;
   }
 
-  /** Whether the content matches the chunk's SHA-256. Without that, each block is verified only by a CRC-32. */
+  /** Whether the content matches the chunk's digest. Without that, each block is verified only by a CRC-32. */
   isVerified(): boolean {
     return this.isComplete && this.#matches(this.bytes);
   }
@@ -95,7 +95,7 @@ export class SalvagedChunk {
   }
 
   #matches(bytes: Uint8Array): boolean {
-    return equalBytes(hash("sha256", bytes, "buffer"), this.#chunk.sha256);
+    return matchesDigest([bytes], this.#chunk.sha256);
   }
 }
 

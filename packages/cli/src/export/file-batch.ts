@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import {
   closeSync,
   fsyncSync,
@@ -17,6 +16,7 @@ import { open } from "node:fs/promises";
 import { equalBytes, errorCodeOf, HoldfastError, sumOf } from "@holdfast/base";
 import type { Remains } from "@holdfast/chunkserver/stopped-nodes";
 import type { CatalogueChunk, CatalogueExtent } from "@holdfast/catalogue";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import { displayPath } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { isUnchanged } from "../local/plan.ts";
@@ -200,7 +200,7 @@ function salvageExtent({ offsetBytes, lengthBytes, sha256 }: CatalogueExtent, re
     return startBytes < endBytes ? [{ offsetBytes: startBytes, lengthBytes: endBytes - startBytes }] : [];
   });
   // A small file in a damaged pack may be complete. It then counts as exported, so it must match its own SHA-256.
-  return gaps.length > 0 || equalBytes(hash("sha256", bytes, "buffer"), sha256) ? { bytes, gaps } : lost;
+  return gaps.length > 0 || matchesDigest([bytes], sha256) ? { bytes, gaps } : lost;
 }
 
 function withFile(file: string, flags: string, use: (descriptor: number) => void): void {
@@ -240,7 +240,7 @@ async function isSameFile(localPath: Buffer, present: Stats, version: ExportCont
   if (version.extents.length === 0) return equalBytes(await file.readFile(), version.inlineContent);
   for (const { lengthBytes, sha256 } of version.extents) {
     const { buffer } = await file.read(Buffer.alloc(lengthBytes));
-    if (!equalBytes(hash("sha256", buffer, "buffer"), sha256)) return false;
+    if (!matchesDigest([buffer], sha256)) return false;
   }
   return true;
 }

@@ -49,7 +49,7 @@ export interface DownloadTarget {
 
 /**
  * Downloads to a temporary file next to the target and then renames that file, so that an unfinished file never has the
- * final name. The download resumes if the connection breaks. A file is verified with SHA-256 before the rename.
+ * final name. The download resumes if the connection breaks. A file is verified before the rename.
  */
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
   const { localPath, progress, signal } = target;
@@ -67,7 +67,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     if (verifier?.isMatch === false) {
       throw new HoldfastError(
         "checksumMismatch",
-        `${content.name} does not match its SHA-256, so it was not saved. Try again. If the error persists, the stored file may be damaged, so tell your administrator.`,
+        `${content.name} does not match its checksum, so it was not saved. Try again. If the error persists, the stored file may be damaged, so tell your administrator.`,
       );
     }
     await onDisk(async () => {
@@ -97,7 +97,8 @@ async function verifierOf(
   if (sha256.length > 0) return new RangeVerifier([{ lengthBytes: sizeBytes, sha256 }]);
   if (file === undefined) return undefined;
   const { entryId, versionId } = file;
-  const { ranges } = await withRetries(() => session.drive.getFileHashes({ entryId, versionId }, { signal }), signal);
+  const request = { entryId, versionId, acceptsBlake3: true };
+  const { ranges } = await withRetries(() => session.drive.getFileHashes(request, { signal }), signal);
   return new RangeVerifier(ranges);
 }
 

@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { hashedRange, RangeVerifier } from "./same-content.ts";
 
+/** The byte 1, followed by the published BLAKE3 hash of "abc". */
+const blake3 = Buffer.from("016437b3ac38465133ffb63b75273a8db548c558465d79db03fd359c6cd5bd9d85", "hex");
+
 test.each([
   { pieces: ["abcdefg"], isMatch: true },
   { pieces: ["a", "", "bc", "defg"], isMatch: true },
@@ -9,7 +12,10 @@ test.each([
   { pieces: ["abcdef"], isMatch: false },
   { pieces: ["abcdefg", "h"], isMatch: false },
 ])("the pieces $pieces match the ranges of abcdefg: $isMatch", ({ pieces, isMatch }) => {
-  const verifier = new RangeVerifier(["abc", "def", "g"].map((text) => hashedRange(Buffer.from(text))));
+  const verifier = new RangeVerifier([
+    { lengthBytes: 3, sha256: blake3 },
+    ...["def", "g"].map((text) => hashedRange(Buffer.from(text))),
+  ]);
   for (const piece of pieces) verifier.update(Buffer.from(piece));
   expect(verifier.isMatch).toBe(isMatch);
 });

@@ -1,8 +1,9 @@
-import { createHash, hash } from "node:crypto";
+import { hash } from "node:crypto";
 import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
-import { equalBytes } from "@holdfast/base";
+import { equalBytes, type ChunkDigest } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { matchesDigest, startChunkHash, type ChunkHash } from "@holdfast/runtime/hashes";
 import { locally } from "../local/local-failure.ts";
 import type { Session } from "../session.ts";
 import { readerOfFile } from "./byte-reader.ts";
@@ -11,10 +12,10 @@ import { withRetries } from "./retry.ts";
 /** The length and hash of a range of a file's bytes. The ranges in a list are consecutive. */
 export interface HashedRange {
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
 }
 
-/** Returns the length and the hash of some bytes. */
+/** Returns the length and the SHA-256 of some bytes. */
 export function hashedRange(bytes: Uint8Array): HashedRange {
   return { lengthBytes: bytes.length, sha256: hash("sha256", bytes, "buffer") };
 }
@@ -22,7 +23,7 @@ export function hashedRange(bytes: Uint8Array): HashedRange {
 /** Compares content that arrives in pieces with the hashes of its ranges. */
 export class RangeVerifier {
   readonly #ranges: readonly HashedRange[];
-  #hash = createHash("sha256");
+  #hash: ChunkHash | undefined;
   #position = 0;
   #hashedBytes = 0;
   #hasMismatch = false;
@@ -42,12 +43,13 @@ export class RangeVerifier {
       const range = this.#ranges[this.#position];
       if (range === undefined) return void (this.#hasMismatch = true);
       const taken = rest.subarray(0, range.lengthBytes - this.#hashedBytes);
+      this.#hash ??= startChunkHash(range.sha256);
       this.#hash.update(taken);
       this.#hashedBytes += taken.length;
       rest = rest.subarray(taken.length);
       if (this.#hashedBytes < range.lengthBytes) return;
       this.#hasMismatch ||= !equalBytes(this.#hash.digest(), range.sha256);
-      [this.#hash, this.#hashedBytes] = [createHash("sha256"), 0];
+      [this.#hash, this.#hashedBytes] = [undefined, 0];
       this.#position++;
     }
   }
@@ -60,7 +62,7 @@ export class RangeVerifier {
 export async function beginsWith(file: FileHandle, ranges: readonly HashedRange[]): Promise<boolean> {
   const reader = readerOfFile(file, (await file.stat()).size);
   for (const { lengthBytes, sha256 } of ranges)
-    if (!equalBytes(hashedRange(await reader.read(lengthBytes)).sha256, sha256)) return false;
+    if (!matchesDigest([await reader.read(lengthBytes)], sha256)) return false;
   return true;
 }
 
@@ -77,7 +79,8 @@ export async function hasSameContent(
   const file = await locally(localPath, "read", () => open(localPath, constants.O_RDONLY | constants.O_NONBLOCK));
   try {
     if ((await file.stat()).size !== Number(sizeBytes)) return false;
-    const { ranges } = await withRetries(() => session.drive.getFileHashes({ entryId, versionId }, { signal }), signal);
+    const request = { entryId, versionId, acceptsBlake3: true };
+    const { ranges } = await withRetries(() => session.drive.getFileHashes(request, { signal }), signal);
     return await locally(localPath, "read", () => beginsWith(file, ranges));
   } finally {
     await file.close();

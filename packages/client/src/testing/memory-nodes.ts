@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/base";
@@ -21,6 +20,7 @@ import type {
 import { errorKindToWire, serve } from "@holdfast/rpc";
 import type { SimNetwork } from "@holdfast/rpc/sim";
 import { Semaphore } from "@holdfast/runtime";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
 
 /** A chunkserver in memory. It forwards chunks by calling its neighbour directly. */
@@ -77,8 +77,8 @@ export class MemoryNode {
     if (this.refusesWith !== undefined) return this.refusesWith;
     const stored = this.chunks.get(header.chunkId);
     if (stored !== undefined && !equalBytes(stored, bytes)) return "checksumMismatch";
-    // Unlike a real node, this one also verifies the SHA-256, so that tests notice a wrong one.
-    const isIntact = equalBytes(createHash("sha256").update(bytes).digest(), trailer.sha256);
+    // Unlike a real node, this one also verifies the digest, so that tests notice a wrong one.
+    const isIntact = matchesDigest([bytes], trailer.sha256);
     return isIntact && crc32(bytes) === trailer.crc32 ? undefined : "checksumMismatch";
   }
 

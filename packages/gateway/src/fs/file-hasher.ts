@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { gatewayActor, ignoringKinds, isHoldfastError, must, toHex } from "@holdfast/base";
+import {
+  algorithmOfDigest,
+  digestAlgorithms,
+  gatewayActor,
+  ignoringKinds,
+  isHoldfastError,
+  must,
+  toHex,
+} from "@holdfast/base";
 import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
@@ -46,7 +54,7 @@ export function hasChecksum({ sha256, clientChecksums = "" }: Checksums, algorit
 }
 
 /**
- * Computes missing checksums of files, and stores them with their versions. A file of several chunks has a SHA-256 only
+ * Computes missing checksums of files, and stores them with their versions. A large file has a SHA-256 only
  * if its uploader stated or requested one (ADR 92). A file has a SHA-1 only if its uploader stated one.
  *
  * The hasher works on one file at a time for each account, starting with the smallest file. Accounts take turns after
@@ -85,6 +93,22 @@ export class FileHasher {
     const timer = this.#deps.timers.after(waitMsMax, timeout.resolve);
     await Promise.race([Promise.all(filled), timeout.promise]);
     timer.cancel();
+  }
+
+  /** Returns the SHA-256 of each chunk, and reads the chunks that have another digest. Errors: those of `OpenFile.read`. */
+  async sha256RangesOf(file: OpenFile, scope: RequestScope) {
+    const { startHash } = this.#deps.bytes;
+    const ranges = [];
+    let offsetBytes = 0;
+    for (const { lengthBytes, sha256: digest } of file.hashedRanges()) {
+      const [sha256] =
+        algorithmOfDigest(digest) === digestAlgorithms.sha256
+          ? [digest]
+          : await digestsOf([startHash("sha256")], file.read({ offsetBytes, lengthBytes }, scope), file.recycle);
+      ranges.push({ lengthBytes, sha256: must(sha256, "a SHA-256 was computed") });
+      offsetBytes += lengthBytes;
+    }
+    return ranges;
   }
 
   /** Cancels all work, and resolves when it has ended. */

@@ -9,6 +9,7 @@ import {
   phrase,
   sumOf,
   systemClient,
+  type ChunkDigest,
   type ClientId,
 } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
@@ -42,8 +43,8 @@ export interface OpenFile {
    * owners, because otherwise response times would reveal which files other users have.
    */
   contentKey(): string;
-  /** Returns the SHA-256 of each chunk, or of the whole content if the file is stored inline. */
-  hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
+  /** Returns the digest of each chunk, or of the whole content if the file is stored inline. */
+  hashedRanges(): { readonly lengthBytes: number; readonly sha256: ChunkDigest }[];
   /**
    * Reads a range, which must be within the file. Errors (while iterating): dataLoss, notFound (access has ended),
    * tooBusy, unavailable, cancelled.

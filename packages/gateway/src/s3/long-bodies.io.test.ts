@@ -35,6 +35,17 @@ test("a SHA-256 that nobody has stated is unknown until a client requests it, an
   expect(http.commands.filter((kind) => kind === "saveVersionHash")).toHaveLength(1);
 });
 
+test("the ranges of a file have SHA-256 hashes unless the client accepts BLAKE3", async () => {
+  await s3.send("PUT", "/bucket/ranges", { body, chunks });
+  const { entryId } = await entryOf("ranges");
+  const api = apiOf(http.gateway, http.caller, http.scope());
+  let offset = 0;
+  for (const { lengthBytes, sha256 } of (await api.getFileHashes({ entryId })).ranges)
+    expect(toHex(sha256)).toBe(hash("sha256", body.subarray(offset, (offset += lengthBytes))));
+  expect(offset).toBe(body.length);
+  expect((await api.getFileHashes({ entryId, acceptsBlake3: true })).ranges[0]?.sha256).toHaveLength(33);
+});
+
 test.each<{ where: string; refusal: string; call: (stated: Buffer) => S3Call }>([
   {
     where: "signature",

@@ -19,6 +19,9 @@ import { folderFormatOf } from "./folder-format.ts";
 import { etagOf, isFolder } from "./properties.ts";
 import { explainMissingFolder } from "./tree.ts";
 
+/** Files up to this size get their SHA-256 during the upload, so that sync apps do not have to wait for it. */
+const hashedUploadBytesMax = 4 * 1024 * 1024;
+
 const folderText = "This is a folder. Open this URL in a WebDAV client.\n";
 
 /**
@@ -110,7 +113,8 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
   const asked = { body: uploadOf(exchange), rules: { ...(await writeRulesOf(request, place)), isSaving } };
   const { body, rules } = dialect.prepareWrite?.(request, asked) ?? asked;
   // A WebDAV client cannot choose the request id, and the response has no SHA-256.
-  const stored = await files.write(target, { ...body, skipsSha256: true }, rules).catch(async (thrown: unknown) => {
+  const skipsSha256 = (body.lengthBytes ?? Infinity) > hashedUploadBytesMax;
+  const stored = await files.write(target, { ...body, skipsSha256 }, rules).catch(async (thrown: unknown) => {
     await drainIfFull(exchange, thrown);
     if (!isHoldfastError(thrown, "nameTaken")) throw await explainMissingFolder(request, target, thrown);
     throw rules.onConflict === ConflictPolicy.REPLACE ? notAFile() : conditionFailed();

@@ -1,6 +1,6 @@
-import { createHash } from "node:crypto";
-import { assert, equalBytes, HoldfastError, sumOf } from "@holdfast/base";
+import { assert, HoldfastError, sumOf } from "@holdfast/base";
 import { linkAbort, mapAhead, type LinkedAbort } from "@holdfast/runtime";
+import { matchesDigest } from "@holdfast/runtime/hashes";
 import { isIntact, isReliable, type StoredObject } from "../chunk-index/chunk-index.ts";
 import type { Inventory } from "../chunk-index/inventory.ts";
 import type { Snapshot } from "../core/snapshot.ts";
@@ -214,14 +214,13 @@ class Run implements SnapshotWriter {
   }
 }
 
-/** Compares a chunk with its CRC-32, or with its SHA-256 if the masters have no CRC-32. Throws `checksumMismatch`. */
+/** Compares a chunk with its CRC-32, or with its digest if the masters have no CRC-32. Throws `checksumMismatch`. */
 function checkedContent(
   { sha256, crc32 = 0, lengthBytes }: ChunkIdentity,
   pieces: readonly Uint8Array[],
 ): ChunkContent {
   const content = contentOf(pieces);
-  const sha256Of = () => pieces.reduce((hash, piece) => hash.update(piece), createHash("sha256")).digest();
-  const isSame = crc32 === 0 ? equalBytes(sha256Of(), sha256) : content.crc32 === crc32;
+  const isSame = crc32 === 0 ? matchesDigest(pieces, sha256) : content.crc32 === crc32;
   if (isSame && sumOf(pieces, ({ length }) => length) === lengthBytes) return content;
   throw new HoldfastError(
     "checksumMismatch",

@@ -3,11 +3,9 @@
 import { createHash } from "node:crypto";
 import { crc32, crc32c } from "@node-rs/crc32";
 
-/** Data that is hashed twice is processed in slices of this size, so that the second pass finds it in the cache. */
-const sliceBytes = 128 * 1024;
 const idleInstancesMax = 16;
 
-/** For each algorithm, a function that creates an object with the methods `update`, `digest` and optionally `peek`. */
+/** For each algorithm, a function that creates an object with the methods `update` and `digest`. */
 const hasherFactories = {
   md5: () => createHash("md5"),
   sha1: () => createHash("sha1"),
@@ -20,7 +18,6 @@ const hasherFactories = {
   xxhash64: wasmHashers((library) => library.createXXHash64()),
   xxhash3: wasmHashers((library) => library.createXXHash3()),
   xxhash128: wasmHashers((library) => library.createXXHash128()),
-  sha256AndCrc32: chunkHasher,
 };
 
 /** Starts a `RunningHash` on the calling thread. */
@@ -33,7 +30,7 @@ export function startLocalHash(algorithm) {
     for (const step of steps) {
       hasher ??= await hasherFactories[algorithm]();
       if (typeof step !== "string") hasher.update(step);
-      else digests.push(new Uint8Array(step === "peek" ? hasher.peek() : hasher.digest()));
+      else digests.push(new Uint8Array(hasher.digest()));
       if (step === "finish") hasher = undefined;
     }
     return digests;
@@ -46,22 +43,6 @@ function crcHasher(next) {
   return {
     update: (bytes) => (crc = next(bytes, crc)),
     digest: () => Uint8Array.of(crc >>> 24, crc >>> 16, crc >>> 8, crc),
-  };
-}
-
-function chunkHasher() {
-  const sha256 = createHash("sha256");
-  const crc = crcHasher(crc32);
-  return {
-    update(bytes) {
-      for (let offset = 0; offset < bytes.length; offset += sliceBytes) {
-        const slice = bytes.subarray(offset, offset + sliceBytes);
-        crc.update(slice);
-        sha256.update(slice);
-      }
-    },
-    peek: () => Buffer.concat([sha256.copy().digest(), crc.digest()]),
-    digest: () => Buffer.concat([sha256.digest(), crc.digest()]),
   };
 }
 

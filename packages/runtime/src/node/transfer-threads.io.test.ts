@@ -51,7 +51,7 @@ describe.runIf(systemCalls() !== undefined && availableParallelism() > 1)("a tra
 });
 
 test("interleaved streams get the same digests on threads as on the event loop", async () => {
-  const algorithms = ["md5", "sha256", "crc32c", "crc64nvme", "sha256AndCrc32"] as const;
+  const algorithms = ["md5", "sha256", "crc32c", "crc64nvme"] as const;
   const pieces = [content.subarray(3, 1000), new Uint8Array(), content, content.subarray(7), Uint8Array.of(1)];
   const hashes = algorithms.map((algorithm) => new StreamHash(startThreadedHash(algorithm)));
   for (const piece of pieces) for (const stream of hashes) stream.add(piece);

@@ -1,7 +1,4 @@
-/**
- * A hash or checksum algorithm. A CRC's digest has its most significant byte first. "sha256AndCrc32" computes both
- * values in one pass, and its digest is the SHA-256 followed by the CRC-32.
- */
+/** A hash or checksum algorithm. A CRC's digest has its most significant byte first. */
 export type HashAlgorithm =
   | "md5"
   | "sha1"
@@ -13,14 +10,13 @@ export type HashAlgorithm =
   | "crc64nvme"
   | "xxhash64"
   | "xxhash3"
-  | "xxhash128"
-  | "sha256AndCrc32";
+  | "xxhash128";
 
 /**
  * Data to add to a hash, or a request for the digest of the data so far. After "finish", the hash starts again with no
- * data. After "peek", which only "sha256AndCrc32" supports, it continues.
+ * data.
  */
-export type HashStep = Uint8Array | "finish" | "peek";
+export type HashStep = Uint8Array | "finish";
 
 /** A hash whose data arrives over time. It may be computed on another thread, directly from the caller's memory. */
 export interface RunningHash {

@@ -147,7 +147,7 @@ export class ChunkCopier {
       },
     );
     const pieces = [bytes];
-    const checksums = Promise.resolve({ sha256, crc32: chunk.crc32 ?? crc32(bytes) });
+    const checksums = { sha256, crc32: chunk.crc32 ?? crc32(bytes) };
     const { confirmedNodeIds, failures } = await sendChunk(
       { network, timers, limits: sendLimits },
       { clusterId, chunkId, generation, pieces, checksums },

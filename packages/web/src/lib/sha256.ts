@@ -10,7 +10,16 @@ const hashStepBytes = 256 * 1024;
 export async function sha256Of(body: Blob): Promise<string> {
   if (isSecureContext) return toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", await body.arrayBuffer())));
   const { sha256 } = await import("@noble/hashes/sha2.js");
-  const hash = sha256.create();
+  return hashInSteps(sha256.create(), body);
+}
+
+/** Returns the BLAKE3 hash in hex. */
+export async function blake3Of(body: Blob): Promise<string> {
+  const { blake3 } = await import("@noble/hashes/blake3.js");
+  return hashInSteps(blake3.create(), body);
+}
+
+async function hashInSteps(hash: { update(bytes: Uint8Array): unknown; digest(): Uint8Array }, body: Blob) {
   for (let offset = 0; offset < body.size; offset += hashStepBytes)
     hash.update(new Uint8Array(await body.slice(offset, offset + hashStepBytes).arrayBuffer()));
   return toHex(hash.digest());

@@ -10,6 +10,7 @@ import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { adoptClass, clusterFor, parityCountOf, type ParityClass } from "../stripes/parity-cluster.ts";
 import { StripeWatch, type ChunkFile } from "../stripes/stripe-watch.ts";
+import { hashWith } from "../verify/chunk-file-parser.ts";
 import { surveyDisks } from "../verify/chunk-walker.ts";
 import type { ParsedIndex } from "../verify/stripe-parser.ts";
 import { StripeWalker } from "../verify/stripe-walker.ts";
@@ -105,7 +106,9 @@ async function damageStripe(
     const done = await damageMember({ file: member.path, index }, sweepCase.damage, chance);
     details.push(`${member.node} ${path.basename(member.path)}: ${done}`);
   }
-  const own = index.data.flatMap(({ sha256 }) => files.get(sha256) ?? []);
+  const own = index.data.flatMap(({ lengthBytes, algorithm, hash }) =>
+    [...files.values()].filter(({ bytes }) => bytes.length === lengthBytes && hashWith(algorithm, bytes) === hash),
+  );
   return { sweepCase, index, files: own, damaged, detail: details.join(", ") };
 }
 

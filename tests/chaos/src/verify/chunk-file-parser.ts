@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { createBLAKE3 } from "hash-wasm";
 
 /**
  * An independent parser for chunk files, based only on docs/reference/formats/chunk-file.md. It shares no code with the
@@ -9,7 +10,7 @@ export interface ParsedChunk {
   readonly chunkId: string;
   readonly generation: number;
   readonly lengthBytes: number;
-  /** The SHA-256 of the chunk in hex. It has been verified against the data. */
+  /** The SHA-256 of the data in hex, regardless of the footer's algorithm. */
   readonly sha256: string;
   readonly clusterId: string;
 }
@@ -17,6 +18,13 @@ export interface ParsedChunk {
 const blockBytes = 65_536;
 const footerBytes = 128;
 const magic = Buffer.from("HFCHUNK\n", "latin1");
+const blake3 = await createBLAKE3();
+
+/** Returns a hash in hex, or undefined if the format has no algorithm with this number. */
+export function hashWith(algorithm: number, data: Uint8Array): string | undefined {
+  if (algorithm === 0) return createHash("sha256").update(data).digest("hex");
+  return algorithm === 1 ? blake3.init().update(data).digest() : undefined;
+}
 
 /** Parses a file. Returns a message if it is malformed. */
 export function parseChunkFile(file: Buffer): ParsedChunk | string {
@@ -25,7 +33,7 @@ export function parseChunkFile(file: Buffer): ParsedChunk | string {
   if (!footer.subarray(0, 8).equals(magic)) return "no magic";
   if (crc32(footer.subarray(0, 124)) !== footer.readUInt32BE(124)) return "the footer's checksum is wrong";
   if (footer.readUInt16BE(8) !== 1) return `format version ${footer.readUInt16BE(8)}`;
-  if (footer.readUInt16BE(10) !== 0 || footer.readBigUInt64BE(116) !== 0n) return "reserved bytes are not zero";
+  if (footer.readUInt8(11) !== 0 || footer.readBigUInt64BE(116) !== 0n) return "reserved bytes are not zero";
   if (footer.readUInt32BE(12) !== blockBytes) return `blocks of ${footer.readUInt32BE(12)} bytes`;
   const lengthBytes = footer.readUInt32BE(28);
   const blocks = Math.ceil(lengthBytes / blockBytes);
@@ -37,14 +45,13 @@ export function parseChunkFile(file: Buffer): ParsedChunk | string {
     const data = file.subarray(block * blockBytes, Math.min((block + 1) * blockBytes, lengthBytes));
     if (crc32(data) !== table.readUInt32BE(4 * block)) return `block ${block} is damaged`;
   }
-  const sha256 = footer.subarray(32, 64).toString("hex");
-  if (createHash("sha256").update(file.subarray(0, lengthBytes)).digest("hex") !== sha256)
-    return "the SHA-256 is wrong";
+  const content = file.subarray(0, lengthBytes);
+  if (hashWith(footer.readUInt8(10), content) !== footer.toString("hex", 32, 64)) return "the hash is wrong";
   return {
     chunkId: footer.subarray(16, 24).toString("hex"),
     generation: footer.readUInt32BE(24),
     lengthBytes,
-    sha256,
+    sha256: createHash("sha256").update(content).digest("hex"),
     clusterId: footer.subarray(64, 112).toString("latin1").replace(/\0+$/, ""),
   };
 }

@@ -151,8 +151,10 @@ async function waitForReplicas(
     const { sound, faults } = await walker.walk(survey);
     // A stripe must survive as many failures as the replicas that it replaces.
     const strong = sound.filter(({ parityIds }) => parityIds.length >= replication - 1);
-    const striped = new Set(strong.flatMap(({ data }) => data.map(({ sha256 }) => sha256)));
-    const unstriped = wanted.filter(({ sha256 }) => !striped.has(sha256));
+    const striped = new Set(strong.flatMap(({ data }) => data.map(({ chunkId }) => chunkId)));
+    const unstriped = wanted.filter(
+      ({ sha256 }) => !(survey.replicas.get(sha256) ?? []).some(({ chunkId }) => striped.has(chunkId)),
+    );
     const missing = findMissingReplicas(survey, unstriped, replication);
     const healedMs = performance.now() - startedAtMs;
     const result = { survey, healedMs, stripes: strong.length, stripedChunks: wanted.length - unstriped.length };

@@ -1,4 +1,4 @@
-import { sha256Of } from "../workload/contents.ts";
+import { hashWith } from "./chunk-file-parser.ts";
 
 /**
  * An independent parser and decoder for parity chunks, based only on docs/reference/formats/chunk-file.md. It shares no
@@ -6,7 +6,12 @@ import { sha256Of } from "../workload/contents.ts";
  */
 export interface ParsedIndex {
   /** Ids are 16 hex digits, and hashes are in hex. */
-  readonly data: readonly { readonly chunkId: string; readonly lengthBytes: number; readonly sha256: string }[];
+  readonly data: readonly {
+    readonly chunkId: string;
+    readonly lengthBytes: number;
+    readonly algorithm: number;
+    readonly hash: string;
+  }[];
   readonly parityIds: readonly string[];
   /** The number of parity bytes before the index. */
   readonly parityBytes: number;
@@ -21,9 +26,10 @@ export function parseStripeIndex(chunkId: string, chunk: Buffer): ParsedIndex | 
   const data = Array.from({ length: dataCount }, (_, number) => {
     const entry = chunk.subarray(parityBytes + 44 * number);
     return {
-      chunkId: entry.toString("hex", 0, 8),
+      algorithm: entry.readUInt8(0),
+      chunkId: `00${entry.toString("hex", 1, 8)}`,
       lengthBytes: entry.readUInt32BE(8),
-      sha256: entry.toString("hex", 12, 44),
+      hash: entry.toString("hex", 12, 44),
     };
   });
   const ids = chunk.subarray(parityBytes + 44 * dataCount);
@@ -56,8 +62,10 @@ export function findStripeFault(index: ParsedIndex, members: readonly Buffer[]):
   const { data, parityIds, parityBytes } = index;
   if (parityBytes !== Math.max(...data.map(({ lengthBytes }) => lengthBytes)))
     return "the parity is not as long as the longest data chunk";
-  const other = data.find(({ sha256 }, number) => sha256Of(members[number] ?? Buffer.alloc(0)) !== sha256);
-  if (other !== undefined) return `chunk ${other.chunkId} does not have the SHA-256 in the index`;
+  const other = data.find(
+    ({ algorithm, hash }, number) => hashWith(algorithm, members[number] ?? Buffer.alloc(0)) !== hash,
+  );
+  if (other !== undefined) return `chunk ${other.chunkId} does not have the hash in the index`;
   for (const [position, chunkId] of parityIds.entries()) {
     const own = parseStripeIndex(chunkId, members[data.length + position] ?? Buffer.alloc(0));
     if (JSON.stringify(own) !== JSON.stringify(index)) return `parity chunk ${chunkId} has another index`;
@@ -65,8 +73,9 @@ export function findStripeFault(index: ParsedIndex, members: readonly Buffer[]):
   for (let first = 0; first < data.length; first += parityIds.length) {
     const lost = parityIds.map((_, next) => (first + next) % data.length);
     for (const [at, bytes] of decode(index, members, lost).entries()) {
-      const { chunkId, lengthBytes, sha256 } = data[lost[at] ?? 0] ?? {};
-      if (sha256Of(bytes.subarray(0, lengthBytes)) !== sha256) return `chunk ${chunkId} decodes to other bytes`;
+      const { chunkId, lengthBytes, algorithm = 0, hash } = data[lost[at] ?? 0] ?? {};
+      if (hashWith(algorithm, bytes.subarray(0, lengthBytes)) !== hash)
+        return `chunk ${chunkId} decodes to other bytes`;
       if (bytes.subarray(lengthBytes).some((byte) => byte !== 0)) return `chunk ${chunkId} is not padded with zeros`;
     }
   }

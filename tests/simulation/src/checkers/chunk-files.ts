@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { toHex } from "@holdfast/base";
 import type { SimMachine } from "@holdfast/runtime/sim";
+import { createBLAKE3 } from "hash-wasm";
 
 /** A replica that should exist. */
 export interface ExpectedReplica {
   readonly chunkId: number;
   readonly generation: number;
   readonly lengthBytes: number;
-  /** The SHA-256 of the replica's data, in hex. */
+  /** The digest of the replica's data, in hex. */
   readonly sha256: string;
 }
 
@@ -105,5 +105,12 @@ function wholeContent(bytes: Uint8Array, lengthBytes: number): string | undefine
   const isFooterWhole = view.getUint32(footerAt + 124) === crc32(bytes.subarray(footerAt, footerAt + 124));
   const isTableWhole = view.getUint32(footerAt + 112) === crc32(bytes.subarray(lengthBytes, footerAt));
   if (!isFooterWhole || !isTableWhole) return undefined;
-  return toHex(createHash("sha256").update(bytes.subarray(0, lengthBytes)).digest());
+  return digestOf(bytes.subarray(0, lengthBytes), view.getUint8(footerAt + 10) === 1);
+}
+
+const blake3 = await createBLAKE3();
+
+/** Returns a digest in hex, as the log encodes it. */
+export function digestOf(data: Uint8Array, isBlake3: boolean): string {
+  return isBlake3 ? `01${blake3.init().update(data).digest()}` : createHash("sha256").update(data).digest("hex");
 }

@@ -2,7 +2,7 @@
  * Finds out which failures a chunk survives by trying them all, and decodes chunks from the disks. Neither uses the
  * product's rules or tables.
  */
-import { createHash } from "node:crypto";
+import { digestOf } from "./chunk-files.ts";
 import type { ChunkInfo, StripeInfo } from "./cluster-info.ts";
 import { decodeStripe } from "./stripe-decoder.ts";
 
@@ -56,7 +56,7 @@ function decodesCorrectly({ data, parity }: StripeInfo, read: ReadChunk): boolea
   return data.every(({ lengthBytes, sha256 }, number) => {
     const bytes = decoded?.[number];
     if (bytes === undefined || bytes.subarray(lengthBytes).some((byte) => byte !== 0)) return false;
-    return createHash("sha256").update(bytes.subarray(0, lengthBytes)).digest("hex") === sha256;
+    return digestOf(bytes.subarray(0, lengthBytes), sha256.length > 64) === sha256;
   });
 }
 

@@ -1,5 +1,4 @@
 /** Scenarios in which disks or the log return in an earlier state, or damage exceeds the parity. */
-import { hash } from "node:crypto";
 import { Readable } from "node:stream";
 import { concatBytes, encodeStripeIndex, must } from "@holdfast/base";
 import type { ChunkInfo, StripeInfo } from "../checkers/cluster-info.ts";
@@ -218,7 +217,7 @@ async function forgedParity(scene: StripeScene): Promise<void> {
   const goBack = await backUp(scene);
   const victims = [...scene.info.held()].map((chunk) => {
     const { bytes } = scene.fileOf(chunk);
-    return { ...chunk, bytes, sha256: hash("sha256", bytes, "buffer") };
+    return { ...chunk, bytes, sha256: Buffer.from(chunk.sha256, "hex") };
   });
   const upload = async (bytes: Uint8Array): Promise<number> => {
     const [content, name] = [{ lengthBytes: bytes.length }, `forged ${scene.info.chunks.size}`];

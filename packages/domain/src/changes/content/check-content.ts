@@ -1,5 +1,5 @@
 /** Checks that the size, checksums and chunks of a command's content are consistent with each other. */
-import { checkModifiedAt } from "@holdfast/base";
+import { checkModifiedAt, isChunkDigest } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext } from "../../kernel/decision.ts";
 import { invalid, notInitialised, type Refused } from "../../kernel/refusals.ts";
@@ -46,7 +46,7 @@ export function checkFileChunks(
   let sum = 0;
   for (const [position, chunk] of chunks.entries()) {
     const isLast = position === chunks.length - 1;
-    if (chunk.sha256.length !== sha256Bytes) return malformedSha256;
+    if (!isChunkDigest(chunk.sha256)) return malformedSha256;
     if (chunk.lengthBytes < 1 || chunk.lengthBytes > cluster.chunkSizeBytes)
       return invalid("A chunk's length is out of range");
     if (!isLast && chunk.lengthBytes !== cluster.chunkSizeBytes)

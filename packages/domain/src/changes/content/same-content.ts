@@ -1,4 +1,4 @@
-import { equalBytes } from "@holdfast/base";
+import { algorithmOfDigest, equalBytes } from "@holdfast/base";
 import type { ContentComparison as WireComparison } from "@holdfast/proto/master/v1/commands";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { copySetOf } from "../../cluster/chunks/copy-set.ts";
@@ -24,8 +24,8 @@ export interface IncomingContent extends VersionContent {
 /**
  * Compares incoming content with a file's current version. Only checksums computed by the cluster can prove that the
  * two are equal. For an upload in parts, the SHA-256 may come from the client, so the chunk hashes are compared
- * instead. If the old and new content have different chunk boundaries, the result is a `Comparison`, which asks the
- * gateway to compare the bytes.
+ * instead. If the old and new content have different chunk boundaries or hash algorithms, the result is a
+ * `Comparison`, which asks the gateway to compare the bytes.
  */
 export function compareContent(
   tables: TableReader,
@@ -47,7 +47,7 @@ export function compareContent(
   if (!isDurable(tables, current, writeCopiesMin)) return "different";
   const pieces = piecesOf(tables, incoming);
   const currentPieces = piecesOf(tables, current);
-  if (areAll(pieces, currentPieces, isSameLength))
+  if (areAll(pieces, currentPieces, isComparable))
     return areAll(pieces, currentPieces, isSamePiece) ? "same" : "different";
   if (answer === undefined) return "different";
   const { entryId, versionId } = current;
@@ -81,12 +81,12 @@ function piecesOf(tables: TableReader, content: IncomingContent): readonly Piece
   return (content.chunks ?? extentsOf(tables, content)).map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 }));
 }
 
-function isSameLength(one: Piece, other: Piece): boolean {
-  return one.lengthBytes === other.lengthBytes;
+function isComparable(one: Piece, other: Piece): boolean {
+  return one.lengthBytes === other.lengthBytes && algorithmOfDigest(one.sha256) === algorithmOfDigest(other.sha256);
 }
 
 function isSamePiece(one: Piece, other: Piece): boolean {
-  return isSameLength(one, other) && equalBytes(one.sha256, other.sha256);
+  return isComparable(one, other) && equalBytes(one.sha256, other.sha256);
 }
 
 function areAll<T>(ones: readonly T[], others: readonly T[], isSame: (one: T, other: T) => boolean): boolean {

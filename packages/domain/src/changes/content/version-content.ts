@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { must, type ChunkDigest } from "@holdfast/base";
 import { chunkTable, type ChunkRow } from "../../cluster/chunks/tables.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { VersionRecord } from "../../tree/entries/entry-record.ts";
@@ -40,7 +40,7 @@ export interface Extent {
   readonly chunk: ChunkRow;
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number | undefined;
 }
 

@@ -1,10 +1,9 @@
-import { minuteMs, must, ok, type Result } from "@holdfast/base";
+import { isChunkDigest, minuteMs, must, ok, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { decided, notInitialised, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextId, nextIds, type ClusterRecord } from "../../kernel/state.ts";
-import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
 import { placementNodes } from "../nodes/placement-nodes.ts";
@@ -162,7 +161,7 @@ function checkChunk(tables: TableReader, chunk: WrittenChunk, { chunkSizeBytes }
     return malformed(`has generation ${chunk.generation}; a new chunk must have generation 1`);
   if (chunk.lengthBytes < 1 || chunk.lengthBytes > chunkSizeBytes)
     return malformed(`has ${chunk.lengthBytes} bytes; a chunk must have 1 to ${chunkSizeBytes}`);
-  if (!isSha256(chunk.sha256)) return malformed("lacks its SHA-256");
+  if (!isChunkDigest(chunk.sha256)) return malformed("lacks its digest");
   const unknownNodeId = chunk.nodeIds.find((nodeId) => tables.get(nodeTable, [nodeId]) === undefined);
   if (unknownNodeId !== undefined) return malformed(`refers to node ${unknownNodeId}, which does not exist`);
   if (chunk.confirmedNodeIds.some((nodeId) => !chunk.nodeIds.includes(nodeId)))

@@ -1,4 +1,5 @@
 import type { StorageClass } from "@holdfast/base";
+import type { ChunkDigest } from "@holdfast/base";
 import { idPart, textPart, uint32Part, uint8Part } from "../../store/key-codec.ts";
 import {
   blob,
@@ -22,7 +23,7 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 export interface ChunkRow {
   readonly generation: number;
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   /** The nodes that should have a replica, in ascending order. */
   readonly placedNodeIds: readonly number[];
   /** The nodes that have confirmed their replica, in ascending order. */

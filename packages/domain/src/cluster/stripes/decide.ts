@@ -1,5 +1,5 @@
 /** The decisions that create and dissolve stripes. Each one checks the controller's plan against the current tables. */
-import { parityCountOf } from "@holdfast/base";
+import { parityCountOf, type ChunkDigest } from "@holdfast/base";
 import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { clusterClassOf, nextId, nextIds } from "../../kernel/state.ts";
@@ -30,7 +30,7 @@ export interface KeptChunk {
 /** A parity chunk that its node has stored. */
 export interface WrittenParity extends KeptChunk {
   readonly lengthBytes: number;
-  readonly sha256: Uint8Array;
+  readonly sha256: ChunkDigest;
   readonly crc32: number;
 }
 

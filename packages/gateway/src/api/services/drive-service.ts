@@ -35,9 +35,10 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   getFileHashes: {
     requires: "read",
-    handle: async ({ entryId, versionId }, { files }) => ({
-      ranges: (await files.open({ id: entryId }, versionId)).hashedRanges(),
-    }),
+    async handle({ entryId, versionId, acceptsBlake3 }, { gateway, files, scope }) {
+      const file = await files.open({ id: entryId }, versionId);
+      return { ranges: acceptsBlake3 ? file.hashedRanges() : await gateway.hasher.sha256RangesOf(file, scope) };
+    },
   },
   getFileSha256: {
     requires: "read",

@@ -15,7 +15,7 @@ export interface FileBody {
   /** Set if the gateway itself has computed `sha256` from the same data. A small file is then not hashed again. */
   readonly isSha256Verified?: boolean | undefined;
   /**
-   * Stores a file of several chunks without its SHA-256 if none is stated, which saves a second pass. The masters use the
+   * Stores a large file without its SHA-256 if none is stated, which saves a second pass. The masters use the
    * SHA-256 to notice a request id that is reused for other content, so set this only if they do not have to.
    */
   readonly skipsSha256?: boolean | undefined;
@@ -44,7 +44,7 @@ export interface StoredFile {
   /** The name under which the file was stored. With the policy "keep both", it can differ from the requested name. */
   readonly name: string;
   readonly sizeBytes: number;
-  /** Empty for a file of several chunks whose SHA-256 was skipped. */
+  /** Empty for a large file whose SHA-256 was skipped. */
   readonly sha256: Uint8Array;
   /** Whether the file replaced an existing one. */
   readonly isReplaced: boolean;

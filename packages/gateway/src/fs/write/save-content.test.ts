@@ -54,6 +54,16 @@ async function chunkCount(): Promise<number> {
   return Math.max(...nodes.map((node) => Number(node.chunkCount)));
 }
 
+test("identical bytes create no version if only the algorithm of their digests differs", async () => {
+  const { settle } = simulated;
+  const bytes = contentOf(40_000);
+  // A small file gets a SHA-256, and a part gets a BLAKE3 digest.
+  const whole = await settle(put("a", bytes));
+  expect((await settle(putInParts("a", bytes, bytes.length))).versionId).toBe(whole.versionId);
+  const inParts = await settle(putInParts("b", bytes, bytes.length));
+  expect((await settle(put("b", bytes))).versionId).toBe(inParts.versionId);
+});
+
 test.each([100, 10_000, 150_000])(
   "%i identical bytes create no version and fit into a full quota, however they are uploaded",
   async (size) => {

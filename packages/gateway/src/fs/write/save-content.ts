@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { equalBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import {
@@ -8,6 +7,7 @@ import {
   type HashedPiece,
 } from "@holdfast/proto/master/v1/commands";
 import { linkAbort } from "@holdfast/runtime";
+import { startChunkHash } from "@holdfast/runtime/hashes";
 import type { FileSystemDeps } from "../deps.ts";
 import type { CommandOptions } from "../ports.ts";
 import { openFile } from "../read-file.ts";
@@ -88,7 +88,7 @@ async function isEqual(deps: FileSystemDeps, requester: Requester, question: Con
 async function hasPieces(source: AsyncIterable<Uint8Array>, pieces: readonly HashedPiece[]): Promise<boolean> {
   let position = 0;
   let hashedBytes = 0;
-  let hash = createHash("sha256");
+  let hash = startChunkHash(pieces[position]?.sha256);
   for await (const bytes of source)
     for (let rest = bytes; rest.length > 0;) {
       const piece = pieces[position];
@@ -101,7 +101,7 @@ async function hasPieces(source: AsyncIterable<Uint8Array>, pieces: readonly Has
       if (!equalBytes(hash.digest(), piece.sha256)) return false;
       position += 1;
       hashedBytes = 0;
-      hash = createHash("sha256");
+      hash = startChunkHash(pieces[position]?.sha256);
     }
   return position === pieces.length;
 }

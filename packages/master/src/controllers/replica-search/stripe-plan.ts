@@ -37,7 +37,7 @@ export function agreesWithLog(tables: TableReader, { dataChunks, parityChunkIds 
   return areIdsValid && new Set(memberIds).size === memberIds.length && dataChunks.every(agrees);
 }
 
-/** Whether two descriptions of a chunk have the same length and SHA-256. */
+/** Whether two descriptions of a chunk have the same length and digest. */
 export function isSameContent(one: Omit<IndexedChunk, "chunkId">, other: Omit<IndexedChunk, "chunkId">): boolean {
   return one.lengthBytes === other.lengthBytes && equalBytes(one.sha256, other.sha256);
 }

@@ -56,7 +56,7 @@ const decodeTimeoutMs = 7 * minuteMs;
 /**
  * The part of one replica search that deals with stripes (ADR 110). It finds stripes that the tables do not know by the
  * index at the end of their parity chunks, and adopts them or rebuilds missing chunks from them. An index is only a
- * hint, because a user can upload a file that looks like one. A node verifies everything against the SHA-256 in the log.
+ * hint, because a user can upload a file that looks like one. A node verifies everything against the digest in the log.
  */
 export class StripeSearch {
   /** The number of chunks that this search has rebuilt. Each of them may complete another stripe. */

@@ -191,10 +191,10 @@ function* checkRecordedSha256({ name, wrongSha256 }: Node, { nowMs }: OverviewIn
     kind: "checksum_wrong",
     severity: ageMs < dayMs ? "warning" : "notice",
     subject: name,
-    title: `${name} copied data that does not match its SHA-256`,
+    title: `${name} copied data that does not match its checksum`,
     cause: `All available replicas of chunk ${wrongSha256.chunkId} were identical, so the data was kept. Faulty memory may have damaged the data or its checksum during the upload.`,
     action: "Test the memory of the machines that run a gateway, and look for damaged files.",
-    helpPage: "reference/recovery#data-that-does-not-match-its-sha-256",
+    helpPage: "reference/recovery#data-that-does-not-match-its-checksum",
   };
 }
 

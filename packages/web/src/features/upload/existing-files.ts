@@ -1,4 +1,13 @@
-import { activeLocks, isHoldfastError, safeInteger, toHex, unreadableReason } from "@holdfast/base";
+import {
+  activeLocks,
+  algorithmOfDigest,
+  digestAlgorithms,
+  hashOfDigest,
+  isHoldfastError,
+  safeInteger,
+  toHex,
+  unreadableReason,
+} from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { drive } from "../../lib/rpc.ts";
 import type { Pictured } from "../../ui/thumbnail.tsx";
@@ -62,17 +71,18 @@ export async function findExisting(
 async function hasSameBytes({ entryId, versionId, sizeBytes }: Entry, { file, signal }: LocalFile): Promise<boolean> {
   if (Number(sizeBytes) !== file.size) return false;
   if (file.size === 0) return true;
-  const { ranges } = await drive.getFileHashes({ entryId, versionId }, { signal });
+  const { ranges } = await drive.getFileHashes({ entryId, versionId, acceptsBlake3: true }, { signal });
   let endBytes = 0;
   for (let first = 0; first < ranges.length; first += rangesAtOnce) {
     const some = ranges.slice(first, first + rangesAtOnce);
     const placed: FileRange[] = [];
-    for (const { lengthBytes } of some) {
-      placed.push({ offsetBytes: endBytes, lengthBytes });
+    for (const { lengthBytes, sha256 } of some) {
+      const usesBlake3 = algorithmOfDigest(sha256) === digestAlgorithms.blake3;
+      placed.push({ offsetBytes: endBytes, lengthBytes, usesBlake3 });
       endBytes += lengthBytes;
     }
     const hashes = await hashRanges(file, placed, signal);
-    if (some.some(({ sha256 }, position) => toHex(sha256) !== hashes[position])) return false;
+    if (some.some(({ sha256 }, position) => toHex(hashOfDigest(sha256)) !== hashes[position])) return false;
   }
   return endBytes === file.size;
 }

@@ -1,10 +1,12 @@
 import { HoldfastError } from "@holdfast/base";
 import { t } from "../../lib/i18n.ts";
-import { sha256Of } from "../../lib/sha256.ts";
+import { blake3Of, sha256Of } from "../../lib/sha256.ts";
 
 export interface FileRange {
   readonly offsetBytes: number;
   readonly lengthBytes: number;
+  /** Hashes the range with BLAKE3 instead of SHA-256. */
+  readonly usesBlake3?: boolean;
 }
 
 /** Browsers compute hashes in other threads, so hashing several ranges in parallel is faster. */
@@ -17,12 +19,13 @@ const rangesAtOnce = 4;
 const knownHashes = new WeakMap<File, Map<string, { readonly sum: number; readonly sha256: string }>>();
 
 /**
- * Returns the SHA-256 (in hex) of a range's current content. Throws `precondition` if the browser can no longer read
+ * Returns the hash (in hex) of a range's current content. Throws `precondition` if the browser can no longer read
  * the file.
  */
-export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRange): Promise<string> {
+export async function hashRange(file: File, { offsetBytes, lengthBytes, usesBlake3 }: FileRange): Promise<string> {
   const body = file.slice(offsetBytes, offsetBytes + lengthBytes);
   try {
+    if (usesBlake3 === true) return await blake3Of(body);
     if (isSecureContext || body.size === file.size) return await sha256Of(body);
     // Over plain HTTP, hashing is slow, so a part is hashed again only if its bytes have changed.
     const known = knownHashes.get(file) ?? new Map<string, { sum: number; sha256: string }>();

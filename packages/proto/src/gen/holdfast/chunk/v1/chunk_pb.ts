@@ -147,14 +147,14 @@ export const ForwardTargetSchema: GenMessage<ForwardTarget> = /*@__PURE__*/
  */
 export type WriteTrailer = Message<"holdfast.chunk.v1.WriteTrailer"> & {
   /**
-   * The SHA-256 of the data. The node stores it with the replica.
+   * The chunk's digest (ADR 138). The node stores it with the replica.
    *
    * @generated from field: bytes sha256 = 1;
    */
   sha256: Uint8Array;
 
   /**
-   * The CRC-32 of the data, which the sender computes in the same pass as the SHA-256. Every node verifies it before
+   * The CRC-32 of the data, which the sender computes together with the digest. Every node verifies it before
    * acknowledging the write (ADR 92).
    *
    * @generated from field: optional fixed32 crc32 = 2;
@@ -462,7 +462,7 @@ export type StatChunkResponse = Message<"holdfast.chunk.v1.StatChunkResponse"> &
   lengthBytes: number;
 
   /**
-   * SHA-256 of the data.
+   * The chunk's digest (ADR 138).
    *
    * @generated from field: bytes sha256 = 3;
    */
@@ -817,7 +817,7 @@ export type ReadPackIndexResponse = Message<"holdfast.chunk.v1.ReadPackIndexResp
   extents: IndexedExtent[];
 
   /**
-   * The SHA-256 of the whole chunk.
+   * The digest of the whole chunk (ADR 138).
    *
    * @generated from field: bytes sha256 = 2;
    */
@@ -892,7 +892,7 @@ export type DescribedReplica = Message<"holdfast.chunk.v1.DescribedReplica"> & {
   lengthBytes: number;
 
   /**
-   * The SHA-256 in the replica's footer.
+   * The digest in the replica's footer (ADR 138).
    *
    * @generated from field: bytes sha256 = 4;
    */

@@ -60,6 +60,8 @@ export type StripeMember = Message<"holdfast.chunk.v1.StripeMember"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 4;
    */
   sha256: Uint8Array;
@@ -160,6 +162,8 @@ export type CreateParityResponse = Message<"holdfast.chunk.v1.CreateParityRespon
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 2;
    */
   sha256: Uint8Array;
@@ -275,7 +279,7 @@ export const SalvageMemberResponseSchema: GenMessage<SalvageMemberResponse> = /*
  */
 export const ChunkParityService: GenService<{
   /**
-   * Reads the data chunks of a stripe, verifies their SHA-256, and stores one parity chunk. Errors: unavailable (a data
+   * Reads the data chunks of a stripe, verifies their digests, and stores one parity chunk. Errors: unavailable (a data
    * chunk could not be read), invalidArgument, wrongCluster, noSpace, diskFailed.
    *
    * @generated from rpc holdfast.chunk.v1.ChunkParityService.CreateParity
@@ -297,7 +301,7 @@ export const ChunkParityService: GenService<{
     output: typeof VerifyStripeResponseSchema;
   },
   /**
-   * Puts a data chunk together block by block, and stores it if it matches its SHA-256. The members may be damaged or in
+   * Puts a data chunk together block by block, and stores it if it matches its digest. The members may be damaged or in
    * a node's trash. Errors: dataLoss (a block is lost, or the result is wrong), unavailable, invalidArgument,
    * wrongCluster, noSpace, diskFailed.
    *

@@ -683,6 +683,8 @@ export type ChunkPlaced = Message<"holdfast.events.v1.ChunkPlaced"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 4;
    */
   sha256: Uint8Array;

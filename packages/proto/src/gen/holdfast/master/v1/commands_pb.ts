@@ -338,6 +338,8 @@ export type HashedPiece = Message<"holdfast.master.v1.HashedPiece"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 2;
    */
   sha256: Uint8Array;

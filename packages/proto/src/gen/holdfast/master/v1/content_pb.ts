@@ -256,6 +256,8 @@ export type WrittenChunk = Message<"holdfast.master.v1.WrittenChunk"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 4;
    */
   sha256: Uint8Array;
@@ -929,6 +931,8 @@ export type ChunkLayout = Message<"holdfast.master.v1.ChunkLayout"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 4;
    */
   sha256: Uint8Array;

@@ -902,7 +902,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
   lengthBytes: number;
 
   /**
-   * The SHA-256 of the data. The node discards data that does not match it, except as described for crc32.
+   * The chunk's digest (ADR 138). The node discards data that does not match it, except as described for crc32.
    *
    * @generated from field: bytes sha256 = 4;
    */
@@ -938,7 +938,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
 
   /**
    * The CRC-32 of the data, if the log has it. If all sources send the same data, and that data matches only the CRC-32,
-   * then the recorded SHA-256 is wrong and the node keeps the data (ADR 92).
+   * then the recorded digest is wrong and the node keeps the data (ADR 92).
    *
    * @generated from field: optional fixed32 crc32 = 9;
    */

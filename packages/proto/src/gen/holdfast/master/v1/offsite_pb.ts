@@ -595,6 +595,8 @@ export type SnapshotChunk = Message<"holdfast.master.v1.SnapshotChunk"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 3;
    */
   sha256: Uint8Array;

@@ -76,7 +76,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   sizeBytes: bigint;
 
   /**
-   * SHA-256 of the current version. Empty for a folder. For a file of several chunks, it may be empty until a client
+   * SHA-256 of the current version. Empty for a folder. For a large file, it may be empty until a client
    * requests it with GetFileSha256.
    *
    * @generated from field: bytes sha256 = 9;
@@ -954,7 +954,7 @@ export const NodeSchema: GenMessage<Node> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 7);
 
 /**
- * A chunk whose replicas all had the same data and the recorded CRC-32, but not the recorded SHA-256.
+ * A chunk whose replicas all had the same data and the recorded CRC-32, but not the recorded digest.
  *
  * @generated from message holdfast.model.v1.WrongSha256
  */

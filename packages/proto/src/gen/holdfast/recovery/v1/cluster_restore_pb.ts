@@ -201,6 +201,8 @@ export type MissingChunk = Message<"holdfast.recovery.v1.MissingChunk"> & {
   lengthBytes: number;
 
   /**
+   * A chunk digest, which is a SHA-256 or a BLAKE3 hash (ADR 138).
+   *
    * @generated from field: bytes sha256 = 4;
    */
   sha256: Uint8Array;
