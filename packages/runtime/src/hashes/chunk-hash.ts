@@ -7,6 +7,12 @@ const require = createRequire(import.meta.url);
 /** The native library is loaded on first use, so that idle machines and most commands do not need its memory. */
 let library: typeof BlakeHash | undefined;
 
+function loadLibrary(): typeof BlakeHash {
+  // The library detects musl with a diagnostic report, which would block on a DNS lookup for every open socket.
+  Object.assign(process.report, { excludeNetwork: true });
+  return require("@napi-rs/blake-hash") as typeof BlakeHash;
+}
+
 /** Computes the digest of a chunk on the calling thread. */
 export interface ChunkHash {
   update(bytes: Uint8Array): void;
@@ -23,7 +29,7 @@ export function startChunkHash(recorded?: ChunkDigest): ChunkHash {
       digest: () => chunkDigest(digestAlgorithms.sha256, sha256.copy().digest()),
     };
   }
-  library ??= require("@napi-rs/blake-hash") as typeof BlakeHash;
+  library ??= loadLibrary();
   const blake3 = new library.Blake3Hasher();
   return {
     update: (bytes) => void blake3.update(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)),
