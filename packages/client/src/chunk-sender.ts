@@ -5,7 +5,7 @@ import type { WriteChunkRequest, WriteChunkResponse } from "@holdfast/proto/chun
 import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
 import { errorKindFromWire } from "@holdfast/rpc";
 import type { Network } from "@holdfast/rpc";
-import type { Timer, Timers } from "@holdfast/runtime";
+import { holdBuffer, type Timer, type Timers } from "@holdfast/runtime";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
@@ -33,7 +33,7 @@ export interface ChunkChecksums {
 
 /**
  * A chunk and its data. The caller must not modify `pieces` until the calls to the nodes have ended, which may be after
- * `sendChunk` has returned.
+ * `sendChunk` has returned. It may release them earlier, because each call has its own holds.
  */
 export interface ChunkToSend {
   readonly clusterId: string;
@@ -154,7 +154,8 @@ class SendOnce {
     const { network } = this.#options;
     try {
       const client = network.client(ChunkDataService, chain[0]?.address ?? "");
-      const call = client.writeChunk(this.#frames(chain), {
+      const data = Array.from(dataFramesOf(this.#chunk.pieces), holdBuffer);
+      const call = client.writeChunk(this.#frames(chain, data), {
         signal: this.#cancel.signal,
         requestId: this.#scope.requestId,
         span: this.#scope.span,
@@ -167,12 +168,12 @@ class SendOnce {
     }
   }
 
-  async *#frames(chain: Chain): AsyncGenerator<WriteChunkRequest> {
-    const { clusterId, chunkId, generation, pieces, reserveReplicaCount = 0 } = this.#chunk;
+  async *#frames(chain: Chain, data: readonly Uint8Array[]): AsyncGenerator<WriteChunkRequest> {
+    const { clusterId, chunkId, generation, reserveReplicaCount = 0 } = this.#chunk;
     const forward = chain.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
-    const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
+    const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(data), forward, reserveReplicaCount };
     yield create(WriteChunkRequestSchema, { frame: { case: "header", value: header } });
-    for (const value of dataFramesOf(pieces)) {
+    for (const value of data) {
       this.#noteProgress();
       yield create(WriteChunkRequestSchema, { frame: { case: "data", value } });
     }

@@ -1,12 +1,16 @@
+import { mebibyte } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
+import { copyToBuffer, releaseBuffer } from "@holdfast/runtime";
 import { expect, it } from "vitest";
 import { chunkContentOf, ChunkWriter } from "./chunk-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
 import type { MasterClient } from "./master-client.ts";
-import { sampleBytes, testChunkSizeBytes, withClient, type ClientInWorld } from "./testing/client-in-world.ts";
+import { sampleBytes, withClient, type ClientInWorld } from "./testing/client-in-world.ts";
 
-/** Writes one chunk, and returns whether its memory may be used again. */
-async function isMemoryReleased(
+const bytes = sampleBytes(10_000);
+
+/** Writes a chunk from a pooled buffer, releases the buffer, and returns a view of it. */
+async function writeAndRelease(
   { hub, process, masters, scope }: ClientInWorld,
   willFreeSpace?: () => Promise<boolean>,
 ) {
@@ -20,37 +24,32 @@ async function isMemoryReleased(
     limits: { stallMs: 6000, graceMs: 50, lingerMs: 20_000 },
     ...(willFreeSpace && { willFreeSpace }),
   });
-  let isReleased = false;
-  const content = { ...chunkContentOf([sampleBytes(10)]), onUnused: () => void (isReleased = true) };
-  await writer.write(content, { clusterId: "c1", chunkSizeBytes: testChunkSizeBytes }, scope);
-  return isReleased;
+  const piece = copyToBuffer([bytes], bytes.length);
+  await writer.write(
+    { ...chunkContentOf([bytes]), pieces: [piece] },
+    { clusterId: "c1", chunkSizeBytes: mebibyte },
+    scope,
+  );
+  releaseBuffer(piece);
+  return piece;
 }
 
-it("releases a chunk's memory when all its nodes have acknowledged it", () =>
-  withClient(async (client) => expect(await isMemoryReleased(client)).toBe(true)));
+it("returns a chunk's buffer to the pool when all its nodes have stored it", () =>
+  withClient(async (client) => expect(await writeAndRelease(client)).toHaveLength(0)));
 
-it("keeps a chunk's memory while a node is still writing it", () =>
+it("keeps a chunk's buffer while a node has not received it", () =>
   withClient(async (client) => {
-    for (const nodeId of [3, 4]) client.nodes.node(nodeId).delayMs = 1000 * nodeId;
-    expect(await isMemoryReleased(client)).toBe(false);
+    for (const nodeId of [3, 4]) client.nodes.node(nodeId).process.pause();
+    expect(await writeAndRelease(client)).toEqual(bytes);
   }));
 
-it("keeps a chunk's memory after an abandoned attempt", () =>
+it("sends the same data again after the nodes have refused and released it", () =>
   withClient(async (client) => {
-    const { nodes, process } = client;
-    for (const node of nodes.nodes) node.refusesWith = "checksumMismatch";
-    process.timers.after(50, () => {
-      for (const node of nodes.nodes) node.refusesWith = undefined;
-    });
-    expect(await isMemoryReleased(client)).toBe(false);
-  }));
-
-it("keeps a chunk's memory after the write had to wait for free space", () =>
-  withClient(async (client) => {
-    for (const node of client.nodes.nodes) node.refusesWith = "noSpace";
-    const makeRoom = async (): Promise<boolean> => {
-      for (const node of client.nodes.nodes) node.refusesWith = undefined;
+    const { nodes } = client.nodes;
+    for (const node of nodes) node.refusesWith = "noSpace";
+    await writeAndRelease(client, async () => {
+      for (const node of nodes) node.refusesWith = undefined;
       return true;
-    };
-    expect(await isMemoryReleased(client, makeRoom)).toBe(false);
+    });
+    expect(nodes.flatMap(({ chunks }) => [...chunks.values()])).toEqual([bytes, bytes, bytes]);
   }));

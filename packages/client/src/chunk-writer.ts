@@ -50,14 +50,9 @@ export interface ChunkWriterOptions extends ChunkSenderOptions {
 
 /** The data of a chunk that is about to be written. */
 export interface ChunkContent {
-  /** The data, in order. The caller must not modify it until `onUnused` has been called. */
+  /** The data, in order. The caller must not modify it later, but may release it when the write has returned. */
   readonly pieces: readonly Uint8Array[];
   readonly checksums: ChunkChecksums;
-  /**
-   * Called when no node or connection can still read `pieces`, so that the memory can be reused. It is not called if
-   * any attempt has failed.
-   */
-  readonly onUnused?: (() => void) | undefined;
 }
 
 /**
@@ -91,9 +86,7 @@ export class ChunkWriter {
 
   async #write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { willFreeSpace, timers } = this.#options;
-    let attemptCount = 0;
-    const attempt = () =>
-      this.#tryGrants(attemptCount++ === 0 ? content : { ...content, onUnused: undefined }, clusterInfo, scope);
+    const attempt = () => this.#tryGrants(content, clusterInfo, scope);
     for (let round = 1; ; round++) {
       try {
         return await (scope.retryForMs === undefined ? attempt() : retryTransientErrors(timers, scope, attempt));
@@ -127,9 +120,6 @@ export class ChunkWriter {
         if (attempt.isDone) {
           const written = attempt.writtenChunk(content);
           attempt = undefined;
-          // Let the caller reuse the memory only if no node can still be reading it. A node that has not answered yet,
-          // or that was part of an earlier attempt, might still be reading.
-          if (tries === 0 && written.confirmedNodeIds.length === written.nodeIds.length) content.onUnused?.();
           return written;
         }
         lastError = [...outcome.failures.values()].at(-1) ?? lastError;

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { accountClient, must, sumOf } from "@holdfast/base";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
+import { releaseBuffer } from "@holdfast/runtime";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { inPieces, testChunkSizeBytes, withClient, type ClientInWorld } from "./testing/client-in-world.ts";
@@ -32,7 +33,7 @@ function withStripes(parityCount: number, body: (file: StripedFile) => Promise<v
       const pieces: Uint8Array[] = [];
       for await (const piece of bytes.read({ layout, userId: 7n }, { offsetBytes, lengthBytes }, scope)) {
         pieces.push(Buffer.from(piece));
-        bytes.recycle(piece);
+        releaseBuffer(piece);
       }
       expect(Buffer.concat(pieces).equals(content.subarray(offsetBytes, offsetBytes + lengthBytes))).toBe(true);
       return process.clock.monotonicMs() - startMs;

@@ -3,10 +3,9 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, sumOf, systemClient, unreadableWords, weightsOf, type Term } from "@holdfast/base";
 import type { Stripe, StripeMember } from "@holdfast/proto/chunk/v1/stripe";
 import { ChunkLayoutSchema, GetStripeRequestSchema } from "@holdfast/proto/master/v1/content";
-import { FairSemaphore } from "@holdfast/runtime";
+import { FairSemaphore, holdBuffer, pooledBufferBytes, releaseBuffer, takeBuffer } from "@holdfast/runtime";
 import { matchesDigest } from "@holdfast/runtime/hashes";
 import { firstResults, type Attempt, type StartAttempt } from "./attempts.ts";
-import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import type { ByteRange, ChunkFrames, WantedChunk } from "./chunk-plan.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { Neighbours, ReplicaReads } from "./read-ahead.ts";
@@ -20,7 +19,6 @@ export type SumTerms = (sum: Uint8Array, terms: readonly Term[]) => Promise<void
 export interface DecoderOptions {
   readonly masters: Pick<MasterClient, "queries">;
   readonly replicas: ReplicaChoice;
-  readonly buffers: BufferPool;
   readonly sumTerms: SumTerms;
 }
 
@@ -47,8 +45,6 @@ interface Source {
   /** The member's position in its stripe. */
   readonly number: number;
   readonly frames: ChunkFrames;
-  /** Whether the memory belongs to another read of the download. */
-  readonly isBorrowed: boolean;
 }
 
 interface Decoding {
@@ -94,7 +90,6 @@ export class ChunkDecoder {
     return queue.run(scope.client ?? systemClient, async () => {
       const sources = await this.#readSources(decoding, scope);
       const frames = await this.#combine(decoding, sources);
-      // Once a read is cancelled, the memory that it has borrowed may change.
       throwIfCancelled(scope);
       if (read.isWhole && !matchesDigest(frames, layout.sha256))
         throw new HoldfastError("dataLoss", "A chunk that was decoded from its stripe does not match its digest.");
@@ -111,13 +106,14 @@ export class ChunkDecoder {
     const isSilent = (member: StripeMember): boolean =>
       !isPadding(member) && member.places.every(({ nodeId }) => replicas.isSilent(nodeId));
     const startOf = ([number, member]: readonly [number, StripeMember]): StartAttempt<Source> => {
-      if (isPadding(member)) return () => ({ result: Promise.resolve({ number, frames: [], isBorrowed: false }) });
+      if (isPadding(member)) return () => ({ result: Promise.resolve({ number, frames: [] }) });
       const lent = borrowed?.get(member.chunkId);
       return (signal) => {
         const read = lent ?? this.#readReplicas(memberRead(decoding, member), { ...scope, signal });
-        const skippedBytes = lent === undefined ? 0 : range.offsetBytes;
-        const isBorrowed = lent !== undefined;
-        const result = read.result.then((all) => ({ number, frames: withoutStart(all, skippedBytes), isBorrowed }));
+        const result = read.result.then((all) => ({
+          number,
+          frames: lent === undefined ? all : withoutStart(all, range.offsetBytes).map(holdBuffer),
+        }));
         return { ...read, result };
       };
     };
@@ -131,16 +127,14 @@ export class ChunkDecoder {
   }
 
   async #combine({ range, stripe, target }: Decoding, sources: readonly Source[]): Promise<ChunkFrames> {
-    const { buffers, sumTerms } = this.#options;
+    const { sumTerms } = this.#options;
     const numbers = sources.map(({ number }) => number);
     const weights = weightsOf({ dataCount: sources.length, parityCount: stripe.parityCount }, numbers, target);
     const frames: Uint8Array[] = [];
     const sums: Promise<void>[] = [];
     for (let offsetBytes = 0; offsetBytes < range.lengthBytes; offsetBytes += pooledBufferBytes) {
       const lengthBytes = Math.min(pooledBufferBytes, range.lengthBytes - offsetBytes);
-      // A short range must not occupy a whole buffer of the pool.
-      const frame =
-        lengthBytes > shortRangeBytesMax ? buffers.take().subarray(0, lengthBytes) : new Uint8Array(lengthBytes);
+      const frame = takeBuffer(lengthBytes);
       const terms = sources.flatMap((source, at) =>
         termsOf(source.frames, { offsetBytes, lengthBytes }, weights[at] ?? 0),
       );
@@ -148,7 +142,7 @@ export class ChunkDecoder {
       sums.push(sumTerms(frame, terms));
     }
     await Promise.all(sums);
-    for (const source of sources) if (!source.isBorrowed) for (const frame of source.frames) buffers.recycle(frame);
+    for (const source of sources) source.frames.forEach(releaseBuffer);
     return frames;
   }
 }

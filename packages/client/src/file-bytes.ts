@@ -5,7 +5,6 @@ import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { startLocalHash, type StartHash } from "@holdfast/runtime/hashes";
-import { BufferPool } from "./buffer-pool.ts";
 import type { ByteRange } from "./chunk-plan.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { ReadLimits } from "./hedged-read.ts";
@@ -83,14 +82,12 @@ export interface FileBytes {
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;
   /** Adds to a file's replica counts the times at which the nodes last verified them. See `addVerificationTimes`. */
   withVerificationTimes(counted: GetFileReplicasResponse, scope: RequestScope): Promise<FileReplicas>;
-  /** Reads and verifies a range. Errors: dataLoss, unavailable, cancelled, invalidArgument. */
+  /** Reads and verifies a range, whose pieces may be released. Errors: dataLoss, unavailable, cancelled, invalidArgument. */
   read(file: LocatedFile, range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Like `read`, but returns a single array. This is faster for ranges of up to `smallExtentBytesMax`. */
   readAtOnce(file: LocatedFile, range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
   /** Reads and verifies a whole chunk with the priority of repair. Errors: dataLoss, unavailable, tooBusy, cancelled. */
   readInBackground(layout: ChunkLayout, scope: RequestScope): Promise<readonly Uint8Array[]>;
-  /** Returns the memory of a piece from `read` to the buffer pool. Calling it is optional, but saves allocations. */
-  readonly recycle: (piece: Uint8Array) => void;
 }
 
 const defaultLimits: SendLimits & ReadLimits = {
@@ -104,15 +101,14 @@ const defaultLimits: SendLimits & ReadLimits = {
 
 const sumOnEventLoop: SumTerms = async (sum, terms) => sumTerms(sum, terms);
 
-/** Creates a `FileBytes` whose reads and writes share one buffer pool and one pool of grants. */
+/** Creates a `FileBytes` whose writes share one pool of grants. */
 export function createFileBytes(options: FileBytesOptions): FileBytes {
   const { network, masters, clock, timers, random, logger, owner } = options;
   const limits = { ...defaultLimits, ...options.limits };
   const clusterInfo = new ClusterInfoSource(masters);
   const { machine } = options;
   const startHash = machine?.startHash ?? startLocalHash;
-  const buffers = new BufferPool(timers);
-  const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine, buffers });
+  const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine });
   const isLocal = (address: string): boolean => localReplicas?.isLocal(address) === true;
   const grants = new GrantPool({ masters, clock, random, owner, isLocal });
   const willFreeSpace = (scope: RequestScope) => isCompactionPending(masters, scope);
@@ -120,7 +116,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const toAllReplicas = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { clusterInfo, chunks };
   const replicas = new ReplicaChoice(clock, isLocal);
-  const decoding = { buffers, sumTerms: machine?.sumTerms ?? sumOnEventLoop };
+  const decoding = { sumTerms: machine?.sumTerms ?? sumOnEventLoop };
   const chunkReader = new ChunkReader({ ...options, ...decoding, replicas, localReplicas, limits });
   const reader = { masters, clock, timers, chunks: chunkReader };
   const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
@@ -128,7 +124,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   return {
     write(source, scope, own) {
       const hasher = own?.hasher ?? new ContentHasher(startHash, { needsSha256: false });
-      return writeBytes({ ...writer, buffers, ...own, hasher }, source, scope);
+      return writeBytes({ ...writer, ...own, hasher }, source, scope);
     },
     startHash,
     chunkSizeBytes: async () => (await clusterInfo.get()).chunkSizeBytes,
@@ -146,6 +142,5 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
       const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
       return reader.chunks.read({ clusterId, layout, read, isBackground: true }, scope);
     },
-    recycle: (piece) => buffers.recycle(piece),
   };
 }

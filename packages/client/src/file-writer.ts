@@ -1,6 +1,5 @@
 import type { WrittenChunk } from "@holdfast/proto/master/v1/content";
-import { linkAbort } from "@holdfast/runtime";
-import type { BufferPool } from "./buffer-pool.ts";
+import { isHold, linkAbort, moveHold, pooledBufferBytes, releaseBuffer, takeBuffer } from "@holdfast/runtime";
 import { lengthOf } from "./chunk-sender.ts";
 import type { ChunkWriter } from "./chunk-writer.ts";
 import type { ClusterInfo, ClusterInfoSource } from "./cluster-info.ts";
@@ -22,7 +21,6 @@ export interface WrittenBytes {
 export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
   readonly clusterInfo: ClusterInfoSource;
-  readonly buffers: BufferPool;
   /** Receives the chunks in order. Several writes can share a hasher if each begins after the last `onSourceRead`. */
   readonly hasher: ContentHasher;
   /** Called when the source has ended and the hasher has all chunks. The last chunks may not be durable yet. */
@@ -37,8 +35,8 @@ export interface FileWriterOptions {
 
 /**
  * Writes a stream as chunks, which the caller then has to commit. Only the chunks being written and the chunk being
- * filled are held in memory, so a slow cluster slows down reading from the source. Throws `cancelled`, and passes on
- * errors from the source and from `ChunkWriter`.
+ * filled are held in memory, so a slow cluster slows down reading from the source. The source's pieces are
+ * released. Throws `cancelled`, and passes on errors from the source and from `ChunkWriter`.
  */
 export async function writeBytes(
   options: FileWriterOptions,
@@ -76,7 +74,7 @@ class Upload {
 
   async run(source: AsyncIterable<Uint8Array>): Promise<WrittenBytes> {
     const clusterInfo = await this.#options.clusterInfo.get();
-    for await (const pieces of cutIntoChunks(source, clusterInfo.chunkSizeBytes, this.#options.buffers)) {
+    for await (const pieces of cutIntoChunks(source, clusterInfo.chunkSizeBytes)) {
       this.#throwIfStopped();
       const { tryReserve } = this.#options;
       const release = tryReserve?.(lengthOf(pieces));
@@ -124,43 +122,46 @@ class Upload {
   }
 
   async #writeChunk(pieces: readonly Uint8Array[], clusterInfo: ClusterInfo): Promise<WrittenChunk> {
-    const { chunks, buffers, hasher } = this.#options;
+    const { chunks, hasher } = this.#options;
     // This happens before the first `await`, so that the hasher receives the chunks in order.
     const { checksums, finished } = hasher.addChunk(pieces);
-    let isUnused = false;
-    const content = { pieces, checksums, onUnused: () => void (isUnused = true) };
-    const [written] = await Promise.all([chunks.write(content, clusterInfo, this.#scope), finished]);
-    if (isUnused) for (const piece of pieces) buffers.recycle(piece);
+    const [written] = await Promise.all([chunks.write({ pieces, checksums }, clusterInfo, this.#scope), finished]);
+    pieces.forEach(releaseBuffer);
     return written;
   }
 }
 
-/** Copies a stream into pooled buffers and yields them one chunk at a time. The last chunk may be shorter. */
+/**
+ * Yields a stream one chunk at a time, in pooled buffers. A piece is copied unless it already is a full buffer. The last
+ * chunk may be shorter.
+ */
 async function* cutIntoChunks(
   source: AsyncIterable<Uint8Array>,
   chunkSizeBytes: number,
-  buffers: BufferPool,
 ): AsyncGenerator<readonly Uint8Array[]> {
   let pieces: Uint8Array[] = [];
   let buffer: Uint8Array | undefined;
   let filledBytes = 0;
   let missingBytes = chunkSizeBytes;
   for await (const arrived of source) {
-    for (let offset = 0; offset < arrived.length;) {
-      buffer ??= buffers.take();
-      const takenBytes = Math.min(arrived.length - offset, buffer.length - filledBytes, missingBytes);
-      buffer.set(arrived.subarray(offset, offset + takenBytes), filledBytes);
+    const { length } = arrived;
+    const isKept = buffer === undefined && length === pooledBufferBytes && length <= missingBytes && isHold(arrived);
+    for (let offset = 0; offset < length;) {
+      buffer ??= isKept ? arrived : takeBuffer(Math.min(pooledBufferBytes, missingBytes));
+      const takenBytes = Math.min(length - offset, buffer.length - filledBytes);
+      if (!isKept) buffer.set(arrived.subarray(offset, offset + takenBytes), filledBytes);
       offset += takenBytes;
       filledBytes += takenBytes;
       missingBytes -= takenBytes;
-      if (filledBytes < buffer.length && missingBytes > 0) continue;
-      pieces.push(buffer.subarray(0, filledBytes));
+      if (filledBytes < buffer.length) continue;
+      pieces.push(buffer);
       [buffer, filledBytes] = [undefined, 0];
       if (missingBytes > 0) continue;
       yield pieces;
       [pieces, missingBytes] = [[], chunkSizeBytes];
     }
+    if (!isKept) releaseBuffer(arrived);
   }
-  if (buffer !== undefined) pieces.push(buffer.subarray(0, filledBytes));
+  if (buffer !== undefined) pieces.push(moveHold(buffer, buffer.subarray(0, filledBytes)));
   if (pieces.length > 0) yield pieces;
 }

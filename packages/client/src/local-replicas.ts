@@ -2,9 +2,17 @@ import { create } from "@bufbuild/protobuf";
 import { ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
-import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
+import {
+  moveHold,
+  pooledBufferBytes,
+  Semaphore,
+  takeBuffer,
+  type Clock,
+  type Disk,
+  type DiskFile,
+  type Timers,
+} from "@holdfast/runtime";
 import type { StartHash } from "@holdfast/runtime/hashes";
-import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import type { SumTerms } from "./decode-chunk.ts";
 import { cancelledError } from "./request-scope.ts";
 
@@ -38,7 +46,6 @@ export interface LocalReplicasOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly machine: OwnMachine;
-  readonly buffers: BufferPool;
 }
 
 interface ReplicaPlace {
@@ -171,7 +178,7 @@ export class LocalReplicas {
 
 /** Reads a chunk file into pooled buffers. Stops and returns undefined when `noteProgress` returns false. */
 async function readFile(
-  { machine, buffers }: LocalReplicasOptions,
+  { machine }: LocalReplicasOptions,
   { path, lengthBytes }: ChunkFile,
   noteProgress: () => boolean,
 ): Promise<UnverifiedBytes | undefined> {
@@ -179,12 +186,12 @@ async function readFile(
   try {
     const targets: Uint8Array[] = [];
     for (let leftBytes = lengthBytes; leftBytes > 0; leftBytes -= pooledBufferBytes)
-      targets.push(buffers.take().subarray(0, leftBytes));
+      targets.push(takeBuffer(Math.min(leftBytes, pooledBufferBytes)));
     const crc32 = await file.readWithCrc32?.(targets);
     if (crc32 !== undefined) return { frames: targets, crc32 };
     const frames: Uint8Array[] = [];
     for (const target of targets) {
-      frames.push(await file.read(frames.length * pooledBufferBytes, target.length, target));
+      frames.push(moveHold(target, await file.read(frames.length * pooledBufferBytes, target.length, target)));
       if (!noteProgress()) return undefined;
     }
     return { frames };

@@ -56,7 +56,7 @@ export class ReadAhead {
     return this.#slots.length > 0;
   }
 
-  /** Returns the data of the next read, and passes on its errors. The caller may recycle the memory. */
+  /** Returns the data of the next read, and passes on its errors. The caller may release the memory. */
   async next(): Promise<ChunkFrames> {
     const frames = (await this.#slots[0]?.frames) ?? [];
     while (this.#slots.some(({ borrowed }) => borrowed === "any" || borrowed?.includes(this.#first)))

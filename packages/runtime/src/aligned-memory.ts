@@ -15,6 +15,13 @@ export function allocateAligned(sizeBytes: number): Uint8Array {
   return new Uint8Array(buffer, byteOffset, sizeBytes);
 }
 
+/** Moves memory from `allocateAligned` to a new array without copying it. All earlier views of it become empty. */
+export function transferAligned({ buffer, byteOffset, length }: Uint8Array): Uint8Array {
+  const moved = (buffer as ArrayBuffer).transfer();
+  startByBuffer.set(moved, byteOffset);
+  return new Uint8Array(moved, byteOffset, length);
+}
+
 /** Whether a view is known to begin at an aligned address. */
 export function isAligned({ buffer, byteOffset }: Uint8Array): boolean {
   const start = startByBuffer.get(buffer);

@@ -1,9 +1,18 @@
 export { alignedInterval, untilNextMultipleMs } from "./aligned-interval.ts";
-export { alignmentBytes, allocateAligned } from "./aligned-memory.ts";
+export { alignmentBytes } from "./aligned-memory.ts";
 export { ballastFileName } from "./ballast/ballast.ts";
 export { maintainBallast, type MaintainedBallast } from "./ballast/maintain-ballast.ts";
 export { createCache, type Cache } from "./cache.ts";
 export { createLimit, forEachConcurrently, mapAhead, TaskPool, type Limit } from "./concurrency.ts";
+export {
+  copyToBuffer,
+  holdBuffer,
+  isHold,
+  moveHold,
+  pooledBufferBytes,
+  releaseBuffer,
+  takeBuffer,
+} from "./buffer-pool.ts";
 export { FairSemaphore } from "./fair-semaphore.ts";
 export { linkAbort } from "./linked-abort.ts";
 export type { LinkedAbort } from "./linked-abort.ts";

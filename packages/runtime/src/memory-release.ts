@@ -23,7 +23,7 @@ const checkIntervalMs = 5 * secondMs;
  * higher share would include light but steady work, which would then pay for one release after another.
  */
 const quietCpuShare = 0.1;
-/** The number of quiet checks before memory is released. By then, idle threads and buffer pools have expired. */
+/** The number of quiet checks before memory is released. By then, idle threads have expired. */
 const quietChecksAfterWork = 7;
 /** A busy check cancels only this many quiet ones, so that a short, regular job cannot postpone the release forever. */
 const busyCheckPenalty = 2;

@@ -29,7 +29,7 @@ function slowFile(file: DiskFile, delayed: <T>(operation: () => Promise<T>) => P
     write: (bytes, positionBytes) => delayed(() => file.write(bytes, positionBytes)),
     writeParts: (parts, positionBytes) => delayed(() => file.writeParts(parts, positionBytes)),
     writePartsDurably: (parts, positionBytes) => delayed(() => file.writePartsDurably(parts, positionBytes)),
-    read: (positionBytes, lengthBytes) => delayed(() => file.read(positionBytes, lengthBytes)),
+    read: (positionBytes, lengthBytes, buffer) => delayed(() => file.read(positionBytes, lengthBytes, buffer)),
     syncData: () => delayed(() => file.syncData()),
     truncate: (sizeBytes) => delayed(() => file.truncate(sizeBytes)),
     size: () => delayed(() => file.size()),

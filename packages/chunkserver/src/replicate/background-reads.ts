@@ -49,9 +49,11 @@ export class BackgroundReads {
     try {
       if (signal.aborted) return;
       for await (const piece of store.read(range)) {
+        // The piece is empty once the consumer has released it.
+        const { length } = piece;
         yield piece;
         const { share } = throttle;
-        if (share < 1) await this.#rateLimiter.pass(piece.length, bytesPerSecondMax * share, signal);
+        if (share < 1) await this.#rateLimiter.pass(length, bytesPerSecondMax * share, signal);
       }
     } finally {
       end();

@@ -1,6 +1,6 @@
 import { equalBytes, errorMessageOf, HoldfastError, isHoldfastError, type ChunkDigest } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import { Semaphore, type Clock } from "@holdfast/runtime";
+import { releaseBuffer, Semaphore, type Clock } from "@holdfast/runtime";
 import { chunkFileName } from "../store/chunk-paths.ts";
 import type { ChunkChecksums, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
 import { differentDigest, HashedWrite } from "../store/hashed-write.ts";
@@ -196,6 +196,7 @@ export class Replicator {
       for await (const data of sources.read(source, chunk, signal)) {
         await hashed.append(data);
         pull.fetchedBytes += data.length;
+        releaseBuffer(data);
       }
       if (signal.aborted) return;
       const found = hashed.checksums();

@@ -55,8 +55,10 @@ export class SourceReader {
     const readOwn = () => (chunk.isFromQuarantine === true ? store.readQuarantined(range) : store.read(range));
     const pieces = source.nodeId === node().nodeId ? readOwn() : this.#fetch(source, chunk, signal);
     for await (const data of pieces) {
+      // The piece is empty once the consumer has released it.
+      const { length } = data;
       yield data;
-      await this.#rateLimiter.pass(data.length, this.#bytesPerSecond(), signal);
+      await this.#rateLimiter.pass(length, this.#bytesPerSecond(), signal);
     }
   }
 

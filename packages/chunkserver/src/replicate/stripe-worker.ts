@@ -11,7 +11,7 @@ import {
   type ChunkDigest,
 } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { Semaphore } from "@holdfast/runtime";
+import { releaseBuffer, Semaphore } from "@holdfast/runtime";
 import { matchesDigest, startChunkHash } from "@holdfast/runtime/hashes";
 import { invalid } from "../store/chunk-requests.ts";
 import type { CheckedInfo, ChunkInfo, ChunkStore } from "../store/chunk-store.ts";
@@ -198,6 +198,7 @@ export class StripeWorker {
         coder?.add(member.number, offsetBytes, data);
         offsetBytes += data.length;
         tail = concatBytes([tail, data.subarray(-stripeIndexBytesMax)]).subarray(-stripeIndexBytesMax);
+        releaseBuffer(data);
       }
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

@@ -4,7 +4,7 @@ import type { Logger } from "@holdfast/observability";
 import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse, WriteHeader, WriteTrailer } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, type CallContext, type Network } from "@holdfast/rpc";
-import type { Timer, Timers } from "@holdfast/runtime";
+import { holdBuffer, releaseBuffer, type Timer, type Timers } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
 import { type ChunkChecksums, type ChunkStore, type ChunkWrite, type NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
@@ -97,8 +97,9 @@ export class ChunkReceiver {
 
   async #takeData(request: WriteChunkRequest, bytes: Uint8Array): Promise<void> {
     // Forward first, so that both nodes work at the same time.
-    const room = this.#forwarder?.push(request);
+    const room = this.#forwarder?.push({ ...request, frame: { case: "data", value: holdBuffer(bytes) } });
     if (this.#localError === undefined) await this.#runLocalStep(async () => this.#write?.append(bytes));
+    releaseBuffer(bytes);
     if (room !== undefined) await room;
   }
 

@@ -1,4 +1,4 @@
-import { Semaphore } from "@holdfast/runtime";
+import { releaseBuffer, Semaphore } from "@holdfast/runtime";
 import { crc32OfTable } from "./block-checksums.ts";
 import { equalBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { ChunkFolders } from "./chunk-folders.ts";
@@ -205,7 +205,7 @@ export class FileChunkStore implements ChunkStore {
     // Read the footer and the checksum table from disk again: they can be damaged too, and the cache would hide that.
     this.#replicas.dropCached(key);
     try {
-      for await (const _piece of this.read({ ...key, offsetBytes: 0, lengthBytes: undefined })) void _piece;
+      for await (const piece of this.read({ ...key, offsetBytes: 0, lengthBytes: undefined })) releaseBuffer(piece);
       const info = recorded && (await this.info(key));
       if (recorded === undefined || info === undefined) return true;
       if (equalBytes(info.sha256, recorded.sha256) && info.crc32 === (recorded.crc32 ?? info.crc32)) return true;

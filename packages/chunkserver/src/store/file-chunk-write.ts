@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { assert, HoldfastError, isHoldfastError, must } from "@holdfast/base";
-import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
+import { holdBuffer, releaseBuffer, type Disk, type DiskFile, type Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
 import type { ChunkChecksums, ChunkInfo, ChunkWrite, NewChunk } from "./chunk-store.ts";
@@ -64,7 +64,7 @@ export class FileChunkWrite implements ChunkWrite {
     if (this.#receivedBytes + bytes.length > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
     this.#receivedBytes += bytes.length;
     this.#checksums.update(bytes);
-    this.#enqueue(bytes);
+    this.#enqueue(holdBuffer(bytes));
     if (this.#queuedBytes >= flushBytesMin) void this.#flush();
     const { buffered } = this.#host;
     if (this.#queuedBytes + this.#inFlightBytes > windowBytesMax || buffered.bytes > buffered.bytesMax) {
@@ -103,8 +103,10 @@ export class FileChunkWrite implements ChunkWrite {
     const info = { ...this.#chunk, sha256: stated.sha256 };
     this.#enqueue(table);
     this.#enqueue(encodeFooter({ ...info, clusterId: this.#host.clusterId, tableCrc: crc32(table) }));
-    if (this.#isFileBegun) await this.#finishFile(info);
-    else await this.#createFile(info);
+    if (this.#isFileBegun) return this.#finishFile(info);
+    const parts = this.#queued;
+    await this.#createFile(info);
+    parts.forEach(releaseBuffer);
   }
 
   /** Writes a small chunk in a single step. None of its data was flushed before the commit. */
@@ -205,6 +207,7 @@ export class FileChunkWrite implements ChunkWrite {
     try {
       await this.#host.health.runWrite(this.#chunk, partsBytes, () => file.writeParts(parts, this.#writtenBytes));
       this.#writtenBytes += partsBytes;
+      parts.forEach(releaseBuffer);
     } finally {
       this.#inFlightBytes = 0;
       this.#host.buffered.bytes -= partsBytes;

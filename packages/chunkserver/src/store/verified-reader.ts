@@ -1,5 +1,5 @@
 import { handledElsewhere, ok, refused, type Result } from "@holdfast/base";
-import type { DiskFile } from "@holdfast/runtime";
+import { moveHold, takeBuffer, type DiskFile } from "@holdfast/runtime";
 import { blockSizeBytes, findDamagedBlock } from "./block-checksums.ts";
 import { decodeTail, tailSizeBytes, type ChunkTail, type TailExpectation } from "./chunk-file.ts";
 
@@ -25,7 +25,7 @@ export interface VerifiedRange {
 
 /**
  * Reads a range in pieces and verifies each piece before it is returned. The next piece is read in advance. Ends with a
- * refusal at the first damaged block. Disk errors are passed on.
+ * refusal at the first damaged block. The caller may release the pieces. Disk errors are passed on.
  */
 export async function* readVerified(range: VerifiedRange): AsyncGenerator<Result<Uint8Array, string>, void, undefined> {
   const firstPiece = range.startBytes - (range.startBytes % blockSizeBytes);
@@ -45,9 +45,10 @@ async function readPiece(range: VerifiedRange, pieceStart: number): Promise<Resu
   const { file, table, chunkLengthBytes, startBytes, endBytes } = range;
   const wantedEnd = Math.min(pieceStart + pieceBytesMax, endBytes);
   const blocksEnd = Math.min(Math.ceil(wantedEnd / blockSizeBytes) * blockSizeBytes, chunkLengthBytes);
-  const bytes = await file.read(pieceStart, blocksEnd - pieceStart);
-  if (bytes.length !== blocksEnd - pieceStart) return refused("the file is shorter than expected");
+  const buffer = takeBuffer(blocksEnd - pieceStart);
+  const bytes = await file.read(pieceStart, buffer.length, buffer);
+  if (bytes.length !== buffer.length) return refused("the file is shorter than expected");
   const damaged = findDamagedBlock(bytes, table, pieceStart / blockSizeBytes);
   if (damaged !== undefined) return refused(`block ${damaged} does not match its CRC`);
-  return ok(bytes.subarray(Math.max(startBytes - pieceStart, 0), wantedEnd - pieceStart));
+  return ok(moveHold(buffer, bytes.subarray(Math.max(startBytes - pieceStart, 0), wantedEnd - pieceStart)));
 }

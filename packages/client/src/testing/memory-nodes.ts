@@ -19,7 +19,7 @@ import type {
 } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, serve } from "@holdfast/rpc";
 import type { SimNetwork } from "@holdfast/rpc/sim";
-import { Semaphore } from "@holdfast/runtime";
+import { releaseBuffer, Semaphore } from "@holdfast/runtime";
 import { matchesDigest } from "@holdfast/runtime/hashes";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
 
@@ -87,11 +87,11 @@ export class MemoryNode {
     const parts: Uint8Array[] = [];
     for await (const { frame } of requests) {
       if (frame.case === "header") header = frame.value;
-      // Copy the data, because the writer may reuse its buffer after the call.
-      if (frame.case === "data") parts.push(frame.value.slice());
+      if (frame.case === "data") parts.push(frame.value);
       if (frame.case !== "trailer") continue;
       const opened = must(header, "a write begins with its header");
       const bytes = concatBytes(parts);
+      parts.forEach(releaseBuffer);
       const targets = opened.forward.map(({ nodeId }) => this.#fleet.node(nodeId));
       const answers = new AsyncQueue<WriteChunkResponse>();
       const taking = [this, ...targets].map(

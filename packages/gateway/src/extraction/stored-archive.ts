@@ -30,7 +30,8 @@ export async function visitItems(
     async *read(range) {
       for await (const piece of file.read(range, attempt.scope())) {
         onRead?.(piece.length);
-        yield piece;
+        // The archive reader may still need a piece that it has passed on, so it gets a view that cannot be released.
+        yield piece.subarray();
       }
     },
   };

@@ -104,7 +104,7 @@ export class FileHasher {
       const [sha256] =
         algorithmOfDigest(digest) === digestAlgorithms.sha256
           ? [digest]
-          : await digestsOf([startHash("sha256")], file.read({ offsetBytes, lengthBytes }, scope), file.recycle);
+          : await digestsOf([startHash("sha256")], file.read({ offsetBytes, lengthBytes }, scope));
       ranges.push({ lengthBytes, sha256: must(sha256, "a SHA-256 was computed") });
       offsetBytes += lengthBytes;
     }
@@ -145,7 +145,7 @@ export class FileHasher {
       if (hasChecksum(file.entry, algorithm)) return { sha256: knownSha256, clientChecksums };
       const needed = [knownSha256.length === 0 && "sha256", algorithm === "sha1" && "sha1"] as const;
       const hashes = needed.filter((one) => one !== false).map(this.#deps.bytes.startHash);
-      const digests = await digestsOf(hashes, this.#read(file, scope), (piece) => file.recycle(piece));
+      const digests = await digestsOf(hashes, this.#read(file, scope));
       const sha256 = knownSha256.length === 0 ? must(digests.shift(), "a SHA-256 was computed") : knownSha256;
       const sha1Hex = digests[0] && toHex(digests[0]);
       const value = create(SaveVersionHashSchema, { versionId, sha256, ...(sha1Hex !== undefined && { sha1Hex }) });

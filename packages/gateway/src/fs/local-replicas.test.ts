@@ -1,6 +1,7 @@
 import { HoldfastError, must } from "@holdfast/base";
 import type { OwnMachine } from "@holdfast/client";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { releaseBuffer } from "@holdfast/runtime";
 import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./limits/incoming-bytes.ts";
@@ -46,7 +47,7 @@ async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["
   return { machine, openedPaths, readOften, events, disk, settle, world, open, scope };
 }
 
-test("a piece's memory is reused only after it has been recycled", async () => {
+test("a piece's memory is reused only after it has been released", async () => {
   const { machine, open, scope, settle } = await start();
   machine.hasAddress = async () => true;
   const file = await open();
@@ -55,10 +56,11 @@ test("a piece's memory is reused only after it has been recycled", async () => {
     return (await settle(pieces.next())).value as Uint8Array;
   };
   const [first, second] = [await readPiece(), await readPiece()];
-  file.recycle(first);
-  file.recycle(first);
-  const buffers = [first, second, await readPiece(), await readPiece()].map(({ buffer }) => buffer);
-  expect(buffers.map((buffer) => buffers.indexOf(buffer))).toEqual([0, 1, 0, 3]);
+  const expected = second.slice();
+  releaseBuffer(first);
+  (await readPiece()).fill(0);
+  expect(first).toHaveLength(0);
+  expect(second).toEqual(expected);
 });
 
 test("a small extent comes from the node on this machine, and from another one if it is damaged there", async () => {

@@ -57,8 +57,6 @@ export interface OpenFile {
   readForWorker(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Like `read`, but returns a short range in one piece. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /** Lets later reads reuse the memory of a piece that `read` has yielded. Calling it is optional. */
-  readonly recycle: (piece: Uint8Array) => void;
 }
 
 /** Implements `FileSystem.open`. */
@@ -153,7 +151,6 @@ export function openLayout(
         release?.();
       }
     },
-    recycle: bytes.recycle,
   };
 }
 

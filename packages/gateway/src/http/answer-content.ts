@@ -11,7 +11,7 @@ import { parseRange } from "./headers/range.ts";
 import { endBody, sendBody } from "./send-body.ts";
 
 /** The content of a download: a file or a zip. */
-export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce" | "recycle">>;
+export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce">>;
 
 /**
  * Answers a `GET` or `HEAD` request, including conditional and range requests (RFC 9110). `tag` is a strong `ETag`. The
@@ -71,7 +71,7 @@ export async function sendRange(
     if (response.headersSent) await checkCallerAgain();
     yield* whileSignedIn(content.read(rest, scope), checkCallerAgain);
   };
-  return sendBody(response, { ...download, range, read, recycle: content.recycle });
+  return sendBody(response, { ...download, range, read });
 }
 
 /**

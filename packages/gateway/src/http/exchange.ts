@@ -2,6 +2,7 @@ import { STATUS_CODES, type IncomingMessage, type ServerResponse } from "node:ht
 import { HoldfastError, joinBytes, type Phrase } from "@holdfast/base";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
+import { piecesOf, type BodyDecoder } from "./body-pieces.ts";
 import type { RequestInfo } from "./request-info.ts";
 import type { RequestUsage } from "./request-usage.ts";
 
@@ -46,18 +47,13 @@ export function actionIdOf(request: IncomingMessage): number | undefined {
 
 /**
  * Reads the request body, first sending "100 Continue" if the client is waiting for it. Throws `cancelled` if the
- * connection breaks.
+ * connection breaks. See `piecesOf` for the pieces.
  */
-export async function* bodyOf(exchange: BareExchange): AsyncGenerator<Uint8Array> {
+export async function* bodyOf(exchange: BareExchange, decoder?: BodyDecoder): AsyncGenerator<Uint8Array> {
   const { request } = exchange;
   askForBody(exchange);
-  try {
-    // Keep the connection open if the body is refused, because the response still has to be sent.
-    for await (const bytes of request.iterator({ destroyOnReturn: false })) yield bytes as Uint8Array;
-  } catch (cause) {
-    throw brokenBody(cause);
-  }
-  if (!request.complete) throw brokenBody();
+  yield* piecesOf(request, decoder);
+  if (!request.complete || !request.readableEnded) throw brokenBody();
 }
 
 /** Like `bodyOf`, but fails at the end if the caller's session or app password was revoked during the upload. */
@@ -113,9 +109,9 @@ function askForBody({ request, response }: BareExchange): void {
   if (header(request, "expect")?.toLowerCase() === "100-continue") response.writeContinue();
 }
 
-function brokenBody(cause?: unknown): HoldfastError {
+function brokenBody(): HoldfastError {
   const message = "The connection was lost before the whole request had arrived. Nothing was stored.";
-  return new HoldfastError("cancelled", message, { cause });
+  return new HoldfastError("cancelled", message);
 }
 
 /**

@@ -60,7 +60,6 @@ test("a stopping server lets a client receive the last piece of its download", a
   const body = {
     signal: new AbortController().signal,
     range: { offsetBytes: 0, lengthBytes },
-    recycle: undefined,
     async *read() {
       yield new Uint8Array(lengthBytes);
     },

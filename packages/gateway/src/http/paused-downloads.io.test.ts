@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
+import { copyToBuffer, isHold } from "@holdfast/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import type { OpenFile } from "../fs/read-file.ts";
@@ -12,22 +13,23 @@ const bytes = randomBytes(24_000_000);
 const idleTimeoutMs = 1000;
 let edge: HttpGateway;
 let path = "";
-let recycledBytes = 0;
+const pieces: Uint8Array[] = [];
 beforeAll(async () => {
   edge = await startHttpGateway({
     http: { memory: { ...defaultHttpConfig.memory, pauseMsMin: 30, clientBufferBytesMax: 700_000 } },
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;
   // The content is faked, because the nodes would take much longer to store and read it.
-  const film: Pick<OpenFile, "sizeBytes" | "read" | "recycle"> = {
+  const film: Pick<OpenFile, "sizeBytes" | "read"> = {
     sizeBytes: bytes.length,
     read: async function* ({ offsetBytes, lengthBytes }) {
       const end = offsetBytes + lengthBytes;
-      for (let at = offsetBytes; at < end; at += 65_536)
-        yield Buffer.from(bytes.subarray(at, Math.min(end, at + 65_536)));
+      for (let at = offsetBytes; at < end; at += 65_536) {
+        const piece = copyToBuffer([bytes.subarray(at, end)], 65_536);
+        pieces.push(piece);
+        yield piece;
+      }
     },
-    // Overwrite recycled memory, as the next download would.
-    recycle: (piece) => void (recycledBytes += piece.fill(0).length),
   };
   const { files } = edge.gateway;
   Object.assign(edge.gateway, {
@@ -67,7 +69,7 @@ test("a download completes even if it pauses for longer than all timeouts", asyn
   for await (const piece of response) received.push(piece as Buffer);
   expect(Buffer.concat(received).equals(bytes)).toBe(true);
   await untilPaused(0);
-  expect(recycledBytes).toBe(bytes.length);
+  expect(pieces.filter(isHold)).toHaveLength(0);
 });
 
 test("if too many downloads pause, the oldest one is closed", async () => {

@@ -1,5 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
+import { releaseBuffer } from "@holdfast/runtime";
 import type { ByteRange } from "../fs/ports.ts";
 import type { RequestUsage } from "./request-usage.ts";
 
@@ -16,8 +17,6 @@ export interface Download {
 export interface RereadableBody extends Download {
   readonly range: ByteRange;
   readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
-  /** Called after each piece has been sent, so that the piece's memory can be reused. */
-  readonly recycle: ((piece: Uint8Array) => void) | undefined;
 }
 
 /**
@@ -37,7 +36,7 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
       for await (const piece of body.read({ offsetBytes, lengthBytes: endBytes - offsetBytes })) {
         if (body.signal.aborted) return;
         offsetBytes += piece.length;
-        writePiece(response, piece, body);
+        writePiece(response, piece);
         // The loop also waits for the client after the last piece, because the memory reservation is released when the
         // loop ends.
         const hasRoom = offsetBytes < endBytes && response.writableLength < unsentBytesMax;
@@ -60,10 +59,10 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
   await endBody(response, body);
 }
 
-/** Writes a piece, and recycles its memory only after the write has completed, because the socket still needs it. */
-function writePiece(response: ServerResponse, piece: Uint8Array, { recycle }: RereadableBody): void {
+/** Writes a piece, and releases its memory only after the write has completed, because the socket still needs it. */
+function writePiece(response: ServerResponse, piece: Uint8Array): void {
   response.write(piece, (error) => {
-    if (!error) recycle?.(piece);
+    if (!error) releaseBuffer(piece);
   });
 }
 

@@ -64,7 +64,11 @@ export function openBody(request: S3Request, options: BodyOptions = {}): Verifie
   const decoder = decoderOf(payload, startHash);
   const lengthBytes = lengthOf(headers, decoder === undefined ? "content-length" : "x-amz-decoded-content-length");
   const isShort = Number(headers["content-length"]) <= shortBodyBytesMax;
-  const open = async () => (isShort ? [must(await readBody(request, Infinity), "no limit")] : bodyOf(request));
+  const open = async () => {
+    if (!isShort) return bodyOf(request, decoder);
+    const whole = must(await readBody(request, Infinity), "no limit");
+    return decoder?.push(whole) ?? [whole];
+  };
   const isPresigned = request.address.query.has("X-Amz-Signature");
   const verified = verify(open, {
     headers,
@@ -182,14 +186,12 @@ function verify(
     const hashes = [md5Hash, extraHash, decoder?.hash].filter((hash) => hash !== undefined);
     try {
       let sizeBytes = 0;
-      for await (const piece of await open()) {
-        for (const data of decoder?.push(piece) ?? [piece]) {
-          sizeBytes += data.length;
-          if (sizeBytes > (lengthBytes ?? Infinity)) throw wrongLength();
-          md5Hash.add(data);
-          extraHash?.add(data);
-          yield data;
-        }
+      for await (const data of await open()) {
+        sizeBytes += data.length;
+        if (sizeBytes > (lengthBytes ?? Infinity)) throw wrongLength();
+        md5Hash.add(data);
+        extraHash?.add(data);
+        yield data;
         for (const hash of hashes) if (hash.isBehind) await hash.catchUp();
       }
       const [trailers, md5Digest, extra] = await Promise.all([decoder?.end(), md5Hash.digest(), extraHash?.digest()]);

@@ -1,5 +1,6 @@
 import { create, isFieldSet, ScalarType, type DescField, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must, plainBytes } from "@holdfast/base";
+import { moveHold } from "@holdfast/runtime";
 
 /**
  * Data that is smaller than this is copied into the encoded message, because copying is cheaper than a second write to
@@ -20,6 +21,12 @@ export function encodeBulk(schema: DescMessage, message: Message): readonly [Uin
   const data = valueOf(message, field);
   if (data.length < bulkBytesMin) return undefined;
   return [encodeFieldHeader(field, data.length), data];
+}
+
+/** Moves the hold on a received bulk message to its data, so that the receiver can release the data. */
+export function moveHoldToData(schema: DescMessage, message: Message, received: Uint8Array): void {
+  const field = received.length < bulkBytesMin ? undefined : bulkFieldOf(schema);
+  if (field !== undefined && isFieldSet(message, field)) moveHold(received, valueOf(message, field));
 }
 
 /** Encodes the header of a length-delimited protobuf field: its tag and its length. */

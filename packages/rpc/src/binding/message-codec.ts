@@ -1,6 +1,6 @@
 import { fromBinary, toBinary, type DescMessage, type MessageShape } from "@bufbuild/protobuf";
 import { errorMessageOf, HoldfastError, plainBytes } from "@holdfast/base";
-import { encodeBulk } from "./bulk-field.ts";
+import { encodeBulk, moveHoldToData } from "./bulk-field.ts";
 import { messageBytesMax, sizeOf, type Codec, type EncodedMessage } from "./call.ts";
 
 /**
@@ -23,7 +23,9 @@ export function decodeMessage<D extends DescMessage>(schema: D, bytes: Uint8Arra
   try {
     // Decoded `bytes` fields share the input's memory and have the same class. The input is converted to a plain
     // `Uint8Array` so that those fields are not Buffers.
-    return fromBinary(schema, plainBytes(bytes));
+    const message = fromBinary(schema, plainBytes(bytes));
+    moveHoldToData(schema, message, bytes);
+    return message;
   } catch (cause) {
     throw new HoldfastError("invalidArgument", `The received data is not a valid ${schema.name}.`, { cause });
   }

@@ -6,6 +6,7 @@ import {
   StatChunkResponseSchema,
 } from "@holdfast/proto/chunk/v1/chunk";
 import { FleetQueryService, GetFleetRequestSchema, GetFleetResponseSchema } from "@holdfast/proto/fleet/v1/fleet";
+import { isHold, takeBuffer } from "@holdfast/runtime";
 import { createNodeTimers } from "@holdfast/runtime/node";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { collect, failure, read, served, stat } from "../contract/network-harness.ts";
@@ -81,4 +82,22 @@ test("a response is completed even if its end takes long to send after the handl
   );
   onTestFinished(() => network.close().then(() => listener.close()));
   expect(await collect(network.client(ChunkDataService, listener.address).readChunk(read(1)))).toHaveLength(1);
+});
+
+test("a transport releases the file data that it has sent, and the receiver gets a hold", async () => {
+  const { network } = createTestNetwork();
+  const sent = [1, 2, 3].map((byte) => takeBuffer(512 * 1024).fill(byte));
+  const expected = sent.map((data) => data.slice());
+  const listener = await network.listen(
+    "127.0.0.1:0",
+    served({
+      async *readChunk() {
+        for (const data of sent) yield create(ReadChunkResponseSchema, { data });
+      },
+    }),
+  );
+  onTestFinished(() => network.close().then(() => listener.close()));
+  const received = await collect(network.client(ChunkDataService, listener.address).readChunk(read(1)));
+  expect(received.map(({ data }) => data).filter(isHold)).toEqual(expected);
+  expect(sent.filter(isHold)).toHaveLength(0);
 });

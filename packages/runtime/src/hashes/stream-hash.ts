@@ -1,4 +1,5 @@
 import { must } from "@holdfast/base";
+import { holdBuffer, releaseBuffer } from "../buffer-pool.ts";
 import type { HashStep, RunningHash } from "../ports/hashes.ts";
 
 /** Pieces are collected up to this size or number, because each update may cost a message to a thread. */
@@ -13,7 +14,7 @@ let totalBacklogBytes = 0;
 
 /**
  * Hashes a stream that arrives in small pieces, while its reader continues. The pieces are not copied, so they must not
- * be changed or recycled. Call `close` at the end, even after an error.
+ * be changed, but the caller may release them. Call `close` at the end, even after an error.
  */
 export class StreamHash {
   readonly #hash: RunningHash;
@@ -33,7 +34,7 @@ export class StreamHash {
 
   /** Adds a step. Afterwards, the caller must call `catchUp` if `isBehind` is true. */
   add(step: HashStep): void {
-    this.#batch.push(step);
+    this.#batch.push(typeof step === "string" ? step : holdBuffer(step));
     if (typeof step !== "string") this.#batchBytes += step.length;
     if (this.#batchBytes >= batchBytesMin || this.#batch.length >= batchStepsMax) this.#send();
   }
@@ -68,7 +69,8 @@ export class StreamHash {
 
   #send(): void {
     const lengthBytes = this.#batchBytes;
-    const update = this.#hash.update(this.#batch);
+    const steps = this.#batch;
+    const update = this.#hash.update(steps);
     [this.#batch, this.#batchBytes] = [[], 0];
     this.#updates.push(update);
     totalBacklogBytes += lengthBytes;
@@ -76,6 +78,7 @@ export class StreamHash {
     const onSettled = (): void => {
       this.#settledCount++;
       totalBacklogBytes -= lengthBytes;
+      for (const step of steps) if (typeof step !== "string") releaseBuffer(step);
     };
     update.then(onSettled, onSettled);
   }
@@ -91,17 +94,16 @@ export class StreamHash {
 
 /**
  * Returns the digest of each hash over a stream of large pieces, such as a stored file, and closes the hashes.
- * `onHashed` is called with each piece when its memory may be reused. Errors: those of the source, and unavailable.
+ * Each piece is released once it has been hashed. Errors: those of the source, and unavailable.
  */
 export async function digestsOf(
   hashes: readonly RunningHash[],
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  onHashed?: (piece: Uint8Array) => void,
 ): Promise<Uint8Array[]> {
   try {
     for await (const piece of source) {
       await Promise.all(hashes.map((hash) => hash.update([piece])));
-      onHashed?.(piece);
+      releaseBuffer(piece);
     }
     return (await Promise.all(hashes.map((hash) => hash.update(["finish"])))).flat();
   } finally {

@@ -93,6 +93,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
     ],
     environment: {
       ...Object.fromEntries(startSettings.map((variable) => [variable, undefined])),
+      TEST_OVERWRITE_BUFFERS: "1",
       CHAOS_CLOCK_FILE: clockFileOf(shape, name),
       ...(shape.planted.length === 0 ? {} : { CHAOS_PLANTED: shape.planted.join(",") }),
       ...bulkOptions.environment,

@@ -1,6 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Timers } from "@holdfast/runtime";
+import { releaseBuffer, type Timers } from "@holdfast/runtime";
 import type { ChunkKey, ChunkWrite, HeldChunk } from "../chunk-store.ts";
 import type { FileChunkStore } from "../file-chunk-store.ts";
 
@@ -99,6 +99,7 @@ export class Evacuation {
       for await (const piece of source.read({ ...chunk, offsetBytes: 0, lengthBytes: undefined })) {
         isReading = false;
         await write.append(piece);
+        releaseBuffer(piece);
         isReading = true;
       }
       isReading = false;

@@ -40,7 +40,7 @@ export async function verifyStored(
   stated: string,
 ): Promise<void> {
   const checksums = parse(stated);
-  requireMatch(checksums, await digestsOf(algorithmsOf(checksums).map(bytes.startHash), content, bytes.recycle));
+  requireMatch(checksums, await digestsOf(algorithmsOf(checksums).map(bytes.startHash), content));
 }
 
 /** The values of checksums in hex, by the clients' names for the algorithms. */

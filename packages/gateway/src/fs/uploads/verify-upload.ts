@@ -39,7 +39,7 @@ export async function verifyUpload(
   if (layout === undefined || !isComplete) return undefined;
   const whole = { file: requester.located(layout), range: { offsetBytes: 0, lengthBytes } };
   const content = boundedRead(deps, clientOf(requester.caller), whole, requester.scope);
-  const [sha256] = await digestsOf([deps.bytes.startHash("sha256")], content, deps.bytes.recycle);
+  const [sha256] = await digestsOf([deps.bytes.startHash("sha256")], content);
   if (sha256 === undefined || !equalBytes(sha256, stated.sha256))
     throw new HoldfastError(
       "checksumMismatch",

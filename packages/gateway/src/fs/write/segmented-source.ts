@@ -37,7 +37,7 @@ export class SegmentedSource {
     for (let leftBytes = this.#segmentBytes; leftBytes > 0;) {
       const piece = this.#carry ?? (await this.#pull());
       if (piece === undefined) return;
-      const taken = piece.subarray(0, leftBytes);
+      const taken = piece.length <= leftBytes ? piece : piece.subarray(0, leftBytes);
       this.#carry = taken.length < piece.length ? piece.subarray(taken.length) : undefined;
       leftBytes -= taken.length;
       this.#sizeBytes += taken.length;

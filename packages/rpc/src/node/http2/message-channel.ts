@@ -1,6 +1,7 @@
 import type { Http2Stream } from "node:http2";
 import type { HoldfastError } from "@holdfast/base";
-import type { Timer, Timers } from "@holdfast/runtime";
+import { releaseBuffer, type Timer, type Timers } from "@holdfast/runtime";
+import { bulkBytesMin } from "../../binding/bulk-field.ts";
 import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { frameMessage, MessageParser } from "./message-frames.ts";
 
@@ -75,7 +76,11 @@ export class MessageChannel {
     // add overhead.
     if (pieces.length > 0) this.#stream.cork();
     for (const piece of pieces) this.#stream.write(piece);
-    this.#stream.write(last, () => this.#sent(sizeBytes));
+    this.#stream.write(last, (error) => {
+      // The connection may still be sending the data of a stream that was destroyed.
+      if (sizeBytes > bulkBytesMin && !error && !this.#stream.destroyed) [...pieces, last].forEach(releaseBuffer);
+      this.#sent(sizeBytes);
+    });
     if (pieces.length > 0) this.#stream.uncork();
   }
 

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { alignmentBytes, allocateAligned } from "@holdfast/runtime";
+import { alignmentBytes, moveHold, takeBuffer } from "@holdfast/runtime";
 import { bulkBytesMin } from "../../binding/bulk-field.ts";
 import { messageBytesMax, sizeOf, wireMessageBytesMax, type EncodedMessage } from "../../binding/call.ts";
 
@@ -26,13 +26,13 @@ export function frameMessage(message: EncodedMessage): readonly Uint8Array[] {
 const alignedBytesMin = 256 * 1024;
 
 /**
- * Allocates a buffer for a message. A large buffer is positioned to end on a disk block boundary. File data is the last
- * field in a message, so the alignment lets a node write the data with direct I/O and avoid a copy.
+ * Allocates a buffer for a message. A large buffer comes from the pool, and ends on a disk block boundary. File data is
+ * the last field in a message, so the alignment lets a node write the data with direct I/O and avoid a copy.
  */
 function allocateMessage(lengthBytes: number): Buffer {
   if (lengthBytes < alignedBytesMin) return Buffer.allocUnsafeSlow(lengthBytes);
-  const { buffer, byteOffset, length } = allocateAligned(Math.ceil(lengthBytes / alignmentBytes) * alignmentBytes);
-  return Buffer.from(buffer, byteOffset + length - lengthBytes, lengthBytes);
+  const blocks = takeBuffer(Math.ceil(lengthBytes / alignmentBytes) * alignmentBytes);
+  return moveHold(blocks, Buffer.from(blocks.buffer, blocks.byteOffset + blocks.length - lengthBytes, lengthBytes));
 }
 
 /** Splits a byte stream into messages. A message is copied only if it spans several chunks. */

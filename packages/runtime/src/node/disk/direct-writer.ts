@@ -2,10 +2,9 @@ import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
 import { errorCodeOf, ignoreSystemError, sumOf } from "@holdfast/base";
 import { alignmentBytes, isAligned } from "../../aligned-memory.ts";
-import { JoinBuffers } from "../join-buffers.ts";
+import { copyToBuffer, releaseBuffer } from "../../buffer-pool.ts";
 
 const bufferBytes = 2 * 1024 * 1024;
-const buffers = new JoinBuffers(bufferBytes);
 
 /**
  * Writes to a file with O_DIRECT. Bypassing the page cache saves the kernel from allocating, clearing and filling
@@ -37,8 +36,10 @@ export class DirectWriter {
     try {
       const blocks = leadingBlocks(parts);
       if (blocks.length > 0) return (await direct.writev(blocks, positionBytes)).bytesWritten;
-      const write = (joined: Uint8Array) => direct.write(joined, 0, lengthBytes, positionBytes);
-      return (await buffers.withJoined(parts, lengthBytes, write)).bytesWritten;
+      const joined = copyToBuffer(parts, lengthBytes);
+      const { bytesWritten } = await direct.write(joined, 0, lengthBytes, positionBytes);
+      releaseBuffer(joined);
+      return bytesWritten;
     } catch (error) {
       if (errorCodeOf(error) !== "EINVAL") throw error;
       this.#isPossible = false;

@@ -1,10 +1,10 @@
 import { constants } from "node:fs";
 import { open, writeFile, type FileHandle } from "node:fs/promises";
 import { handledElsewhere, HoldfastError, ignoringCodes, plainBytes, sumOf } from "@holdfast/base";
+import { copyToBuffer, releaseBuffer } from "../../buffer-pool.ts";
 import type { Disk, DiskFile } from "../../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall } from "./disk-errors.ts";
-import { JoinBuffers } from "../join-buffers.ts";
 import { systemCalls } from "../system-calls.ts";
 import { readInThread } from "../transfer-threads.ts";
 
@@ -13,8 +13,6 @@ const flagsByMode = { read: "r", readCached: "r", readWrite: "r+", create: "wx+"
 const partsPerCallMax = 1024;
 /** On Linux, a write to a file opened with O_DSYNC is durable when it returns. Other systems may promise less. */
 const isWriteSyncKnown = process.platform === "linux";
-/** Buffers for files that are written in one step, such as small replicas. */
-const wholeFileBuffers = new JoinBuffers(512 * 1024);
 
 /** Opens a file for `createNodeDisk`. */
 export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[1]): Promise<DiskFile> {
@@ -40,10 +38,12 @@ export function overwriteFileDurably(path: string, parts: readonly Uint8Array[])
  * Writes a whole file durably. O_DSYNC is preferred to the `flush` option, because it lets Node open, write and close
  * the file in a single thread pool job.
  */
-function writeWholeFile(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
+async function writeWholeFile(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
   const options = isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true };
   const lengthBytes = sumOf(parts, (part) => part.length);
-  return wholeFileBuffers.withJoined(parts, lengthBytes, (joined) => writeFile(path, joined, options));
+  const joined = copyToBuffer(parts, lengthBytes);
+  await writeFile(path, joined, options);
+  releaseBuffer(joined);
 }
 
 async function openOrCreate(path: string): Promise<FileHandle> {
