@@ -12,8 +12,11 @@ import type { HashAlgorithm, HashStep, RunningHash } from "../ports/hashes.ts";
 import { systemCalls } from "./system-calls.ts";
 
 const threadsMax = 4;
-/** An idle thread is stopped after this time, to free its memory. */
-const idleMsMax = 10_000;
+/**
+ * An idle thread is stopped after this time, to free its memory. It outlasts the pauses between bursts of work, and ends
+ * just before the process releases its other memory (`memory-release.ts`).
+ */
+const idleMsMax = 30_000;
 /** Handing a smaller job to a thread costs more time than it saves. A read takes much less time than a hash. */
 const readBytesMin = 512 * 1024;
 const hashBytesMin = 256 * 1024;
