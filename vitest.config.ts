@@ -4,7 +4,7 @@ import { filePatternsOf, systemProjects } from "./tools/test-tiers.ts";
 
 // Masters record their starts in this folder, which would otherwise be in the home folder of whoever runs the tests.
 process.env["XDG_STATE_HOME"] = `${tmpdir()}/holdfast-test-state-${userInfo().uid}`;
-// The servers that tests start inherit this variable (packages/runtime/src/buffer-pool.ts).
+// The servers that tests start inherit this variable (packages/runtime/src/node/process-memory.ts).
 process.env["TEST_OVERWRITE_BUFFERS"] = "1";
 
 /** Set by `npm run soak`. */

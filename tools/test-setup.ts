@@ -1,6 +1,7 @@
 import { appendFileSync } from "node:fs";
 import fc from "fast-check";
 import { afterAll, expect, inject, vi } from "vitest";
+import { overwriteReleasedBuffers } from "../packages/runtime/src/buffer-pool.ts";
 import { measureProcessorTime } from "./processor-time.ts";
 import type { FileCost } from "./test-report.ts";
 
@@ -16,6 +17,7 @@ declare module "vitest" {
 }
 
 fc.configureGlobal({ seed: inject("seed") });
+overwriteReleasedBuffers();
 
 // Vitest compares byte arrays one byte at a time, which takes seconds per megabyte, so this tester recognises equal
 // arrays first. Unequal arrays are still left to Vitest, so that it can print a diff.

@@ -12,12 +12,16 @@ export const pooledBufferBytes = mebibyte;
 const sizeStepBytes = 64 * 1024;
 /** This is enough for two downloads. A busier process needs no more, because it reuses each buffer immediately. */
 const idleBytesMax = 40 * mebibyte;
-/** Tests overwrite released buffers, to expose a socket, a disk or a thread that is still reading one. */
-const isOverwriting = process.env["TEST_OVERWRITE_BUFFERS"] !== undefined;
 
 const loans = new WeakMap<ArrayBufferLike, { readonly whole: Uint8Array; readonly holds: Set<Uint8Array> }>();
 /** The idle buffers, oldest first. A full garbage collection frees them. */
 let idleBuffers = new WeakRef<Uint8Array[]>([]);
+let isOverwriting = false;
+
+/** Overwrites every buffer that is released from now on. Tests use this to expose a socket or disk that still reads it. */
+export function overwriteReleasedBuffers(): void {
+  isOverwriting = true;
+}
 
 /** Returns a hold on memory that is aligned for direct I/O. It contains old data, so pass on only what you have filled. */
 export function takeBuffer(lengthBytes: number): Uint8Array {

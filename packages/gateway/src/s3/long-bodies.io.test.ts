@@ -77,6 +77,13 @@ test.each<{ where: string; refusal: string; call: (stated: Buffer) => S3Call }>(
   expect(toHex((await entryOf(where)).sha256)).toBe(hash("sha256", body));
 });
 
+test.each([{}, { chunks }])("a body that passes through pooled buffers is stored unchanged with %j", async (call) => {
+  const text = randomBytes(1_100_000).toString("hex");
+  const headers = { "content-md5": hash("md5", text, "base64") };
+  expect((await s3.send("PUT", "/bucket/pooled", { ...call, body: text, headers })).outcome).toBe("200");
+  expect(hash("md5", (await s3.send("GET", "/bucket/pooled")).text, "base64")).toBe(headers["content-md5"]);
+});
+
 test("a retry is recognised without a SHA-256, and other content with the same id is refused", async () => {
   const headers = { "if-none-match": "*", "amz-sdk-invocation-id": "one" };
   const put = async (client: S3Client, sent: Buffer) =>

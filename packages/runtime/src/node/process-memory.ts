@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { measureMemory } from "node:vm";
 import { ignoreSystemError, mebibyte } from "@holdfast/base";
+import { overwriteReleasedBuffers } from "../buffer-pool.ts";
 import { releaseMemoryAfterWork, type ProcessMemory } from "../memory-release.ts";
 import { systemCalls } from "./system-calls.ts";
 
@@ -78,6 +79,7 @@ async function collectGarbage(): Promise<void> {
 
 /** Makes this process return unused memory to the operating system after work. Call it once, after startup. */
 export function startReleasingMemory(): void {
+  if (process.env["TEST_OVERWRITE_BUFFERS"] !== undefined) overwriteReleasedBuffers();
   // A failure would be a bug, and is reported as an uncaught error.
   void releaseMemoryAfterWork(processMemory, { sleep });
 }
