@@ -8,6 +8,7 @@ import { bulkOptions } from "./bulk-options.ts";
  */
 const program = `
   import { processMemory } from "${new URL("process-memory.ts", import.meta.url).href}";
+  import { releaseBuffer, takeBuffer } from "${new URL("../buffer-pool.ts", import.meta.url).href}";
   globalThis.Point = class { constructor(x) { this.x = x; } };
   const xOf = (point) => point.x;
   globalThis.pairs = Array.from({ length: 60 }, () => [Buffer.alloc(1e6, 1), Buffer.alloc(2e5, 1)]);
@@ -20,6 +21,7 @@ const program = `
   %OptimizeFunctionOnNextCall(xOf);
   xOf(new Point(2));
   const wasOptimised = %ActiveTierIsTurbofan(xOf);
+  Array.from({ length: 35 }, () => takeBuffer(1e6).fill(1)).forEach(releaseBuffer);
   const beforeBytes = processMemory.residentBytes();
   for (const pair of pairs) pair.shift();
   const running = setInterval(() => {}, 1000);
@@ -38,12 +40,12 @@ const program = `
 const testFlags = ["--no-concurrent-marking", "--allow-natives-syntax"];
 
 test.runIf(process.platform === "linux")(
-  "a release returns the memory of dead buffers and objects, and keeps optimised code",
+  "a release returns the memory of dead objects and of dead or idle buffers, and keeps optimised code",
   () => {
     const flags = [...bulkOptions.nodeFlags, ...testFlags, "--input-type=module", "--eval", program];
     const output = execFileSync(process.execPath, flags, { env: { ...process.env, ...bulkOptions.environment } });
     const { releasedBytes, unusedBytes, ...code } = JSON.parse(output.toString()) as Record<string, unknown>;
-    expect(releasedBytes).toBeGreaterThan(40e6);
+    expect(releasedBytes).toBeGreaterThan(75e6);
     expect(unusedBytes).toBeLessThan(6e6);
     expect(code).toEqual({ wasOptimised: true, isOptimised: true });
   },

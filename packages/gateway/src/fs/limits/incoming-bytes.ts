@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { equalBytes, HoldfastError, joinBytes, phrase } from "@holdfast/base";
+import { holdBuffer } from "@holdfast/runtime";
 
 /** The result of `peekBytes`. */
 export interface PeekedBytes {
@@ -18,7 +19,9 @@ export async function peekBytes(source: AsyncIterable<Uint8Array>, bytesMax: num
     const step = await iterator.next();
     if (step.done === true) {
       const whole = joinBytes(head);
-      return { whole, source: once(whole) };
+      // A master in this process may keep a view of the bytes, so this hold is never released.
+      const kept = holdBuffer(whole);
+      return { whole: kept, source: once(whole) };
     }
     head.push(step.value);
     headBytes += step.value.length;
