@@ -165,6 +165,7 @@ function existing(file: string): string {
 function versusOptions(): VersusOptions {
   for (const file of [values.chart, values.report]) if (file !== undefined) existing(path.dirname(file));
   if (!["1", "3"].includes(values.machines)) refuse(`--machines takes 1 or 3, not "${values.machines}"`);
+  if (values.tls && values.machines === "1") refuse("--tls needs three machines");
   const isWithPeers = values.machines === "3" && !values.http && !values["no-peers"];
   if (!isWithPeers && (values.minio ?? values.garage ?? values.weed ?? values.chart) !== undefined)
     refuse("--minio, --garage, --weed and --chart cannot be combined with --machines 1, --http or --no-peers");
@@ -179,6 +180,7 @@ function versusOptions(): VersusOptions {
     scale: numberOf(values.scale, "scale"),
     machineCount: values.machines === "1" ? 1 : 3,
     isOnLoopback: values.loopback,
+    hasTls: values.tls,
     protocol: values.http ? "http" : "s3",
     hasProcesses: values.processes,
     reportFile: values.report && absolute(values.report),
@@ -197,6 +199,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --no-peers          "versus" measures only Holdfast
   --machines N        "versus" runs on 3 machines (the default), or on 1 with the defaults of "npm start" and no peers
   --loopback          "versus" and "rewind" put their machines on loopback addresses, even if they could use network namespaces
+  --tls               "versus" uses TLS everywhere in Holdfast and MinIO, clients included, and skips the other peers
   --http              "versus" uses Holdfast's HTTP API instead of S3, with additional rows and no peers
   --workloads REGEX   only these rows of "versus" or "tracing", such as "16 KiB GET|HEAD|memory at rest"
   --runs N            "versus", "tracing" and "offsite" report the median of N runs, each with new clusters (1)
@@ -290,6 +293,7 @@ function parseWords() {
       "no-peers": { type: "boolean", default: false },
       machines: { type: "string", default: "3" },
       loopback: { type: "boolean", default: false },
+      tls: { type: "boolean", default: false },
       http: { type: "boolean", default: false },
       report: { type: "string" },
       attacks: { type: "string", default: defaultAttacks.join() },

@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
 
 export interface Request {
-  readonly method: "GET" | "HEAD" | "POST" | "PUT" | "MKCOL" | "PROPFIND";
+  readonly method: "GET" | "HEAD" | "POST" | "PUT" | "DELETE" | "MKCOL" | "PROPFIND";
   /** Path and query, percent-encoded. */
   readonly target: string;
   /** Lines that each end with CR LF. */
@@ -59,22 +60,22 @@ const silenceMsMax = 120_000;
 export class Connection {
   /** The server's host and port, as in the Host header. */
   readonly host: string;
+  readonly origin: string;
   readonly #socket: Socket;
   #exchange: Exchange | undefined;
   #line = "";
 
-  private constructor({ host, hostname, port }: URL) {
+  private constructor({ host, hostname, port, origin, protocol }: URL) {
+    this.origin = origin;
     this.host = host;
     const callback = (length: number): boolean => {
       this.#read(readBuffer.subarray(0, length));
       return true;
     };
-    this.#socket = connect({
-      host: hostname,
-      port: Number(port),
-      noDelay: true,
-      onread: { buffer: readBuffer, callback },
-    })
+    const options = { host: hostname, port: Number(port), onread: { buffer: readBuffer, callback } };
+    const socket: Socket = protocol === "https:" ? connectTls(options) : connect(options);
+    this.#socket = socket
+      .setNoDelay()
       .setTimeout(silenceMsMax, () => this.#socket.destroy(new Error(`${host} is silent`)))
       .on("error", (error) => this.#exchange?.reject(error))
       .on("close", () => this.#exchange?.reject(new Error(`${host} closed the connection`)));
@@ -82,7 +83,7 @@ export class Connection {
 
   static async open(origin: string): Promise<Connection> {
     const connection = new Connection(new URL(origin));
-    await once(connection.#socket, "connect");
+    await once(connection.#socket, origin.startsWith("https:") ? "secureConnect" : "connect");
     return connection;
   }
 
@@ -109,9 +110,17 @@ export class Connection {
     const length = body === undefined ? "" : `Content-Length: ${sizeOf(body)}\r\n`;
     this.#socket.cork();
     this.#socket.write(`${method} ${target} HTTP/1.1\r\nHost: ${this.host}\r\n${headers}${length}\r\n`, "latin1");
-    for (const piece of body ?? []) this.#socket.write(piece);
+    this.#writeBody((body ?? []).values());
     this.#socket.uncork();
     return promise;
+  }
+
+  /** Writes a mebibyte at a time, because TLS would otherwise encrypt the whole body before it sends the first byte. */
+  #writeBody(pieces: ArrayIterator<Uint8Array>): void {
+    for (const piece of pieces) {
+      this.#socket.write(piece);
+      if (this.#socket.writableLength >= 1 << 20) return void this.#socket.once("drain", () => this.#writeBody(pieces));
+    }
   }
 
   [Symbol.dispose](): void {

@@ -1,5 +1,4 @@
 /** Compares parity-1 with MinIO's 2+1 and with three replicas, on three machines, and prints the results as Markdown. */
-import { randomBytes } from "node:crypto";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type EdgeClient, type Lan, runCommand, waitFor } from "@holdfast/tests-harness";
@@ -8,7 +7,7 @@ import { describeMachine, describeSteal } from "../report.ts";
 import { forEachItem } from "./connection.ts";
 import { mebibyte, newContent, newName } from "./content.ts";
 import { fileMix } from "./file-mix.ts";
-import { startMachines, thisBuild } from "./holdfast.ts";
+import { convertNow, convertToStripes, startMachines, thisBuild } from "./holdfast.ts";
 import { createLan, type Network, networkOn } from "./network.ts";
 import { startMinio } from "./peers.ts";
 import { cpuOf, formatNumber, type Goal, judge, type Measure, namesOf, rateOf, rowsOf } from "./results.ts";
@@ -22,7 +21,6 @@ import { rowNames, type Task, type Workload, workloads } from "./workloads.ts";
 /** The size of the mix, without the large file of the download rows, which counts as one more video. */
 const mixBytes = 2e9;
 const largeRoundMs = 3000;
-const conversionTimeoutMs = 600_000;
 const degradedRow = `${rowNames.largeGet}, one machine off`;
 
 /** A store with the folder that contains the data folders of its three machines. */
@@ -98,12 +96,6 @@ async function startWithClass(storageClass: string, network: Network, place: Pla
   return { store, folder: place.folder, admin };
 }
 
-/** Does the same as `holdfast storage-class CLASS --now`. */
-async function convertNow({ admin }: EdgeClient, storageClass: string): Promise<void> {
-  const command = { command: { case: "setStorageClass", value: { storageClass, isImmediate: true } } } as const;
-  await admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
-}
-
 /** Stores the mix and the large file in both stores, converts Holdfast's replicas to stripes, and measures with `du`. */
 async function measureSpace(parity: HoldfastSite, minio: Site, large: Workload, scale: number): Promise<Space> {
   const diskUses = () => Promise.all([parity, minio].map(({ folder }) => diskUseOf(folder)));
@@ -124,13 +116,7 @@ async function measureSpace(parity: HoldfastSite, minio: Site, large: Workload, 
   }
   log("converting to stripes");
   const [startMs, startCpuMs] = [performance.now(), cpuMsOf(parity.store.pids)];
-  await convertNow(parity.admin, "parity-1");
-  const isConverted = async (): Promise<boolean> => {
-    await delay(1000);
-    const { conversion, usages } = await parity.admin.fleet.getStorage({});
-    return conversion?.state === "done" && usages.some(({ stripedBytes }) => stripedBytes > 0);
-  };
-  await waitFor("the conversion", isConverted, conversionTimeoutMs);
+  await convertToStripes(parity.admin);
   const seconds = (performance.now() - startMs) / 1000;
   let usedBytes = await diskUses();
   // The nodes delete the surplus replicas a few seconds after the leader has ordered it.

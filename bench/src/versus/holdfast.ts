@@ -1,11 +1,13 @@
 /** Starts a build of Holdfast on one machine or on three. */
 import { execFile, execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import path from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { type EdgeClient, freePorts, signIn, testUser } from "@holdfast/tests-harness";
+import { type EdgeClient, freePorts, signIn, testUser, waitFor } from "@holdfast/tests-harness";
 import { processTree } from "../process-tree.ts";
 import { openDrive } from "./http-api.ts";
-import type { Machine, Network } from "./network.ts";
+import { type Machine, type Network, originOf } from "./network.ts";
 import { openBucket } from "./s3-api.ts";
 import { type Place, startServer, type Store } from "./store.ts";
 
@@ -39,6 +41,7 @@ export const thisBuild: Build = { name: "Holdfast", checkout: path.join(import.m
 export const defaultAccount = { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
 /** This machine, without a network namespace. */
 export const localMachine: Machine = { name: "one", address: "127.0.0.1", inside: (command) => command };
+const conversionTimeoutMs = 600_000;
 const syncs = "It syncs at least two replicas and the log of two masters";
 
 /** Names another checkout by its commit. */
@@ -53,7 +56,7 @@ export async function startHoldfast(build: Build, layout: Layout, place: Place):
   const { admin, httpOrigins, s3Origins, ...cluster } = await (network === undefined
     ? startOneMachine(build, hasProcesses, place)
     : startMachines(build, { network, hasProcesses, gateway: "yes" }, place));
-  const store = { ...cluster, name: build.name, hasMainThread: !hasProcesses };
+  const store = { ...cluster, name: build.name, hasMainThread: !hasProcesses, holdfast: { admin, httpOrigins } };
   if (protocol === "s3") {
     const { accessKeyId, secretAccessKey } = await admin.devices.createS3Key({ name: "bench" });
     return { ...store, origins: s3Origins, api: await openBucket(s3Origins, { accessKeyId, secretAccessKey }) };
@@ -127,13 +130,17 @@ export async function startMachines(build: Build, plan: MachinesPlan, place: Pla
 
 /** Starts one machine with the build's own launcher, which builds what is missing and chooses Node's options. */
 export async function launch(build: Build, machine: Machine, settings: Readonly<Record<string, string>>, place: Place) {
-  const [port, s3Port] = await freePorts(2);
+  const [port = 0, s3Port = 0] = await freePorts(2);
   const command = ["node_modules/nodejs/bin/node", "tools/launch.mjs"].map((file) => path.join(build.checkout, file));
   const own = {
     HOLDFAST_DATA: path.join(place.folder, "data"),
     HOLDFAST_HOST: machine.address,
     HOLDFAST_PORT: String(port),
     HOLDFAST_S3_PORT: String(s3Port),
+    ...(machine.certificateFolder !== undefined && {
+      HOLDFAST_TLS_CERTIFICATE: path.join(machine.certificateFolder, "public.crt"),
+      HOLDFAST_TLS_KEY: path.join(machine.certificateFolder, "private.key"),
+    }),
     // The launcher then ends with this process.
     npm_lifecycle_event: "start",
   };
@@ -149,9 +156,26 @@ export async function launch(build: Build, machine: Machine, settings: Readonly<
   return {
     ...launcher,
     pid,
-    httpOrigin: `http://${machine.address}:${port}`,
-    s3Origin: `http://${machine.address}:${s3Port}`,
+    httpOrigin: originOf(machine, port),
+    s3Origin: originOf(machine, s3Port),
   };
+}
+
+/** Does the same as `holdfast storage-class CLASS --now`. */
+export async function convertNow({ admin }: EdgeClient, storageClass: string): Promise<void> {
+  const command = { command: { case: "setStorageClass", value: { storageClass, isImmediate: true } } } as const;
+  await admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
+}
+
+/** Converts all files to parity-1, and waits until that is done. */
+export async function convertToStripes(admin: EdgeClient): Promise<void> {
+  await convertNow(admin, "parity-1");
+  const isConverted = async (): Promise<boolean> => {
+    await delay(1000);
+    const { conversion, usages } = await admin.fleet.getStorage({});
+    return conversion?.state === "done" && usages.some(({ stripedBytes }) => stripedBytes > 0);
+  };
+  await waitFor("the conversion", isConverted, conversionTimeoutMs);
 }
 
 /** Runs the build's own `holdfast` and returns its output. */

@@ -55,6 +55,9 @@ export async function openDrive({ origin, token }: EdgeClient): Promise<FileApi>
         expectSame(missing.size, files.length - offset);
       }
     },
+    async rename(connection, { id }, targetName) {
+      expectSame((await call(connection, "MoveEntry", { entryId: id, targetName })).entry.name, targetName);
+    },
     createFolder: (connection, name) => call(connection, "CreateFolder", { name }),
   };
 }

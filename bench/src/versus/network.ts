@@ -1,11 +1,16 @@
 /** The three machines on which every store runs, and a way to put distance between them. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
+import { mkdir, readFile } from "node:fs/promises";
+import path from "node:path";
+import { setDefaultCACertificates } from "node:tls";
 import { clearLeftovers, Lan, runCommand } from "@holdfast/tests-harness";
 
 export interface Machine {
   readonly name: string;
   readonly address: string;
+  /** If the machine serves TLS, this folder contains its `public.crt` and `private.key`. */
+  readonly certificateFolder?: string;
   /** Returns a command that runs `command` on this machine. */
   readonly inside: (command: readonly string[]) => readonly string[];
 }
@@ -33,6 +38,25 @@ export async function openNetwork(cleanup: AsyncDisposableStack, isOnLoopback: b
     isLoopback: true,
     description: `on loopback addresses instead of network namespaces (${obstacle})`,
   };
+}
+
+/** Gives the machines a self-signed certificate, and makes this process and the programs that it starts trust it. */
+export async function withTls(network: Network, certificateFolder: string): Promise<Network> {
+  await mkdir(certificateFolder);
+  const certificate = path.join(certificateFolder, "public.crt");
+  const request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=bench";
+  const names = `subjectAltName=${network.machines.map(({ address }) => `IP:${address}`).join()}`;
+  const files = ["-out", certificate, "-keyout", path.join(certificateFolder, "private.key")];
+  await runCommand([...request.split(" "), "-addext", names, ...files]);
+  setDefaultCACertificates([await readFile(certificate)]);
+  process.env["NODE_EXTRA_CA_CERTS"] = certificate;
+  const machines = network.machines.map((machine) => ({ ...machine, certificateFolder }));
+  return { ...network, machines, description: `${network.description}, with TLS everywhere` };
+}
+
+/** Returns the URL of a server on a machine. */
+export function originOf({ address, certificateFolder }: Machine, port: number): string {
+  return `${certificateFolder === undefined ? "http" : "https"}://${address}:${port}`;
 }
 
 /** Creates a network namespace for each machine and for each additional host. It needs root. */

@@ -4,7 +4,7 @@ import { existsSync, globSync, rmSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { freePort, freePorts, runCommand } from "@holdfast/tests-harness";
-import type { Machine, Network } from "./network.ts";
+import { type Machine, type Network, originOf } from "./network.ts";
 import { openBucket } from "./s3-api.ts";
 import type { Credentials } from "./signing-client.ts";
 import { type Place, type Server, startServer, type Store } from "./store.ts";
@@ -33,7 +33,9 @@ export function findPeers(programs: PeerPrograms, network: Network): Peers {
   const omissions: string[] = [];
   for (const { name, command, start } of peers) {
     const program = programs[command] ?? folders.map((folder) => path.resolve(folder, command)).find(existsSync);
-    if (program === undefined)
+    if (command !== "minio" && network.machines[0]?.certificateFolder !== undefined)
+      omissions.push(`${name} was skipped, because the benchmark does not set up TLS for it.`);
+    else if (program === undefined)
       omissions.push(`${name} was skipped, because \`${command}\` is not in PATH and \`--${command}\` was not given.`);
     else if (command === "minio" && network.isLoopback && containerFiles.some(existsSync))
       omissions.push("MinIO was skipped, because it does not form a cluster on loopback addresses in a container.");
@@ -54,7 +56,7 @@ async function sitesOf({ machines }: Network, { folder, cleanup }: Place): Promi
     machines.map(async (machine) => {
       const [place, s3Port] = [{ folder: path.join(folder, machine.name), cleanup }, await freePort()];
       await mkdir(place.folder, { recursive: true });
-      return { ...machine, place, s3Port, origin: `http://${machine.address}:${s3Port}` };
+      return { ...machine, place, s3Port, origin: originOf(machine, s3Port) };
     }),
   );
 }
@@ -96,6 +98,8 @@ export async function startMinio(
   const drives = sites.flatMap(({ origin, place: { folder } }) =>
     [1, 2].slice(0, driveCount).map((number) => `${origin}${folder}/drive-${number}`),
   );
+  const certificateFolder = network.machines[0]?.certificateFolder;
+  const tlsFlags = certificateFolder === undefined ? [] : ["--certs-dir", certificateFolder];
   const settings = {
     MINIO_ROOT_USER: credentials.accessKeyId,
     MINIO_ROOT_PASSWORD: credentials.secretAccessKey,
@@ -110,7 +114,7 @@ export async function startMinio(
     sites.map((site) =>
       startServer(
         site.place,
-        site.inside([program, "server", "--address", `${site.address}:${site.s3Port}`, ...drives]),
+        site.inside([program, "server", ...tlsFlags, "--address", `${site.address}:${site.s3Port}`, ...drives]),
         settings,
       ),
     ),
@@ -123,7 +127,7 @@ export async function startMinio(
       : "two drives on each machine; four data parts and two parity parts";
   return {
     name: "MinIO",
-    description: `${version}: ${layout}; no TLS. It syncs all parts, but not their folders.`,
+    description: `${version}: ${layout}; ${certificateFolder === undefined ? "no TLS" : "TLS"}. It syncs all parts, but not their folders.`,
     ...(await accessOf(sites, servers, credentials)),
   };
 }

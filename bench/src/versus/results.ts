@@ -49,6 +49,12 @@ export function cpuOf({ what, unit }: Pick<Workload, "what" | "unit">): Measure 
   return { what, unit: `core-seconds per ${amount}`, isCost: true, read: readFigure(what, "cpuMs") };
 }
 
+function burstCostOf(what: string, steady: string): Measure {
+  const read: Measure["read"] = ({ figures }) =>
+    ratioOf(figures.get(what)?.cpuMs, (figures.get(steady)?.cpuMs ?? 0) / 100);
+  return { what, unit: "% of the processor time under steady load", isCost: true, read };
+}
+
 /** The measures other than the rate and the processor time of a workload. */
 export const costs = {
   distantGet: {
@@ -58,11 +64,29 @@ export const costs = {
     read: ({ figures }) => figures.get(rowNames.distantGet)?.roundP50sMs.reduce((left, right) => Math.max(left, right)),
   },
   mainThread: {
-    what: `main thread in a ${rowNames.largePut}`,
-    unit: "% of processor time",
+    what: `busiest main thread in a ${rowNames.largePut}`,
+    unit: "core-seconds per GB",
     isCost: true,
-    read: readFigure(rowNames.largePut, "mainThreadPercent"),
+    read: readFigure(rowNames.largePut, "mainThreadMs"),
   },
+  elections: {
+    what: `elections in all rows with a ${rowNames.largePut}`,
+    unit: "count",
+    isCost: true,
+    read({ figures }) {
+      const rows = [...figures].filter(([what]) => what.startsWith(rowNames.largePut));
+      const counts = rows.flatMap(([, { electionCount }]) => electionCount ?? []);
+      return counts.length === 0 ? undefined : counts.reduce((sum, count) => sum + count);
+    },
+  },
+  otherUser: {
+    what: `another user's 16 KiB GET during a ${rowNames.largePut}`,
+    unit: "p99 in ms",
+    isCost: true,
+    read: readFigure(rowNames.watchedPut, "otherUserP99Ms"),
+  },
+  smallBurst: burstCostOf(rowNames.smallBurst, rowNames.smallPut),
+  largeBurst: burstCostOf(rowNames.largeBurst, rowNames.steadyPut),
   memoryAtRest: { what: "memory at rest", unit: "MiB", isCost: true, read: ({ rest }) => rest?.mebibytes },
   memoryAfterLoad: {
     what: "memory two minutes after load",
@@ -73,24 +97,38 @@ export const costs = {
   cpuAtRest: { what: "processor at rest", unit: "% of a core", isCost: true, read: ({ rest }) => rest?.cpuPercent },
 } as const satisfies Record<string, Measure>;
 
-/** The goals for three machines and S3. Those for the earlier build were set against commit 2acd47bc. */
+/** The goals for three machines and S3. Those for the earlier build were set against commit b56f2c7a. */
 export const goals: readonly Goal[] = [
   ...(
     [
-      { what: rowNames.smallGet, unit: "files", cpu: 0.65, rate: 3 },
-      { what: rowNames.head, unit: "files", cpu: 0.65, rate: 3.2 },
-      { what: rowNames.smallPut, unit: "files", cpu: 0.75, rate: 1.25 },
-      { what: rowNames.photoPut, unit: "MB", cpu: 0.72, rate: 0.58 },
-      { what: rowNames.largePut, unit: "MB", cpu: 0.65, rate: 0.5 },
+      { what: rowNames.rename, unit: "files", limit: 0.65 },
+      { what: rowNames.delete, unit: "files", limit: 0.7 },
+      { what: rowNames.smallPut, unit: "files", limit: 0.8 },
+      { what: rowNames.lonePut, unit: "files", limit: 0.8 },
+      { what: rowNames.largePut, unit: "MB", limit: 0.72 },
+      { what: rowNames.photoPut, unit: "MB", limit: 0.8 },
+      { what: rowNames.stripedGet, unit: "MB", limit: 0.8 },
+      { what: rowNames.smallGet, unit: "files", limit: 1 },
+      { what: rowNames.head, unit: "files", limit: 1 },
+      { what: rowNames.photoGet, unit: "MB", limit: 1 },
+      { what: rowNames.largeGet, unit: "MB", limit: 1 },
     ] as const
-  ).flatMap((row): Goal[] => [
-    { measure: cpuOf(row), relativeTo: "earlier build", limit: row.cpu },
-    { measure: rateOf(row), relativeTo: "MinIO", limit: row.rate },
-  ]),
+  ).map((row): Goal => ({ measure: cpuOf(row), relativeTo: "earlier build", limit: row.limit })),
+  { measure: rateOf({ what: rowNames.smallGet, unit: "files" }), relativeTo: "MinIO", limit: 3 },
+  { measure: rateOf({ what: rowNames.head, unit: "files" }), relativeTo: "MinIO", limit: 3.2 },
+  { measure: rateOf({ what: rowNames.smallPut, unit: "files" }), relativeTo: "MinIO", limit: 1.25 },
+  { measure: rateOf({ what: rowNames.photoPut, unit: "MB" }), relativeTo: "MinIO", limit: 0.58 },
+  // This goal is meant for `--tls`.
+  { measure: rateOf({ what: rowNames.largePut, unit: "MB" }), relativeTo: "MinIO", limit: 0.55 },
   { measure: rateOf({ what: rowNames.photoGet, unit: "MB" }), relativeTo: "earlier build", limit: 1 },
   { measure: rateOf({ what: rowNames.largeGet, unit: "MB" }), relativeTo: "earlier build", limit: 1 },
   { measure: costs.distantGet, limit: 5 },
-  { measure: costs.mainThread, limit: 40 },
+  { measure: costs.elections, limit: 0 },
+  // Differences of less than a tenth are noise.
+  { measure: costs.smallBurst, limit: 110 },
+  { measure: costs.largeBurst, limit: 110 },
+  { measure: costs.memoryAtRest, relativeTo: "earlier build", limit: 1 },
+  { measure: costs.memoryAfterLoad, relativeTo: "earlier build", limit: 1 },
   { measure: costs.memoryAtRest, limit: 330 },
   { measure: costs.memoryAfterLoad, limit: 520 },
 ];

@@ -60,6 +60,7 @@ function apiOf(client: SigningClient): FileApi {
       expectEtag(response, content);
       expectSame(response.sizeBytes, content.sizeBytes);
     },
+    delete: (connection, { path }) => client.send(connection, { method: "DELETE", key: path }),
     list: (connection, files) => list(client, connection, files),
     uploadInParts: (connection, name, content) => uploadInParts(client, connection, name, content),
   };
@@ -114,7 +115,7 @@ async function uploadInParts(
   const uploadId = /<UploadId>([^<]+)/.exec(await post({ uploads: "" }, ""))?.[1] ?? "";
   const parts = [...Map.groupBy(content.pieces, (_, at) => Math.floor((at * mebibyte) / partBytes)).values()];
   const listed: string[] = [];
-  await forEachItem([`http://${connection.host}`], partsAtOnce, parts, async (own, body, position) => {
+  await forEachItem([connection.origin], partsAtOnce, parts, async (own, body, position) => {
     const query = { partNumber: String(position + 1), uploadId };
     const { etag } = await client.send(own, { method: "PUT", key, query, body });
     listed[position] = `<Part><PartNumber>${position + 1}</PartNumber><ETag>${etag}</ETag></Part>`;

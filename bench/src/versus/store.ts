@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { waitFor } from "@holdfast/tests-harness";
+import { type EdgeClient, waitFor } from "@holdfast/tests-harness";
 import type { Connection } from "./connection.ts";
 import type { Content } from "./content.ts";
 
@@ -28,6 +28,10 @@ export interface FileApi {
   list(connection: Connection, files: readonly StoredFile[]): Promise<unknown>;
   /** Only S3 has multipart uploads. */
   readonly uploadInParts?: (connection: Connection, name: string, content: Content) => Promise<StoredFile>;
+  /** Deletions are measured only through S3. */
+  readonly delete?: (connection: Connection, file: StoredFile) => Promise<unknown>;
+  /** Only Holdfast's HTTP API renames files. */
+  readonly rename?: (connection: Connection, file: StoredFile, name: string) => Promise<unknown>;
   /** Only Holdfast's HTTP API creates folders. */
   readonly createFolder?: (connection: Connection, name: string) => Promise<unknown>;
   /** Uploads a local folder into an existing folder, with Holdfast's command line. */
@@ -44,6 +48,8 @@ export interface Store {
   /** One process for each machine. All other processes of the store are their descendants. */
   readonly pids: readonly number[];
   readonly api: FileApi;
+  /** Holdfast's administrator, and the URL of its HTTP API on each machine. */
+  readonly holdfast?: { readonly admin: EdgeClient; readonly httpOrigins: readonly string[] };
   /** Whether each machine runs all its roles on the main thread of its process. */
   readonly hasMainThread?: boolean;
   /** Whether a new file may be missing at the other machines for a while. */

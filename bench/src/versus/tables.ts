@@ -19,9 +19,7 @@ export function goalTable(verdicts: readonly Verdict[]): string {
     const format = (one: number): string => (relativeTo === undefined ? formatNumber(one) : one.toFixed(2));
     const other = relativeTo === "earlier build" ? "the earlier build" : relativeTo;
     return [
-      other === undefined
-        ? `${what}, ${unit}`
-        : `${what}: ${isCost === true ? "processor time" : "rate"} relative to ${other}`,
+      other === undefined ? `${what}, ${unit}` : `${what}: ${isCost === true ? "cost" : "rate"} relative to ${other}`,
       value === undefined ? "-" : format(value),
       runValues.map(format).join(", "),
       `${isCost === true ? "at most" : "at least"} ${limit}`,

@@ -19,8 +19,12 @@ export interface Figures {
   readonly roundP50sMs: readonly number[];
   /** The store's processor time per unit, including work that it deferred until after its rounds. */
   readonly cpuMs: number;
-  /** The main threads' share of that time. It is undefined unless the store `hasMainThread`. */
-  readonly mainThreadPercent: number | undefined;
+  /** The processor time per unit of each round's busiest main thread. It is undefined unless the store `hasMainThread`. */
+  readonly mainThreadMs: number | undefined;
+  /** The number of Raft terms that began during the workload. It is undefined for the peers. */
+  readonly electionCount: number | undefined;
+  /** It is undefined unless the task has `otherUserMs`. */
+  readonly otherUserP99Ms: number | undefined;
   /** The percentage of one core that the client used during the rounds. */
   readonly clientPercent: number;
   /** The percentage of one core that the other stores used during the rounds. */
@@ -44,6 +48,9 @@ interface Round {
   readonly elapsedMs: number;
   /** The time until the store was idle again. The store's processor times cover this period. */
   readonly busyMs: number;
+  /** The time and the processor time of `Task.beforeRound`. */
+  readonly setupMs: number;
+  readonly setupCpuMs: number;
   readonly storeCpuMs: number;
   readonly mainThreadCpuMs: number;
   readonly clientCpuMs: number;
@@ -66,14 +73,17 @@ export async function warmUp(stores: readonly Store[], workloads: readonly Workl
   const contestants = await Promise.all(
     stores.map(async (store): Promise<Contestant> => {
       const tasks = new Map<Workload, Task>();
-      for (const workload of workloads) tasks.set(workload, await workload.prepare(store));
+      for (const workload of workloads)
+        if (workload.needsHoldfast !== true || store.holdfast !== undefined)
+          tasks.set(workload, await workload.prepare(store));
       return { store, tasks, idleShare: 0, figures: new Map(), repetitions: [] };
     }),
   );
   // The first workload warms up last, so that its code has not been idle for long when the measurement begins.
   for (const workload of workloads.toReversed())
-    for (const contestant of contestants)
+    for (const contestant of contestants.filter(({ tasks }) => tasks.has(workload)))
       for (const number of workload.warmUpMs === undefined ? [] : roundNumbers) {
+        await prepareRound(workload, contestant, number);
         const { failure } = await runClients(
           { ...workload, roundMs: workload.warmUpMs ?? 0 },
           taskOf(contestant, workload),
@@ -103,7 +113,7 @@ export async function runByTurns(
       workload.roundTripMs === undefined ? undefined : await network?.addDelay?.(workload.roundTripMs);
     for (const contestant of contestants) await settle(contestant);
     await runWorkload(workload, contestants);
-    await Promise.all(contestants.map(async (contestant) => taskOf(contestant, workload).check?.()));
+    await Promise.all(contestants.map(async ({ tasks }) => tasks.get(workload)?.check?.()));
   }
 }
 
@@ -111,11 +121,29 @@ function taskOf({ tasks }: Contestant, workload: Workload): Task {
   return tasks.get(workload) as Task;
 }
 
+/** Returns the highest Raft term of Holdfast's masters, or 0 for a peer. */
+async function termOf({ holdfast }: Store): Promise<number> {
+  const { masters = [] } = (await holdfast?.admin.admin.getStatus({}))?.status ?? {};
+  return Math.max(0, ...masters.map(({ term }) => Number(term)));
+}
+
+async function prepareRound(workload: Workload, contestant: Contestant, number: number) {
+  const { pids, origins } = contestant.store;
+  const { beforeRound } = taskOf(contestant, workload);
+  if (beforeRound === undefined) return { setupMs: 0, setupCpuMs: 0 };
+  const [startedAtMs, cpuBeforeMs] = [performance.now(), cpuMsOf(pids)];
+  await beforeRound(origins[number % origins.length] ?? "");
+  await settle(contestant);
+  return { setupMs: performance.now() - startedAtMs, setupCpuMs: cpuMsOf(pids) - cpuBeforeMs };
+}
+
 async function runWorkload(workload: Workload, contestants: readonly Contestant[]): Promise<void> {
+  const entrants = contestants.filter(({ tasks }) => tasks.has(workload));
+  const terms = await Promise.all(entrants.map(({ store }) => termOf(store)));
   const startedAtMs = performance.now();
-  const turns = contestants.map((contestant) => {
+  const turns = entrants.map((contestant, position) => {
     const [counted, all]: [Round[], Round[]] = [[], []];
-    return { contestant, counted, all, cpuBeforeMs: cpuMsOf(contestant.store.pids) };
+    return { contestant, counted, all, termBefore: terms[position] ?? 0, cpuBeforeMs: cpuMsOf(contestant.store.pids) };
   });
   for (const number of roundNumbers)
     // The order is always the same, so that all stores have equally short pauses.
@@ -125,13 +153,18 @@ async function runWorkload(workload: Workload, contestants: readonly Contestant[
       counted.push(...attempts.slice(-1));
     }
   const rowMs = performance.now() - startedAtMs;
-  for (const { contestant, counted, all, cpuBeforeMs } of turns) {
+  for (const { contestant, counted, all, termBefore, cpuBeforeMs } of turns) {
     const { store, idleShare } = contestant;
     // While a store waits for its turn, any processor time above its idle level is work that it has deferred.
-    const waitingCpuMs = cpuMsOf(store.pids) - cpuBeforeMs - total(all, "storeCpuMs");
-    const deferredMs = Math.max(0, waitingCpuMs - idleShare * (rowMs - total(all, "busyMs")));
+    const waitingCpuMs = cpuMsOf(store.pids) - cpuBeforeMs - total(all, "storeCpuMs") - total(all, "setupCpuMs");
+    const deferredMs = Math.max(0, waitingCpuMs - idleShare * (rowMs - total(all, "busyMs") - total(all, "setupMs")));
     const figures = figuresOf(workload, store, counted, (deferredMs * counted.length) / all.length);
-    contestant.figures.set(workload.what, figures);
+    const { otherUserMs } = taskOf(contestant, workload);
+    contestant.figures.set(workload.what, {
+      ...figures,
+      electionCount: store.holdfast && (await termOf(store)) - termBefore,
+      otherUserP99Ms: otherUserMs && percentile(otherUserMs, 0.99),
+    });
     const { rate, cpuMs, p50Ms } = figures;
     console.error(
       `${workload.what}: ${store.name}: ${Math.round(rate)} ${workload.unit}/s, processor time ${cpuMs.toPrecision(3)}, p50 ${p50Ms.toFixed(1)} ms`,
@@ -175,27 +208,31 @@ async function runRound(
 ): Promise<Round> {
   const { store } = contestant;
   const otherPids = others.flatMap((other) => other.store.pids);
-  const before = { store: cpuMsOf(store.pids), mainThread: mainThreadCpuMsOf(store.pids), others: cpuMsOf(otherPids) };
+  const setup = await prepareRound(workload, contestant, number);
+  const mainThreadsMs = () => store.pids.map((pid) => mainThreadCpuMsOf([pid]));
+  const before = { store: cpuMsOf(store.pids), mainThreads: mainThreadsMs(), others: cpuMsOf(otherPids) };
   const startedAtMs = performance.now();
   const outcome = await runClients(workload, taskOf(contestant, workload), store, number);
   const othersCpuMs = cpuMsOf(otherPids) - before.others;
   await settle(contestant);
   return {
     ...outcome,
+    ...setup,
     othersCpuMs,
     busyMs: performance.now() - startedAtMs,
     storeCpuMs: cpuMsOf(store.pids) - before.store,
-    mainThreadCpuMs: mainThreadCpuMsOf(store.pids) - before.mainThread,
+    mainThreadCpuMs: Math.max(...mainThreadsMs().map((ms, at) => ms - (before.mainThreads[at] ?? 0))),
   };
 }
 
 /** Lets the clients repeat their operation for one round. Throws `WrongAnswer`, and returns any other failure. */
 async function runClients(
-  { clientCount, roundMs }: Workload,
-  { operation }: Task,
-  { name, origins }: Store,
+  { clientCount, roundMs, operationsMin = 1 }: Workload,
+  task: Task,
+  store: Store,
   number: number,
 ) {
+  const { operation, origins = store.origins } = task;
   using connections = new DisposableStack();
   const clients: Connection[] = [];
   while (clients.length < clientCount)
@@ -203,20 +240,20 @@ async function runClients(
   const durationsMs: number[] = [];
   const [clientBefore, startedAtMs] = [process.cpuUsage(), performance.now()];
   const runClient = async (connection: Connection): Promise<void> => {
-    let nowMs = performance.now();
+    let [nowMs, count] = [performance.now(), 0];
     do {
       const sentAtMs = nowMs;
       await operation(connection);
       nowMs = performance.now();
       durationsMs.push(nowMs - sentAtMs);
-    } while (nowMs - startedAtMs < roundMs);
+    } while (++count < operationsMin || nowMs - startedAtMs < roundMs);
   };
   const outcomes = await Promise.allSettled(clients.map(runClient));
   const elapsedMs = performance.now() - startedAtMs;
   const { user, system } = process.cpuUsage(clientBefore);
   const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === "rejected" ? [outcome.reason] : []));
   const cause = errors.find((error) => error instanceof WrongAnswer);
-  if (cause !== undefined) throw new WrongAnswer(`${name} gave a wrong answer`, { cause });
+  if (cause !== undefined) throw new WrongAnswer(`${store.name} gave a wrong answer`, { cause });
   return { durationsMs, elapsedMs, clientCpuMs: (user + system) / 1000, failure: errors.map(String)[0] };
 }
 
@@ -242,7 +279,7 @@ function figuresOf(
   store: Store,
   rounds: readonly Round[],
   deferredCpuMs: number,
-): Figures {
+): Omit<Figures, "electionCount" | "otherUserP99Ms"> {
   const allMs = rounds.flatMap(({ durationsMs }) => durationsMs);
   const [units, elapsedMs, cpuMs] = [
     unitsPerOperation * allMs.length,
@@ -255,7 +292,7 @@ function figuresOf(
     p99Ms: percentile(allMs, 0.99),
     roundP50sMs: rounds.map(({ durationsMs }) => percentile(durationsMs, 0.5)),
     cpuMs: (cpuMs + deferredCpuMs) / units,
-    mainThreadPercent: store.hasMainThread === true ? (100 * total(rounds, "mainThreadCpuMs")) / cpuMs : undefined,
+    mainThreadMs: store.hasMainThread === true ? total(rounds, "mainThreadCpuMs") / units : undefined,
     clientPercent: (100 * total(rounds, "clientCpuMs")) / elapsedMs,
     othersPercent: (100 * total(rounds, "othersCpuMs")) / elapsedMs,
   };

@@ -4,7 +4,7 @@ import path from "node:path";
 import { describeMachine, describeSteal } from "../report.ts";
 import { drawChart } from "./chart.ts";
 import { buildOf, type Layout, startHoldfast, thisBuild } from "./holdfast.ts";
-import { type Network, openNetwork } from "./network.ts";
+import { type Network, openNetwork, withTls } from "./network.ts";
 import { findPeers, type PeerPrograms } from "./peers.ts";
 import { costs, cpuOf, goals, judge, namesOf, rateOf, rowsOf } from "./results.ts";
 import { runComparison, type Runs } from "./runs.ts";
@@ -20,6 +20,8 @@ export interface VersusOptions extends Omit<Layout, "network"> {
   readonly machineCount: 1 | 3;
   /** Uses loopback addresses even if network namespaces are available. */
   readonly isOnLoopback: boolean;
+  /** Uses TLS for the clients, and between the machines of MinIO. It needs three machines. */
+  readonly hasTls: boolean;
   /** Selects rows by name. If it is undefined, all rows except the optional ones run. */
   readonly pattern: RegExp | undefined;
   readonly runCount: number;
@@ -43,7 +45,8 @@ export async function measureVersus(options: VersusOptions): Promise<void> {
   const { pattern, peerPrograms, reportFile, chartFile } = options;
   await using cleanup = new AsyncDisposableStack();
   const folder = await makeScratchFolder(cleanup);
-  const network = options.machineCount === 3 ? await openNetwork(cleanup, options.isOnLoopback) : undefined;
+  const plain = options.machineCount === 3 ? await openNetwork(cleanup, options.isOnLoopback) : undefined;
+  const network = plain && options.hasTls ? await withTls(plain, path.join(folder, "certificate")) : plain;
   const all = workloads(options.protocol, options.scale, path.join(folder, "tree"));
   const isChosen = ({ what, isOptional }: Pick<Workload, "what" | "isOptional">): boolean =>
     pattern?.test(what) ?? isOptional !== true;
@@ -110,7 +113,9 @@ function reportOf(runs: Runs, setting: Setting): string {
 /** Draws this build and the peers, without the earlier builds. */
 function chartOf(runs: Runs, { options, workloads: chosen }: Setting): string {
   const shown = runs.map((run) => run.toSpliced(1, options.against.length));
-  const rates = chosen.filter(({ roundTripMs }) => roundTripMs === undefined).map(rateOf);
+  const rates = chosen
+    .filter(({ roundTripMs, isOptional }) => roundTripMs === undefined && isOptional !== true)
+    .map(rateOf);
   return drawChart(
     namesOf(shown),
     rowsOf(shown, [...rates, costs.memoryAtRest, costs.memoryAfterLoad, costs.cpuAtRest]),
