@@ -114,7 +114,9 @@ export async function startMachines(build: Build, plan: MachinesPlan, place: Pla
   const isAsDescribed = async (): Promise<boolean> => {
     const { masters = [], nodes = [], replication } = (await admin.admin.getStatus({})).status ?? {};
     const voters = masters.filter(({ role, isLearner }) => ["leader", "follower"].includes(role) && !isLearner);
-    return voters.length === 3 && nodes.length === 3 && replication === 3;
+    if (voters.length !== 3 || nodes.length !== 3) return false;
+    // The row that reads from stripes changes the storage class, and with it the number of replicas.
+    return replication === 3 || (await admin.fleet.getStorage({})).usages.some(({ stripedBytes }) => stripedBytes > 0);
   };
   const verify = () => first.until("three masters, three nodes and three replicas", isAsDescribed);
   await verify();
