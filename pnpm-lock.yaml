@@ -1206,6 +1206,9 @@ importers:
       '@holdfast/chunkserver':
         specifier: workspace:*
         version: link:../../packages/chunkserver
+      '@holdfast/domain':
+        specifier: workspace:*
+        version: link:../../packages/domain
       '@holdfast/gateway':
         specifier: workspace:*
         version: link:../../packages/gateway

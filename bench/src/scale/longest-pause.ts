@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import {
-  CachedStore,
+  RowMap,
   FullAccount,
   sendEveryCommand,
   sendEveryQuery,
@@ -20,7 +20,7 @@ const shownMax = 25;
  */
 export async function measureLongestPause(breadth: number): Promise<readonly Measurement[]> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-pause-"));
-  const store = new CachedStore(await openForFilling(folder));
+  const store = new RowMap(await openForFilling(folder));
   const steps: { readonly name: string; readonly ms: number; readonly cost: number }[] = [];
   const run: RunStep = (name, meter, step) => {
     const before = process.threadCpuUsage();

@@ -7,8 +7,8 @@ import type { TableReader } from "./store/tables.ts";
 type Reaction = RulesByRole["reaction"];
 
 /**
- * The order in which reactions run, both before and after an event. Do not reorder this list, because the state hash
- * depends on the order in which rows are written.
+ * The order in which reactions run, both before and after an event. Do not reorder this list, because an existing log
+ * must keep producing the same rows.
  */
 const reactionOrder = [
   "activity",

@@ -204,7 +204,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
       observer: common.observer,
       progress,
       log: raft,
-      hashes: core.hashes,
+      recentDigests: core.recentDigests,
       accessIndex,
       revocations,
       random,
@@ -297,11 +297,11 @@ function createRunner(
  * verifies the checksums of the tables.
  */
 function checkTables(core: Core, guard: DiskGuard, { rollbackGuard }: Common) {
-  const { config, ports, hashes, stateMachine, raft } = core;
+  const { config, ports, recentDigests, stateMachine, raft } = core;
   const place = { ...ports, data: config.data };
   const auditor = new StateAuditor({
     ...ports,
-    hashes,
+    recentDigests,
     raft,
     onMasterIndex: (index) => rollbackGuard.noteMasterIndex(index),
     noteRepair: (reason) => noteRepair(place, reason),

@@ -4,7 +4,7 @@ import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { RaftNode, RaftPorts } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
-import type { CachedStore } from "./application/cached-store.ts";
+import type { RowMap, RowMapOptions } from "./application/row-map.ts";
 import type { CommandHandler } from "./application/command-handler.ts";
 import type { CommitTimes } from "./application/commit-times.ts";
 import type { CopySetIndex } from "./indexes/copy-set-index.ts";
@@ -13,7 +13,7 @@ import type { NodeDigests } from "./indexes/node-digests.ts";
 import type { PackIndex } from "./indexes/pack-index.ts";
 import type { ProjectionsPlace } from "./application/projections-store.ts";
 import type { ReadGate } from "./application/read-gate.ts";
-import type { StateHashes } from "./application/state-hashes.ts";
+import type { RecentDigests } from "./application/recent-digests.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
 import type { StoredTables } from "./application/stored-tables.ts";
 import type { StateAuditor } from "./audit/state-auditor.ts";
@@ -42,7 +42,8 @@ import type { UnlockRecorder } from "./services/encryption/unlock-recorder.ts";
 import type { Fleet } from "./services/fleet-service.ts";
 import type { CertificateIssuer } from "./services/join-service.ts";
 
-export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStore" | "removeStore"> {
+export interface MasterPorts
+  extends RaftPorts, Pick<ProjectionsPlace, "openStore" | "removeStore">, Pick<RowMapOptions, "checkRow"> {
   /** Issues certificates, and is told which nodes have been removed. Absent if the cluster does not use TLS. */
   readonly certificates?: {
     readonly issuer: CertificateIssuer;
@@ -64,13 +65,13 @@ export interface Core {
   readonly config: MasterConfig;
   readonly ports: MasterPorts;
   readonly tables: StoredTables;
-  /** The tables, wrapped in their cache. All reads and writes must use this store. */
-  readonly store: CachedStore;
+  /** The decoded rows of the tables. All reads and writes must use this store. */
+  readonly store: RowMap;
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
   readonly packs: PackIndex;
   readonly derived: DerivedValues;
-  readonly hashes: StateHashes;
+  readonly recentDigests: RecentDigests;
   readonly names: NameIndex;
   readonly stateMachine: ProjectionsStateMachine;
   readonly raft: RaftNode;

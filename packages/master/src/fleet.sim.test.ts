@@ -197,7 +197,7 @@ test.each([142, 154, ...(inject("isSoak") ? [1, 2, 3, 4, 5, 6] : [])])(
     }
     expect(await story.cluster.settled()).toBe(true);
     const hashes = [...story.cluster.masters.values()].map(({ master }) =>
-      Buffer.from(master.foldedState().stateHash).toString("hex"),
+      Buffer.from(master.foldedState().digest).toString("hex"),
     );
     expect(new Set(hashes).size).toBe(1);
     expect(story.files.size).toBeGreaterThan(3);

@@ -29,7 +29,7 @@ test("all replicas of deleted files are freed, despite a power cut of the leader
   expect((await cluster.status()).files).toMatchObject({ total: 0n, bytes: 0n });
   expect(await cluster.settled()).toBe(true);
   const hashes = [...cluster.masters.values()].map(({ master }) =>
-    Buffer.from(master.foldedState().stateHash).toString("hex"),
+    Buffer.from(master.foldedState().digest).toString("hex"),
   );
   expect(new Set(hashes).size).toBe(1);
 });

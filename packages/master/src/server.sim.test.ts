@@ -27,7 +27,7 @@ describe("three masters", () => {
     expect(status.masters.map((master) => master.role).sort()).toEqual(["follower", "follower", "leader"]);
     expect(await cluster.settled()).toBe(true);
     const hashes = [...cluster.masters.values()].map(({ master }) =>
-      Buffer.from(master.foldedState().stateHash).toString("hex"),
+      Buffer.from(master.foldedState().digest).toString("hex"),
     );
     expect(new Set(hashes).size).toBe(1);
   });

@@ -5,12 +5,12 @@ import { openRaftNode, type RaftConfig, type RaftNode } from "@holdfast/raft";
 import type { Listener } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { ApplyError } from "./application/apply-error.ts";
-import { CachedStore } from "./application/cached-store.ts";
+import { RowMap } from "./application/row-map.ts";
 import { CopySetIndex } from "./indexes/copy-set-index.ts";
 import { dropOldLog } from "./audit/drop-old-log.ts";
 import { NodeDigests } from "./indexes/node-digests.ts";
 import { PackIndex } from "./indexes/pack-index.ts";
-import { StateHashes } from "./application/state-hashes.ts";
+import { RecentDigests, type DigestAt } from "./application/recent-digests.ts";
 import { ProjectionsStateMachine } from "./application/state-machine.ts";
 import { openStoredTables } from "./application/stored-tables.ts";
 import type { AppliedListener } from "./application/submission.ts";
@@ -42,8 +42,8 @@ export interface Master {
   readonly failed: Promise<HoldfastError>;
   /** The Raft node. It is exposed only for checks and metrics. */
   readonly raft: Pick<RaftNode, "status" | "subscribe">;
-  /** Returns the state hash and the log index to which it belongs, so that masters can be compared. */
-  foldedState(): { readonly index: number; readonly stateHash: Uint8Array };
+  /** Returns the digest of the rows and the log index to which it belongs, so that masters can be compared. */
+  foldedState(): DigestAt;
   /**
    * Calls the listener for every applied batch, so that tests can inspect it. Returns a function that unsubscribes the
    * listener.
@@ -80,13 +80,14 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
   const tables = await openStoredTables({ ...ports, data: config.data });
   const { projections } = tables;
   const copySets = new CopySetIndex();
-  const store: CachedStore = new CachedStore(projections, {
+  const store: RowMap = new RowMap(projections, {
     timers: ports.timers,
-    onWrite: (batch) => {
-      copySets.note(batch);
-      digests.note(batch);
-      names.note(batch);
-      packs.note(batch);
+    checkRow: ports.checkRow,
+    onApply: (changes) => {
+      copySets.note(changes);
+      digests.note(changes);
+      names.note(changes);
+      packs.note(changes);
     },
   });
   const digests = new NodeDigests(store);
@@ -95,19 +96,17 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
   const pause = () => ports.timers.sleep(0);
   const names = new NameIndex({ store, logger, pause });
   copySets.readFrom(store);
-  const readDigest = () => {
-    store.passDelayed();
-    return { index: stateMachine.appliedIndex(), stateHash: projections.digest.sharedBytes() };
-  };
-  const hashes: StateHashes = new StateHashes(readDigest, () => hasLevel(readerOf(store), requiredFeatureLevel));
+  const readDigest = () => ({ index: stateMachine.appliedIndex(), digest: store.digest() });
+  const recentDigests: RecentDigests = new RecentDigests(readDigest, () =>
+    hasLevel(readerOf(store), requiredFeatureLevel),
+  );
   const replacing = {
     begin: () => projections.replace(),
     forget: () => {
-      store.forget();
       copySets.forget();
       digests.forget();
       packs.forget();
-      hashes.forget();
+      recentDigests.forget();
       names.forget();
     },
   };
@@ -115,7 +114,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     store,
     logger,
     replacing,
-    hashes,
+    recentDigests,
     formats: projections,
     pause,
     projections: allProjections,
@@ -128,7 +127,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
       digests,
       packs,
       derived,
-      hashes,
+      recentDigests,
       names,
       stateMachine,
     });
@@ -142,7 +141,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
 }
 
 function dropCaches({ store, derived }: Pick<Core, "store" | "derived">): void {
-  store.dropCachedRows();
+  store.shrinkTo(0);
   derived.clear();
 }
 
@@ -205,7 +204,7 @@ async function startMaster(
     address: listener.address,
     failed,
     raft,
-    foldedState: () => stateMachine.foldedState(),
+    foldedState: () => ({ index: stateMachine.appliedIndex(), digest: store.digest() }),
     onApplied: (listener) => stateMachine.onApplied(listener),
     dropCachedRows: () => dropCaches(state),
     setAddresses: (peers) => {

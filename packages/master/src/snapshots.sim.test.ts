@@ -23,8 +23,8 @@ async function clusterOf(seed: number): Promise<SimMasters> {
 
 function hashes(cluster: SimMasters): readonly string[] {
   return [...cluster.masters.values()].map(({ master }) => {
-    const { index, stateHash } = master.foldedState();
-    return `${index} ${Buffer.from(stateHash).toString("hex")}`;
+    const { index, digest } = master.foldedState();
+    return `${index} ${Buffer.from(digest).toString("hex")}`;
   });
 }
 

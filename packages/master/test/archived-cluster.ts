@@ -54,7 +54,7 @@ async function newState(): Promise<State> {
   return openState({ ...ports, ...stores, data: await newFolder() }, new AsyncDisposableStack());
 }
 
-/** Returns every row, including the projections and the state hash. */
+/** Returns every row, including the projections. */
 export async function rowsOf({ store }: State): Promise<readonly string[]> {
   const rows: string[] = [];
   for await (const [key, value] of store.range({})) rows.push(`${toHex(key)}=${toHex(value)}`);
@@ -91,7 +91,7 @@ export async function leaderOf(world: DomainWorld) {
     gate: new ReadGate(new MemoryRaft(machine)),
     members: () => [],
     accessIndex: followAccessIndex(machine),
-    hashes: { listDigests: () => [{ index: machine.appliedIndex(), stateHash: digest() }] },
+    recentDigests: { list: () => [{ index: machine.appliedIndex(), digest: digest() }] },
     log: {
       readApplied: async ({ fromIndex, toIndex }) =>
         fromIndex < controls.firstIndex ? [] : log.slice(fromIndex - 1, toIndex).slice(0, 20),

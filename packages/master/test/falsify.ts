@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
-import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { entryTable } from "@holdfast/domain/tree";
 import { CheckedStore } from "../src/application/checked-store.ts";
 import type { SimMasters } from "./sim-masters.ts";

@@ -6,7 +6,11 @@ import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
-import { GetMasterStatusRequestSchema, type GetMasterStatusResponse } from "@holdfast/proto/master/v1/status";
+import {
+  GetMasterStatusRequestSchema,
+  GetStateHashesRequestSchema,
+  type GetMasterStatusResponse,
+} from "@holdfast/proto/master/v1/status";
 import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
@@ -111,12 +115,21 @@ export class ProcessMasters {
     }
   }
 
-  /** Waits until all masters have applied the same entries. Returns their state hashes. */
+  /** Waits until all masters have applied the same entries. Returns the digests of their rows. */
   async agreed(): Promise<ReadonlySet<string>> {
     for (; ; await delay(pollMs)) {
       const all = await Promise.all(this.ids.map((id) => this.status(id)));
       if (new Set(all.map((status) => status?.master?.appliedIndex)).size !== 1 || all.includes(undefined)) continue;
-      return new Set(all.map((status) => Buffer.from(status?.stateHash ?? []).toString("hex")));
+      const answers = await Promise.all(
+        this.addresses.map((address) =>
+          this.network
+            .client(QueryService, address)
+            .getStateHashes(create(GetStateHashesRequestSchema), { timeoutMs: 30_000 }),
+        ),
+      );
+      const latest = answers.map(({ digests }) => digests.at(-1));
+      if (new Set(latest.map((one) => one?.index)).size !== 1 || latest.includes(undefined)) continue;
+      return new Set(latest.map((one) => Buffer.from(one?.stateHash ?? []).toString("hex")));
     }
   }
 

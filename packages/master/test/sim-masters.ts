@@ -12,6 +12,7 @@ import { createMetrics, createRecordingLogger, type Logger } from "@holdfast/obs
 import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/rpc";
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
+import { checkRow } from "@holdfast/domain/testing/check-row";
 import { buildMaster, type Master, type MasterConfig } from "../src/index.ts";
 import type { FolderRollback } from "../src/recovery/rollback-guard.ts";
 import { principalOfUser } from "../src/testing/wire-principal.ts";
@@ -88,7 +89,7 @@ export class SimMasters {
       preset: "demo",
       ...this.#changes,
     };
-    const master = await this.world.settle(buildMaster(config, { ...ports, rollback }), 10_000);
+    const master = await this.world.settle(buildMaster(config, { ...ports, rollback, checkRow }), 10_000);
     const running = { id, master, process };
     this.masters.set(id, running);
     return running;

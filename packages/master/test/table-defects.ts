@@ -19,7 +19,7 @@ export const tableDefects: readonly Defect[] = [
   },
   {
     name: "digestsUncompared",
-    patches: [inMaster("audit/state-auditor.ts", "hashes.listDigests()", "[]")],
+    patches: [inMaster("audit/state-auditor.ts", "recentDigests.list()", "[]")],
   },
   {
     name: "oldTablesAccepted",

@@ -10,4 +10,4 @@ export {
 export { readBackup } from "./read-backup.ts";
 export { checksumOfRow, RowChecksums } from "./row-checksums.ts";
 export { rowsIn, RowWriter } from "./snapshot-rows.ts";
-export { digestKey, isDigestKey, TableDigest } from "./table-digest.ts";
+export { digestKey, isDigestKey, isSharedKey, TableDigest } from "./table-digest.ts";

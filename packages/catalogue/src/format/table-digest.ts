@@ -10,6 +10,12 @@ export function isDigestKey(key: Uint8Array): boolean {
   return key.length === 1 && key[0] === digestKey[0];
 }
 
+/** Whether a row must be the same on all masters at the same log index. */
+export function isSharedKey(key: Uint8Array): boolean {
+  const tag = key[0] ?? 0;
+  return !isProjectionTag(tag) && tag !== progressTable.tag && !isDerivedKey(key);
+}
+
 const sumModulus = 2 ** 48;
 
 /**
@@ -43,16 +49,11 @@ export class TableDigest {
   change(key: Uint8Array, before: number | undefined, after: number | undefined): void {
     this.rowCount += Number(after !== undefined) - Number(before !== undefined);
     const difference = ((after ?? 0) >>> 0) - ((before ?? 0) >>> 0);
-    const tag = key[0] ?? 0;
-    if (!isProjectionTag(tag) && tag !== progressTable.tag && !isDerivedKey(key))
-      this.#sharedSum = wrap(this.#sharedSum + difference);
+    if (isSharedKey(key)) this.#sharedSum = wrap(this.#sharedSum + difference);
     else this.#otherSum = wrap(this.#otherSum + difference);
   }
 
-  /**
-   * Returns the checksum sum, as 6 bytes, of the rows that the state hash covers. This sum is the same on all masters
-   * at the same log index.
-   */
+  /** Returns the sum of the checksums of the shared rows (see `isSharedKey`), as 6 bytes. */
   sharedBytes(): Uint8Array {
     const bytes = Buffer.alloc(6);
     bytes.writeUIntBE(this.#sharedSum, 0, bytes.length);

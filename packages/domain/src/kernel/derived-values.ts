@@ -3,13 +3,12 @@ import type { Meter } from "../store/step-meter.ts";
 import type { ChangedRow, Derivation, Derive } from "./derived-value.ts";
 import { progressTable } from "./state.ts";
 import { decodeRow, tableKey, type ByteView, type TableReader } from "../store/tables.ts";
-import { keyText, layeredRead } from "../store/write-buffer.ts";
+import { keyText } from "../store/key-codec.ts";
 import type { Slices } from "./feature.ts";
 
 /** A row from which a value was computed. */
 interface Source extends Pick<ChangedRow, "table" | "key"> {
   readonly storedKey: Uint8Array;
-  readonly text: string;
   bytes: Uint8Array | undefined;
 }
 
@@ -112,14 +111,12 @@ export class DerivedValues {
 
 /** Returns a reader that adds every row that it reads to `sources`, including rows that do not exist. */
 function recording({ view, meter }: Rows, sources: Map<string, Source>): TableReader {
-  const read = layeredRead(view);
   return {
     meter,
     get(table, key) {
       const storedKey = tableKey(table, key);
-      const text = keyText(storedKey);
-      const bytes = read(text, storedKey);
-      sources.set(text, { table: table as unknown as Source["table"], key, storedKey, text, bytes });
+      const bytes = view.get(storedKey);
+      sources.set(keyText(storedKey), { table: table as unknown as Source["table"], key, storedKey, bytes });
       return decodeRow(table, bytes, meter);
     },
   };
@@ -127,13 +124,12 @@ function recording({ view, meter }: Rows, sources: Map<string, Source>): TableRe
 
 /** Returns the source rows that differ in `view`. */
 function* findChanges({ view, meter }: Rows, sources: ReadonlyMap<string, Source>): Slices<readonly Change[]> {
-  const read = layeredRead(view);
   const changes: Change[] = [];
   for (const source of sources.values()) {
     meter.charge(comparisonCost);
     if (meter.isSliceFull()) yield;
     const { table, key, bytes: former } = source;
-    const bytes = read(source.text, source.storedKey);
+    const bytes = view.get(source.storedKey);
     if (bytes === former) continue;
     if (former !== undefined && bytes !== undefined && compareBytes(former, bytes) === 0) source.bytes = bytes;
     else

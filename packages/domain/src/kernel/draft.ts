@@ -1,4 +1,4 @@
-import { DecodedRows, readOnly } from "../store/decoded-rows.ts";
+import { DecodedRows } from "../store/decoded-rows.ts";
 import type { TableReader } from "../store/tables.ts";
 import type { DomainEvent } from "./events.ts";
 import { draftActor, type EvolveContext } from "./evolve-context.ts";
@@ -23,7 +23,7 @@ const placeholders: Omit<EvolveContext, "actor"> = { index: 0, atMs: 0 };
  * `position` if later decisions depend on the index, time or changer that the events record.
  */
 export function createDraft(base: TableReader, { evolve }: MayDraft, position = placeholders): Draft {
-  const tables = new DecodedRows(readOnly(base));
+  const tables = new DecodedRows(base);
   const events: DomainEvent[] = [];
   const context = { ...position, actor: draftActor };
   return {

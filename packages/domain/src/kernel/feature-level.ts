@@ -73,7 +73,7 @@ export function lastEntryIdBeforeLevel10(tables: TableReader): number {
 
 /** Stores the new feature level. */
 export function evolveFeatureLevelRaised(tables: Tables, { level }: EventOf<"featureLevelRaised">): void {
-  // The counter is 0 in a new cluster, but the state hashes of existing logs include this write.
+  // The counter is 0 in a new cluster, but the digests of existing clusters include its row.
   if (!isInitialised(tables)) setCounter(tables, lastOldEntryCounter, readCounter(tables, "id:entry"));
   setCounter(tables, counter, level);
 }

@@ -1,6 +1,6 @@
 import { assert, type StorageClass } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
-import { blob, flag, later, optionalFlag, optionalText, record, text, uint } from "../store/value-codec.ts";
+import { flag, later, optionalBlob, optionalFlag, optionalText, record, text, uint } from "../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
 /** The cluster's fixed properties, and the configured number of replicas. */
@@ -22,8 +22,8 @@ export interface ProgressRecord {
   readonly appliedIndex: number;
   /** The leader time of that entry's batch. */
   readonly atMs: number;
-  /** See `nextStateHash`. All masters have the same hash at the same index. */
-  readonly stateHash: Uint8Array;
+  /** Feature level 10 stored a hash of all changes here. It is no longer read or written. */
+  readonly formerHash?: Uint8Array | undefined;
   /** The term and sequence number of the last batch that took effect. */
   readonly leadTerm: number;
   readonly leadSequence: number;
@@ -65,7 +65,7 @@ export const progressTable = defineTable({
   value: record<ProgressRecord>({
     appliedIndex: uint,
     atMs: uint,
-    stateHash: blob,
+    formerHash: optionalBlob,
     leadTerm: uint,
     leadSequence: uint,
   }),

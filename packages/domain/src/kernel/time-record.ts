@@ -5,7 +5,7 @@
  */
 import { dayMs, hourMs, sumOf, taskActors } from "@holdfast/base";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
-import { listOf, nested, record, remembered, uint } from "../store/value-codec.ts";
+import { listOf, nested, record, uint } from "../store/value-codec.ts";
 import { dateOf, type EvolveContext } from "./evolve-context.ts";
 import { clusterEpoch } from "./state.ts";
 
@@ -39,15 +39,13 @@ export interface TimeRecord {
   readonly epochStartMs: number;
 }
 
-const value = remembered(
-  record<TimeRecord>({
-    lastMs: uint,
-    notedAtMs: uint,
-    gaps: listOf(nested<Gap>({ startMs: uint, endMs: uint, lengthMs: uint })),
-    epoch: uint,
-    epochStartMs: uint,
-  }),
-);
+const value = record<TimeRecord>({
+  lastMs: uint,
+  notedAtMs: uint,
+  gaps: listOf(nested<Gap>({ startMs: uint, endMs: uint, lengthMs: uint })),
+  epoch: uint,
+  epochStartMs: uint,
+});
 
 /** The record in dates. The table has one row. */
 export const recordedDateTable = defineTable({ name: "recordedDate", tag: 0x8c, keyParts: [], value });

@@ -7,6 +7,8 @@ import { compile, type ByteReader, type ByteWriter } from "@holdfast/base";
 export interface Field<T> {
   readonly write: (value: T, writer: ByteWriter) => void;
   readonly read: (reader: ByteReader) => T;
+  /** Returns what `read` would return after `write`, and throws if `write` would throw. */
+  readonly normalise: (value: T) => T;
   /** The value to use if the field is missing, because the record was written before the field was added. */
   readonly absent: T;
   /** Whether the field was added in a later release; see `later` in `value-codec.ts`. */
@@ -17,7 +19,7 @@ export interface Field<T> {
 export type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
 
 /** The generated reader and writer of a record. */
-export type CompiledRecord<V> = Pick<Field<V>, "read" | "write">;
+export type CompiledRecord<V> = Pick<Field<V>, "read" | "write" | "normalise">;
 
 /**
  * Compiles the reader and writer of a row. The reader accepts a record that lacks its last fields. The writer omits the
@@ -47,6 +49,11 @@ export function compileNested<V extends object>(fields: FieldsOf<V>): CompiledRe
 }
 
 function compileFields<V>(fields: FieldsOf<V>, reads: readonly string[], writes: readonly string[]): CompiledRecord<V> {
-  const source = `{ read: (reader) => ({ ${reads.join(", ")} }), write(value, writer) { ${writes.join(" ")} } }`;
+  const normalised = Object.keys(fields).map((name) => `${name}: fields.${name}.normalise(value.${name})`);
+  const source = `{
+    read: (reader) => ({ ${reads.join(", ")} }),
+    write(value, writer) { ${writes.join(" ")} },
+    normalise: (value) => ({ ${normalised.join(", ")} }),
+  }`;
   return compile(source, { fields }) as CompiledRecord<V>;
 }

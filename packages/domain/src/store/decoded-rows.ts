@@ -1,31 +1,29 @@
-import { assert } from "@holdfast/base";
 import { cachedRowCost, StepMeter, type Meter } from "./step-meter.ts";
 import { readerOf, type ByteView, type Table, type TableReader, type Tables } from "./tables.ts";
 
-interface Row<K extends readonly unknown[], V> {
+/** A row of a table. Its value is undefined if the row does not exist. */
+export interface Row<K extends readonly unknown[] = readonly unknown[], V = unknown> {
   readonly table: Table<K, V>;
   readonly key: K;
   value: V | undefined;
 }
 
-type AnyRow = Row<readonly unknown[], unknown>;
-
 /** Maps the first part of a key to its row. If the key has more parts, there is one nested map for each of them. */
-type RowsByPart = Map<unknown, AnyRow | RowsByPart>;
+type RowsByPart = Map<unknown, Row | RowsByPart>;
 
 /**
- * Caches decoded rows, and delays writes until `flush` is called. A batch of many files changes the same counters and
- * folders hundreds of times, and the cache ensures that each row is decoded and encoded only once. The underlying
- * tables must not change while the cache is in use.
+ * The rows that one step has read or changed. The changes never reach the underlying tables, so a step that fails has
+ * nothing to undo. The underlying tables must not change during the step.
  */
 export class DecodedRows implements Tables {
   readonly meter: Meter;
-  readonly #below: Tables;
+  readonly #below: TableReader;
   readonly #rowsByTag: RowsByPart[] = [];
-  readonly #changed = new Set<AnyRow>();
+  /** Each changed row, with its normalised form if that is known. */
+  readonly #changed = new Map<Row, Row | undefined>();
   #readCount = 0;
 
-  constructor(below: Tables) {
+  constructor(below: TableReader) {
     this.meter = below.meter;
     this.#below = below;
   }
@@ -37,11 +35,20 @@ export class DecodedRows implements Tables {
   set<K extends readonly unknown[], V>(table: Table<K, V>, key: K, value: V | undefined): void {
     const row = this.#row(table, key, false);
     row.value = value;
-    this.#changed.add(row);
+    this.#changed.set(row, undefined);
   }
 
   delete<K extends readonly unknown[], V>(table: Table<K, V>, key: K): void {
     this.set(table, key, undefined);
+  }
+
+  /** Repeats the `changes` of another step. */
+  include(changes: readonly Row[]): void {
+    for (const change of changes) {
+      const row = this.#row(change.table, change.key, false);
+      row.value = change.value;
+      this.#changed.set(row, change);
+    }
   }
 
   /** Returns the number of distinct rows that have been read from the underlying tables. */
@@ -49,24 +56,22 @@ export class DecodedRows implements Tables {
     return this.#readCount;
   }
 
-  /** Returns the number of rows that `flush` would write. */
+  /** Returns the number of rows that have been changed. */
   changedCount(): number {
     return this.#changed.size;
   }
 
-  /**
-   * Writes the changed rows to the underlying tables, in the order in which they were first changed. The state hash
-   * depends on this order.
-   */
-  flush(): void {
-    for (const { table, key, value } of this.#changed) {
-      if (value === undefined) this.#below.delete(table, key);
-      else this.#below.set(table, key, value);
-    }
-    this.#changed.clear();
+  /** Returns the changed rows, with the values that a reader would decode. Throws if a value cannot be encoded. */
+  changes(): readonly Row[] {
+    return Array.from(this.#changed, ([{ table, key, value }, normalised]) => {
+      if (normalised !== undefined) return normalised;
+      if (value === undefined) return { table, key, value };
+      const { normalise, encode, decode } = table.value;
+      return { table, key, value: normalise?.(value) ?? decode(encode(value)) };
+    });
   }
 
-  #row<K extends readonly unknown[], V>(table: Table<K, V>, key: K, isRead: boolean): AnyRow {
+  #row<K extends readonly unknown[], V>(table: Table<K, V>, key: K, isRead: boolean): Row {
     this.meter.charge(cachedRowCost);
     let rows = this.#rowsByTag[table.tag] ?? (new Map() as RowsByPart);
     this.#rowsByTag[table.tag] = rows;
@@ -76,9 +81,9 @@ export class DecodedRows implements Tables {
       rows = rows.get(part) as RowsByPart;
     }
     const lastPart = comparable(key.at(-1));
-    const known = rows.get(lastPart) as AnyRow | undefined;
+    const known = rows.get(lastPart) as Row | undefined;
     if (known !== undefined) return known;
-    const row = { table, key, value: isRead ? this.#below.get(table, key) : undefined } as AnyRow;
+    const row = { table, key, value: isRead ? this.#below.get(table, key) : undefined } as Row;
     if (isRead) this.#readCount++;
     rows.set(lastPart, row);
     return row;
@@ -90,16 +95,12 @@ export class DecodedRows implements Tables {
  * row in memory, and because the tables must not change during its lifetime.
  */
 export function decodingOnce(tables: TableReader): TableReader {
-  return new DecodedRows(readOnly(tables));
+  return new DecodedRows(tables);
 }
 
-/** Wraps a reader in the `Tables` interface, for a cache that is never flushed. Any write fails an assertion. */
-export function readOnly(tables: TableReader): Tables {
-  return { meter: tables.meter, get: (table, key) => tables.get(table, key), set: neverWritten, delete: neverWritten };
-}
-
-function neverWritten(): void {
-  assert(false, "a reader writes nothing");
+/** Returns the rows that belong to one table. */
+export function rowsOfTable<K extends readonly unknown[], V>(rows: readonly Row[], table: Table<K, V>): Row<K, V>[] {
+  return rows.filter((row) => row.table.tag === table.tag) as unknown as Row<K, V>[];
 }
 
 /**
@@ -113,4 +114,17 @@ function comparable(part: unknown): unknown {
 /** Returns the tables for one step of background work that only reads, such as a controller's search for work. */
 export function stepReader(view: ByteView): TableReader {
   return decodingOnce(readerOf(view, new StepMeter()));
+}
+
+/** Returns the tables for the queries that `meter` runs. Each slice reads the view afresh. */
+export function sliceReader(view: ByteView, meter: StepMeter): TableReader {
+  let slice: { readonly number: number; readonly rows: TableReader } | undefined;
+  return {
+    meter,
+    get(table, key) {
+      if (slice?.number !== meter.sliceCount)
+        slice = { number: meter.sliceCount, rows: decodingOnce(readerOf(view, meter)) };
+      return slice.rows.get(table, key);
+    },
+  };
 }

@@ -1,5 +1,5 @@
-export { DecodedRows, decodingOnce, stepReader } from "./decoded-rows.ts";
-export { idPart, uint8Part } from "./key-codec.ts";
+export { DecodedRows, decodingOnce, rowsOfTable, sliceReader, stepReader, type Row } from "./decoded-rows.ts";
+export { idPart, keyText, uint8Part } from "./key-codec.ts";
 export {
   idsIn,
   orderedCount,
@@ -19,14 +19,13 @@ export {
   isProjectionTag,
   parseTableKey,
   readerOf,
+  rowCost,
   tableKey,
   tablesOf,
   type ByteView,
-  type MutableByteView,
   type Table,
   type TableReader,
   type Tables,
 } from "./tables.ts";
 export { idAtEnd } from "./time-key.ts";
 export { listOf, nested, record, text, uint, type Field } from "./value-codec.ts";
-export { keyText, layeredRead, WriteBuffer, type LayeredView, type RowChange } from "./write-buffer.ts";

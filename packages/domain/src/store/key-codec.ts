@@ -57,3 +57,15 @@ export function blobPart(lengthBytes: number): KeyPart<Uint8Array> {
     read: (reader) => reader.copy(lengthBytes),
   };
 }
+
+/** One reusable array for each key length, so that `keyText` allocates only its result. */
+const codesByLength: number[][] = [];
+
+/** Converts a key to a string with one character per byte, so that it can be used in a map. */
+export function keyText(key: Uint8Array): string {
+  // This function is called dozens of times per batch, so it avoids native calls. Both spreading the key itself and
+  // decoding it as `latin1` with a Buffer would call native code.
+  const codes = (codesByLength[key.length] ??= [...key]);
+  for (let at = 0; at < key.length; at++) codes[at] = key[at] ?? 0;
+  return String.fromCharCode(...codes);
+}

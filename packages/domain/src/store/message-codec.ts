@@ -8,9 +8,11 @@ import { blob, type Field } from "./value-codec.ts";
  */
 export function message<D extends DescMessage, V extends PlainOf<MessageShape<D>> & object>(schema: D): Field<V> {
   const decode = (bytes: Uint8Array): V => plainOf(schema, fromBinary(schema, bytes)) as V;
+  const encode = (value: V): Uint8Array => toBinary(schema, messageOf(schema, value));
   return {
-    write: (value, writer) => blob.write(toBinary(schema, messageOf(schema, value)), writer),
+    write: (value, writer) => blob.write(encode(value), writer),
     read: (reader) => decode(blob.read(reader)),
+    normalise: (value) => decode(encode(value)),
     absent: decode(blob.absent),
   };
 }

@@ -8,7 +8,7 @@ import { HoldfastError, phrase } from "@holdfast/base";
 export const sliceCost = 2000;
 /** A request is refused if one of its steps costs more than this. */
 export const stepBudget = 15_000;
-/** The cost of reading a row again that has already been decoded. */
+/** The cost of reading a row again in the same step. */
 export const cachedRowCost = 1 / 16;
 /** The cost of an item that a query handles, in addition to the rows that it reads. */
 const itemCost = 1 / 4;
@@ -21,6 +21,8 @@ export class StepMeter {
   #fileAllowance = 0;
   /** `charge` throws once the cost exceeds this, plus the allowance for the largest file. */
   budget = Infinity;
+  /** The number of slices that `nextSlice` has started. */
+  sliceCount = 0;
 
   get cost(): number {
     return this.#cost;
@@ -51,6 +53,7 @@ export class StepMeter {
 
   /** Starts a new step, and continues a query until it has finished or the slice is full. Passes on its errors. */
   nextSlice<T>(query: Iterator<undefined, T, undefined>, budget: number): IteratorResult<undefined, T> {
+    this.sliceCount += 1;
     this.#cost = 0;
     this.#fileAllowance = 0;
     this.budget = budget;

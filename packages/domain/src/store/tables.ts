@@ -18,6 +18,8 @@ import type { ValueCodec } from "./value-codec.ts";
  */
 export interface ByteView {
   get(key: Uint8Array): Uint8Array | undefined;
+  /** Reads a row and charges it to the meter. A view that keeps decoded rows offers this, and `readerOf` prefers it. */
+  read?<K extends readonly unknown[], V>(table: Table<K, V>, key: K, meter: Meter): V | undefined;
 }
 
 /** A `ByteView` that can be changed. Changes are immediately visible to `get`. */
@@ -104,7 +106,10 @@ export interface Tables extends TableReader {
   delete<K extends readonly unknown[], V>(table: Table<K, V>, key: K): void;
 }
 
-const defaultBytesPerCost = 1024;
+/** Returns the cost of reading or writing a row of this encoded size. */
+export function rowCost(sizeBytes: number, bytesPerCost = 1024): number {
+  return 1 + sizeBytes / bytesPerCost;
+}
 
 /** Charges a row to the meter, and then decodes it. */
 export function decodeRow<K extends readonly unknown[], V>(
@@ -112,12 +117,13 @@ export function decodeRow<K extends readonly unknown[], V>(
   bytes: Uint8Array | undefined,
   meter: Meter,
 ): V | undefined {
-  meter.charge(1 + (bytes?.length ?? 0) / (table.bytesPerCost ?? defaultBytesPerCost));
+  meter.charge(rowCost(bytes?.length ?? 0, table.bytesPerCost));
   return bytes === undefined ? undefined : table.value.decode(bytes);
 }
 
 /** Returns typed read access to a byte view. */
 export function readerOf(view: ByteView, meter = unmetered): TableReader {
+  if (view.read !== undefined) return { meter, get: (table, key) => view.read?.(table, key, meter) };
   return { meter, get: (table, key) => decodeRow(table, view.get(tableKey(table, key)), meter) };
 }
 
@@ -127,7 +133,7 @@ export function tablesOf(view: MutableByteView, meter = unmetered): Tables {
     ...readerOf(view, meter),
     set(table, key, value) {
       const bytes = table.value.encode(value);
-      meter.charge(1 + bytes.length / defaultBytesPerCost);
+      meter.charge(rowCost(bytes.length));
       view.set(tableKey(table, key), bytes);
     },
     delete(table, key) {

@@ -7,6 +7,8 @@ export type { Field };
 export interface ValueCodec<V> {
   readonly encode: (value: V) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => V;
+  /** A faster way to compute `decode(encode(value))`. It throws if `encode` would throw. */
+  readonly normalise?: (value: V) => V;
 }
 
 const noBytes = new Uint8Array(0);
@@ -15,6 +17,10 @@ const noBytes = new Uint8Array(0);
 export const uint: Field<number> = {
   write: (value, writer) => writer.varint(value),
   read: (reader) => reader.varint(),
+  normalise: (value) => {
+    assert(Number.isSafeInteger(value) && value >= 0, "a stored number is a safe integer that is not negative");
+    return Math.abs(value);
+  },
   absent: 0,
 };
 
@@ -25,6 +31,7 @@ export const optionalUint: Field<number | undefined> = {
     const stored = reader.varint();
     return stored === 0 ? undefined : stored - 1;
   },
+  normalise: (value) => (value === undefined || value === -1 ? undefined : uint.normalise(value + 1) - 1),
   absent: undefined,
 };
 
@@ -42,6 +49,7 @@ export function optionalEnumeration<T extends number>(): Field<T | undefined> {
 export const text: Field<string> = {
   write: (value, writer) => writer.text(value),
   read: (reader) => reader.text(),
+  normalise: (value) => value.toWellFormed(),
   absent: "",
 };
 
@@ -49,6 +57,7 @@ export const text: Field<string> = {
 export const optionalText: Field<string | undefined> = {
   write: (value, writer) => writer.text(value ?? ""),
   read: (reader) => reader.text() || undefined,
+  normalise: (value) => value?.toWellFormed() || undefined,
   absent: undefined,
 };
 
@@ -56,6 +65,7 @@ export const optionalText: Field<string | undefined> = {
 export const blob: Field<Uint8Array> = {
   write: (value, writer) => writer.sized(value),
   read: (reader) => reader.copy(reader.varint()),
+  normalise: (value) => (value.length === 0 ? noBytes : value),
   absent: noBytes,
 };
 
@@ -75,6 +85,7 @@ export const optionalBlob: Field<Uint8Array | undefined> = {
     const length = reader.varint();
     return length === 0 ? undefined : reader.copy(length);
   },
+  normalise: (value) => (value?.length === 0 ? undefined : value),
   absent: undefined,
 };
 
@@ -82,6 +93,7 @@ export const optionalBlob: Field<Uint8Array | undefined> = {
 export const flag: Field<boolean> = {
   write: (value, writer) => writer.byte(value ? 1 : 0),
   read: (reader) => reader.byte() === 1,
+  normalise: Boolean,
   absent: false,
 };
 
@@ -89,6 +101,7 @@ export const flag: Field<boolean> = {
 export const optionalFlag: Field<boolean | undefined> = {
   write: (value, writer) => flag.write(value === true, writer),
   read: (reader) => flag.read(reader) || undefined,
+  normalise: (value) => value === true || undefined,
   absent: undefined,
 };
 
@@ -116,6 +129,7 @@ export function listOf<T>(item: Field<T>): Field<readonly T[]> {
       for (let index = 0; index < count && !reader.isFailed; index++) values.push(item.read(reader));
       return values;
     },
+    normalise: (values) => values.map(item.normalise),
     absent: [],
   };
 }
@@ -129,6 +143,7 @@ export function optionalListOf<T>(item: Field<T>): Field<readonly T[] | undefine
       const values = list.read(reader);
       return values.length === 0 ? undefined : values;
     },
+    normalise: (values) => (values?.length === 0 ? undefined : values?.map(item.normalise)),
     absent: undefined,
   };
 }
@@ -139,6 +154,7 @@ export function optionalOf<T>(item: Field<T>): Field<T | undefined> {
   return {
     write: (value, writer) => list.write(value === undefined ? [] : [value], writer),
     read: (reader) => list.read(reader)[0],
+    normalise: (value) => (value === undefined ? undefined : item.normalise(value)),
     absent: undefined,
   };
 }
@@ -154,11 +170,12 @@ const recordWriter = new ByteWriter(4096);
  * When an older, shorter record is read, each missing field gets its `absent` value. Equal values always produce equal
  * bytes.
  */
-export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
+export function record<V extends object>(fields: FieldsOf<V>): Required<ValueCodec<V>> {
   let compiled: CompiledRecord<V> | undefined;
   // The codec is compiled on first use, so that processes that use only a few tables start quickly.
   const codec = () => (compiled ??= compileRecord(fields));
   return {
+    normalise: (value) => codec().normalise(value),
     encode: (value) => {
       recordWriter.restart();
       codec().write(value, recordWriter);
@@ -180,9 +197,8 @@ export function nested<V extends object>(fields: FieldsOf<V>): Field<V> {
 }
 
 /**
- * Wraps a codec so that the decoded value of a byte array is cached for as long as the array exists. Use this for the
- * few rows that are read constantly. The caching is effective because the store returns the same array until the row
- * changes. Readers must not modify the decoded value.
+ * Wraps a codec so that the decoded value of a byte array is cached for as long as the array exists. Use this for a
+ * field that holds an encoded value. Readers must not modify the decoded value.
  */
 export function remembered<V extends object>(codec: ValueCodec<V>): ValueCodec<V> {
   const known = new WeakMap<Uint8Array, V>();

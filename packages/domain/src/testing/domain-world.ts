@@ -2,7 +2,6 @@ import { create, type MessageInitShape, type MessageShape } from "@bufbuild/prot
 import { hourMs, must, type Principal } from "@holdfast/base";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { DerivedValues } from "../kernel/derived-values.ts";
-import { WriteBuffer } from "../store/write-buffer.ts";
 import { answerQuery, decide, evolveBatch, type DeclaredQuery } from "../features.ts";
 import type { Writer } from "../tree/versions/version-retention.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "../kernel/commands.ts";
@@ -12,6 +11,7 @@ import { newestFeatureLevel } from "../kernel/feature-level.ts";
 import { DecodedRows } from "../store/decoded-rows.ts";
 import { tablesOf, type Tables } from "../store/tables.ts";
 import { MemoryView } from "./memory-view.ts";
+import { writeChanges } from "./check-row.ts";
 
 /** Size of a full chunk in tests. */
 export const testChunkSizeBytes = 1024;
@@ -114,12 +114,10 @@ export class DomainWorld {
     const batch = { requestId, actor, changer, atMs: this.atMs, events, outcome: noBytes, sequence: this.index };
     const dated = { ...batch, datedAtMs: this.atMs - this.behindMs };
     this.batches.push(dated);
-    const buffer = new WriteBuffer(this.view);
-    const rows = new DecodedRows(tablesOf(buffer));
+    const rows = new DecodedRows(tablesOf(this.view));
     evolveBatch(rows, dated, { index: this.index, atMs: this.atMs, actor });
-    rows.flush();
-    buffer.copyTo(this.view);
-    this.largestBatchRows = Math.max(this.largestBatchRows, buffer.rowCount());
+    writeChanges(rows, tablesOf(this.view));
+    this.largestBatchRows = Math.max(this.largestBatchRows, rows.changedCount());
   }
 
   /** Lets time pass without a gap in the record of time. `work` is called after each record. */

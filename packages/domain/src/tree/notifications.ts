@@ -131,12 +131,9 @@ export function changeRecipient(tables: Tables, id: number, change: Partial<Reci
   if (after.dueAtMs !== 0) orderedInsert(tables, waitingEmailsSet, oldestFirstKey(after.dueAtMs, id));
 }
 
-/**
- * Deletes the notification rows of a removed person or group. Rows that do not exist are skipped, because deleting a
- * missing row would change the state hash.
- */
+/** Deletes the notification rows of a removed person or group. */
 export function forgetRecipient(tables: Tables, id: number): void {
-  if (tables.get(inboxTable, [id]) !== undefined) tables.delete(inboxTable, [id]);
+  tables.delete(inboxTable, [id]);
   if (tables.get(recipientTable, [id]) === undefined) return;
   changeRecipient(tables, id, { dueAtMs: 0 });
   orderedRemove(tables, dueEmailsSet, idKey(id));

@@ -2,7 +2,8 @@
 import { asAccount, must, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
-import { WriteBuffer } from "../../src/store/write-buffer.ts";
+import { DecodedRows } from "../../src/store/decoded-rows.ts";
+import { checkRow } from "../../src/testing/check-row.ts";
 import { controllerRules, decide, decideStep, evolveBatch, rulesOfCommand } from "../../src/features.ts";
 import { pendingRequest } from "../../src/sharing/access-requests/pending.ts";
 import { requestsBy } from "../../src/sharing/access-requests/state.ts";
@@ -12,7 +13,7 @@ import type { DomainCommand } from "../../src/kernel/commands.ts";
 import type { DomainEvent } from "../../src/kernel/events.ts";
 import { readCounter } from "../../src/kernel/state.ts";
 import { usersTable } from "../../src/kernel/users.ts";
-import { tablesOf, type Tables } from "../../src/store/tables.ts";
+import type { Tables } from "../../src/store/tables.ts";
 import { decodeBatch, encodeBatch } from "../../src/event-codec/event-codec.ts";
 import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
@@ -243,9 +244,11 @@ function runControllers(world: DomainWorld): void {
 function commit(world: DomainWorld, events: readonly DomainEvent[], changer?: Changer): void {
   const { actor, atMs } = world;
   const entry = encodeBatch({ requestId: "", actor, changer, atMs, events, outcome: new Uint8Array(0), sequence: 1 });
-  const changes = new WriteBuffer(world.view);
-  evolveBatch(withSmallStack(tablesOf(changes)), decodeBatch(entry), { index: world.history.length, atMs, actor });
-  if (changes.rowCount() > batchRowsMax) throw new Error(`one log entry changes ${changes.rowCount()} rows`);
+  const rows = new DecodedRows(world.tables);
+  evolveBatch(withSmallStack(rows), decodeBatch(entry), { index: world.history.length, atMs, actor });
+  const changes = rows.changes();
+  for (const change of changes) checkRow(change);
+  if (changes.length > batchRowsMax) throw new Error(`one log entry changes ${changes.length} rows`);
   world.fold(events, "", changer);
 }
 
@@ -257,7 +260,9 @@ function withSmallStack(tables: Tables): Tables {
   const framesMax = stackDepth() + stackFramesMax;
   let writeCount = 0;
   return {
-    ...tables,
+    meter: tables.meter,
+    get: (table, key) => tables.get(table, key),
+    delete: (table, key) => tables.delete(table, key),
     set(table, key, value) {
       // Only some writes are checked, because inspecting the stack is slow and any relevant recursion writes many rows.
       if (++writeCount % 32 === 0 && stackDepth() > framesMax) throw new RangeError("the small stack has overflowed");

@@ -70,7 +70,7 @@ export class CheckedStore implements KeyValueStore {
   }
 
   /** The digest of the rows as of the last `write`. */
-  get digest(): Pick<Readonly<TableDigest>, "rowCount" | "sharedBytes"> {
+  get digest(): Pick<Readonly<TableDigest>, "rowCount" | "sharedBytes" | "encode"> {
     return this.#digest;
   }
 

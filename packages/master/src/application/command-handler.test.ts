@@ -1,7 +1,7 @@
 import { eventsToReach, newestFeatureLevel } from "@holdfast/domain/kernel";
 import { childNamed } from "@holdfast/domain/tree";
-import { beforeEach, describe, expect, it } from "vitest";
-import { createFolder, TestMaster } from "../testing/test-master.ts";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { createFolder, dumpRows, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
 
 let master: TestMaster;
@@ -39,6 +39,27 @@ describe("command handler", () => {
     expect(master.handler.inFlightCount()).toBe(0);
   });
 
+  it("applies the events of entries in flight only once, and hides them from queries", async () => {
+    const settle = vi.spyOn(master.stateMachine.proposals, "settle");
+    const running = ["a", "b", "c"].map((name) => master.execute(createFolder(userId, rootId, name)));
+    expect(folderNamed("a")).toBeUndefined();
+    await Promise.all(running);
+    expect(settle.mock.calls.map(([, isReused]) => isReused)).toEqual([true, true, true]);
+  });
+
+  it("keeps no change of a decision whose last event cannot be applied", async () => {
+    const events = [
+      { kind: "folderCreated", entryId: 50, parentId: rootId, name: "a", ownerId: userId, modifiedAtMs: 0 },
+      { kind: "entryPurged", entryId: 99, ownerId: userId, isFreedLater: false },
+    ] as const;
+    const failing = master.handler.submit({
+      actor: "test",
+      decide: () => ({ ok: true, value: { events, outcome: {} } }),
+    });
+    await expect(failing).rejects.toThrow("invariant");
+    expect((await master.execute(createFolder(userId, rootId, "a"))).outcome.entryId).toBe(rootId + 1);
+  });
+
   it("sends a refusal only after the changes it depends on are committed", async () => {
     master.raft.hold();
     const first = master.execute(createFolder(userId, rootId, "a"));
@@ -56,12 +77,12 @@ describe("command handler", () => {
       parentId: rootId,
       ownerId: userId,
       name: "a",
-      modifiedAtMs: -1,
+      modifiedAtMs: 2 ** 53,
     } as const;
     const decide = () => ({ ok: true, value: { events: [event], outcome: {} } }) as const;
     const { handler } = master;
     await expect(handler.inOneEntry(() => handler.submit({ requestId: "r", actor: "test", decide }))).rejects.toThrow(
-      "varint",
+      "a stored number",
     );
     await expect(master.execute(createFolder(userId, 99, "b"))).rejects.toMatchObject({ kind: "notFound" });
   });
@@ -154,11 +175,11 @@ describe("groups", () => {
         decide: (tables) => ({ ok: true, value: { events: eventsToReach(tables, newestFeatureLevel), outcome: {} } }),
       });
       if (isIndexTaken) master.raft.skipIndex();
-      await group("a", "b");
+      await Promise.all([group("a", "b"), group("f")]);
       await Promise.all([group("c", "d"), group("e")]);
       const follower = new TestMaster();
       await follower.stateMachine.apply(master.raft.log, master.stateMachine.appliedIndex());
-      expect(master.stateMachine.foldedState()).toEqual(follower.stateMachine.foldedState());
+      expect(await dumpRows(master.store)).toEqual(await dumpRows(follower.store));
     },
   );
 });

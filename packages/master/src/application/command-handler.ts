@@ -1,27 +1,19 @@
 import { assert, handledElsewhere, HoldfastError, InFlightMap, phrase } from "@holdfast/base";
-import { encodeBatch, evolveBatch } from "@holdfast/domain";
+import { decodeBatch, encodeBatch, evolveBatch } from "@holdfast/domain";
 import { findOutcome } from "@holdfast/domain/kernel";
 import type { DecideContext, EventBatch, ObservedNode } from "@holdfast/domain/kernel";
-import {
-  DecodedRows,
-  readerOf,
-  stepBudget,
-  StepMeter,
-  tablesOf,
-  WriteBuffer,
-  type Tables,
-} from "@holdfast/domain/store";
+import { DecodedRows, readerOf, stepBudget, StepMeter } from "@holdfast/domain/store";
 import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
-import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import type { Clock } from "@holdfast/runtime";
 import { decodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
 import type { CommitTimes } from "./commit-times.ts";
 import { notLeader, tooBusy } from "./handler-errors.ts";
 import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
 import { answerOf } from "./late-copies.ts";
-import { Overlay } from "./overlay.ts";
 import { isSameRequest, type RequestFingerprint } from "./request-fingerprint.ts";
+import type { RowMap } from "./row-map.ts";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
 import type { Submission, SubmitResult, Submitter } from "./submission.ts";
 
@@ -30,14 +22,11 @@ const inFlightBytesMax = 32 * 2 ** 20;
 /** If leader time is ahead of the actual time by more than this, each batch records the actual time as well. */
 const dateToleranceMs = 2000;
 const batchBytesMax = 8 * 2 ** 20;
-/** The leader applies a batch with at least this many events only once. For smaller batches, the saving is negligible. */
-const foldedAheadEventsMin = 16;
 
 export interface CommandHandlerOptions {
   readonly raft: RaftNode;
-  /** The applied state. Only the state machine writes to it. */
-  readonly store: KeyValueStore;
-  readonly stateMachine: Pick<ProjectionsStateMachine, "isVoid" | "keepFoldedAhead">;
+  readonly store: RowMap;
+  readonly stateMachine: Pick<ProjectionsStateMachine, "isVoid" | "proposals">;
   readonly clock: Clock;
   /** Returns the best estimate of the actual time. Pass it if `clock` can be ahead of the actual time. */
   readonly dateMs?: () => number;
@@ -69,7 +58,8 @@ interface RunningRequest {
 
 /** The changes of one log entry. Its decisions and its events share the decoded rows. */
 interface Changes {
-  readonly buffer: WriteBuffer;
+  /** The log index that the entry is expected to get. */
+  readonly index: number;
   readonly rows: DecodedRows;
   readonly meter: StepMeter;
 }
@@ -90,7 +80,6 @@ interface Group extends Changes {
  */
 export class CommandHandler implements Submitter {
   private readonly options: CommandHandlerOptions;
-  private readonly overlay: Overlay;
   private readonly requests = new InFlightMap<string, RunningRequest>();
   private readonly counts: HandlerMetrics;
   private inFlight = 0;
@@ -105,7 +94,6 @@ export class CommandHandler implements Submitter {
 
   constructor(options: CommandHandlerOptions) {
     this.options = options;
-    this.overlay = new Overlay(options.store);
     this.counts = handlerMetrics(options.metrics);
   }
 
@@ -199,7 +187,7 @@ export class CommandHandler implements Submitter {
     if (!status.isReadyLeader) throw notLeader(raft);
     if (status.term !== this.term) {
       // Batches of an earlier term are either applied by now or lost.
-      this.overlay.drop();
+      this.options.stateMachine.proposals.clear();
       this.term = status.term;
       this.nextSequence = 1;
       this.isDraining = false;
@@ -256,17 +244,18 @@ export class CommandHandler implements Submitter {
   }
 
   private newChanges(): Changes {
-    const buffer = new WriteBuffer(this.overlay);
+    const { raft, store, stateMachine } = this.options;
     const meter = new StepMeter();
-    return { buffer, meter, rows: new DecodedRows(tablesOf(buffer, meter)) };
+    const index = stateMachine.proposals.nextIndex(raft.status().lastIndex);
+    return { index, meter, rows: new DecodedRows(store.proposedTables(meter)) };
   }
 
-  private propose(batch: EventBatch, { buffer, rows }: Changes): Promise<number> {
+  private propose(batch: EventBatch, changes: Changes): Promise<number> {
     const { group } = this;
     if (group !== undefined) {
       group.batches.push(batch);
       try {
-        this.evolveAhead(group.rows, batch);
+        this.evolveAhead(group, batch);
       } catch (error) {
         group.failure = { error };
       }
@@ -274,49 +263,38 @@ export class CommandHandler implements Submitter {
       return group.done;
     }
     const data = encodeWithinLimit(batch);
-    this.evolveAhead(rows, batch);
-    rows.flush();
-    if (batch.events.length >= foldedAheadEventsMin) this.offerChanges(batch, data, buffer);
-    return this.send(batch, data, buffer);
+    // The leader keeps these changes, so it computes them from exactly what the followers will read.
+    const logged = decodeBatch(data);
+    this.evolveAhead(changes, logged);
+    return this.send(logged, data, changes);
   }
 
   /**
    * Applies a batch's events, but not its outcome, before the batch is proposed. If applying an event throws an
    * exception, the faulty batch never enters the log and therefore cannot crash the other masters.
    */
-  private evolveAhead(tables: Tables, batch: EventBatch): void {
+  private evolveAhead({ rows, index }: Changes, batch: EventBatch): void {
     const { atMs, actor } = batch;
-    const index = this.options.raft.status().lastIndex + 1;
-    evolveBatch(tables, { ...batch, requestId: "" }, { index, atMs, actor });
+    evolveBatch(rows, { ...batch, requestId: "" }, { index, atMs, actor });
   }
 
-  private sendGroup({ batches, rows, buffer, failure }: Group): Promise<number> {
+  private sendGroup(group: Group): Promise<number> {
+    const { batches, failure } = group;
     if (failure !== undefined) throw failure.error;
     const [first, ...furtherOutcomes] = batches;
     assert(first !== undefined, "an empty group is not sent");
     // The batch that records a refusal has no changer.
     const changer = batches.find((one) => one.changer !== undefined)?.changer;
     const batch = { ...first, changer, events: batches.flatMap(({ events }) => events), furtherOutcomes };
-    rows.flush();
-    const data = encodeWithinLimit(batch);
-    this.offerChanges(batch, data, buffer);
-    return this.send(batch, data, buffer);
+    return this.send(batch, encodeWithinLimit(batch), group);
   }
 
-  /** Passes a batch's changes to the state machine, so that the leader does not apply its events a second time. */
-  private offerChanges(batch: EventBatch, data: Uint8Array, changes: WriteBuffer): void {
+  private send(batch: EventBatch, data: Uint8Array, { index, rows, meter }: Changes): Promise<number> {
     const { raft, store, stateMachine } = this.options;
-    const afterIndex = raft.status().lastIndex;
-    // The state machine can reuse these changes only if no other batch is in flight. Otherwise the changes may depend
-    // on log indexes that were only guessed for the batches in flight.
-    if (this.inFlight === 0 && readProgress(readerOf(store)).appliedIndex === afterIndex)
-      stateMachine.keepFoldedAhead(data, { afterIndex, batch, changes });
-  }
-
-  private send({ sequence, atMs }: EventBatch, data: Uint8Array, changes: WriteBuffer): Promise<number> {
-    const { raft } = this.options;
-    this.overlay.push(sequence, changes);
-    this.counts.rows.observe(changes.rowCount());
+    const { sequence, atMs } = batch;
+    const changes = rows.changes();
+    stateMachine.proposals.add({ index, data, batch, changes, withdraw: store.propose(changes, meter) });
+    this.counts.rows.observe(changes.length);
     this.nextSequence += 1;
     this.lastAtMs = atMs;
     this.inFlight += 1;
@@ -345,20 +323,15 @@ export class CommandHandler implements Submitter {
       assert(this.inFlight >= 0, "no more batches settle than were proposed");
     }
     if (outcome.kind === "applied" && !this.options.stateMachine.isVoid(outcome.index)) {
-      if (isCurrent) this.retire(place.sequence);
+      if (isCurrent && this.tail?.sequence === place.sequence) this.tail = undefined;
       this.counts.committed.add();
       return outcome.index;
     }
     if (isCurrent) {
-      this.overlay.drop();
+      this.options.stateMachine.proposals.clear();
       this.isDraining = true;
     }
     throw this.failure(outcome);
-  }
-
-  private retire(sequence: number): void {
-    this.overlay.retire(sequence);
-    if (this.tail?.sequence === sequence) this.tail = undefined;
   }
 
   private failure(outcome: ProposeOutcome): HoldfastError {

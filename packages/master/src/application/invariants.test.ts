@@ -9,16 +9,22 @@ import {
   type EventBatch,
   type WrittenChunk,
 } from "@holdfast/domain/kernel";
-import { DecodedRows, parseTableKey, readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { DecodedRows, parseTableKey, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { checkAgreement, checkChunks, rows } from "@holdfast/domain/testing/check-agreement";
 import { createUser, DomainWorld, principalOf, writtenChunks } from "@holdfast/domain/testing/domain-world";
 import { MemoryView } from "@holdfast/domain/testing/memory-view";
 import { commandOf, operation, uploads, type Operation } from "@holdfast/domain/testing/random-file-commands";
 import { entryTable, versionTable } from "@holdfast/domain/tree";
 import { describe, expect, inject, it } from "vitest";
-import { foldEntry } from "./fold-entry.ts";
-import { Overlay } from "./overlay.ts";
+import { checkRow, writeChanges } from "@holdfast/domain/testing/check-row";
+import { silentLogger } from "@holdfast/observability";
+import type { CommittedEntry } from "@holdfast/raft";
+import { createMemoryStore } from "@holdfast/runtime/sim";
 import fc from "fast-check";
+import { RowMap } from "./row-map.ts";
+import { ProjectionsStateMachine } from "./state-machine.ts";
+import { dumpRows } from "../testing/test-master.ts";
 
 const runsFactor = inject("isSoak") ? 10 : 1;
 
@@ -135,38 +141,35 @@ describe("random commands", () => {
   });
 });
 
-/** The same commands as a log of batches, decided through an overlay with up to four batches in flight. */
+/** The same commands as a log of batches, decided with up to four batches in flight. */
 function logOf(operations: readonly Operation[]): {
   readonly batches: readonly EventBatch[];
-  readonly base: MemoryView;
+  readonly base: RowMap;
 } {
   const world = new DomainWorld();
   world.user("ann@example.org");
   world.user("bob@example.org");
   const batches: EventBatch[] = [];
-  const base = new MemoryView();
-  const overlay = new Overlay(base);
-  let applied = 0;
-  const fold = (batch: EventBatch): void => evolveBatch(tablesOf(base), batch, contextOf(batch));
+  const base = new RowMap(createMemoryStore(), { checkRow, memoryBytesMax: 20_000 });
+  const proposed = base.proposedTables(world.tables.meter);
+  const inFlight: (() => void)[] = [];
   const push = (events: EventBatch["events"], requestId: string): void => {
     const sequence = batches.length + 1;
     const batch = { requestId, actor: "test", atMs: 1000 + sequence, events, outcome: Uint8Array.of(1), sequence };
-    const buffer = new WriteBuffer(overlay);
-    evolveBatch(tablesOf(buffer), batch, contextOf(batch));
-    overlay.push(sequence, buffer);
+    const step = new DecodedRows(proposed);
+    evolveBatch(step, batch, contextOf(batch));
+    const changes = step.changes();
+    const withdraw = base.propose(changes, proposed.meter);
+    inFlight.push(() => (base.apply(changes), withdraw()));
     batches.push(batch);
-    while (batches.length - applied > 4) applyNext();
+    if (inFlight.length > 4) inFlight.shift()?.();
   };
-  const applyNext = (): void => {
-    const batch = batches[applied];
-    if (batch === undefined) return;
-    fold(batch);
-    overlay.retire(batch.sequence);
-    applied += 1;
-  };
-  for (const event of world.history.filter((each) => each.kind !== "userCreated")) push([event], "");
+  push(
+    world.history.filter((each) => each.kind !== "userCreated"),
+    "",
+  );
   const run = (command: DomainCommand): CommandOutcome | undefined => {
-    const result = decide(readerOf(overlay), command, principalOf(command), {
+    const result = decide(proposed, command, principalOf(command), {
       ...world.context,
       atMs: 1000 + batches.length,
     });
@@ -177,11 +180,10 @@ function logOf(operations: readonly Operation[]): {
   const written = (lengthBytes: number): readonly WrittenChunk[] => writtenChunks(run, lengthBytes);
   for (const email of ["ann@example.org", "bob@example.org"]) run(createUser({ email }));
   for (const each of operations) {
-    const command = commandOf({ tables: readerOf(overlay), written }, each);
+    const command = commandOf({ tables: proposed, written }, each);
     if (command !== undefined) run(command);
   }
-  while (applied < batches.length) applyNext();
-  expect(overlay.rowCount()).toBe(0);
+  for (const apply of inFlight) apply();
   return { batches, base };
 }
 
@@ -190,26 +192,20 @@ function contextOf(batch: EventBatch): { readonly index: number; readonly atMs: 
 }
 
 describe("replicas", () => {
-  it("reach the same state as the leader's overlay, however the entries are batched", () => {
-    fc.assert(
-      fc.property(
+  it("reach the same state as the leader, whenever they encode their rows", async () => {
+    await fc.assert(
+      fc.asyncProperty(
         operationsOf(60),
         fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 8 }),
-        (operations, cuts) => {
+        async (operations, cuts) => {
           const { batches, base } = logOf(operations);
-          const [first, second] = [new MemoryView(), new MemoryView()];
-          for (const batch of batches) foldEntry(first, entryOf(batch));
-          let position = 0;
-          for (let cut = 0; position < batches.length; cut++) {
-            const buffer = new WriteBuffer(second);
-            const end = position + (cuts[cut % cuts.length] ?? 1);
-            for (const batch of batches.slice(position, end)) foldEntry(buffer, entryOf(batch));
-            buffer.copyTo(second);
-            position = end;
-          }
-          expect(second.dump()).toEqual(first.dump());
-          const withoutProgress = first.dump().filter((row) => row.charCodeAt(0) !== 0x02);
-          expect(withoutProgress).toEqual(base.dump());
+          const store = new RowMap(createMemoryStore(), { checkRow });
+          const follower = new ProjectionsStateMachine({ store, logger: silentLogger, pause: async () => undefined });
+          const entries = batches.map(entryOf);
+          for (let cut = 0; entries.length > 0; cut++)
+            await follower.apply(entries.splice(0, cuts[cut % cuts.length]), follower.appliedIndex());
+          const withoutProgress = (await dumpRows(store)).filter((row) => row.charCodeAt(0) !== 0x02);
+          expect(withoutProgress).toEqual(await dumpRows(base));
         },
       ),
       { numRuns: 20 * runsFactor },
@@ -217,8 +213,8 @@ describe("replicas", () => {
   });
 });
 
-function entryOf(batch: EventBatch): Parameters<typeof foldEntry>[1] {
-  return { index: batch.sequence, term: 1, data: encodeBatch(batch) } as Parameters<typeof foldEntry>[1];
+function entryOf(batch: EventBatch): CommittedEntry {
+  return { index: batch.sequence, term: 1, data: encodeBatch(batch) } as CommittedEntry;
 }
 
 it("a batch changes the same bytes in the same order as its events one by one, as earlier releases folded them", () => {
@@ -235,7 +231,7 @@ it("a batch changes the same bytes in the same order as its events one by one, a
       const together = new WriteBuffer(new MemoryView());
       const rows = new DecodedRows(tablesOf(together));
       evolveBatch(rows, batch, contextOf(batch));
-      rows.flush();
+      writeChanges(rows, tablesOf(together));
       const oneByOne = new WriteBuffer(new MemoryView());
       for (const event of batch.events) evolve(tablesOf(oneByOne), event, contextOf(batch));
       expect(together.changes()).toEqual(oneByOne.changes());

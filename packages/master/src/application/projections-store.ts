@@ -19,7 +19,7 @@ import {
   rowsIn,
   tooOldError,
 } from "@holdfast/catalogue/format";
-import { defineTable, readerOf, record, tablesOf, uint, WriteBuffer } from "@holdfast/domain/store";
+import { defineTable, readerOf, record, tableKey, uint } from "@holdfast/domain/store";
 import {
   replaceFile,
   Semaphore,
@@ -367,9 +367,7 @@ function formatOf(store: KeyValueStore): number | undefined {
 }
 
 function writeFormat(store: KeyValueStore, format: number): Promise<void> {
-  const buffer = new WriteBuffer(store);
-  tablesOf(buffer).set(formatTable, [], { format });
-  return store.write(buffer.changes());
+  return store.write([{ key: tableKey(formatTable, []), value: formatTable.value.encode({ format }) }]);
 }
 
 /**

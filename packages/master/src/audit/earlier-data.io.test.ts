@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { must, toHex } from "@holdfast/base";
 import { encodeBatch } from "@holdfast/domain";
 import { clusterTable, counterTable, progressTable, readLevel, upgradeEvents } from "@holdfast/domain/kernel";
-import { readerOf, tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/store";
+import { readerOf, tablesOf, type Tables } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { silentLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, Term } from "@holdfast/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
@@ -11,6 +12,7 @@ import { dropOldLog } from "./drop-old-log.ts";
 import { readProgress } from "../application/fold-entry.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { openStoredTables } from "../application/stored-tables.ts";
+import { RowMap } from "../application/row-map.ts";
 
 interface RecordedLog {
   readonly index: LogIndex;
@@ -47,8 +49,9 @@ async function applyRecordedLog() {
   await run(disk.makeDirectory("/data"));
   const tables = await run(open());
   const store = tables.projections;
+  const rowMap = new RowMap(store);
   const machine = new ProjectionsStateMachine({
-    store,
+    store: rowMap,
     formats: store,
     logger: silentLogger,
     pause: async () => undefined,
@@ -62,7 +65,7 @@ async function applyRecordedLog() {
   const change = (edit: (tables: Tables) => void): Promise<void> => {
     const buffer = new WriteBuffer(store);
     edit(tablesOf(buffer));
-    return run(store.write(buffer.changes(), { isDurable: true }));
+    return run(rowMap.write(buffer.changes(), { isDurable: true }));
   };
   return { run, disk, open, tables, machine, change };
 }
@@ -81,19 +84,19 @@ test("a master deletes the change journal when it opens its tables", async () =>
   expect(toHex((await run(open())).projections.digest.sharedBytes())).toBe(recordedDigest);
 });
 
-test("masters whose hashes differ at level 10 have the same hash after the upgrade", async () => {
+test("masters whose state hashes differ at level 10 have the same rows after the upgrade", async () => {
   const hashes = [];
   for (const byte of [1, 2]) {
     const { run, tables, machine, change } = await applyRecordedLog();
     const rows = readerOf(tables.projections);
-    const progress = { ...readProgress(rows), stateHash: new Uint8Array(32).fill(byte) };
+    const progress = { ...readProgress(rows), formerHash: new Uint8Array(32).fill(byte) };
     await change((edited) => edited.set(progressTable, [], progress));
     const batch = { requestId: "", actor: "setup", atMs: progress.atMs, outcome: new Uint8Array(), sequence: 1 };
     const index = (recorded.index + 1) as LogIndex;
     const data = encodeBatch({ ...batch, events: upgradeEvents(rows) });
     await run(machine.apply([{ index, term: (progress.leadTerm + 1) as Term, data }], index));
     expect(readLevel(rows)).toBe(11);
-    hashes.push(machine.foldedState().stateHash);
+    hashes.push(tables.projections.digest.encode());
   }
   expect(hashes[0]).toEqual(hashes[1]);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { StateHashAt } from "../application/state-hashes.ts";
+import type { DigestAt } from "../application/recent-digests.ts";
 import { judge, isSnapshotDue } from "./plan.ts";
 
 /** Hashes of 32 equal bytes at the indexes 64, 128, and so on. `undefined` leaves an index out. */
-function hashes(...values: readonly (number | undefined)[]): readonly StateHashAt[] {
+function hashes(...values: readonly (number | undefined)[]): readonly DigestAt[] {
   return values.flatMap((value, position) =>
-    value === undefined ? [] : [{ index: 64 * (position + 1), stateHash: new Uint8Array(32).fill(value) }],
+    value === undefined ? [] : [{ index: 64 * (position + 1), digest: new Uint8Array(32).fill(value) }],
   );
 }
 

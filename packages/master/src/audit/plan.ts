@@ -1,5 +1,5 @@
 import { dayMs, equalBytes, minuteMs } from "@holdfast/base";
-import type { StateHashAt } from "../application/state-hashes.ts";
+import type { DigestAt } from "../application/recent-digests.ts";
 
 /** The result of comparing this master's state with the other masters' states. */
 export type Verdict =
@@ -14,21 +14,21 @@ export type Verdict =
   | { readonly kind: "disputed"; readonly index: number };
 
 /**
- * Compares this master's state hashes with the other masters' hashes at the same log indexes. States that differ once
- * never become equal again, so it is enough to compare recent indexes. `mastersCount` is the number of voters,
+ * Compares this master's digests with the other masters' digests at the same log indexes. A digest covers all rows, so
+ * it is enough to compare recent indexes. `mastersCount` is the number of voters,
  * including this master.
  */
 export function judge(
-  own: readonly StateHashAt[],
-  others: readonly (readonly StateHashAt[])[],
+  own: readonly DigestAt[],
+  others: readonly (readonly DigestAt[])[],
   mastersCount: number,
 ): Verdict {
   const majority = Math.floor(mastersCount / 2) + 1;
   let agreedIndex = 0;
   let disputedIndex = 0;
-  for (const { index, stateHash } of own.toReversed()) {
-    const reported = others.flatMap((hashes) => hashes.find((hash) => hash.index === index)?.stateHash ?? []);
-    const differing = reported.filter((hash) => !equalBytes(hash, stateHash));
+  for (const { index, digest } of own.toReversed()) {
+    const reported = others.flatMap((digests) => digests.find((one) => one.index === index)?.digest ?? []);
+    const differing = reported.filter((one) => !equalBytes(one, digest));
     const isOutvoted = differing.some((one) => differing.filter((other) => equalBytes(one, other)).length >= majority);
     if (isOutvoted) return { kind: "diverged", index };
     if (differing.length > 0) disputedIndex = Math.max(disputedIndex, index);

@@ -60,7 +60,7 @@ describe("a master whose tables differ from the others", () => {
       expect(await cluster.settled(30_000)).toBe(true);
       await cluster.world.runFor(12_000);
       const states = [...cluster.masters.values()].map((each) =>
-        Buffer.from(each.master.foldedState().stateHash).toString("hex"),
+        Buffer.from(each.master.foldedState().digest).toString("hex"),
       );
       expect(new Set(states).size).toBe(1);
       expect(cluster.masters.get(wrong)?.master.raft.status().voters).toHaveLength(3);

@@ -11,7 +11,7 @@ import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
 import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import { judge, type Verdict } from "./plan.ts";
-import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
+import type { DigestAt, RecentDigests } from "../application/recent-digests.ts";
 
 const auditIntervalMs = 5000;
 /** A master that takes longer than this to answer is skipped until the next comparison. */
@@ -20,7 +20,7 @@ const answerTimeoutMs = 2000;
 const disputeLoggedMs = minuteMs;
 
 export interface StateAuditorOptions {
-  readonly hashes: StateHashes;
+  readonly recentDigests: RecentDigests;
   readonly raft: Pick<RaftNode, "status" | "addressOf" | "transferLeadership" | "setAside">;
   /** Records on disk why this master's state is being replaced. */
   readonly noteRepair: (reason: string) => Promise<void>;
@@ -79,7 +79,7 @@ export class StateAuditor {
    * agrees on the current tables.
    */
   async #compare(): Promise<number> {
-    const { raft, hashes } = this.#options;
+    const { raft, recentDigests } = this.#options;
     const { id, voters } = raft.status();
     // A learner does not compare its tables until it has become a voter.
     if (!voters.includes(id) || voters.length === 1) {
@@ -88,16 +88,12 @@ export class StateAuditor {
     }
     const addresses = voters.filter((voter) => voter !== id).map((voter) => raft.addressOf(voter));
     const others = await Promise.all(addresses.map((address) => this.#ask(address)));
-    const otherHashes = others.map((answer) => fromWire(answer?.hashes));
     const otherDigests = others.map((answer) => fromWire(answer?.digests));
     this.#options.onMasterIndex?.(Math.max(0, ...otherDigests.map((list) => list.at(-1)?.index ?? 0)));
-    const digests = hashes.listDigests();
-    const hashVerdict = judge(hashes.list(), otherHashes, voters.length);
-    const digestVerdict = judge(digests, otherDigests, voters.length);
-    // Act on the more serious verdict: hashes cover the applied changes, and digests cover the stored rows.
-    await this.#act(hashVerdict.kind === "diverged" || digestVerdict.kind === "equal" ? hashVerdict : digestVerdict);
-    const isAgreed =
-      hashVerdict.kind === "equal" && digestVerdict.kind === "equal" && digestVerdict.index === digests.at(-1)?.index;
+    const digests = recentDigests.list();
+    const verdict = judge(digests, otherDigests, voters.length);
+    await this.#act(verdict);
+    const isAgreed = verdict.kind === "equal" && verdict.index === digests.at(-1)?.index;
     return isAgreed ? untilWoken : 0;
   }
 
@@ -151,9 +147,9 @@ export class StateAuditor {
 }
 
 /**
- * Converts hashes from a response. An index that is too large for a safe integer is harmless, because it never matches
+ * Converts digests from a response. An index that is too large for a safe integer is harmless, because it never matches
  * one of this master's indexes.
  */
-function fromWire(hashes: readonly StateHash[] = []): readonly StateHashAt[] {
-  return hashes.map(({ index, stateHash }) => ({ index: Number(index), stateHash }));
+function fromWire(digests: readonly StateHash[] = []): readonly DigestAt[] {
+  return digests.map(({ index, stateHash }) => ({ index: Number(index), digest: stateHash }));
 }

@@ -100,7 +100,7 @@ test("after all clocks were a day ahead and were corrected, dates are correct an
   expect((await datesOff(cluster)).every(isRight)).toBe(true);
   await session(cluster);
   expect(await cluster.settled()).toBe(true);
-  const hashes = [...cluster.masters.values()].map(({ master }) => String(master.foldedState().stateHash));
+  const hashes = [...cluster.masters.values()].map(({ master }) => String(master.foldedState().digest));
   expect(new Set(hashes).size).toBe(1);
 });
 

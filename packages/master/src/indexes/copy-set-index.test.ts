@@ -1,27 +1,27 @@
-import { copySetTable } from "@holdfast/domain/cluster";
-import { tableKey } from "@holdfast/domain/store";
+import { chunkTable, copySetTable } from "@holdfast/domain/cluster";
+import type { Row } from "@holdfast/domain/store";
 import { createMemoryStore } from "@holdfast/runtime/sim";
-import type { KeyValueChange } from "@holdfast/runtime";
 import { expect, test, vi } from "vitest";
 import { CopySetIndex } from "./copy-set-index.ts";
+import { rowOf } from "../testing/row-of.ts";
+import { RowMap } from "../application/row-map.ts";
 
-function change(key: string, heldCount: number): KeyValueChange {
-  const value = copySetTable.value.encode({ chunkCount: heldCount, heldCount, heldBytes: heldCount * 10 });
-  return { key: tableKey(copySetTable, [key]), value: heldCount === 0 ? undefined : value };
+function change(key: string, heldCount: number): Row {
+  const value = { chunkCount: heldCount, heldCount, heldBytes: heldCount * 10 };
+  return rowOf(copySetTable, [key], heldCount === 0 ? undefined : value);
 }
 
-const other: KeyValueChange = { key: Uint8Array.of(0x24, 1), value: Uint8Array.of(1) };
+const other = rowOf(chunkTable, [1], undefined);
 
-async function indexOf(
-  ...rows: KeyValueChange[]
-): Promise<{ index: CopySetIndex; write: (...changes: KeyValueChange[]) => Promise<void> }> {
-  const store = createMemoryStore();
+async function indexOf(...rows: Row[]): Promise<{ index: CopySetIndex; write: (...changes: Row[]) => Promise<void> }> {
+  const store = new RowMap(createMemoryStore());
   const index = new CopySetIndex();
   index.readFrom(store);
-  await store.write(rows);
-  const write = (...changes: KeyValueChange[]): Promise<void> => {
+  store.apply(rows);
+  const write = (...changes: Row[]): Promise<void> => {
     index.note(changes);
-    return store.write(changes);
+    store.apply(changes);
+    return store.writeSoon();
   };
   return { index, write };
 }
@@ -67,8 +67,8 @@ test("a replaced state is read again, also during the first read", async () => {
 });
 
 test("a failed read is repeated by the next call", async () => {
-  const store = createMemoryStore();
-  await store.write([change("1", 1)]);
+  const store = new RowMap(createMemoryStore());
+  store.apply([change("1", 1)]);
   const index = new CopySetIndex();
   index.readFrom(store);
   vi.spyOn(store, "range").mockImplementationOnce(() => {

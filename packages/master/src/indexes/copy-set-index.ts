@@ -1,8 +1,10 @@
 import { must } from "@holdfast/base";
 import { copySetTable, parseCopySetKey, type CountedSet } from "@holdfast/domain/cluster";
-import { parseTableKey } from "@holdfast/domain/store";
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import { rowsOfTable, type Row } from "@holdfast/domain/store";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "./table-range.ts";
+
+type Change = Pick<Row<readonly [string], Pick<CountedSet, "heldCount" | "heldBytes">>, "key" | "value">;
 
 /** Provides the copy sets of the cluster. */
 export interface CopySetSource {
@@ -23,7 +25,7 @@ export class CopySetIndex implements CopySetSource {
   #store: KeyValueStore | undefined;
   #loading: Promise<Map<string, CountedSet>> | undefined;
   /** The changes that arrived while the copy sets were first being loaded from the store. */
-  #late: KeyValueChange[] = [];
+  #late: Change[] = [];
   #listed: readonly CountedSet[] | undefined;
   /**
    * Incremented whenever the state is replaced, so that the result of a read that began before the replacement can be
@@ -36,11 +38,10 @@ export class CopySetIndex implements CopySetSource {
     this.#store = store;
   }
 
-  /** Updates the index. Call this for every batch in order, at the latest when the batch is written to the store. */
-  note(batch: readonly KeyValueChange[]): void {
+  /** Updates the index. Call this with the changes of every applied entry. */
+  note(changes: readonly Row[]): void {
     if (this.#rows === undefined && this.#loading === undefined) return;
-    for (const change of batch) {
-      if (change.key[0] !== copySetTable.tag) continue;
+    for (const change of rowsOfTable(changes, copySetTable)) {
       if (this.#rows === undefined) this.#late.push(change);
       else this.#apply(this.#rows, change);
     }
@@ -84,14 +85,13 @@ export class CopySetIndex implements CopySetSource {
     return rows;
   }
 
-  #apply(rows: Map<string, CountedSet>, { key: bytes, value }: KeyValueChange): void {
-    const [key] = parseTableKey(copySetTable, bytes);
+  #apply(rows: Map<string, CountedSet>, { key: [key], value }: Change): void {
     this.#listed = undefined;
     if (value === undefined) {
       rows.delete(key);
       return;
     }
-    const { heldCount, heldBytes } = copySetTable.value.decode(value);
+    const { heldCount, heldBytes } = value;
     rows.set(key, { ...(rows.get(key) ?? parseCopySetKey(key)), key, heldCount, heldBytes });
   }
 }

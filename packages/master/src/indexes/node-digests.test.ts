@@ -1,28 +1,30 @@
 import { nodeBucketTable } from "@holdfast/domain/cluster";
-import { tableKey } from "@holdfast/domain/store";
+import type { Row } from "@holdfast/domain/store";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import type { KeyValueChange } from "@holdfast/runtime";
 import { expect, test } from "vitest";
-import { CachedStore } from "../application/cached-store.ts";
+import { RowMap } from "../application/row-map.ts";
 import { NodeDigests } from "./node-digests.ts";
+import { rowOf } from "../testing/row-of.ts";
 
-function row(nodeId: number, bucket: number, digest: number): KeyValueChange {
-  const value = digest === 0 ? undefined : nodeBucketTable.value.encode({ digest, chunkCount: 1 });
-  return { key: tableKey(nodeBucketTable, [nodeId, bucket]), value };
+function row(nodeId: number, bucket: number, digest: number): Row {
+  return rowOf(nodeBucketTable, [nodeId, bucket], digest === 0 ? undefined : { digest, chunkCount: 1 });
 }
 
 test("reads a node's rows once, applies changes, and reads a replaced state again", async () => {
   const told: { digests?: NodeDigests } = {};
   const below = createMemoryStore();
-  const store = new CachedStore(below, { onWrite: (batch) => told.digests?.note(batch) });
+  const store = new RowMap(below, { onApply: (batch) => told.digests?.note(batch) });
   const digests = new NodeDigests(store);
   told.digests = digests;
-  await store.write([row(1, 7, 100), row(300, 255, 5)]);
+  store.apply([row(1, 7, 100), row(300, 255, 5)]);
   const seen = (): readonly number[] => [digests.digestOf(1, 7), digests.digestOf(1, 8), digests.digestOf(300, 255)];
   expect(seen()).toEqual([100, 0, 5]);
-  await store.write([row(1, 7, 2 ** 47), row(1, 8, 9), row(300, 255, 0)]);
+  store.apply([row(1, 7, 2 ** 47), row(1, 8, 9), row(300, 255, 0)]);
   expect(seen()).toEqual([2 ** 47, 9, 0]);
-  await below.write([row(1, 7, 3), row(1, 8, 0)]);
+  const replacement = new RowMap(below);
+  replacement.apply([row(1, 7, 3)]);
+  await replacement.writeSoon();
   store.forget();
   digests.forget();
   expect(seen()).toEqual([3, 0, 0]);
@@ -30,24 +32,24 @@ test("reads a node's rows once, applies changes, and reads a replaced state agai
 
 test("changes during the first read are not lost", async () => {
   const told: { digests?: NodeDigests } = {};
-  const store = new CachedStore(createMemoryStore(), { onWrite: (batch) => told.digests?.note(batch) });
+  const store = new RowMap(createMemoryStore(), { onApply: (batch) => told.digests?.note(batch) });
   const digests = new NodeDigests(store);
   told.digests = digests;
-  await store.write([row(1, 7, 100), row(1, 8, 9), row(2, 7, 1)]);
+  store.apply([row(1, 7, 100), row(1, 8, 9), row(2, 7, 1)]);
   const reading = digests.ready(1);
-  await store.write([row(1, 7, 0), row(1, 9, 50)]);
+  store.apply([row(1, 7, 0), row(1, 9, 50)]);
   await reading;
   expect([7, 8, 9].map((bucket) => digests.digestOf(1, bucket))).toEqual([0, 9, 50]);
   const again = digests.ready(2);
   digests.forget();
-  await store.write([row(2, 7, 2)]);
+  store.apply([row(2, 7, 2)]);
   await again;
   expect(digests.digestOf(2, 7)).toBe(2);
 });
 
 test("reads a thousand nodes one after another; an error of one does not stop the others", async () => {
-  const below = createMemoryStore();
-  await below.write([row(1, 7, 100), row(3, 7, 5)]);
+  const below = new RowMap(createMemoryStore());
+  below.apply([row(1, 7, 100), row(3, 7, 5)]);
   let open = 0;
   const store = {
     get: (key: Uint8Array) => below.get(key),

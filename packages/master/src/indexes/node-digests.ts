@@ -1,6 +1,6 @@
 import { inventoryBucketCount, nodeBucketTable } from "@holdfast/domain/cluster";
-import { parseTableKey, readerOf } from "@holdfast/domain/store";
-import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
+import { rowsOfTable, type Row, readerOf } from "@holdfast/domain/store";
+import { Semaphore, type KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "./table-range.ts";
 
 /**
@@ -56,15 +56,12 @@ export class NodeDigests {
   }
 
   /** Call this with every batch of changes, in order, before readers see them. */
-  note(batch: readonly KeyValueChange[]): void {
-    for (const { key, value } of batch) {
-      if (key[0] !== nodeBucketTable.tag) continue;
-      const [nodeId, bucket] = parseTableKey(nodeBucketTable, key);
+  note(changes: readonly Row[]): void {
+    for (const { key, value } of rowsOfTable(changes, nodeBucketTable)) {
+      const [nodeId, bucket] = key;
       const digests = this.#byNode.get(nodeId);
-      const newerDigests = this.#loading.get(nodeId);
-      if (digests === undefined && newerDigests === undefined) continue;
-      const digest = value === undefined ? 0 : nodeBucketTable.value.decode(value).digest;
-      newerDigests?.set(bucket, digest);
+      const digest = value?.digest ?? 0;
+      this.#loading.get(nodeId)?.set(bucket, digest);
       if (digests !== undefined) digests[bucket] = digest;
     }
   }

@@ -1,8 +1,8 @@
 import { isHoldfastError } from "@holdfast/base";
 import { chunkTable, deadBytesOf, reclaimablePackTable, type ChunkRow } from "@holdfast/domain/cluster";
 import { readBackfill, type PackWithDeadBytes } from "@holdfast/domain/files";
-import { parseTableKey, readerOf } from "@holdfast/domain/store";
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import { rowsOfTable, type Row, readerOf } from "@holdfast/domain/store";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "./table-range.ts";
 
 /** The result of one scan of the reclaimable packs, kept up to date by later changes. */
@@ -36,15 +36,11 @@ export class PackIndex {
     return this.#startOrGetScan()?.deadBytes;
   }
 
-  /** Call this with every batch of changes, in order, no later than the batch is written to the store. */
-  note(batch: readonly KeyValueChange[]): void {
+  /** Call this with the changes of every applied entry. */
+  note(changes: readonly Row[]): void {
     const scan = this.#scan;
     if (scan === undefined) return;
-    for (const { key, value } of batch) {
-      if (key[0] !== chunkTable.tag) continue;
-      const [chunkId] = parseTableKey(chunkTable, key);
-      setRow(scan, chunkId, value === undefined ? undefined : chunkTable.value.decode(value));
-    }
+    for (const { key, value } of rowsOfTable(changes, chunkTable)) setRow(scan, key[0], value);
   }
 
   /** Empties the index and cancels any running scan. Call this when the store is closed or its content is replaced. */

@@ -1,5 +1,6 @@
 import type { DomainEvent } from "@holdfast/domain/kernel";
-import { readerOf, WriteBuffer } from "@holdfast/domain/store";
+import { readerOf, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { MemoryView } from "@holdfast/domain/testing/memory-view";
 import { expect, it } from "vitest";
 import { accountHistoryProjection, incidentsMax, incidentsOf } from "./account-history.ts";
@@ -27,7 +28,7 @@ it("keeps the last incidents of each account, counts repeated ones, and skips wh
   const happen = (...events: readonly DomainEvent[]): void => {
     index += 1;
     const batch = { requestId: "", actor: "user:1", atMs: index, events, outcome: new Uint8Array(0), sequence: index };
-    accountHistoryProjection(view, { index, batch, tables: readerOf(view) });
+    accountHistoryProjection(tablesOf(view), { index, batch });
   };
   happen(signedIn("192.0.2.1"));
   happen(signedIn("192.0.2.1"), { kind: "sessionEnded", tokenSha256 });

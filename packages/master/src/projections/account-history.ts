@@ -8,7 +8,6 @@ import {
   listOf,
   nested,
   record,
-  tablesOf,
   text,
   uint,
   type TableReader,
@@ -39,8 +38,7 @@ export const accountHistoryTable = defineTable({
 });
 
 /** Adds an incident to an account's history for each event whose rules declare one. */
-export const accountHistoryProjection: Projection = (view, { batch }) => {
-  const tables = tablesOf(view);
+export const accountHistoryProjection: Projection = (tables, { batch }) => {
   const atMs = dateOf(batch);
   for (const event of batch.events) {
     if (event.kind === "userRemoved") tables.delete(accountHistoryTable, [event.userId]);

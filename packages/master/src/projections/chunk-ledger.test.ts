@@ -1,5 +1,6 @@
 import type { DomainEvent } from "@holdfast/domain/kernel";
-import { readerOf, WriteBuffer } from "@holdfast/domain/store";
+import { readerOf, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { MemoryView } from "@holdfast/domain/testing/memory-view";
 import { expect, test } from "vitest";
 import { arrivalsRing, chunkLedgerProjection, ledgerRecordsMax, removalsRing } from "./chunk-ledger.ts";
@@ -8,7 +9,7 @@ function ledger(): { fold: (index: number, ...events: DomainEvent[]) => void; vi
   const view = new WriteBuffer(new MemoryView());
   const fold = (index: number, ...events: DomainEvent[]): void => {
     const batch = { requestId: "", actor: "test", atMs: index, events, outcome: new Uint8Array(0), sequence: 1 };
-    chunkLedgerProjection(view, { index, batch, tables: readerOf(view) });
+    chunkLedgerProjection(tablesOf(view), { index, batch });
   };
   return { fold, view };
 }

@@ -6,7 +6,6 @@ import {
   listOf,
   nested,
   record,
-  tablesOf,
   text,
   uint,
   type Field,
@@ -27,6 +26,7 @@ type LedgerKind = (typeof ledgerKinds)[number];
 
 const kindField: Field<LedgerKind> = {
   write: (kind, writer) => uint.write(ledgerKinds.indexOf(kind), writer),
+  normalise: (kind) => kind,
   read: (reader) => must(ledgerKinds[uint.read(reader)], "a ledger record has a known kind"),
   absent: "placed",
 };
@@ -96,10 +96,9 @@ export const removalsRing = defineRing("ledgerRemovals", 0x64);
  * Stores why replicas were added and removed, with one row per batch. There is no index, so a query for one chunk reads
  * all rows of both ring buffers.
  */
-export const chunkLedgerProjection: Projection = (view, { index, batch }) => {
+export const chunkLedgerProjection: Projection = (tables, { index, batch }) => {
   const records = batch.events.flatMap(recordsOf);
   if (records.length === 0) return;
-  const tables = tablesOf(view);
   const at = { index, atMs: dateOf(batch), actor: batch.actor };
   const isArrival = (item: LedgerRecord): boolean => item.kind === "placed" || item.kind === "confirmed";
   append(tables, arrivalsRing, { ...at, records: records.filter(isArrival) });

@@ -1,17 +1,7 @@
 import { must } from "@holdfast/base";
 import { rulesOfEvent } from "@holdfast/domain";
 import { dateOf, type DomainEvent } from "@holdfast/domain/kernel";
-import {
-  defineTable,
-  idPart,
-  listOf,
-  nested,
-  record,
-  tablesOf,
-  text,
-  uint,
-  type TableReader,
-} from "@holdfast/domain/store";
+import { defineTable, idPart, listOf, nested, record, text, uint, type TableReader } from "@holdfast/domain/store";
 import type { Projection } from "../application/state-machine.ts";
 
 /** The maximum number of batches in the event log. Older batches remain in the archive of the Raft log. */
@@ -62,13 +52,12 @@ export const eventLogCursorTable = defineTable({
 });
 
 /** Adds a readable description of each batch to the event log, and deletes the oldest batch once the log is full. */
-export const eventLogProjection: Projection = (view, { index, batch, tables: after }) => {
+export const eventLogProjection: Projection = (tables, { index, batch }) => {
   if (batch.events.length === 0) return;
-  const tables = tablesOf(view);
   const next = tables.get(eventLogCursorTable, [])?.next ?? 0;
   const items = batch.events
     .slice(0, itemsMax)
-    .map((event) => ({ type: typeName(event.kind), summary: rulesOfEvent(event).describe(event, after) }));
+    .map((event) => ({ type: typeName(event.kind), summary: rulesOfEvent(event).describe(event, tables) }));
   const more = batch.events.length - items.length;
   if (more > 0) items.push({ type: "More", summary: `and ${more} more events` });
   const allDrillIds = batch.events.slice(0, itemsMax).map((event) => drillOf(event));

@@ -5,7 +5,6 @@ import {
   defineTable,
   idPart,
   record,
-  tablesOf,
   text,
   uint,
   uint8Part,
@@ -82,13 +81,13 @@ export const timelineCursorTable = defineTable({
  * Adds an event to the timeline if its rules declare a `timeline` entry. The timeline is separate from the event log,
  * so that the many events about files cannot displace these events.
  */
-export const timelineProjection: Projection = (view, { index, batch, tables: after }) => {
+export const timelineProjection: Projection = (tables, { index, batch }) => {
   for (const [position, event] of batch.events.entries()) {
     const { timeline, describe } = rulesOfEvent(event);
-    const info = timeline === "none" ? undefined : timeline(event, after);
+    const info = timeline === "none" ? undefined : timeline(event, tables);
     if (info === undefined) continue;
     const { kind, severity = "info", detail = "", nodeId = 0, machineId = 0 } = info;
-    const summary = describe(event, after);
+    const summary = describe(event, tables);
     const row = {
       index,
       position,
@@ -98,13 +97,13 @@ export const timelineProjection: Projection = (view, { index, batch, tables: aft
       kind,
       severity,
       summary,
-      detail: joinDetails(detail, byPerson(after, batch.actor, summary)),
+      detail: joinDetails(detail, byPerson(tables, batch.actor, summary)),
       nodeId,
       machineId,
       drillId: drillOf(event),
       repeatCount: 0,
     };
-    keep(tablesOf(view), row, info);
+    keep(tables, row, info);
   }
 };
 

@@ -8,6 +8,7 @@ import type { LogIndex, PeerId, RaftPorts, Survivor, Term } from "@holdfast/raft
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
+import { RowMap } from "../application/row-map.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { openStoredTables } from "../application/stored-tables.ts";
 import { allProjections } from "../projections/all-projections.ts";
@@ -35,7 +36,7 @@ export async function openState(options: RecoveryOptions, cleanup: AsyncDisposab
   const store = (await openStoredTables(options)).projections;
   cleanup.defer(() => store.close());
   const machine = new ProjectionsStateMachine({
-    store,
+    store: new RowMap(store),
     formats: store,
     logger: options.logger,
     projections: allProjections,

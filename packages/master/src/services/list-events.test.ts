@@ -1,7 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { decideRepairBegan, eventsOfCrashes, machineChanged } from "@holdfast/domain/cluster";
 import type { DomainEvent } from "@holdfast/domain/kernel";
-import { WriteBuffer } from "@holdfast/domain/store";
 import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
 import { expect, test } from "vitest";
@@ -21,10 +20,7 @@ function cluster() {
   /** Lists events without applying them. */
   const project = (events: readonly DomainEvent[], actor = "test"): void => {
     const batch = { requestId: "", actor, atMs: world.atMs, events, outcome: noBytes, sequence: ++index };
-    const buffer = new WriteBuffer(world.view);
-    for (const projection of [eventLogProjection, timelineProjection])
-      projection(buffer, { index, batch, tables: world.tables });
-    buffer.copyTo(world.view);
+    for (const projection of [eventLogProjection, timelineProjection]) projection(world.tables, { index, batch });
   };
   const happen = (events: readonly DomainEvent[], actor?: string): void => {
     world.fold(events);

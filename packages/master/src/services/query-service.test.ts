@@ -345,9 +345,8 @@ describe("freshness", () => {
     });
     const status = await ask<GetMasterStatusResponse>("getMasterStatus", {});
     expect(status).toMatchObject({ isReadyLeader: false, leaderId: 2, clusterId: "c".repeat(32) });
-    expect(status.stateHash).toEqual(master.stateMachine.foldedState().stateHash);
-    const { hashes } = await ask<GetStateHashesResponse>("getStateHashes", {});
-    expect(hashes).toMatchObject([{ index: 64n, stateHash: new Uint8Array(32).fill(7) }]);
+    const { digests } = await ask<GetStateHashesResponse>("getStateHashes", {});
+    expect(digests).toMatchObject([{ index: 64n, stateHash: new Uint8Array(32).fill(7) }]);
   });
 });
 

@@ -16,7 +16,7 @@ import {
   type RankPlaces,
   type Slices,
 } from "@holdfast/domain/kernel";
-import { readerOf, type ByteView, type StepMeter, type TableReader } from "@holdfast/domain/store";
+import { readerOf, sliceReader, type ByteView, type StepMeter, type TableReader } from "@holdfast/domain/store";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -35,9 +35,8 @@ import { serve, type CallContext, type ServedService, type ServiceHandlers } fro
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { findDamagedPack, listSparsePacks } from "../indexes/pack-queries.ts";
-import { cachingReader, QueryRows } from "../application/query-rows.ts";
 import type { ReadGate } from "../application/read-gate.ts";
-import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
+import type { DigestAt, RecentDigests } from "../application/recent-digests.ts";
 import { budgetOf } from "../application/step-budget.ts";
 import { incidentsOf } from "../projections/account-history.ts";
 import { findChangedEntries } from "../projections/search/changed-entries.ts";
@@ -67,7 +66,7 @@ export interface QueryServiceOptions {
   readonly snapshots: ListingSnapshots;
   /** This machine's uncorrected clock, which the other masters compare with their own clocks. */
   readonly machine: Pick<Clock, "wallMs">;
-  readonly hashes: Pick<StateHashes, "list" | "listDigests">;
+  readonly recentDigests: Pick<RecentDigests, "list">;
   readonly names: NameIndex;
   readonly derived: DerivedValues;
   /** The current state of this master. */
@@ -105,16 +104,14 @@ interface Read {
  */
 export function createQueryService(options: QueryServiceOptions): ServedService {
   const tables = readerOf(options.store);
-  const { meter } = options;
-  const rows = new QueryRows(options.store, meter);
-  // A search reads the present tables in each of its steps, because the index of names has no snapshots.
-  const present: TableReader = { meter, get: (table, key) => rows.current().get(table, key) };
   const catchUp = (method: keyof typeof QueryService.method, context: CallContext, request: Read = {}) =>
     untilFresh(options, method, request, context);
   return serve(QueryService, {
-    ...declaredHandlers(options, rows),
+    ...declaredHandlers(options),
+    // A search reads the present tables in each of its steps, because the index of names has no snapshots.
     async search(request, context) {
       await catchUp("search", context, request);
+      const present = sliceReader(options.store, options.meter);
       return answerSearch(
         options,
         callOf(request, context),
@@ -123,6 +120,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     },
     async judgeHits(request, context) {
       await catchUp("judgeHits", context, request);
+      const present = sliceReader(options.store, options.meter);
       return answerSearch(
         options,
         callOf(request, context),
@@ -162,14 +160,11 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     getClusterStatus: (_request, context) => options.clusterStatus(context.signal),
     getMasterStatus: async () => masterStatus(options, tables),
     getStateHashes: async () =>
-      create(GetStateHashesResponseSchema, {
-        hashes: options.hashes.list().map(hashToWire),
-        digests: options.hashes.listDigests().map(hashToWire),
-      }),
+      create(GetStateHashesResponseSchema, { digests: options.recentDigests.list().map(digestToWire) }),
   });
 }
 
-function declaredHandlers(options: QueryServiceOptions, rows: QueryRows) {
+function declaredHandlers(options: QueryServiceOptions) {
   return Object.fromEntries(
     [...queryRules].map(([method, rules]) => [
       method,
@@ -179,10 +174,9 @@ function declaredHandlers(options: QueryServiceOptions, rows: QueryRows) {
         if (!hasSnapshot) await untilFresh(options, method, request, context);
         const call = callOf(request, context);
         if (request.isListing === true) return answerListing(options, request, call);
-        const slicesOn = (view: ByteView, on = cachingReader(view, options.meter)) =>
-          slicesOf(options, view, on, { method, request });
+        const slicesOn = (view: ByteView) => slicesOf(options, view, { method, request });
         const answer =
-          (await runStep(options, call, () => slicesOn(options.store, rows.current()))).value ??
+          (await runStep(options, call, () => slicesOn(options.store))).value ??
           (await answerOnSnapshot(options, slicesOn, call));
         if (rules.files !== "none") await markFiles(options, rules.files(answer), call);
         return answer;
@@ -255,23 +249,14 @@ async function answerOnSnapshot(
 async function answerListing(options: QueryServiceOptions, request: Read, call: Call): Promise<object> {
   const { store, snapshots, scheduler } = options;
   const slicesOn = (view: ByteView) =>
-    slicesOf(options, view, cachingReader(view, options.meter), {
-      method: "listFolder",
-      request,
-    }) as Slices<ListFolderResponse>;
+    slicesOf(options, view, { method: "listFolder", request }) as Slices<ListFolderResponse>;
   if (request.snapshotId === undefined) {
     const { value } = await runStep(options, call, () => slicesOn(store));
     if (value?.cursor.length === 0) return value;
   }
   const readPage = (snapshot: ByteView): Promise<ListFolderResponse> => {
-    const { appliedIndex } = readProgress(readerOf(snapshot));
-    let source: ByteView = snapshot;
-    const slices = slicesOn({ get: (key) => source.get(key) });
-    return inTurns(options, call, () => {
-      // If nothing has been applied since the snapshot, the store has the same rows, and many of them are in its cache.
-      source = readProgress(readerOf(store)).appliedIndex === appliedIndex ? store : snapshot;
-      return slices;
-    });
+    const slices = slicesOn(snapshot);
+    return inTurns(options, call, () => slices);
   };
   return scheduler.run("longQuery", call, () => snapshots.read(call.client, request.snapshotId, readPage));
 }
@@ -291,15 +276,15 @@ function contextOf(options: QueryServiceOptions, tables: TableReader): QueryCont
 
 /**
  * Returns a generator that computes the answer to a declared query in slices, with the access rights of the request's
- * principal. `tables` must read the same rows as `view`.
+ * principal.
  */
 function* slicesOf(
   options: QueryServiceOptions,
   view: ByteView,
-  tables: TableReader,
   query: { readonly method: string; readonly request: Read },
 ): ReturnType<typeof answerQuery> {
   const { method, request } = query;
+  const tables = sliceReader(view, options.meter);
   const access = () => must(queryRules.get(method), "the query is declared").access(request);
   const context = { ...contextOf(options, tables), derive: options.derived.on(view, options.meter) };
   return yield* answerQuery(tables, query, principalFromWire(request.principal, request, access), context);
@@ -316,8 +301,8 @@ async function markFiles(
   await inTurns(options, call, () => slices);
 }
 
-function hashToWire({ index, stateHash }: StateHashAt) {
-  return { index: BigInt(index), stateHash };
+function digestToWire({ index, digest }: DigestAt) {
+  return { index: BigInt(index), stateHash: digest };
 }
 
 function noEncryptionKeys(): HoldfastError {
@@ -329,14 +314,12 @@ function noEncryptionKeys(): HoldfastError {
 
 function masterStatus(options: QueryServiceOptions, tables: TableReader): GetMasterStatusResponse {
   const status = options.raft.status();
-  const progress = readProgress(tables);
   return create(GetMasterStatusResponseSchema, {
     master: options.self(),
     leaderId: status.leader ?? 0,
     isReadyLeader: status.isReadyLeader,
     isCurrent: options.raft.isCurrent() && (status.isReadyLeader || options.mayReadAsFollower()),
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
-    stateHash: progress.stateHash,
     clockMs: BigInt(Math.floor(options.machine.wallMs())),
   });
 }

@@ -14,7 +14,7 @@ import type { TestMaster } from "./test-master.ts";
 
 /** The query service on a master's tables, with fixed answers about the rest of the cluster. */
 export function queryServiceOf(
-  master: Pick<TestMaster, "raft" | "store" | "clock">,
+  master: Pick<TestMaster, "raft" | "clock"> & Pick<QueryServiceOptions, "store">,
   overrides: Partial<QueryServiceOptions> = {},
 ): ServedService {
   const { raft, store, clock } = master;
@@ -27,7 +27,7 @@ export function queryServiceOf(
     snapshots: new ListingSnapshots({ store, clock, timers }),
     clusterClock: clock,
     machine: clock,
-    hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
+    recentDigests: { list: () => [{ index: 64, digest: new Uint8Array(32).fill(7) }] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
     derived: new DerivedValues(),
     gate: new ReadGate(raft),

@@ -1,17 +1,19 @@
 import { decide } from "@holdfast/domain";
 import { decideInitialise } from "@holdfast/domain/cluster";
 import type { DomainCommand } from "@holdfast/domain/kernel";
-import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { keyText, readerOf, type TableReader } from "@holdfast/domain/store";
 import { createUser, principalOf, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { createMemoryStore } from "@holdfast/runtime/sim";
+import { checkRow } from "@holdfast/domain/testing/check-row";
 import { CommandHandler } from "../application/command-handler.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { SubmitResult } from "../application/submission.ts";
 import { eventLogProjection } from "../projections/event-log.ts";
 import { timelineProjection } from "../projections/timeline.ts";
 import { MemoryRaft } from "./memory-raft.ts";
+import { RowMap } from "../application/row-map.ts";
 
 /** A clock whose time tests can change. */
 export class TestClock implements Clock {
@@ -29,7 +31,7 @@ export class TestClock implements Clock {
 /** The core of a master without a network: memory store, state machine, memory Raft and command handler. */
 export class TestMaster {
   readonly clock = new TestClock();
-  readonly store: KeyValueStore = createMemoryStore();
+  readonly store = new RowMap(createMemoryStore(), { checkRow });
   readonly stateMachine: ProjectionsStateMachine;
   readonly raft: MemoryRaft;
   readonly handler: CommandHandler;
@@ -77,4 +79,11 @@ export class TestMaster {
 /** A command that creates a folder. */
 export function createFolder(userId: number, parentId: number, name: string): DomainCommand {
   return { kind: "createFolder", userId, parentId, name, keepExisting: false, modifiedAtMs: 0 };
+}
+
+/** Returns all rows of a store as text, for comparing masters. */
+export async function dumpRows(store: Pick<KeyValueStore, "range">): Promise<readonly string[]> {
+  const rows: string[] = [];
+  for await (const [key, value] of store.range({})) rows.push(`${keyText(key)}=${keyText(value)}`);
+  return rows;
 }

@@ -7,7 +7,7 @@ const view = (changes: Partial<MasterView>): MasterView => ({
   term: 1,
   leaderId: undefined,
   appliedIndex: 0,
-  stateHash: "",
+  digest: "",
   commitIndex: 0,
   isMember: true,
   startCount: 1,
@@ -30,8 +30,8 @@ describe("the checker of masters detects", () => {
   });
   it("two states at one index", () => {
     const checker = new RaftChecker();
-    checker.observe(view({ appliedIndex: 5, commitIndex: 5, stateHash: "aa" }));
-    checker.observe(view({ name: "master-2", appliedIndex: 5, commitIndex: 5, stateHash: "bb" }));
+    checker.observe(view({ appliedIndex: 5, commitIndex: 5, digest: "aa" }));
+    checker.observe(view({ name: "master-2", appliedIndex: 5, commitIndex: 5, digest: "bb" }));
     expect(checker.violations).toEqual(["at index 5 master-2 has another state than master-1"]);
   });
   it("indexes that decrease while the process lives, but not after a restart", () => {

@@ -7,7 +7,7 @@ export interface MasterView {
   readonly leaderId: number | undefined;
   readonly appliedIndex: number;
   /** A hash, in hex, of all (index, key changes) pairs up to the applied index. */
-  readonly stateHash: string;
+  readonly digest: string;
   readonly commitIndex: number;
   /** False while a master that has lost its log is rejoining. Its old state is ignored. */
   readonly isMember: boolean;
@@ -58,8 +58,8 @@ export class RaftChecker {
 
   #checkHash(view: MasterView): void {
     const known = this.#hashByIndex.get(view.appliedIndex);
-    if (known === undefined) this.#hashByIndex.set(view.appliedIndex, { hash: view.stateHash, name: view.name });
-    else if (known.hash !== view.stateHash) {
+    if (known === undefined) this.#hashByIndex.set(view.appliedIndex, { hash: view.digest, name: view.name });
+    else if (known.hash !== view.digest) {
       this.violations.push(`at index ${view.appliedIndex} ${view.name} has another state than ${known.name}`);
     }
   }

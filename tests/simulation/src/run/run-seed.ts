@@ -296,7 +296,7 @@ class SeedRun {
     const [first] = views;
     return (
       views.length === this.#cluster.masters.length &&
-      views.every((view) => view.appliedIndex === first?.appliedIndex && view.stateHash === first.stateHash)
+      views.every((view) => view.appliedIndex === first?.appliedIndex && view.digest === first.digest)
     );
   }
 }

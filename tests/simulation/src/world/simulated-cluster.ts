@@ -4,6 +4,7 @@ import { buildGateway, type Gateway } from "@holdfast/gateway";
 import { type AppliedBatch, buildMaster, type Master } from "@holdfast/master";
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
 import type { SimWorld } from "@holdfast/runtime/sim";
+import { checkRow } from "@holdfast/domain/testing/check-row";
 import type { MasterView } from "../checkers/raft-checker.ts";
 import type { FaultTargets } from "../faults/fault-plan.ts";
 import { chunkserverOf, gatewayOf, masterOf } from "./process-configs.ts";
@@ -41,7 +42,8 @@ export class SimulatedCluster {
     this.masters = numbers(shape.masterCount).map((id) => {
       const name = `master-${id}`;
       const build: HostOptions<Master>["build"] = async (ports) => {
-        const master = await buildMaster(...masterOf(id, shape, ports));
+        const [config, masterPorts] = masterOf(id, shape, ports);
+        const master = await buildMaster(config, { ...masterPorts, checkRow });
         master.onApplied((batch) => {
           this.#folded.delete(name);
           this.#appliedListeners.forEach((listener) => listener(batch, name));
@@ -116,7 +118,7 @@ export class SimulatedCluster {
           term,
           leaderId: leader,
           appliedIndex: folded.index,
-          stateHash: folded.stateHash,
+          digest: folded.digest,
           commitIndex,
           isMember: joinState === "member",
           startCount: one.startCount,
@@ -128,8 +130,8 @@ export class SimulatedCluster {
   #foldedOf(name: string, master: Master, appliedIndex: number): FoldedView {
     const known = this.#folded.get(name);
     if (known?.master === master && known.raftIndex === appliedIndex) return known;
-    const { index, stateHash } = master.foldedState();
-    const folded = { master, raftIndex: appliedIndex, index, stateHash: toHex(stateHash) };
+    const { index, digest } = master.foldedState();
+    const folded = { master, raftIndex: appliedIndex, index, digest: toHex(digest) };
     this.#folded.set(name, folded);
     return folded;
   }
@@ -140,7 +142,7 @@ interface FoldedView {
   /** Raft's applied index at that time. */
   readonly raftIndex: number;
   readonly index: number;
-  readonly stateHash: string;
+  readonly digest: string;
 }
 
 function numbers(count: number): readonly number[] {

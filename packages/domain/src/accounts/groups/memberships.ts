@@ -28,10 +28,7 @@ export function evolveGroupMembersChanged(
   }
 }
 
-/**
- * Removes a deleted account from all its groups. If the account has no groups, nothing may be written, because a write
- * would change the state hash of logs that were written before groups existed.
- */
+/** Removes a deleted account from all its groups. */
 export function leaveGroups(tables: Tables, userId: number): void {
   for (const { groupId } of membershipsOf(tables, userId)) leave(tables, groupId, userId);
 }

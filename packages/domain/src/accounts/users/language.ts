@@ -30,7 +30,5 @@ export function evolveLanguageSet(tables: Tables, event: EventOf<"languageSet">)
 
 /** Deletes the languages of an account that is being deleted. */
 export function forgetLanguages(tables: Tables, userId: number): void {
-  // The row is deleted only if it exists, because even a deletion without effect enters the state hash. Logs from
-  // before feature level 10 would then produce a different hash.
-  if (tables.get(languageTable, [userId]) !== undefined) tables.delete(languageTable, [userId]);
+  tables.delete(languageTable, [userId]);
 }

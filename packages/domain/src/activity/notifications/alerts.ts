@@ -7,7 +7,7 @@ import { addToCounter, readCounter } from "../../kernel/state.ts";
 import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { message } from "../../store/message-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import { notificationCounter } from "../../tree/notifications.ts";
 
 export type Alert = NonNullable<EventOf<"alertIssued">["alert"]>;
@@ -38,17 +38,15 @@ const alertsTable = defineTable({
   name: "alerts",
   tag: 0xab,
   keyParts: [],
-  value: remembered(
-    record<Alerts>({
-      problems: listOf(message(AlertedProblemSchema)),
-      recent: listOf(
-        nested<StoredAlert>({ number: uint, datedAtMs: uint, alert: message(AlertSchema), unsentIds: listOf(uint) }),
-      ),
-      failure: text,
-      failureCount: uint,
-      retryAtMs: uint,
-    }),
-  ),
+  value: record<Alerts>({
+    problems: listOf(message(AlertedProblemSchema)),
+    recent: listOf(
+      nested<StoredAlert>({ number: uint, datedAtMs: uint, alert: message(AlertSchema), unsentIds: listOf(uint) }),
+    ),
+    failure: text,
+    failureCount: uint,
+    retryAtMs: uint,
+  }),
 });
 
 const recentMax = 30;

@@ -3,7 +3,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { listOf, nested, record, remembered, uint } from "../../store/value-codec.ts";
+import { listOf, nested, record, uint } from "../../store/value-codec.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 
 /**
@@ -34,20 +34,18 @@ export const vacatedNamesTable = defineTable({
   name: "vacatedNames",
   tag: 0x45,
   keyParts: [idPart],
-  value: remembered(
-    record<{ readonly names: readonly VacatedName[] }>({
-      names: listOf(
-        nested<VacatedName>({
-          clientId: uint,
-          entryId: uint,
-          parentId: uint,
-          nameCrc32: uint,
-          atMs: uint,
-          revision: uint,
-        }),
-      ),
-    }),
-  ),
+  value: record<{ readonly names: readonly VacatedName[] }>({
+    names: listOf(
+      nested<VacatedName>({
+        clientId: uint,
+        entryId: uint,
+        parentId: uint,
+        nameCrc32: uint,
+        atMs: uint,
+        revision: uint,
+      }),
+    ),
+  }),
 });
 
 function crc32Of(name: string): number {
@@ -62,12 +60,9 @@ export function evolveNameVacated(tables: Tables, event: EventOf<"nameVacated">,
   tables.set(vacatedNamesTable, [userId], { names });
 }
 
-/**
- * Deletes an account's vacated names. If the account has no row, nothing is written, because deleting a missing row
- * would change the state hash when an old log is replayed.
- */
+/** Deletes an account's vacated names. */
 export function forgetVacatedNames(tables: Tables, userId: number): void {
-  if (tables.get(vacatedNamesTable, [userId]) !== undefined) tables.delete(vacatedNamesTable, [userId]);
+  tables.delete(vacatedNamesTable, [userId]);
 }
 
 /** A free name that a client is about to give to a file. */

@@ -34,7 +34,6 @@ export function changeChunk(tables: Tables, chunkId: number, after: ChunkRow | u
     before?.stripeId === undefined || hasSameNodes ? undefined : tables.get(stripeTable, [before.stripeId]);
   // The copy set of a stripe's member also lists the nodes of the other members.
   if (stripe !== undefined) return changeMembers(tables, memberIdsOf(stripe), write);
-  // The row is written last, because the state hash depends on the order of the changes.
   noteChange(tables, { chunkId, before, after, source: keyOf(tables, chunkId, before) });
   write();
 }

@@ -7,7 +7,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { refuseVerbatim } from "../../kernel/refusals.ts";
 import { clusterEpoch } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /** Something that a feature wants a gateway to do. */
 export interface Work {
@@ -76,7 +76,7 @@ const jobsTable = defineTable({
   name: "jobs",
   tag: 0xba,
   keyParts: [],
-  value: remembered(record<{ readonly jobs: readonly Job[] }>({ jobs: listOf(jobField) })),
+  value: record<{ readonly jobs: readonly Job[] }>({ jobs: listOf(jobField) }),
 });
 
 /** The refusal for a gateway that may not run a job. */

@@ -1,18 +1,7 @@
 import { splitAddress } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import {
-  blob,
-  flag,
-  later,
-  listOf,
-  nested,
-  optionalUint,
-  record,
-  remembered,
-  text,
-  uint,
-} from "../../store/value-codec.ts";
+import { blob, flag, later, listOf, nested, optionalUint, record, text, uint } from "../../store/value-codec.ts";
 import { nodeIntent, nodeNameLengthMax, nodeTable, type NodeRow } from "../nodes/tables.ts";
 
 /** A machine. The fields are explained at `holdfast.events.v1.MachineChanged`. */
@@ -33,26 +22,24 @@ export const machinesTable = defineTable({
   name: "machines",
   tag: 0x3c,
   keyParts: [],
-  value: remembered(
-    record<{ readonly rows: readonly MachineRow[] }>({
-      rows: listOf(
-        nested<MachineRow>({
-          machineId: uint,
-          name: text,
-          secretSha256: blob,
-          joinTokenId: uint,
-          host: text,
-          wantsMaster: flag,
-          masters: listOf(nested<MachineMaster>({ id: uint, address: text, isLeaving: flag })),
-          hasGateway: flag,
-          gatewayUrl: text,
-          nodeIds: listOf(uint),
-          isRemoved: flag,
-          replicationGoal: uint,
-        }),
-      ),
-    }),
-  ),
+  value: record<{ readonly rows: readonly MachineRow[] }>({
+    rows: listOf(
+      nested<MachineRow>({
+        machineId: uint,
+        name: text,
+        secretSha256: blob,
+        joinTokenId: uint,
+        host: text,
+        wantsMaster: flag,
+        masters: listOf(nested<MachineMaster>({ id: uint, address: text, isLeaving: flag })),
+        hasGateway: flag,
+        gatewayUrl: text,
+        nodeIds: listOf(uint),
+        isRemoved: flag,
+        replicationGoal: uint,
+      }),
+    ),
+  }),
 });
 
 interface BackupKeyRow {

@@ -1,5 +1,5 @@
 import { textPart, uint32Part } from "../../store/key-codec.ts";
-import { enumeration, flag, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { enumeration, flag, record, text, uint } from "../../store/value-codec.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 
@@ -42,24 +42,22 @@ export const nodeTable = defineTable({
   name: "node",
   tag: 0x30,
   keyParts: [uint32Part],
-  value: remembered(
-    record<NodeRow>({
-      nodeId: uint,
-      nodeUuid: text,
-      name: text,
-      address: text,
-      ip: text,
-      mac: text,
-      capacityBytes: uint,
-      zone: text,
-      intent: enumeration(),
-      isDown: flag,
-      downReason: text,
-      changedAtMs: uint,
-      rack: text,
-      joinTokenId: uint,
-    }),
-  ),
+  value: record<NodeRow>({
+    nodeId: uint,
+    nodeUuid: text,
+    name: text,
+    address: text,
+    ip: text,
+    mac: text,
+    capacityBytes: uint,
+    zone: text,
+    intent: enumeration(),
+    isDown: flag,
+    downReason: text,
+    changedAtMs: uint,
+    rack: text,
+    joinTokenId: uint,
+  }),
 });
 
 /** Node ids by the uuid in the node's data folder. */

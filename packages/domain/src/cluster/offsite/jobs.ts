@@ -13,7 +13,7 @@ import { message } from "../../store/message-codec.ts";
 import { clusterEpoch } from "../../kernel/state.ts";
 import { mayRestoreAgain } from "../../kernel/suspension.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { listOf, record, remembered, text } from "../../store/value-codec.ts";
+import { listOf, record, text } from "../../store/value-codec.ts";
 
 export type JobRow = PlainOf<StoredJob>;
 export type ChunkHold = PlainOf<WireHold>;
@@ -58,7 +58,7 @@ export const offsiteJobTable = defineTable({
   name: "offsiteJob",
   tag: 0xc2,
   keyParts: [textPart],
-  value: remembered(record<{ readonly job: JobRow }>({ job: jobField })),
+  value: record<{ readonly job: JobRow }>({ job: jobField }),
 });
 
 interface JobIds {
@@ -73,7 +73,7 @@ export const offsiteJobListTable = defineTable({
   name: "offsiteJobList",
   tag: 0xc3,
   keyParts: [],
-  value: remembered(record<JobIds>({ openIds: listOf(text), endedIds: listOf(text) })),
+  value: record<JobIds>({ openIds: listOf(text), endedIds: listOf(text) }),
 });
 
 /** Returns the ids of all jobs. */

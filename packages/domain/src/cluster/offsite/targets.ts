@@ -12,7 +12,7 @@ import { isOutboundSuspended } from "../../kernel/suspension.ts";
 import { textPart } from "../../store/key-codec.ts";
 import { message } from "../../store/message-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { listOf, record, remembered } from "../../store/value-codec.ts";
+import { listOf, record } from "../../store/value-codec.ts";
 import { isRestoring } from "../restore/state.ts";
 
 export type Settings = PlainOf<TargetSettings>;
@@ -34,11 +34,9 @@ export const offsiteTargetsTable = defineTable({
   name: "offsiteTargets",
   tag: 0xc0,
   keyParts: [],
-  value: remembered(
-    record<{ readonly rows: readonly TargetRow[] }>({
-      rows: listOf(message<typeof StoredTargetSchema, TargetRow>(StoredTargetSchema)),
-    }),
-  ),
+  value: record<{ readonly rows: readonly TargetRow[] }>({
+    rows: listOf(message<typeof StoredTargetSchema, TargetRow>(StoredTargetSchema)),
+  }),
 });
 
 const statusField = message<typeof TargetStatusSchema, Status>(TargetStatusSchema);
@@ -48,7 +46,7 @@ export const offsiteStatusTable = defineTable({
   name: "offsiteStatus",
   tag: 0xc1,
   keyParts: [textPart],
-  value: remembered(record<{ readonly status: Status }>({ status: statusField })),
+  value: record<{ readonly status: Status }>({ status: statusField }),
 });
 
 /** Returns all targets, ordered by name. */

@@ -1,6 +1,6 @@
 import type { DomainEvent } from "../../kernel/events.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { flag, later, optionalFlag, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { flag, later, optionalFlag, record, text, uint } from "../../store/value-codec.ts";
 import { listMachines } from "../machines/state.ts";
 
 /** The last restore of the whole cluster from an off-site snapshot (ADR 99). */
@@ -23,18 +23,16 @@ export const clusterRestoreTable = defineTable({
   name: "clusterRestore",
   tag: 0xd8,
   keyParts: [],
-  value: remembered(
-    record<ClusterRestore>({
-      snapshotId: text,
-      snapshotAtMs: uint,
-      startedAtMs: uint,
-      totalBytes: uint,
-      lastChunkId: uint,
-      replicationGoal: uint,
-      isEnded: flag,
-      hasParityGoal: later(optionalFlag),
-    }),
-  ),
+  value: record<ClusterRestore>({
+    snapshotId: text,
+    snapshotAtMs: uint,
+    startedAtMs: uint,
+    totalBytes: uint,
+    lastChunkId: uint,
+    replicationGoal: uint,
+    isEnded: flag,
+    hasParityGoal: later(optionalFlag),
+  }),
 });
 
 /** Whether the chunks of an off-site snapshot are still being copied back into the cluster. */

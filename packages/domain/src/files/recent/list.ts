@@ -129,10 +129,7 @@ export function skippingRecent(events: readonly DomainEvent[]): readonly DomainE
   return events.map((event) => (event.kind === "versionCommitted" ? { ...event, skipsRecent: true } : event));
 }
 
-/**
- * Deletes an account's recent files. If the account has no row, nothing is written, because deleting a missing row
- * would change the state hash when an old log is replayed.
- */
+/** Deletes an account's recent files. */
 export function forgetRecent(tables: Tables, userId: number): void {
-  if (tables.get(recentTable, [userId]) !== undefined) tables.delete(recentTable, [userId]);
+  tables.delete(recentTable, [userId]);
 }

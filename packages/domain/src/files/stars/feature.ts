@@ -50,12 +50,9 @@ function evolveStarChanged(tables: Tables, { userId, entryId, isStarred }: Event
   else tables.set(starsTable, [userId], { entryIds });
 }
 
-/**
- * Deletes an account's stars. If the account has no row, nothing is written, because deleting a missing row would
- * change the state hash when an old log is replayed.
- */
+/** Deletes an account's stars. */
 export function forgetStars(tables: Tables, userId: number): void {
-  if (tables.get(starsTable, [userId]) !== undefined) tables.delete(starsTable, [userId]);
+  tables.delete(starsTable, [userId]);
 }
 
 function* listStarred(tables: TableReader, account: AccountPrincipal, view: View): Slices<ListStarredResponse> {

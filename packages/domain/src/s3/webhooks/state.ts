@@ -6,7 +6,7 @@ import { message } from "../../store/message-codec.ts";
 import { orderedFamily, orderedInsert, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { blob, flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import type { Counters } from "../../tree/places/moments.ts";
 
 export type Destination = PlainOf<StoredDestination>;
@@ -22,12 +22,10 @@ export const destinationsTable = defineTable({
   name: "webhookDestinations",
   tag: 0x97,
   keyParts: [],
-  value: remembered(
-    record<Destinations>({
-      lastId: uint,
-      destinations: listOf(message<typeof StoredDestinationSchema, Destination>(StoredDestinationSchema)),
-    }),
-  ),
+  value: record<Destinations>({
+    lastId: uint,
+    destinations: listOf(message<typeof StoredDestinationSchema, Destination>(StoredDestinationSchema)),
+  }),
 });
 
 /** Returns all destinations, sorted by name. */

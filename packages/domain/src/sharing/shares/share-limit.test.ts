@@ -7,6 +7,7 @@ import { orderedInsert } from "../../store/ordered-index.ts";
 import { idKey } from "../../store/time-key.ts";
 import { sharedEntriesMax } from "../../changes/sharing/sharing.ts";
 import { sharedBySet } from "../../tree/access/shares.ts";
+import { writeChanges } from "../../testing/check-row.ts";
 
 test("an owner at the limit of shared items can add shares and links only to items that are already shared", () => {
   const world = new DomainWorld();
@@ -16,7 +17,7 @@ test("an owner at the limit of shared items can add shares and links only to ite
   const rows = new DecodedRows(world.tables);
   for (let number = 1; number < sharedEntriesMax; number++)
     orderedInsert(rows, sharedBySet(userId), idKey(100 + number));
-  rows.flush();
+  writeChanges(rows, world.tables);
   const share = (entryId: number, role: Role) =>
     world.run({ kind: "setShares", userId, entryId, granteeIds, granteeNames: [], role });
   expect([share(lastId, roles.viewer), share(nextId, roles.viewer), share(lastId, roles.editor)]).toEqual([

@@ -57,19 +57,17 @@ export const lifecycleTable = defineTable({
   tag: 0x8b,
   bytesPerCost: 48,
   keyParts: [idPart],
-  value: remembered(
-    record<LifecycleRecord>({
-      configuration: blob,
-      userId: uint,
-      setAtMs: uint,
-      revision: uint,
-      idFloor: uint,
-      accessEpoch: accessEpochField,
-      deviceId: later(optionalUint),
-      isPaused: later(optionalFlag),
-      pass: later(optionalOf(nested<SavedPass>({ day: uint, prefixIndex: optionalUint, after: text }))),
-    }),
-  ),
+  value: record<LifecycleRecord>({
+    configuration: blob,
+    userId: uint,
+    setAtMs: uint,
+    revision: uint,
+    idFloor: uint,
+    accessEpoch: accessEpochField,
+    deviceId: later(optionalUint),
+    isPaused: later(optionalFlag),
+    pass: later(optionalOf(nested<SavedPass>({ day: uint, prefixIndex: optionalUint, after: text }))),
+  }),
 });
 
 /** The folders in `lifecycleTable`, in the order in which their rules were set; keys: revision, folder id. */

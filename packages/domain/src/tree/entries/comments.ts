@@ -121,12 +121,9 @@ export function commentUsageOf(tables: TableReader, id: number): CommentUsage {
   return tables.get(commentUsageTable, [id]) ?? { bytes: 0, visitorBytes: 0, busyUntilMs: 0 };
 }
 
-/**
- * Deletes the usage of a removed account or link. Its comments stay. A missing row is skipped, because deleting it would
- * change the state hash when an old log is replayed.
- */
+/** Deletes the usage of a removed account or link. Its comments stay. */
 export function forgetCommentUsage(tables: Tables, id: number): void {
-  if (tables.get(commentUsageTable, [id]) !== undefined) tables.delete(commentUsageTable, [id]);
+  tables.delete(commentUsageTable, [id]);
 }
 
 /** The permanently deleted files that still have comments; keys by `idKey`. */

@@ -320,16 +320,24 @@ const fileWithVersionCodec = record<FileWithVersion>({
  * (docs/reference/formats/projections.md).
  */
 export const entryCodec: ValueCodec<EntryRecord> = {
-  encode: (entry) => {
-    if (entry.onlyVersion === undefined) return plainCodec.encode(entry);
-    const changedAtMs = entry.changedAtMs === entry.createdAtMs ? undefined : entry.changedAtMs;
-    return fileWithVersionCodec.encode({ ...entry, ...entry.onlyVersion, kind: fileWithVersionKind, changedAtMs });
-  },
+  encode: (entry) =>
+    entry.onlyVersion === undefined
+      ? plainCodec.encode(entry)
+      : fileWithVersionCodec.encode(fileOfEntry(entry, entry.onlyVersion)),
+  normalise: (entry) =>
+    entry.onlyVersion === undefined
+      ? plainCodec.normalise(entry)
+      : entryOfFile(fileWithVersionCodec.normalise(fileOfEntry(entry, entry.onlyVersion))),
   decode: (bytes) =>
     storedKind(bytes) === fileWithVersionKind
       ? entryOfFile(fileWithVersionCodec.decode(bytes))
       : plainCodec.decode(bytes),
 };
+
+function fileOfEntry(entry: EntryRecord, version: OnlyVersion): FileWithVersion {
+  const changedAtMs = entry.changedAtMs === entry.createdAtMs ? undefined : entry.changedAtMs;
+  return { ...entry, ...version, kind: fileWithVersionKind, changedAtMs };
+}
 
 function storedKind(bytes: Uint8Array): number {
   const reader = new ByteReader(bytes);

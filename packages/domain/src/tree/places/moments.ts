@@ -11,7 +11,7 @@ import { isInitialised } from "../../kernel/feature-level.ts";
 import { progressTable, readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { listOf, nested, optionalUint, record, remembered, uint } from "../../store/value-codec.ts";
+import { listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
 
 /** The highest ids that had been issued at one position in the log. */
 export interface Counters {
@@ -59,19 +59,17 @@ export const recordedPastTable = defineTable({
   name: "recordedPast",
   tag: 0xe9,
   keyParts: [],
-  value: remembered(
-    record<RecordedPast>({
-      startMs: uint,
-      firstRow: uint,
-      lastRow: uint,
-      lastSecond: uint,
-      behindSinceMs: optionalUint,
-      aheadMs: uint,
-      firstStoredRow: uint,
-      lastStoredRow: uint,
-      expiredPlaceId: uint,
-    }),
-  ),
+  value: record<RecordedPast>({
+    startMs: uint,
+    firstRow: uint,
+    lastRow: uint,
+    lastSecond: uint,
+    behindSinceMs: optionalUint,
+    aheadMs: uint,
+    firstStoredRow: uint,
+    lastStoredRow: uint,
+    expiredPlaceId: uint,
+  }),
 });
 
 /** Checkpoints in ascending order; key: a running number. Every row has at least one checkpoint. */

@@ -1,7 +1,8 @@
 import { ok } from "@holdfast/base";
 import { machineChanged } from "@holdfast/domain/cluster";
 import { counterTable, newestFeatureLevel } from "@holdfast/domain/kernel";
-import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { expect, test } from "vitest";
 import { describeFeatureLevel } from "../../services/overview/feature-level.ts";
 import { TestMaster } from "../../testing/test-master.ts";

@@ -2,16 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { changesOfEvent } from "@holdfast/domain";
 import { needsUpgrade, requestInteger, type DomainEvent } from "@holdfast/domain/kernel";
-import {
-  defineTable,
-  idPart,
-  orderedCount,
-  readerOf,
-  record,
-  tablesOf,
-  uint,
-  type TableReader,
-} from "@holdfast/domain/store";
+import { defineTable, idPart, orderedCount, readerOf, record, uint, type TableReader } from "@holdfast/domain/store";
 import { emptiedSet, entryKind, entryTable, purgingSet } from "@holdfast/domain/tree";
 import {
   FindChangedEntriesResponseSchema,
@@ -43,15 +34,14 @@ const changeEpochTable = defineTable({
 });
 
 /** Marks the ranges of the entries that a batch has changed or removed. */
-export const changedEntriesProjection: Projection = (view, { index, batch, tables }) => {
+export const changedEntriesProjection: Projection = (tables, { index, batch }) => {
   if (needsUpgrade(tables)) return;
   const changed = batch.events.flatMap((event) => changedBy(event, tables));
-  const rows = tablesOf(view);
-  if (changed.includes("any")) rows.set(changeEpochTable, [], { index, atMs: batch.atMs });
+  if (changed.includes("any")) tables.set(changeEpochTable, [], { index, atMs: batch.atMs });
   const entryIds = changed.filter((id) => id !== "any");
   for (const length of rangeLengths)
     for (const firstId of new Set(entryIds.map((id) => id - (id % length))))
-      rows.set(changedRangeTable, [length, firstId], { index });
+      tables.set(changedRangeTable, [length, firstId], { index });
 };
 
 function changedBy(event: DomainEvent, tables: TableReader): readonly (number | "any")[] {

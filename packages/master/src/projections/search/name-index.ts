@@ -1,9 +1,9 @@
 import { fileKinds, isHoldfastError, kindOf, must } from "@holdfast/base";
 import type { Slices } from "@holdfast/domain/kernel";
-import { idAtEnd, orderedPageAfter, parseTableKey, readerOf, type TableReader } from "@holdfast/domain/store";
-import { arrivalInRow, childrenSet, entryCodec, entryKind, entryTable, type EntryRecord } from "@holdfast/domain/tree";
+import { idAtEnd, orderedPageAfter, rowsOfTable, type Row, readerOf, type TableReader } from "@holdfast/domain/store";
+import { arrivalInRow, childrenSet, entryKind, entryTable, type EntryRecord } from "@holdfast/domain/tree";
 import type { Logger } from "@holdfast/observability";
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import type { KeyValueStore } from "@holdfast/runtime";
 import { blockEntries, NameBlock, unknownDateMs } from "./name-block.ts";
 
 /** The number of a folder's children that are loaded at a time. */
@@ -86,13 +86,11 @@ export class NameIndex {
     await this.#loading;
   }
 
-  /** Call this with every batch that is written to the store. */
-  note(batch: readonly KeyValueChange[]): void {
+  /** Call this with the changes of every applied entry. */
+  note(changes: readonly Row[]): void {
     if (this.#rootIds.size + this.#blocks.size === 0) return;
-    for (const { key, value } of batch) {
-      if (key[0] !== entryTable.tag) continue;
-      const [entryId] = parseTableKey(entryTable, key);
-      const entry = value === undefined ? undefined : entryCodec.decode(value);
+    for (const { key, value: entry } of rowsOfTable(changes, entryTable)) {
+      const [entryId] = key;
       if (this.#has(entryId) || this.#has(entry?.parentId ?? 0)) this.#set(entryId, entry);
     }
   }

@@ -2,13 +2,13 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { asAccount, assert, parseSearch } from "@holdfast/base";
 import { evolve } from "@holdfast/domain";
 import { grant, type DomainEvent } from "@holdfast/domain/kernel";
-import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { DecodedRows, readerOf } from "@holdfast/domain/store";
 import { silentLogger } from "@holdfast/observability";
 import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { SearchRequestSchema } from "@holdfast/proto/master/v1/search";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { CachedStore } from "../../application/cached-store.ts";
+import { RowMap } from "../../application/row-map.ts";
 import { searchAccess } from "./search-scope.ts";
 import { NameIndex, type NameIndexOptions } from "./name-index.ts";
 import { search } from "./search.ts";
@@ -61,14 +61,15 @@ const file = (entryId: number, name: string, parentId = 1): DomainEvent => ({
 });
 
 async function open(events: readonly DomainEvent[], options: Partial<NameIndexOptions> = {}) {
-  const store: CachedStore = new CachedStore(createMemoryStore(), { onWrite: (batch) => names.note(batch) });
+  const store: RowMap = new RowMap(createMemoryStore(), { onApply: (batch) => names.note(batch) });
   const names = new NameIndex({ store, logger: silentLogger, pause: async () => undefined, ...options });
   let atMs = 0;
   const apply = (...batch: readonly DomainEvent[]) => {
     atMs += 1;
-    const buffer = new WriteBuffer(store);
-    for (const event of batch) evolve(tablesOf(buffer), event, { index: 1, atMs, actor: "test" });
-    return store.write(buffer.changes());
+    const rows = new DecodedRows(readerOf(store));
+    for (const event of batch) evolve(rows, event, { index: 1, atMs, actor: "test" });
+    store.apply(rows.changes());
+    return store.writeSoon();
   };
   const ask = (
     text: string,

@@ -15,7 +15,7 @@ import { FetchBackupResponseSchema, type FetchBackupResponse } from "@holdfast/p
 import { messageOf } from "@holdfast/proto/plain";
 import type { LogIndex, RaftNode } from "@holdfast/raft";
 import type { KeyValueStore, Random } from "@holdfast/runtime";
-import type { StateHashes } from "../../application/state-hashes.ts";
+import type { RecentDigests } from "../../application/recent-digests.ts";
 import { splitBackup } from "../../archive/backup-blocks.ts";
 import { SegmentCipher } from "../../archive/segment-cipher.ts";
 import { openBackup, type BackupSources } from "../backup-service.ts";
@@ -23,7 +23,7 @@ import { openBackup, type BackupSources } from "../backup-service.ts";
 export interface ArchiveSources extends BackupSources {
   readonly store: KeyValueStore;
   readonly log: Pick<RaftNode, "readApplied">;
-  readonly hashes: Pick<StateHashes, "listDigests">;
+  readonly recentDigests: Pick<RecentDigests, "list">;
   /** See `followAccessIndex`. */
   readonly accessIndex: () => number;
   readonly random: Random;
@@ -48,10 +48,10 @@ export async function* streamSegment(
 
 /** Returns the fields of the response, or undefined if the position is not part of this master's log. */
 async function buildSegment(sources: ArchiveSources, after: ArchivePosition | undefined) {
-  const { store, log, hashes, clock, random } = sources;
+  const { store, log, recentDigests, clock, random } = sources;
   const { cipher, headerId, epoch } = describeCluster(sources);
   // These values must describe the same moment, so they are read before the first `await`.
-  const applied = must(hashes.listDigests().at(-1), "a master that serves reads has a digest");
+  const applied = must(recentDigests.list().at(-1), "a master that serves reads has a digest");
   const known = { epoch, accessIndex: sources.accessIndex(), versionId: readCounter(readerOf(store), "id:version") };
   const read = (fromIndex: number, toIndex = fromIndex) =>
     log.readApplied({ fromIndex: fromIndex as LogIndex, toIndex: toIndex as LogIndex, bytesMax: segmentBytesMax });
@@ -73,7 +73,7 @@ async function buildSegment(sources: ArchiveSources, after: ArchivePosition | un
     throughIndex: last.index,
     previousFingerprint: cipher.fingerprintOf(previous),
     entries,
-    digest: hasMore ? new Uint8Array() : applied.stateHash,
+    digest: hasMore ? new Uint8Array() : applied.digest,
   };
   const end = {
     ...known,

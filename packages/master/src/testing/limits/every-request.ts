@@ -11,13 +11,15 @@ import {
 } from "@holdfast/domain";
 import type { Decision } from "@holdfast/domain/kernel";
 import { bucketStep, firstCursor, uploadsStep } from "@holdfast/domain/s3";
-import { DecodedRows, stepBudget, StepMeter, tablesOf, WriteBuffer, type TableReader } from "@holdfast/domain/store";
+import { DecodedRows, stepBudget, StepMeter, tablesOf, type TableReader } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { silentLogger } from "@holdfast/observability";
 import { CommandSchema } from "@holdfast/proto/master/v1/commands";
 import { PrincipalSchema } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { messageOf } from "@holdfast/proto/plain";
 import type { KeyValueStore } from "@holdfast/runtime";
+import { writeChanges } from "@holdfast/domain/testing/check-row";
 import { NameIndex } from "../../projections/search/name-index.ts";
 import { principalFromWire } from "../../wire/principal.ts";
 import { callService } from "../call-service.ts";
@@ -55,7 +57,7 @@ export function sendEveryCommand(account: FullAccount, store: KeyValueStore, run
       const decision = decideOn(rows);
       if (decision === undefined || decision.events.length === 0) return false;
       evolveBatch(rows, { ...at, ...decision, requestId: "", outcome: new Uint8Array(0), sequence: 1 }, at);
-      rows.flush();
+      writeChanges(rows, tablesOf(changes, meter));
       return true;
     });
   };

@@ -6,6 +6,7 @@ import type { CommandOutcome, DomainCommand } from "@holdfast/domain/kernel";
 import { DecodedRows } from "@holdfast/domain/store";
 import { createUser, DomainWorld, testChunkSizeBytes, writtenChunks } from "@holdfast/domain/testing/domain-world";
 import { CommandSchema } from "@holdfast/proto/master/v1/commands";
+import { writeChanges } from "@holdfast/domain/testing/check-row";
 import { commandFromWire } from "../../wire/command.ts";
 
 type Kind = NonNullable<NonNullable<MessageInitShape<typeof CommandSchema>["command"]>["case"]>;
@@ -95,7 +96,7 @@ export class FullAccount {
     this.linkId = this.#link(bucketId);
     this.#fillFolders();
     this.#addSeparatePaths(bucketId);
-    this.#rows.flush();
+    writeChanges(this.#rows, this.world.tables);
     // The decoded rows would otherwise stay in memory during the measurements.
     this.#rows = new DecodedRows(this.world.tables);
   }

@@ -1,5 +1,6 @@
 import type { EvolveContext } from "@holdfast/domain/kernel";
-import { orderedInsert, tableKey, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { orderedInsert, tableKey, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import {
   childrenSet,
   childSortKey,

@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
-import { orderedInsert, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { orderedInsert, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { childrenSet, childSortKey, entryKind, entryTable, newRecord } from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
 

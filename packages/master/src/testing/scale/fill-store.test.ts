@@ -1,7 +1,8 @@
 import { evolve } from "@holdfast/domain";
 import { copySetTable } from "@holdfast/domain/cluster";
 import type { DomainEvent } from "@holdfast/domain/kernel";
-import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { readerOf, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { readProgress } from "../../application/fold-entry.ts";

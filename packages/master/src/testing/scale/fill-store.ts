@@ -1,7 +1,8 @@
 import { must } from "@holdfast/base";
 import { evolve } from "@holdfast/domain";
 import { addToUsage, nextIds, noteId, type EvolveContext } from "@holdfast/domain/kernel";
-import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { readerOf, tablesOf } from "@holdfast/domain/store";
+import { WriteBuffer } from "@holdfast/domain/testing/write-buffer";
 import { addAboveFile, entryTable, sumsOf } from "@holdfast/domain/tree";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";

@@ -582,7 +582,7 @@ export type GetMasterStatusResponse = Message<"holdfast.master.v1.GetMasterStatu
   clusterId: string;
 
   /**
-   * Hash of all changes up to applied_index, for comparing masters.
+   * No longer used.
    *
    * @generated from field: bytes state_hash = 5;
    */
@@ -636,15 +636,14 @@ export const GetStateHashesRequestSchema: GenMessage<GetStateHashesRequest> = /*
  */
 export type GetStateHashesResponse = Message<"holdfast.master.v1.GetStateHashesResponse"> & {
   /**
-   * The hashes in ascending order of their log indexes, at most 64. All masters compute hashes at the same indexes, but
-   * a master may be missing some of them.
+   * No longer used.
    *
    * @generated from field: repeated holdfast.master.v1.StateHash hashes = 1;
    */
   hashes: StateHash[];
 
   /**
-   * Like `hashes`, but state_hash is the sum of the checksums of the stored rows (6 bytes).
+   * Recent digests in ascending order of their log indexes. The last one is the current digest.
    *
    * @generated from field: repeated holdfast.master.v1.StateHash digests = 2;
    */
@@ -670,7 +669,7 @@ export type StateHash = Message<"holdfast.master.v1.StateHash"> & {
   index: bigint;
 
   /**
-   * Hash of all changes up to this index, 32 bytes.
+   * The sum of the checksums of the rows that all masters share, 6 bytes.
    *
    * @generated from field: bytes state_hash = 2;
    */
