@@ -167,6 +167,15 @@ describe("groups", () => {
       master.handler.inOneEntry(() => names.map((name) => master.execute(createFolder(userId, rootId, name)))),
     );
 
+  it("do not keep the buffers of their commands", async () => {
+    const tokenSha256 = new Uint8Array(32).fill(7);
+    const events = [{ kind: "setupTokenIssued", tokenSha256, expiresAtMs: 1 }] as const;
+    const decide = () => ({ ok: true, value: { events, outcome: {} } }) as const;
+    await master.handler.inOneEntry(() => master.handler.submit({ requestId: "r", actor: "test", decide }));
+    tokenSha256.fill(0);
+    expect((await dumpRows(master.store)).join()).toContain("\x07".repeat(32));
+  });
+
   it.each([false, true])(
     "leave the leader with the same tables as a follower (another entry gets ahead: %s)",
     async (isIndexTaken) => {

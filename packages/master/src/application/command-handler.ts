@@ -250,7 +250,11 @@ export class CommandHandler implements Submitter {
     return { index, meter, rows: new DecodedRows(store.proposedTables(meter)) };
   }
 
-  private propose(batch: EventBatch, changes: Changes): Promise<number> {
+  private propose(decided: EventBatch, changes: Changes): Promise<number> {
+    // The leader keeps the changes, so it computes them from exactly what the followers will read. This also keeps the
+    // rows from referring to the command's buffers, which the caller may reuse.
+    const data = encodeWithinLimit(decided);
+    const batch = decodeBatch(data);
     const { group } = this;
     if (group !== undefined) {
       group.batches.push(batch);
@@ -262,11 +266,8 @@ export class CommandHandler implements Submitter {
       this.tail = { sequence: batch.sequence, done: group.done };
       return group.done;
     }
-    const data = encodeWithinLimit(batch);
-    // The leader keeps these changes, so it computes them from exactly what the followers will read.
-    const logged = decodeBatch(data);
-    this.evolveAhead(changes, logged);
-    return this.send(logged, data, changes);
+    this.evolveAhead(changes, batch);
+    return this.send(batch, data, changes);
   }
 
   /**

@@ -141,6 +141,7 @@ export class RowMap implements KeyValueStore, ByteView {
     try {
       const slots = [...this.#unwritten];
       const changes = slots.map((slot) => ({ key: slot.key, value: this.#encode(slot) }));
+      // The store shows a batch to its readers immediately, so the rows can be evicted before it is on disk.
       const written = this.#store.write([...changes, ...batch], options);
       this.#clearUnwritten();
       for (const slot of slots) {

@@ -6,6 +6,7 @@ import { withPlanted } from "@holdfast/tests-defects";
 import { beforeAll, describe, expect, inject, it } from "vitest";
 import { FullAccount, sendEveryCommand, sendEveryQuery, storeAccount, type RunStep } from "../testing/limits/index.ts";
 import { TestMaster } from "../testing/test-master.ts";
+import { RowMap } from "./row-map.ts";
 
 const timeout = 900_000;
 
@@ -18,7 +19,7 @@ const withinBudget: RunStep = (name, _meter, step) => {
 };
 
 describe("on an account that reaches all limits", { timeout }, () => {
-  const store = createMemoryStore();
+  const store = new RowMap(createMemoryStore());
   let account: FullAccount;
   beforeAll(async () => {
     account = new FullAccount(inject("isSoak") ? 1 : 0.01);
@@ -36,7 +37,7 @@ describe("on an account that reaches all limits", { timeout }, () => {
 
 it("notices if lifecycle rules can be nested without a limit", { timeout }, () =>
   withPlanted("nestedRulesAreUnlimited", async () => {
-    const [account, store] = [new FullAccount(0.001), createMemoryStore()];
+    const [account, store] = [new FullAccount(0.001), new RowMap(createMemoryStore())];
     await storeAccount(account, store);
     await expect(sendEveryQuery(account, store, withinBudget)).rejects.toThrow(/getLifecycle .* exceeds the budget/);
   }),
