@@ -1,5 +1,6 @@
 import { eventsToReach, newestFeatureLevel } from "@holdfast/domain/kernel";
-import { childNamed } from "@holdfast/domain/tree";
+import { uint } from "@holdfast/domain/store";
+import { childNamed, entryTable } from "@holdfast/domain/tree";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { createFolder, dumpRows, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
@@ -77,10 +78,13 @@ describe("command handler", () => {
       parentId: rootId,
       ownerId: userId,
       name: "a",
-      modifiedAtMs: 2 ** 53,
+      modifiedAtMs: 0,
     } as const;
     const decide = () => ({ ok: true, value: { events: [event], outcome: {} } }) as const;
     const { handler } = master;
+    using _spy = vi
+      .spyOn(entryTable.value, "normalise")
+      .mockImplementationOnce((entry) => ({ ...entry, sizeBytes: uint.normalise(-1) }));
     await expect(handler.inOneEntry(() => handler.submit({ requestId: "r", actor: "test", decide }))).rejects.toThrow(
       "a stored number",
     );

@@ -1,6 +1,6 @@
 /** Masters compare their digests at log indexes that are multiples of this number. */
-const comparedIndexes = 256;
-const digestsMax = 32;
+const comparedIndexes = 64;
+const digestsMax = 64;
 
 /** The digest of the rows that all masters share, at a log index. */
 export interface DigestAt {
