@@ -17,7 +17,6 @@ export { childSortKey, nameSortKey } from "./entries/collation.ts";
 export { propertiesOf, type DeadProperty } from "./entries/dead-properties.ts";
 export { childrenSet, emptiedSet, entryTable, purgingSet, trashSet, versionTable } from "./entries/entries.ts";
 export {
-  entryCodec,
   entryKind,
   hasComments,
   isTrashedItself,
