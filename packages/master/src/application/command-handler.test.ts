@@ -175,8 +175,9 @@ describe("groups", () => {
     const tokenSha256 = new Uint8Array(32).fill(7);
     const events = [{ kind: "setupTokenIssued", tokenSha256, expiresAtMs: 1 }] as const;
     const decide = () => ({ ok: true, value: { events, outcome: {} } }) as const;
-    await master.handler.inOneEntry(() => master.handler.submit({ requestId: "r", actor: "test", decide }));
+    const done = master.handler.inOneEntry(() => master.handler.submit({ requestId: "r", actor: "test", decide }));
     tokenSha256.fill(0);
+    await done;
     expect((await dumpRows(master.store)).join()).toContain("\x07".repeat(32));
   });
 
