@@ -186,16 +186,20 @@ test("another file is never overwritten, and a symbolic link is never followed",
 test("an interrupted export resumes with the same snapshot, and recognises files whose times were rounded", async () => {
   const folder = newFolder();
   const stop = new AbortController();
-  let stepCount = 0;
-  vi.spyOn(stop.signal, "throwIfAborted").mockImplementation(() => {
-    if (++stepCount > 6) stop.abort();
+  // Small files may or may not have been packed before the snapshot, so a complete run counts the steps.
+  const step = vi.spyOn(stop.signal, "throwIfAborted");
+  await exportTo(newFolder(), `--owner ${mia} --snapshot ${firstId}`, { signal: stop.signal });
+  let leftCount = step.mock.calls.length;
+  step.mockImplementation(() => {
+    if (--leftCount === 0) stop.abort();
     AbortSignal.prototype.throwIfAborted.call(stop.signal);
   });
   const first = await exportTo(folder, `--owner ${mia} --snapshot ${firstId}`, { signal: stop.signal });
   expect(first).toMatchObject({ code: 130 });
   const kept = localTree(path.join(folder, mia));
-  expect(kept).toMatchObject({ "Photos/a.txt": "a.txt" });
-  expect(miasFiles).toMatchObject(kept);
+  expect(kept["Photos/a.txt"] ?? kept["Photos/large.raw"]).toBeDefined();
+  expect(Object.keys(kept).length).toBeLessThan(Object.keys(miasFiles).length);
+  expect({ ...miasFiles, "notes.txt": "first" }).toMatchObject(kept);
   expect(readdirSync(path.join(folder, ".holdfast-export"))).toEqual(["snapshot"]);
   expect(await exportTo(folder, `--owner ${mia}`)).toMatchObject({ code: 0 });
   expect(localTree(path.join(folder, mia))).toEqual({ ...miasFiles, "notes.txt": "first" });
