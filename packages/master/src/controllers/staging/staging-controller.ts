@@ -197,7 +197,7 @@ export class StagingController implements Controller {
     // first failed node is therefore avoided.
     const failedId = nodeIds.find((nodeId) => failures.has(nodeId));
     if (failedId !== undefined) this.#avoidUntilMs.set(failedId, clock.monotonicMs() + avoidMs);
-    return { ...(await chunk.checksums), chunkId, generation: 1, lengthBytes: bytes.length, nodeIds, confirmedNodeIds };
+    return { ...chunk.checksums, chunkId, generation: 1, lengthBytes: bytes.length, nodeIds, confirmedNodeIds };
   }
 }
 
