@@ -1,9 +1,13 @@
 import { randomBytes } from "node:crypto";
+import { IncomingMessage, ServerResponse } from "node:http";
+import { Socket } from "node:net";
 import { PassThrough, Readable } from "node:stream";
 import { mebibyte } from "@holdfast/base";
 import { isHold, releaseBuffer } from "@holdfast/runtime";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { piecesOf } from "./body-pieces.ts";
+import { bodyOf, type BareExchange } from "./exchange.ts";
+import { endUnreadBody } from "./unread-body.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }));
 afterEach(() => void vi.useRealTimers());
@@ -34,4 +38,16 @@ it("passes on a slow client's bytes without a buffer, and ends when the connecti
   const last = pieces.next();
   stream.destroy();
   expect((await last).done).toBe(true);
+});
+
+it("keeps discarding a body that was refused while a read was pending", async () => {
+  const request = new IncomingMessage(new Socket());
+  const response = new ServerResponse(request);
+  const pieces = bodyOf({ request, response } as BareExchange);
+  const pending = pieces.next();
+  endUnreadBody(request, response);
+  request.push("abc");
+  await pending;
+  await pieces.return(undefined);
+  expect(request.isPaused()).toBe(false);
 });

@@ -52,7 +52,12 @@ export function actionIdOf(request: IncomingMessage): number | undefined {
 export async function* bodyOf(exchange: BareExchange, decoder?: BodyDecoder): AsyncGenerator<Uint8Array> {
   const { request } = exchange;
   askForBody(exchange);
-  yield* piecesOf(request, decoder);
+  try {
+    yield* piecesOf(request, decoder);
+  } finally {
+    // A read that was still pending when `endUnreadBody` began has paused the request again.
+    if (request.listenerCount("data") > 0) request.resume();
+  }
   if (!request.complete || !request.readableEnded) throw brokenBody();
 }
 
