@@ -1,8 +1,10 @@
+import { randomBytes } from "node:crypto";
 import { mkdtempDisposable, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
+import type { KeyValueStore } from "../../ports/key-value-store.ts";
 import { openLevelStore } from "./level-store.ts";
 
 test("reads that are still in progress when the store closes fail with `precondition`", async () => {
@@ -31,5 +33,49 @@ test.each(["CURRENT", "MANIFEST", ".log", ".ldb"])("an open store notices that %
   expect(await store.findMissingFile?.()).toBeUndefined();
   for (const name of await readdir(folder.path)) if (name.includes(part)) await rm(join(folder.path, name));
   expect(await store.findMissingFile?.()).toContain(part);
+  await store.close();
+});
+
+/** Overwrites 20 rows until LevelDB has compacted its files several times, and returns the number of outdated reads. */
+async function overwriteRows(store: KeyValueStore): Promise<number> {
+  const keys = Array.from({ length: 20 }, (_, number) => Uint8Array.of(number));
+  const written = new Map<Uint8Array, Buffer>();
+  let outdatedCount = 0;
+  for (const key of [...keys, ...keys]) {
+    const batch = Array.from({ length: 60 }, () => ({ key, value: randomBytes(20_000) }));
+    await store.write(batch);
+    for (const { value } of batch) written.set(key, value);
+    for (const [one, value] of written) if (!value.equals(store.get(one) ?? Buffer.of())) outdatedCount++;
+  }
+  return outdatedCount;
+}
+
+test("no old value reappears while a snapshot and a range are open, and both keep their rows", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-level-"));
+  const store = await openLevelStore(folder.path, { writeBufferSizeBytes: 1 << 20 });
+  const rows = Array.from({ length: 20 }, (_, at) => [Uint8Array.of(at), new Uint8Array(50_000).fill(at)] as const);
+  await store.write(rows.map(([key, value]) => ({ key, value })));
+  const [snapshot, range] = [await store.snapshot(), store.range({})[Symbol.asyncIterator]()];
+  await range.next();
+  expect(await overwriteRows(store)).toBe(0);
+  expect(rows.map(([key]) => [key, snapshot.get(key)])).toEqual(rows);
+  const ranges = [{}, { start: Uint8Array.of(3), end: Uint8Array.of(17) }, { limit: 9 }];
+  const readAll = () => Promise.all(ranges.map((one) => Array.fromAsync(snapshot.range(one))));
+  for (const found of [await readAll(), await readAll()])
+    expect(found).toEqual([rows, rows.slice(3, 17), rows.slice(0, 9)]);
+  expect(await Array.fromAsync({ [Symbol.asyncIterator]: () => range })).toEqual(rows.slice(1));
+  await store.close();
+});
+
+test("the oldest snapshot refuses lookups when former values need too much memory, but its ranges work", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-level-"));
+  const store = await openLevelStore(folder.path);
+  const [key, value] = [Uint8Array.of(1), new Uint8Array(1 << 20)];
+  await store.write([{ key, value }]);
+  const [oldest, next] = await Promise.all(Array.from({ length: 64 }, () => store.snapshot()));
+  await store.write([{ key, value: undefined }]);
+  expect(() => oldest?.get(key)).toThrow(expect.objectContaining({ kind: "unavailable" }));
+  expect(await Array.fromAsync(oldest?.range({}) ?? [])).toEqual([[key, value]]);
+  expect(next?.get(key)).toEqual(value);
   await store.close();
 });

@@ -1,10 +1,10 @@
 import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCodeOf, handledElsewhere, HoldfastError, ignoringCodes, must, plainBytes } from "@holdfast/base";
-import type { Level } from "level";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "../../ports/key-value-store.ts";
 import { diskCall, toDiskError } from "../disk/disk-errors.ts";
 import { verifyLevelFiles } from "./level-files.ts";
+import { LevelSnapshots, readPages, type Database, type Page } from "./level-snapshots.ts";
 
 export interface LevelStoreOptions {
   /** The size at which the in-memory table is written to disk. The default is 8 MiB. */
@@ -82,7 +82,10 @@ interface PendingValue {
 /** Writes one LevelDB batch at a time. Batches that arrive meanwhile are merged into the next one, in order. */
 class LevelStore implements KeyValueStore {
   readonly #path: string;
-  readonly #level: Level<Buffer, Buffer>;
+  readonly #level: Database;
+  readonly #snapshots: LevelSnapshots;
+  /** The functions that are called as soon as the running batch has been written. */
+  readonly #betweenBatches: (() => void)[] = [];
   /** The values that have not reached LevelDB yet. Their keys are converted to latin1 strings. */
   readonly #pending = new Map<string, PendingValue>();
   /**
@@ -98,9 +101,10 @@ class LevelStore implements KeyValueStore {
   #failure: HoldfastError | undefined;
   #isClosed = false;
 
-  constructor(path: string, level: Level<Buffer, Buffer>) {
+  constructor(path: string, level: Database) {
     this.#path = path;
     this.#level = level;
+    this.#snapshots = new LevelSnapshots(level);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -133,24 +137,29 @@ class LevelStore implements KeyValueStore {
 
   range(range: KeyValueRange): AsyncIterable<readonly [Uint8Array, Uint8Array]> {
     this.#mustBeOpen();
-    return this.#pairs(range, this.#newest, undefined);
+    return this.#pairs(readPages(this.#level, range), this.#newest);
   }
 
   async snapshot(): Promise<KeyValueSnapshot> {
     this.#mustBeOpen();
     await this.#newest;
+    if (this.#running === undefined) return this.#openSnapshot();
+    return new Promise((resolve) => void this.#betweenBatches.push(() => resolve(this.#openSnapshot())));
+  }
+
+  async #openSnapshot(): Promise<KeyValueSnapshot> {
     this.#mustBeOpen();
-    const snapshot = this.#level.snapshot();
+    const snapshot = this.#snapshots.open();
     return {
       get: (key) => {
         this.#mustBeOpen();
         try {
-          return asPlain(this.#level.getSync(asBuffer(key), { snapshot }));
+          return asPlain(snapshot.get(asBuffer(key)));
         } catch (error) {
           throw toDiskError(`read the store ${this.#path}`, error);
         }
       },
-      range: (range) => this.#pairs(range, Promise.resolve(), snapshot),
+      range: (range) => this.#pairs(snapshot.pages(range)),
       sizeBytesEstimate: async () => {
         this.#mustBeOpen();
         return approximateBytes(this.#level);
@@ -160,32 +169,17 @@ class LevelStore implements KeyValueStore {
   }
 
   async *#pairs(
-    range: KeyValueRange,
-    earlier: Promise<void>,
-    snapshot: ReturnType<Level["snapshot"]> | undefined,
+    pages: AsyncIterable<Page>,
+    earlier?: Promise<void>,
   ): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
     await earlier;
     this.#mustBeOpen();
-    const iterator = this.#level.iterator({
-      highWaterMarkBytes: pageBytesMax,
-      ...(range.start === undefined ? {} : { gte: asBuffer(range.start) }),
-      ...(range.end === undefined ? {} : { lt: asBuffer(range.end) }),
-      ...(range.isReversed === true ? { reverse: true } : {}),
-      ...(range.limit === undefined ? {} : { limit: range.limit }),
-      ...(snapshot === undefined ? {} : { snapshot }),
-    });
     try {
-      for (;;) {
-        const page = await iterator.nextv(pageEntriesMax);
-        if (page.length === 0) return;
-        for (const [key, value] of page) yield [plainBytes(key), plainBytes(value)];
-      }
+      for await (const page of pages) for (const [key, value] of page) yield [plainBytes(key), plainBytes(value)];
     } catch (error) {
       // Closing the store also closes its iterators, which is not a disk error.
       this.#mustBeOpen();
       throw toDiskError(`read the store ${this.#path}`, error);
-    } finally {
-      await iterator.close();
     }
   }
 
@@ -231,6 +225,7 @@ class LevelStore implements KeyValueStore {
         this.#failure ??= toDiskError(`write the store ${this.#path}`, error);
         for (const batch of group) batch.settle.reject(this.#failure);
       }
+      for (const waiting of this.#betweenBatches.splice(0)) waiting();
     }
     this.#running = undefined;
   }
@@ -241,8 +236,10 @@ class LevelStore implements KeyValueStore {
     const batch = this.#level.batch();
     for (const { changes } of group)
       for (const { key, value } of changes) {
-        if (value === undefined) batch.del(asBuffer(key));
-        else batch.put(asBuffer(key), asBuffer(value));
+        const name = asBuffer(key);
+        this.#snapshots.beforeWrite(name);
+        if (value === undefined) batch.del(name);
+        else batch.put(name, asBuffer(value));
       }
     await batch.write();
     if (group.some(({ isDurable }) => isDurable)) await syncJournals(this.#path);
@@ -270,22 +267,17 @@ async function syncJournals(folder: string): Promise<void> {
 }
 
 /** Returns the approximate size of the store, using a LevelDB method that the types of `level` do not declare. */
-async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
+async function approximateBytes(level: Database): Promise<number> {
   const sized = level as unknown as { readonly approximateSize?: (start: Buffer, end: Buffer) => Promise<number> };
   return (await sized.approximateSize?.(Buffer.alloc(0), Buffer.alloc(64, 0xff))) ?? 0;
 }
 
 /** Returns the names of the table files in use. LevelDB describes each on a line that begins with "number:size[". */
-function tableNamesOf(level: Level<Buffer, Buffer>): readonly string[] {
+function tableNamesOf(level: Database): readonly string[] {
   const described = level as unknown as { readonly getProperty: (name: string) => string };
   const numbers = described.getProperty("leveldb.sstables").match(/(?<=^ )\d+(?=:\d+\[)/gm) ?? [];
   return numbers.map((number) => `${number.padStart(6, "0")}.ldb`);
 }
-
-/** The maximum number of entries that are read from LevelDB in one call. */
-const pageEntriesMax = 256;
-/** A page also ends after this many bytes. With the default of 16 KiB, it would hold only a few inline files. */
-const pageBytesMax = 256 * 1024;
 
 function asPlain(value: Buffer | undefined): Uint8Array | undefined {
   return value === undefined ? undefined : plainBytes(value);
