@@ -31,7 +31,9 @@ export interface KeyValueStore {
 
 /** A read-only view of a store at one moment. */
 export interface KeyValueSnapshot {
+  /** Throws `unavailable` if very many rows have changed since the snapshot was opened. */
   get(key: Uint8Array): Uint8Array | undefined;
+  /** Works however much has changed. The range cannot be reversed. */
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]>;
   /** Approximate size of all keys and values, for progress bars. */
   sizeBytesEstimate(): Promise<number>;

@@ -36,21 +36,19 @@ test.each(["CURRENT", "MANIFEST", ".log", ".ldb"])("an open store notices that %
   await store.close();
 });
 
-/** Overwrites 20 rows until LevelDB has compacted its files several times, and returns the number of outdated reads. */
+/** Writes and deletes 256 rows, so that LevelDB compacts its files repeatedly. Returns how often a row came back. */
 async function overwriteRows(store: KeyValueStore): Promise<number> {
-  const keys = Array.from({ length: 20 }, (_, number) => Uint8Array.of(number));
-  const written = new Map<Uint8Array, Buffer>();
-  let outdatedCount = 0;
-  for (const key of [...keys, ...keys]) {
-    const batch = Array.from({ length: 60 }, () => ({ key, value: randomBytes(20_000) }));
-    await store.write(batch);
-    for (const { value } of batch) written.set(key, value);
-    for (const [one, value] of written) if (!value.equals(store.get(one) ?? Buffer.of())) outdatedCount++;
+  const keys = Array.from({ length: 256 }, (_, number) => Uint8Array.of(number * 101));
+  const values = [...Array.from({ length: 10 }, () => randomBytes(20_000)), undefined];
+  let foundCount = 0;
+  for (const [position, key] of keys.entries()) {
+    await store.write(values.map((value) => ({ key, value })));
+    foundCount += keys.slice(0, position).filter((one) => store.get(one) !== undefined).length;
   }
-  return outdatedCount;
+  return foundCount;
 }
 
-test("no old value reappears while a snapshot and a range are open, and both keep their rows", async () => {
+test("no deleted row reappears while a snapshot and a range are open, and both keep their rows", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-level-"));
   const store = await openLevelStore(folder.path, { writeBufferSizeBytes: 1 << 20 });
   const rows = Array.from({ length: 20 }, (_, at) => [Uint8Array.of(at), new Uint8Array(50_000).fill(at)] as const);
