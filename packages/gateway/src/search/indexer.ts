@@ -31,6 +31,8 @@ type ChangedFile = IndexedFile & { readonly ownerId: number };
 const changedMax = 20_000;
 /** The longest pause of each job while the gateway is busy. */
 const restMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning: 120_000 };
+/** A walk pauses for a multiple of the masters' response time, so that a new machine does not delay its own repair. */
+const walkPause = { factor: 4, msMax: 5000 };
 /** While files change, the free disk space is checked this often. */
 const roomIntervalMs = 5000;
 /** While the jobs are working, their progress is stored this often. */
@@ -268,21 +270,23 @@ export class Indexer {
     const { walk, noted } = progress;
     if (walk === undefined && noted !== undefined && index > noted.index) progress.noted = { ...noted, index };
     if (walk === undefined || this.#ownerBytesMax === 0) return untilWoken;
-    await this.#advance(walk);
-    return 0;
+    return this.#advance(walk);
   }
 
-  /** Records the next page of a walk in the index. */
-  async #advance(walk: Walk): Promise<void> {
+  /** Records the next page of a walk in the index. Returns the pause before the next page, in milliseconds. */
+  async #advance(walk: Walk): Promise<number> {
     const { progress } = this.index;
+    const askedAtMs = this.#deps.clock.monotonicMs();
     const { position, afterEntryId } = await findChanged(this.#deps, progress.noted, walk.afterEntryId);
     walk.startedAt ??= position;
     const page = afterEntryId === undefined ? undefined : await this.#list(afterEntryId);
+    const pauseMs = Math.min(walkPause.msMax, walkPause.factor * (this.#deps.clock.monotonicMs() - askedAtMs));
     await this.#note(page?.files.flatMap((file) => this.#changedFileOf(file) ?? []) ?? []);
     walk.afterEntryId = Number(page?.afterEntryId ?? 0);
-    if (walk.afterEntryId > 0 || progress.walk !== walk) return;
+    if (walk.afterEntryId > 0 || progress.walk !== walk) return pauseMs;
     progress.noted = walk.startedAt;
     progress.walk = walk.needsRepeat === true ? { afterEntryId: 0 } : undefined;
+    return 0;
   }
 
   #list(afterEntryId: number) {

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import { clusterTable, requestInteger } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
-import { entryTable, locate } from "@holdfast/domain/tree";
+import { entryTable, locate, type EntryRecord } from "@holdfast/domain/tree";
 import type { FileVersion, ListFileVersionsRequest, ListFileVersionsResponse } from "@holdfast/proto/master/v1/search";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../indexes/table-range.ts";
@@ -20,10 +20,13 @@ export async function listFileVersions(
     throw new HoldfastError("invalidArgument", `A request can look up at most ${pageEntries} files.`);
   const entryIds = request.entryIds.map((entryId) => requestInteger(entryId, "entry_ids"));
   const isPage = entryIds.length === 0;
+  // Reading the rows of a page again would cost several times as much, and would displace the rows that users need.
+  const scanned = new Map<number, EntryRecord>();
   if (isPage) {
     const firstId = requestInteger(request.afterEntryId, "after_entry_id") + 1;
     const range = { prefix: [firstId], through: [Number.MAX_SAFE_INTEGER], limit: pageEntries } as const;
-    for await (const [[entryId]] of tableRange(store, entryTable, range)) entryIds.push(entryId);
+    for await (const [[entryId], entry] of tableRange(store, entryTable, range)) scanned.set(entryId, entry);
+    entryIds.push(...scanned.keys());
   }
   const tables = readerOf(store);
   const folderOwners = new Map<number, number | undefined>();
@@ -33,7 +36,10 @@ export async function listFileVersions(
     return folderOwners.get(parentId);
   };
   const files = entryIds.flatMap((entryId): FileVersion | [] => {
-    const entry = tables.get(entryTable, [entryId]);
+    const seen = scanned.get(entryId);
+    // The folder of a scanned file may have been deleted since, although the file itself was moved.
+    const isUsable = seen !== undefined && ownerOf(entryId, seen.parentId) !== undefined;
+    const entry = isUsable ? seen : tables.get(entryTable, [entryId]);
     // Folders are stored with the version id 0.
     if (entry === undefined || entry.versionId === 0) return [];
     const ownerId = ownerOf(entryId, entry.parentId);
