@@ -6,7 +6,7 @@ const rowHeaderBytes = 8;
 
 /** Serialises rows of a store in key order. */
 export class RowWriter {
-  #parts: Uint8Array[] = [];
+  #buffer = Buffer.alloc(0);
   #bytes = 0;
 
   get bytes(): number {
@@ -14,18 +14,19 @@ export class RowWriter {
   }
 
   add(key: Uint8Array, value: Uint8Array): void {
-    const header = new Uint8Array(rowHeaderBytes);
-    const view = new DataView(header.buffer);
-    view.setUint32(0, key.length, true);
-    view.setUint32(4, value.length, true);
-    this.#parts.push(header, key, value);
-    this.#bytes += rowHeaderBytes + key.length + value.length;
+    const keyStart = this.#bytes + rowHeaderBytes;
+    const end = keyStart + key.length + value.length;
+    if (end > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * end);
+    this.#buffer.writeUInt32LE(key.length, this.#bytes);
+    this.#buffer.writeUInt32LE(value.length, this.#bytes + 4);
+    this.#buffer.set(key, keyStart);
+    this.#buffer.set(value, keyStart + key.length);
+    this.#bytes = end;
   }
 
   /** Returns the rows added since the last call. */
   take(): Uint8Array {
-    const bytes = Uint8Array.from(Buffer.concat(this.#parts, this.#bytes));
-    this.#parts = [];
+    const bytes = new Uint8Array(this.#buffer.subarray(0, this.#bytes));
     this.#bytes = 0;
     return bytes;
   }
