@@ -58,10 +58,10 @@ test("no deleted row reappears while a snapshot and a range are open, and both k
   expect(await overwriteRows(store)).toBe(0);
   expect(rows.map(([key]) => [key, snapshot.get(key)])).toEqual(rows);
   const ranges = [{}, { start: Uint8Array.of(3), end: Uint8Array.of(17) }, { limit: 9 }];
-  const readAll = () => Promise.all(ranges.map((one) => Array.fromAsync(snapshot.range(one))));
+  const readAll = () => Promise.all(ranges.map((one) => Readable.from(snapshot.range(one)).toArray()));
   for (const found of [await readAll(), await readAll()])
     expect(found).toEqual([rows, rows.slice(3, 17), rows.slice(0, 9)]);
-  expect(await Array.fromAsync({ [Symbol.asyncIterator]: () => range })).toEqual(rows.slice(1));
+  expect(await Readable.from({ [Symbol.asyncIterator]: () => range }).toArray()).toEqual(rows.slice(1));
   await store.close();
 });
 
@@ -73,7 +73,7 @@ test("the oldest snapshot refuses lookups when former values need too much memor
   const [oldest, next] = await Promise.all(Array.from({ length: 64 }, () => store.snapshot()));
   await store.write([{ key, value: undefined }]);
   expect(() => oldest?.get(key)).toThrow(expect.objectContaining({ kind: "unavailable" }));
-  expect(await Array.fromAsync(oldest?.range({}) ?? [])).toEqual([[key, value]]);
+  expect(await Readable.from(oldest?.range({}) ?? []).toArray()).toEqual([[key, value]]);
   expect(next?.get(key)).toEqual(value);
   await store.close();
 });
