@@ -3,6 +3,7 @@ import { planInPlace } from "@holdfast/domain/files";
 import { needsUpgrade } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { resolveSettings } from "@holdfast/raft";
+import { Semaphore } from "@holdfast/runtime";
 import { CommandHandler } from "./application/command-handler.ts";
 import { CommitTimes } from "./application/commit-times.ts";
 import { readProgress } from "./application/fold-entry.ts";
@@ -164,7 +165,8 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
   const issuer = ports.certificates?.issuer;
   const members = () => listMembers(config, raft);
-  const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
+  const [{ snapshots }, readLock] = [stateMachine, new Semaphore(1)];
+  const backups = { backup: ports.backup, snapshots, readLock, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
   const diagnostics = new DiagnosticsRequests(timers);
   const secrets = new UnlockSecrets(ports.encryptionKeys, random);

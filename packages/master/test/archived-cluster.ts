@@ -15,6 +15,7 @@ import {
 } from "@holdfast/proto/machines/v1/archive";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import type { CommittedEntry, LogIndex, Term } from "@holdfast/raft";
+import { Semaphore } from "@holdfast/runtime";
 import { createNodeDisk, createNodeRandom } from "@holdfast/runtime/node";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { generateIdentity, identityToRecipient } from "age-encryption";
@@ -90,6 +91,7 @@ export async function leaderOf(world: DomainWorld) {
     snapshots: machine.snapshots,
     gate: new ReadGate(new MemoryRaft(machine)),
     members: () => [],
+    readLock: new Semaphore(1),
     accessIndex: followAccessIndex(machine),
     recentDigests: { list: () => [{ index: machine.appliedIndex(), digest: digest() }] },
     log: {

@@ -4,7 +4,7 @@ import { encodeBackupRecord } from "@holdfast/catalogue/format";
 import { BackupResponseSchema, BackupService, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import type { SnapshotSupport, StateSnapshot } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
-import type { Clock } from "@holdfast/runtime";
+import type { Clock, Semaphore } from "@holdfast/runtime";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { RevocationTracker } from "../archive/revocations.ts";
 
@@ -34,6 +34,11 @@ export interface BackupSources {
   readonly gate: ReadGate;
   readonly members: () => readonly { readonly id: number; readonly address: string }[];
   readonly clock: Clock;
+  /**
+   * All backups take turns to read their rows. Every new machine requests two, which would otherwise take most of the
+   * leader's time away from repairs and from the new masters.
+   */
+  readonly readLock: Semaphore;
 }
 
 /** Creates the service that streams backups to administrators. */
@@ -75,7 +80,7 @@ interface OpenedBackup extends AsyncDisposable, Pick<BackupPorts, "encrypt"> {
  * `precondition`, or any error from `ReadGate.pass`.
  */
 export async function openBackup(
-  { backup, snapshots, gate, members, clock }: BackupSources,
+  { backup, snapshots, gate, members, clock, readLock }: BackupSources,
   signal: AbortSignal,
   atLeastIndex = 0,
 ): Promise<OpenedBackup> {
@@ -85,7 +90,7 @@ export async function openBackup(
   const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
   const snapshot = await snapshots.open();
   return {
-    content: contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs()),
+    content: contentOf(snapshot, { ...backup.cluster, masterAddresses }, clock.wallMs(), readLock),
     snapshot,
     encrypt: backup.encrypt,
     [Symbol.asyncDispose]: async () => snapshot.close(),
@@ -96,6 +101,7 @@ async function* contentOf(
   snapshot: StateSnapshot,
   cluster: BackupPorts["cluster"] & Pick<BackupHeader, "masterAddresses">,
   nowMs: number,
+  readLock: Semaphore,
 ): AsyncGenerator<Uint8Array> {
   const header = {
     ...cluster,
@@ -104,6 +110,14 @@ async function* contentOf(
     madeAtMs: BigInt(Math.floor(nowMs)),
   };
   yield encodeBackupRecord({ case: "header", value: header });
-  for await (const { data } of snapshot.pieces(new Uint8Array()))
-    yield encodeBackupRecord({ case: "rows", value: data });
+  const pieces = snapshot.pieces(new Uint8Array())[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      const next = await readLock.run(() => pieces.next());
+      if (next.done === true) return;
+      yield encodeBackupRecord({ case: "rows", value: next.value.data });
+    }
+  } finally {
+    await pieces.return?.();
+  }
 }
