@@ -93,6 +93,14 @@ test("only one of several simultaneous writers gets a name, and abandoned files 
   expect(readdirSync(path.join(folder, "unfinished"))).toEqual([recent]);
 });
 
+test("a cancelled write has deleted its temporary file by the time it fails", async () => {
+  const folder = temporaryFolder();
+  const abort = new AbortController();
+  const cancelling = { signal: abort.signal, pace: () => Promise.resolve(abort.abort()) };
+  await expect(new DirectoryTarget(folder).put("config", [Uint8Array.of(1)], cancelling)).rejects.toThrow("cancelled");
+  expect(readdirSync(path.join(folder, "unfinished"))).toEqual([]);
+});
+
 test("the cache's folder is created when it is first needed", async () => {
   const folder = temporaryFolder();
   const cache = openIndexCache(path.join(folder, "caches/usb"));

@@ -32,6 +32,8 @@ const desktopFiles = [
 const pacedSliceBytes = mebibyte / 4;
 /** A network file system blocks for as long as its server is away, so a call fails after this long without progress. */
 const stallMsMax = 10 * minuteMs;
+/** A cancelled call has this long to close and delete its temporary file, so that the disk can be unmounted. */
+const cleanUpMsMax = 3000;
 
 /** Reports progress, enforces the bandwidth limit, and throws if the call has been abandoned. */
 type Advance = (lengthBytes: number) => Promise<void>;
@@ -212,9 +214,13 @@ export class DirectoryTarget implements Target {
     const abandoned = Promise.withResolvers<never>();
     let reason: HoldfastError | undefined;
     const abandon = (error: HoldfastError): void => abandoned.reject((reason ??= error));
-    const onAbort = (): void => abandon(new HoldfastError("cancelled", "The operation was cancelled."));
     const stalled = `${this.#root} does not respond. Check its disk or file server.`;
-    const timer = setTimeout(() => abandon(new HoldfastError("unavailable", stalled)), stallMsMax);
+    let timer = setTimeout(() => abandon(new HoldfastError("unavailable", stalled)), stallMsMax);
+    const onAbort = (): void => {
+      reason ??= new HoldfastError("cancelled", "The operation was cancelled.");
+      clearTimeout(timer);
+      timer = setTimeout(abandon, cleanUpMsMax, reason);
+    };
     signal?.addEventListener("abort", onAbort);
     const advance: Advance = async (lengthBytes) => {
       if (lengthBytes > 0) await pace?.(lengthBytes);
@@ -223,9 +229,10 @@ export class DirectoryTarget implements Target {
     };
     try {
       if (signal?.aborted === true) onAbort();
-      return await (reason === undefined ? Promise.race([work(advance), abandoned.promise]) : abandoned.promise);
+      if (reason !== undefined) throw reason;
+      return await Promise.race([work(advance), abandoned.promise]);
     } catch (error) {
-      throw isSystemError(error) ? directoryError(this.#root, access, error) : error;
+      throw reason ?? (isSystemError(error) ? directoryError(this.#root, access, error) : error);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", onAbort);
