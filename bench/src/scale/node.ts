@@ -1,15 +1,19 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
-import { AsyncQueue, encodeBucketDigests, isHoldfastError } from "@holdfast/base";
 import {
   addDigests,
+  AsyncQueue,
   bucketOf,
+  encodeBucketDigests,
+  isHoldfastError,
   replicaDigest,
+  subtractDigest,
+} from "@holdfast/base";
+import {
   scaleCapacityBytes,
   scaleChunkBytes,
   scaleNodeUuid,
   scaleZone,
-  subtractDigest,
   type ScaleSize,
 } from "@holdfast/master/testing/scale";
 import {

@@ -76,7 +76,15 @@ export { commentLimits } from "./limits/comment-limits.ts";
 export { backupKeyIdOf } from "./formats/backup-key-id.ts";
 export { backOffMs } from "./back-off.ts";
 export type { BackOff } from "./back-off.ts";
-export { bucketCount, decodeBucketDigests, encodeBucketDigests } from "./formats/bucket-digests.ts";
+export {
+  addDigests,
+  bucketCount,
+  bucketOf,
+  decodeBucketDigests,
+  encodeBucketDigests,
+  replicaDigest,
+  subtractDigest,
+} from "./formats/bucket-digests.ts";
 export { ByteReader } from "./bytes/byte-reader.ts";
 export { ByteWriter } from "./bytes/byte-writer.ts";
 export { mebibyte } from "./byte-units.ts";

@@ -1,6 +1,15 @@
 import { create } from "@bufbuild/protobuf";
-import { AsyncQueue, encodeBucketDigests, isHoldfastError, must, toHex } from "@holdfast/base";
-import { addDigests, bucketOf, replicaDigest, type HeldReplica } from "@holdfast/domain/cluster";
+import {
+  addDigests,
+  AsyncQueue,
+  bucketOf,
+  encodeBucketDigests,
+  isHoldfastError,
+  must,
+  replicaDigest,
+  toHex,
+} from "@holdfast/base";
+import { type HeldReplica } from "@holdfast/domain/cluster";
 import {
   FleetService,
   HeartbeatRequestSchema,

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { bucketOf } from "@holdfast/base";
 import { GetVerificationResponseSchema, type ChunkScrubService } from "@holdfast/proto/chunk/v1/chunk";
 import type { ServiceHandlers } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
@@ -6,7 +7,6 @@ import type { NodeInfo } from "../identity/node-identity.ts";
 import { pastOrNever } from "../scrub/plan.ts";
 import type { RecentWrites } from "../scrub/recent-writes.ts";
 import type { Scrubber } from "../scrub/scrubber.ts";
-import { bucketOf } from "../store/chunk-index.ts";
 import { checkCluster } from "../wire/chunk-requests-from-wire.ts";
 
 interface ChunkScrubServiceOptions {

@@ -1,6 +1,7 @@
+import { replicaDigest } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ChunkIndex, replicaDigest } from "./chunk-index.ts";
+import { ChunkIndex } from "./chunk-index.ts";
 
 describe("ChunkIndex", () => {
   it("computes digests as docs/reference/formats/chunk-file.md specifies", () => {

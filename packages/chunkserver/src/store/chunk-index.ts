@@ -1,26 +1,7 @@
-import { hash } from "node:crypto";
-import { bucketCount } from "@holdfast/base";
+import { addDigests, bucketCount, bucketOf, replicaDigest, subtractDigest } from "@holdfast/base";
 import { BucketTable } from "./bucket-table.ts";
 import { folderCycleIds, folderIdOf, idsPerFolder } from "./chunk-paths.ts";
 import type { BucketPart, ChunkKey, HeldChunk } from "./chunk-store.ts";
-
-const digestModulus = 2 ** 48;
-const scratch = Buffer.alloc(16);
-
-/** Computes the 48-bit digest of a replica. See "Digest of the inventory" in docs/reference/formats/chunk-file.md. */
-export function replicaDigest(chunk: HeldChunk): number {
-  scratch.writeUInt32BE(Math.floor(chunk.chunkId / 2 ** 32), 0);
-  scratch.writeUInt32BE(chunk.chunkId >>> 0, 4);
-  scratch.writeUInt32BE(chunk.generation, 8);
-  scratch.writeUInt32BE(chunk.lengthBytes, 12);
-  // A string is much cheaper to allocate and to collect than a buffer.
-  return Number.parseInt(hash("sha256", scratch, "hex").slice(0, 12), 16);
-}
-
-/** The bucket that a chunk belongs to. */
-export function bucketOf(chunkId: number): number {
-  return chunkId % bucketCount;
-}
 
 /**
  * A set of replicas in memory, with the digests of its buckets. It takes 20 to 53 bytes per replica. Each bucket has its
@@ -103,8 +84,7 @@ export class ChunkIndex {
   /** Updates the digests and totals for a replica that was added (1) or removed (-1). */
   #account(chunk: HeldChunk, sign: 1 | -1): void {
     const bucket = bucketOf(chunk.chunkId);
-    const digest = (this.#digests[bucket] ?? 0) + sign * replicaDigest(chunk);
-    this.#digests[bucket] = (digest + digestModulus) % digestModulus;
+    this.#digests[bucket] = (sign > 0 ? addDigests : subtractDigest)(this.#digests[bucket] ?? 0, replicaDigest(chunk));
     this.#count += sign;
     this.#usedBytes += sign * chunk.lengthBytes;
     const folderId = folderIdOf(chunk.chunkId);

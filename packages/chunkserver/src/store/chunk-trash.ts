@@ -1,8 +1,7 @@
-import { isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
+import { bucketOf, isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import { chunkFileSizeBytes, chunkLengthFromFileSize } from "./chunk-file.ts";
-import { bucketOf } from "./chunk-index.ts";
 import { chunkFileName, parseTrashName } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 

@@ -29,7 +29,6 @@ export {
 } from "./chunks/decide-replicas.ts";
 export { decideGrantChunks, decideReleaseChunks, grantChunksMax } from "./chunks/decide.ts";
 export { countHealth } from "./chunks/health.ts";
-export { addDigests, bucketOf, replicaDigest, subtractDigest } from "./chunks/inventory-digest.ts";
 export { copySetsOfNode, countHeldReplicas, noteCopySet } from "./chunks/node-copy-sets.ts";
 export { NodeSums } from "./chunks/node-sums.ts";
 export { decideFreeOrphans, hasExposedChunks, isOrphan, isUnexplained } from "./chunks/orphans.ts";

@@ -1,8 +1,7 @@
-import { assert } from "@holdfast/base";
+import { addDigests, assert, bucketOf, replicaDigest, subtractDigest } from "@holdfast/base";
 import { addToCounter } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
 import { copySetKey, copySetOf } from "./copy-set.ts";
-import { addDigests, bucketOf, replicaDigest, subtractDigest } from "./inventory-digest.ts";
 import { forgetCopySet, noteCopySet } from "./node-copy-sets.ts";
 import {
   chunkTable,

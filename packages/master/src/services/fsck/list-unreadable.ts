@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
+import { bucketOf } from "@holdfast/base";
 import { holdersFrom } from "@holdfast/domain/changes";
-import { bucketOf, copySetChunkTable } from "@holdfast/domain/cluster";
+import { copySetChunkTable } from "@holdfast/domain/cluster";
 import { requestInteger } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import {

@@ -1,5 +1,5 @@
+import { bucketOf } from "@holdfast/base";
 import {
-  bucketOf,
   candidateGroup,
   chunkTable,
   copySetChunkTable,

@@ -1,4 +1,3 @@
-export { addDigests, bucketOf, replicaDigest, subtractDigest } from "@holdfast/domain/cluster";
 export { fillStore, type FilledStore } from "./fill-store.ts";
 export { ScaleReplicas, type ScaleInventories } from "./scale-replicas.ts";
 export { scaleCapacityBytes, scaleChunkBytes, scaleNodeUuid, scaleZone, type ScaleSize } from "./scale-size.ts";

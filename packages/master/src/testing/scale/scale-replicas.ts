@@ -1,13 +1,5 @@
-import {
-  addDigests,
-  bucketOf,
-  copySetKey,
-  inventoryBucketCount,
-  mix,
-  placementPartners,
-  replicaDigest,
-  type PlacementNode,
-} from "@holdfast/domain/cluster";
+import { addDigests, bucketOf, replicaDigest } from "@holdfast/base";
+import { copySetKey, inventoryBucketCount, mix, placementPartners, type PlacementNode } from "@holdfast/domain/cluster";
 import { scaleCapacityBytes, scaleChunkBytes, scaleZone, type ScaleSize } from "./scale-size.ts";
 
 /** Inventory digests of all nodes, by bucket, which the simulated nodes report. */

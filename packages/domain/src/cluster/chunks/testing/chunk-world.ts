@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { addDigests, bucketOf, must, replicaDigest } from "@holdfast/base";
 import { evolve } from "../../../features.ts";
 import {
   holdForUpload,
@@ -14,7 +14,6 @@ import { decideReplicaReport, type ReplicaReport } from "../decide-replicas.ts";
 import { decideChunksWritten, decideGrantChunks } from "../decide.ts";
 import { copySetKey, copySetOf, parseCopySetKey, type CountedSet } from "../copy-set.ts";
 import { type ChunkHealthCounts, countHealth } from "../health.ts";
-import { addDigests, bucketOf, replicaDigest } from "../inventory-digest.ts";
 import { chunkTable, copySetChunkTable, copySetTable, corruptCounter, isHeld, nodeBucketTable } from "../tables.ts";
 import { MemoryTables } from "./memory-tables.ts";
 

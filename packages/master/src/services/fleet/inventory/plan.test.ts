@@ -1,4 +1,4 @@
-import { addDigests, replicaDigest } from "@holdfast/domain/cluster";
+import { addDigests, replicaDigest } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { bucketRuns, digestWith, planBucketChecks, reconcileBucket, type BucketState } from "./plan.ts";

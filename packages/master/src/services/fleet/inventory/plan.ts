@@ -1,4 +1,5 @@
-import { addDigests, replicaDigest, type HeldReplica } from "@holdfast/domain/cluster";
+import { addDigests, replicaDigest } from "@holdfast/base";
+import { type HeldReplica } from "@holdfast/domain/cluster";
 
 /** The state of a bucket when its digest was last compared. */
 export interface BucketState {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { addDigests, replicaDigest, subtractDigest } from "./inventory-digest.ts";
+import { addDigests, replicaDigest, subtractDigest } from "./bucket-digests.ts";
 
 function reference(replica: { chunkId: number; generation: number; lengthBytes: number }): number {
   const input = Buffer.alloc(16);
