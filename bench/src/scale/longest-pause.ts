@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { GCProfiler } from "node:v8";
 import {
   RowMap,
   FullAccount,
@@ -21,14 +22,17 @@ const shownMax = 25;
 export async function measureLongestPause(breadth: number): Promise<readonly Measurement[]> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-pause-"));
   const store = new RowMap(await openForFilling(folder));
-  const steps: { readonly name: string; readonly ms: number; readonly cost: number }[] = [];
+  const steps: { readonly name: string; readonly ms: number; readonly gcMs: number; readonly cost: number }[] = [];
   const run: RunStep = (name, meter, step) => {
+    const profiler = new GCProfiler();
+    profiler.start();
     const before = process.threadCpuUsage();
     try {
       return step();
     } finally {
       const { user, system } = process.threadCpuUsage(before);
-      steps.push({ name, ms: (user + system) / 1000, cost: Math.round(meter.cost) });
+      const gcMs = profiler.stop().statistics.reduce((sum, { cost }) => sum + cost / 1000, 0);
+      steps.push({ name, ms: (user + system) / 1000, gcMs, cost: Math.round(meter.cost) });
     }
   };
   try {
@@ -51,6 +55,11 @@ export async function measureLongestPause(breadth: number): Promise<readonly Mea
     ...percentiles,
     ...longest
       .filter(({ name }, position) => position < shownMax || name.includes("Lifecycle"))
-      .map(({ name, ms, cost }) => ({ what: name, value: Math.round(ms), unit: "ms", detail: `cost ${cost}` })),
+      .map(({ name, ms, gcMs, cost }) => ({
+        what: name,
+        value: Math.round(ms),
+        unit: "ms",
+        detail: `cost ${cost}, including ${Math.round(gcMs)} ms of garbage collection`,
+      })),
   ];
 }
