@@ -228,10 +228,11 @@ class Comparison {
       this.#same(`earlier mark of ${id}`, past?.isEarlierVersion, true);
       return this.#count("earlier version");
     }
+    const hasChanged = this.#history.originalOf(expectedId) !== this.#history.originalOf(presentId ?? 0);
     this.#same(
       `size of ${id}`,
       [Number(sizeBytes), past?.hasChanged],
-      [truth.sizeBytes, expectedId !== presentId && this.#now.reader.isPinned !== true],
+      [truth.sizeBytes, hasChanged && this.#now.reader.isPinned !== true],
     );
     // The mark may be cautious only if a later version has really been deleted.
     const hasGap = this.#history.snapshots.some(({ entries }) => {

@@ -91,6 +91,7 @@ export class RandomHistory {
   readonly #kinds: readonly string[];
   readonly #teamId: number;
   readonly #groupId: number;
+  readonly #originalIds = new Map<number, number>();
 
   constructor(seed: number, kinds: readonly string[] = Object.values(stepKinds).flat()) {
     const { world } = this;
@@ -116,6 +117,11 @@ export class RandomHistory {
   /** The snapshot of the present. */
   get present(): Snapshot {
     return must(this.snapshots.at(-1), "a history starts with a snapshot");
+  }
+
+  /** Returns the id of the version that first stored a version's content. Only a restored version has another. */
+  originalOf(versionId: number): number {
+    return this.#originalIds.get(versionId) ?? versionId;
   }
 
   /** Takes steps until `count` of them have changed something. */
@@ -163,6 +169,8 @@ export class RandomHistory {
     const decided = decide(world.tables, command, "userId" in command ? principal : { kind: "cluster" }, world.context);
     if (!decided.ok || decided.value.events.length === 0) return;
     world.apply(decided.value);
+    if (command.kind === "restoreVersion")
+      this.#originalIds.set(decided.value.outcome.versionId ?? 0, this.originalOf(command.versionId));
     if (command.kind === "offerTransfer") {
       this.record({ what: "offer", principal, command });
       for (const receiverId of people)

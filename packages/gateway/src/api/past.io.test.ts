@@ -1,6 +1,8 @@
+import { Readable } from "node:stream";
 import { must } from "@holdfast/base";
 import { noThumbnails, type Thumbnails } from "@holdfast/previews";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { callerAt } from "../fs/caller.ts";
@@ -53,11 +55,14 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-test("a file whose content has been restored no longer counts as changed", async () => {
+test.each([
+  { name: "hashed.txt", skipsSha256: false },
+  { name: "unhashed.txt", skipsSha256: true },
+])("$name no longer counts as changed after its content has been restored", async ({ name, skipsSha256 }) => {
   const put = async (text: string) => {
-    const response = await edge.put("restored.txt", Buffer.from(text), { conflict: "replace" });
-    const saved = (await response.json()) as { entryId: string; versionId: string };
-    return { entryId: BigInt(saved.entryId), versionId: BigInt(saved.versionId) };
+    const body = { source: Readable.from([Buffer.alloc(200_000, text)]), skipsSha256 };
+    const saved = await files().write({ parent: { id: 0n }, name }, body, { onConflict: ConflictPolicy.REPLACE });
+    return { entryId: saved.entryId, versionId: saved.versionId };
   };
   const good = await put("good text");
   await edge.process.timers.sleep(2);

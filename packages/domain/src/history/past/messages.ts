@@ -10,11 +10,14 @@ import { receivedNameOf, rootIdOf } from "../../tree/past/past-paths.ts";
 import type { FoundPast, PastEntry, PastView } from "../../tree/past/past-view.ts";
 import { placement } from "../../tree/places/places.ts";
 import { bareVirtualEntry, type VirtualFolder } from "../../tree/access/received-shares.ts";
-import { modificationTime } from "../../tree/versions/versions.ts";
+import { modificationTime, readVersion } from "../../tree/versions/versions.ts";
 
 /** The fields of a version that a listing shows. */
 interface ListedContent {
-  readonly version: Pick<VersionRecord, "sizeBytes" | "sha256" | "createdAtMs" | "modifiedAtMs" | "clientChecksums"> & {
+  readonly version: Pick<
+    VersionRecord,
+    "sizeBytes" | "sha256" | "createdAtMs" | "modifiedAtMs" | "clientChecksums" | "contentId"
+  > & {
     readonly versionId: number;
   };
   readonly isExact: boolean;
@@ -117,11 +120,12 @@ function listedContent(view: PastView, file: PastEntry): ListedContent | undefin
     : view.content(file);
 }
 
-/** A restore or a rewind stores the old content as a new version, so the hashes are compared too, if they are known. */
-function isPresentContent({ entry }: PastEntry, content: ListedContent | undefined): boolean {
+/** A restore or a rewind stores the old content as a new version, so content ids and hashes are compared too. */
+function isPresentContent({ tables }: PastView, { entry }: PastEntry, content: ListedContent | undefined): boolean {
   if (content === undefined) return false;
-  const { versionId, sha256 } = content.version;
-  return versionId === entry.versionId || (sha256.length > 0 && equalBytes(sha256, entry.sha256));
+  const { versionId, sha256, contentId } = content.version;
+  if (versionId === entry.versionId || (sha256.length > 0 && equalBytes(sha256, entry.sha256))) return true;
+  return contentId !== undefined && contentId === readVersion(tables, entry.versionId)?.contentId;
 }
 
 function pastState(view: PastView, one: PastEntry, content: ListedContent | undefined): PastState {
@@ -137,7 +141,7 @@ function pastState(view: PastView, one: PastEntry, content: ListedContent | unde
     isEarlierVersion,
     isContentMissing,
     isContentRestricted,
-    hasChanged: isFolder ? (entry.treeRevision ?? 0) > view.moment.start.index : !isPresentContent(one, content),
+    hasChanged: isFolder ? (entry.treeRevision ?? 0) > view.moment.start.index : !isPresentContent(view, one, content),
     hasMoved:
       entry.name !== place.name ||
       (entry.hiddenKey === undefined && (entry.parentId || entry.originParentId) !== place.folderId),
