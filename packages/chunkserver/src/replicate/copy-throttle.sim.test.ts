@@ -10,14 +10,19 @@ import type { FleetInWorld, NodeInWorld } from "../testing/fleet-in-world.ts";
 const mebibyte = 1024 * 1024;
 const bytes = sampleBytes(4 * mebibyte);
 
-function fetchCommand(fleet: FleetInWorld, target: NodeInWorld, source: NodeInWorld, chunkId: number): void {
+function fetchCommand(
+  fleet: FleetInWorld,
+  [source, target]: readonly [NodeInWorld, NodeInWorld],
+  chunkId: number,
+  content = bytes,
+): void {
   const { nodeId } = target.chunkserver.node();
   const sources = [{ nodeId: source.chunkserver.node().nodeId, address: source.address }];
   const value = create(ReplicateChunkSchema, {
     chunkId: BigInt(chunkId),
     generation: 1,
-    lengthBytes: bytes.length,
-    sha256: sha256Of(bytes),
+    lengthBytes: content.length,
+    sha256: sha256Of(content),
     term: 1n,
     sources,
     bytesPerSecondMax: BigInt(8 * mebibyte),
@@ -57,7 +62,7 @@ async function fetchMs({ isRead, slowness }: { isRead: boolean; slowness: number
       await fleet.sleep(3000);
       fleet.world.machine("node-1").disk.slowness = slowness;
       const beganMs = fleet.world.nowMs();
-      for (const chunkId of [1, 2, 3, 4]) fetchCommand(fleet, target, source, chunkId);
+      for (const chunkId of [1, 2, 3, 4]) fetchCommand(fleet, [source, target], chunkId);
       await fleet.until(() => target.chunkserver.status().chunkCount === 4, 120_000);
       tookMs = fleet.world.nowMs() - beganMs;
       isOver = true;
@@ -88,7 +93,7 @@ test("a source serves a limited number of replicas at once, and the others wait"
       if (source === undefined || target === undefined) throw new Error("two nodes were asked for");
       for (const chunkId of [1, 2, 3]) await sendChunk(fleet.client, { chunkId, bytes, nodes: [source] });
       let mostAtOnce = 0;
-      for (const chunkId of [1, 2, 3]) fetchCommand(fleet, target, source, chunkId);
+      for (const chunkId of [1, 2, 3]) fetchCommand(fleet, [source, target], chunkId);
       await fleet.until(() => {
         mostAtOnce = Math.max(mostAtOnce, source.chunkserver.status().activeReadCount);
         return target.chunkserver.status().chunkCount === 3;
@@ -97,3 +102,25 @@ test("a source serves a limited number of replicas at once, and the others wait"
     },
     { replicate: { ...chunkserverDefaults.replicate, pullsMax: 3, sourceReadsMax: 1 } },
   ));
+
+test.each([
+  { lengthBytes: mebibyte, expectedCount: 2 },
+  { lengthBytes: 250_000, expectedCount: 8 },
+])("a node fetches $expectedCount replicas of $lengthBytes bytes at once", ({ lengthBytes, expectedCount }) =>
+  inFleet(2, async (fleet, [source, target]) => {
+    if (source === undefined || target === undefined) throw new Error("two nodes were asked for");
+    const [content, chunkIds] = [
+      bytes.slice(0, lengthBytes),
+      Array.from({ length: 2 * expectedCount }, (_, at) => at + 1),
+    ];
+    for (const chunkId of chunkIds) await sendChunk(fleet.client, { chunkId, bytes: content, nodes: [source] });
+    for (const chunkId of chunkIds) fetchCommand(fleet, [source, target], chunkId, content);
+    let mostAtOnce = 0;
+    await fleet.until(() => {
+      const { activeWriteCount, chunkCount } = target.chunkserver.status();
+      mostAtOnce = Math.max(mostAtOnce, activeWriteCount);
+      return chunkCount === chunkIds.length;
+    });
+    expect(mostAtOnce).toBe(expectedCount);
+  }),
+);

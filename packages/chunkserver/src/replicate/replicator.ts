@@ -11,8 +11,15 @@ import type { ReplicaSource, SourceReader } from "./source-reader.ts";
 import type { StripeWorker } from "./stripe-worker.ts";
 import type { CopyThrottle } from "./copy-throttle.ts";
 
+/**
+ * Fetching a small replica is mostly waiting for round trips and syncs, so several share the place of one large replica.
+ * A fetch takes one slot for each `slotBytes`, and at most this many.
+ */
+const slotsPerPull = 8;
+const slotBytes = 128 * 1024;
+
 export interface ReplicateLimits {
-  /** The maximum number of replicas that are fetched concurrently. */
+  /** The maximum number of large replicas that are fetched concurrently. See `slotsPerPull`. */
   readonly pullsMax: number;
   /**
    * The maximum number of queued and running fetches. Additional commands are dropped, and the leader repeats them
@@ -79,7 +86,7 @@ export class Replicator {
 
   constructor(options: ReplicatorOptions) {
     this.#options = options;
-    this.#semaphore = new Semaphore(options.limits.pullsMax);
+    this.#semaphore = new Semaphore(options.limits.pullsMax * slotsPerPull);
   }
 
   /** The most recent such chunk. Heartbeats include it, so that the leader can tell the administrator. */
@@ -133,6 +140,7 @@ export class Replicator {
   /** Runs a fetch once a slot is free. It logs failures and never rejects. */
   #run(command: ReplicateCommand, pull: Pull): Promise<void> {
     const { signal } = pull.stop;
+    const slotCount = Math.min(slotsPerPull, Math.ceil(command.chunk.lengthBytes / slotBytes));
     return this.#semaphore.run(async () => {
       if (signal.aborted) return;
       pull.isRunning = true;
@@ -142,7 +150,7 @@ export class Replicator {
         const reason = errorMessageOf(error);
         if (!signal.aborted) this.#options.logger.warn("chunkserver.fetch_failed", { ...keyFields(command), reason });
       }
-    });
+    }, slotCount);
   }
 
   async #fetch(command: ReplicateCommand, pull: Pull): Promise<void> {
