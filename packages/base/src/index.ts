@@ -235,7 +235,7 @@ export {
 } from "./limits/request-limits.ts";
 export { codeLifetimeMs } from "./limits/code-lifetime.ts";
 export { repeatedSignalMs } from "./repeated-signal.ts";
-export { isStoredS3Header, s3ContentHeaders } from "./s3/s3-headers.ts";
+export { isStoredS3Header, s3ContentHeaders, s3HostId } from "./s3/s3-headers.ts";
 export { s3Region } from "./s3/s3-region.ts";
 export { retentionDaysMax } from "./limits/retention-days.ts";
 export { isRetentionMode, retentionModes } from "./s3/retention-mode.ts";
@@ -266,7 +266,15 @@ export { unreadableReason, unreadableWords, type UnreadableReason } from "./unre
 export { isPagePath, type PagePath } from "./page-paths.ts";
 export { tinyFileBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./limits/small-files.ts";
 export { shareNumberOf } from "./share-number.ts";
-export { checkKey, isAccessKeyId, isBucketName, isDeepKey, keyNames, webhookArnOf } from "./s3/object-key.ts";
+export {
+  checkKey,
+  isAccessKeyId,
+  isBucketName,
+  isDeepKey,
+  keyBytesMax,
+  keyNames,
+  webhookArnOf,
+} from "./s3/object-key.ts";
 export { commandNamesOf, quoteForShell, withInstalledCommands } from "./wording/command-names.ts";
 export type { CommandNames, Installation } from "./wording/command-names.ts";
 export { StripeCoder, weightsOf } from "./bytes/parity.ts";

@@ -2,7 +2,7 @@ import type { ErrorReason } from "../errors.ts";
 import { checkName, nameBytesMax, normaliseName } from "../names/name.ts";
 import { utf8Length } from "../bytes/utf8.ts";
 
-const keyBytesMax = 1024;
+export const keyBytesMax = 1024;
 const shallowNamesMax = 8;
 
 /** Splits an S3 key into names without normalising them. The trailing "/" of a folder's key is ignored. */

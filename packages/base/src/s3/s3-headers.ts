@@ -18,3 +18,6 @@ const redirectHeader = "x-amz-website-redirect-location";
 export function isStoredS3Header(name: string): boolean {
   return name.startsWith("x-amz-meta-") || s3ContentHeaders.includes(name) || name === redirectHeader;
 }
+
+/** The value of `x-amz-id-2` and `HostId`. It is constant, because the request id alone identifies a request. */
+export const s3HostId = "holdfast";

@@ -98,10 +98,14 @@ export interface ListOptions {
   readonly after?: string;
   /** The limit for keys and common prefixes together. The default and maximum is 1,000. */
   readonly limit?: number;
+  /** Also returns the metadata of objects. A page can then end before the limit. */
+  readonly withMetadata?: boolean;
 }
 
 export interface ObjectPage {
   readonly objects: readonly ListedObject[];
+  /** The encoded `ObjectMetadata` of each object. The list is empty without `ListOptions.withMetadata`. */
+  readonly metadata: readonly Uint8Array[];
   readonly commonPrefixes: readonly string[];
   /** The last key or common prefix of this page, if another page follows. */
   readonly nextAfter: string | undefined;

@@ -172,9 +172,9 @@ export class Bucket {
     const request = { ...options, bucket: this.#name, limit: Math.min(limit, pageKeysMax) };
     for (;;) {
       const page = await this.#requester.query("listObjects", request);
-      const { commonPrefixes, nextAfter, ownerId, unindexedFolderId: entryId } = page;
+      const { commonPrefixes, nextAfter, ownerId, metadata, unindexedFolderId: entryId } = page;
       if (entryId === undefined)
-        return { objects: unpackObjects(page.packedObjects), commonPrefixes, nextAfter, ownerId };
+        return { objects: unpackObjects(page.packedObjects), commonPrefixes, nextAfter, ownerId, metadata };
       await this.#index(entryId);
     }
   }

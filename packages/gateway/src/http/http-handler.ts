@@ -68,6 +68,8 @@ export interface PortMount extends Pick<Mount, "sendError"> {
     readonly name: string;
     /** Health checks are frequent, so they are neither traced nor logged by default. */
     readonly isHealthCheck?: boolean;
+    /** Replaces the mount's function, so that an error can describe its request. */
+    readonly sendError?: Mount["sendError"];
     /** For `ip`, see `RequestInfo.ip`. */
     serve(exchange: BareExchange, ip: string | undefined): Promise<void>;
   };
@@ -162,7 +164,7 @@ export function servePort(mountFor: MountSource<PortMount>, serving: Serving): H
       await endOfTurn();
       await route.serve({ request, response, usage, scope }, ip);
     } catch (thrown) {
-      answerFailure(serving, response, { thrown, requestId, send: mount.sendError });
+      answerFailure(serving, response, { thrown, requestId, send: route.sendError ?? mount.sendError });
     } finally {
       endUnreadBody(request, response);
     }

@@ -2,7 +2,7 @@
  * Parses the URL of an S3 request. Apart from a leading slash, keys are never normalised: `a//b` and `a/../b` are not
  * the same as `a/b` and `b`.
  */
-import { S3Error } from "./errors.ts";
+import { invalidArgument, S3Error } from "./errors.ts";
 
 export interface Address {
   /** The host with its port, as the client wrote it. */
@@ -84,7 +84,7 @@ export function parseQuery(text: string): ReadonlyMap<string, string> {
 
 /** Returns the error for a query parameter that appears more than once. */
 export function repeatedParameterError(name: string): S3Error {
-  return new S3Error("InvalidArgument", `The parameter "${name}" appears twice. Nothing was changed.`);
+  return invalidArgument(name, undefined, `The parameter "${name}" appears twice. Nothing was changed.`);
 }
 
 function readQuery(text: string): Query {

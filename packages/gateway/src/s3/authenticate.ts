@@ -41,7 +41,7 @@ export function claimOf(exchange: S3Exchange): Claim {
 export function claimedKeyIdOf({
   address: { query },
   headers: { authorization = "" },
-}: S3Exchange): string | undefined {
+}: Pick<S3Exchange, "address" | "headers">): string | undefined {
   return (
     query.get("X-Amz-Credential")?.split("/", 1)[0] ??
     query.get("AWSAccessKeyId") ??
@@ -56,6 +56,7 @@ export async function findKey({ gateway, ip, scope }: S3Exchange, accessKeyId: s
   throw new S3Error(
     "InvalidAccessKeyId",
     "This S3 key does not exist, has expired or was revoked. Create a new key on the Security page of the web app.",
+    { AWSAccessKeyId: accessKeyId },
   );
 }
 

@@ -15,7 +15,7 @@ import {
   type Checksum,
   type ChecksumAlgorithm,
 } from "./checksums.ts";
-import { notImplemented, S3Error } from "./errors.ts";
+import { invalidArgument, notImplemented, S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import type { S3Request } from "./request.ts";
 import { unsignedPayload, type Payload } from "./signature.ts";
@@ -133,14 +133,14 @@ function decoderOf({ contentSha256, chain }: Payload, startHash: StartHash): Aws
     return new AwsChunkedDecoder(chain, startHash);
   if (contentSha256.startsWith("STREAMING-")) throw notImplemented(contentSha256);
   const message = `x-amz-content-sha256 must be a SHA-256 in hex, ${unsignedPayload} or STREAMING-.... Nothing was stored.`;
-  throw new S3Error("InvalidArgument", message);
+  throw invalidArgument("x-amz-content-sha256", contentSha256, message);
 }
 
 function lengthOf(headers: S3Headers, name: string): number | undefined {
   const text = headers[name];
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new S3Error("InvalidArgument", `${name} must be a number of bytes. Nothing was stored.`);
+  throw invalidArgument(name, text, `${name} must be a number of bytes. Nothing was stored.`);
 }
 
 interface Expectations extends BodyOptions {
@@ -169,7 +169,8 @@ function verify(
     trailers: ReadonlyMap<string, string> | undefined,
   ): Promise<VerifiedBody["digests"]> {
     const md5 = toHex(md5Digest);
-    if (statedMd5 !== undefined && md5 !== statedMd5) throw badDigest("Content-MD5");
+    if (statedMd5 !== undefined && md5 !== statedMd5)
+      throw badDigest("Content-MD5", expected.headers["content-md5"], Buffer.from(md5Digest).toString("base64"));
     const values = stated === undefined ? [] : await requiredValuesOf(stated, trailers, expected);
     const digestsWith = (digest: Uint8Array): Digests => ({
       md5,
@@ -226,7 +227,8 @@ async function requiredValuesOf(
 function verifiedChecksum(algorithm: ChecksumAlgorithm, digest: Uint8Array, values: readonly string[]): Checksum {
   assert(digest.length > 0, "the checksum was computed");
   const value = Buffer.from(digest).toString("base64");
-  if (values.some((stated) => stated !== value)) throw badDigest(algorithm);
+  const wrong = values.find((stated) => stated !== value);
+  if (wrong !== undefined) throw badDigest(algorithm, wrong, value);
   return { algorithm, value };
 }
 
@@ -274,6 +276,7 @@ function wrongLength(): S3Error {
   return new S3Error("IncompleteBody", "The body does not have the length that its headers state. Nothing was stored.");
 }
 
-function badDigest(what: string): S3Error {
-  return new S3Error("BadDigest", `The uploaded data does not match its ${what}. Nothing was stored.`);
+function badDigest(what: string, stated: string | undefined, actual: string): S3Error {
+  const fields = { ExpectedDigest: stated, CalculatedDigest: actual };
+  return new S3Error("BadDigest", `The uploaded data does not match its ${what}. Nothing was stored.`, fields);
 }

@@ -75,17 +75,28 @@ const statusByCode = {
 
 export type S3ErrorCode = keyof typeof statusByCode;
 
+/** The XML elements that an error has in addition to its code and message. Undefined values are omitted. */
+export type ErrorFields = Readonly<Record<string, string | number | bigint | undefined>>;
+
 /** A refusal with one of S3's error codes. */
 export class S3Error extends HoldfastError {
   readonly code: S3ErrorCode;
   readonly status: number;
+  /** The fields that cannot be derived from the request. `sendS3Error` adds the others. */
+  readonly fields: ErrorFields;
   /** Additional headers of the answer, such as `Content-Range`. */
   readonly headers: Readonly<Record<string, string>>;
 
-  constructor(code: S3ErrorCode, message: string, headers: Readonly<Record<string, string>> = {}) {
+  constructor(
+    code: S3ErrorCode,
+    message: string,
+    fields: ErrorFields = {},
+    headers: Readonly<Record<string, string>> = {},
+  ) {
     super("invalidArgument", message);
     this.code = code;
     this.status = statusByCode[code];
+    this.fields = fields;
     this.headers = headers;
   }
 }
@@ -131,10 +142,15 @@ export function s3ErrorOf(thrown: unknown): S3Error {
   if (thrown instanceof S3Error) return thrown;
   const { kind, reason, message } = outsideError(thrown);
   const code = s3ReasonOf(reason) ?? codeByKind[kind];
-  return new S3Error(code, message, code === "SlowDown" ? retryHeaders : {});
+  return new S3Error(code, message, {}, code === "SlowDown" ? retryHeaders : {});
 }
 
 /** Returns the error for an S3 feature that Holdfast does not support. `feature` becomes the subject of the message. */
-export function notImplemented(feature: string): S3Error {
-  return new S3Error("NotImplemented", `${feature} is not implemented. Nothing was changed.`);
+export function notImplemented(feature: string, fields?: ErrorFields): S3Error {
+  return new S3Error("NotImplemented", `${feature} is not implemented. Nothing was changed.`, fields);
+}
+
+/** Returns the error for a header, query parameter or XML element with an invalid value. */
+export function invalidArgument(name: string, value: string | undefined, message: string): S3Error {
+  return new S3Error("InvalidArgument", message, { ArgumentName: name, ArgumentValue: value });
 }

@@ -1,6 +1,6 @@
 /** Reads the headers of a request, and decides which headers a write may have. */
 import type { IncomingMessage } from "../http/exchange.ts";
-import { notImplemented, S3Error } from "./errors.ts";
+import { invalidArgument, notImplemented, S3Error } from "./errors.ts";
 
 /** Headers by their lower-case names. Each character of a value is one byte. */
 export type S3Headers = Readonly<Record<string, string | undefined>>;
@@ -38,8 +38,9 @@ export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, s
 export function headerValueOf(name: string, text: string): string {
   const value = Buffer.from(text).toString("latin1");
   if (/^[\w!#$%&'*+.^`|~-]+$/.test(name) && /^[\t -~\u0080-\u00ff]*$/.test(value)) return value;
-  throw new S3Error(
-    "InvalidArgument",
+  throw invalidArgument(
+    name,
+    text,
     `"${name}" contains characters that are not allowed in a header. Nothing was changed.`,
   );
 }
@@ -54,7 +55,7 @@ const alwaysAllowed = new RegExp(
     "decoded-content-length|trailer|sdk-checksum-algorithm|checksum-.+|mp-object-size",
     "meta-.+|tagging|metadata-directive|tagging-directive|bypass-governance-retention",
     "website-redirect-location|expected-bucket-owner|source-expected-bucket-owner",
-    "user-agent|api-version|te|cf-id|request-payer|object-annotation-directive",
+    "user-agent|api-version|te|cf-id|request-payer|(?:object-)?annotation-directive",
   ].join("|")})$`,
 );
 
@@ -95,13 +96,14 @@ export function requireSupportedHeaders(headers: S3Headers, extraHeaders: readon
 }
 
 function unsupportedValue(name: string, value: string): S3Error {
-  if (name !== "x-amz-storage-class") return notImplemented(`${name}: ${value}`);
+  if (name !== "x-amz-storage-class") return notImplemented(`${name}: ${value}`, { Header: name });
   return new S3Error("InvalidStorageClass", `"${value}" is not a storage class. Use STANDARD. Nothing was changed.`);
 }
 
 /** Returns the error for encryption headers that no server could obey, as opposed to those that Holdfast lacks. */
 function contradictionIn(headers: S3Headers): S3Error | undefined {
-  const invalid = (problem: string) => new S3Error("InvalidArgument", `${problem}. Nothing was changed.`);
+  const invalid = (problem: string) =>
+    invalidArgument(encryptionHeader, headers[encryptionHeader], `${problem}. Nothing was changed.`);
   const algorithm = headers[encryptionHeader];
   const customerAlgorithm = headers[customerAlgorithmHeader];
   if (algorithm !== undefined && customerAlgorithm !== undefined)
@@ -116,7 +118,7 @@ function contradictionIn(headers: S3Headers): S3Error | undefined {
 function unsupportedHeader(name: string): S3Error {
   if (name.includes("-encryption-customer-")) return unsupportedKeys("customer-provided keys (SSE-C)");
   if (name.startsWith(`${encryptionHeader}-`)) return unsupportedKeys("KMS keys (SSE-KMS)");
-  return notImplemented(`The header ${name}`);
+  return notImplemented(`The header ${name}`, { Header: name });
 }
 
 /** Returns the error for a kind of server-side encryption that Holdfast does not support. */

@@ -35,6 +35,7 @@ export function keptHeadersOf(headers: S3Headers): NamedText[] {
   throw new S3Error(
     "MetadataTooLarge",
     `An object can have at most ${keptBytesMax} bytes of metadata. Nothing was stored.`,
+    { Size: sizeBytes, MaxSizeAllowed: keptBytesMax },
   );
 }
 

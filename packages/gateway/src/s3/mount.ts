@@ -1,3 +1,4 @@
+import { s3HostId } from "@holdfast/base";
 import type { Gateway } from "../gateway.ts";
 import { header, type BareExchange, type IncomingMessage } from "../http/exchange.ts";
 import type { PortMount } from "../http/http-handler.ts";
@@ -7,7 +8,9 @@ import { authenticate, claimedKeyIdOf, claimOf, findKey, isUnsigned } from "./au
 import { allowOrigin, allowOriginOfRefusal } from "./operations/cors.ts";
 import { EncryptionStatus } from "./encryption-status.ts";
 import { acceptEncryption } from "./operations/encryption.ts";
+import { refuseSts, sendS3Error } from "./error-response.ts";
 import { notImplemented } from "./errors.ts";
+import { requireSupportedExtensions } from "./extensions.ts";
 import {
   bucketSelectingHeaders,
   encryptionHeader,
@@ -20,7 +23,6 @@ import { operations } from "./operations.ts";
 import { expectedOwnerHeader, requireExpectedOwner } from "./operations/ownership.ts";
 import type { Operation, S3Exchange, S3Request } from "./request.ts";
 import { createRouter, isReading } from "./routing.ts";
-import { sendS3Error } from "./xml.ts";
 
 /**
  * Prevents a file that is served from the S3 port from running scripts or submitting forms. This is necessary because
@@ -52,6 +54,7 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
         const operation = findOperation(request.method ?? "", address, headers);
         return {
           name: `S3 ${operation?.name ?? "unknown"}`,
+          sendError: (response, thrown, requestId) => sendS3Error(response, thrown, requestId, { address, headers }),
           serve(exchange, ip) {
             setCommonHeaders(exchange);
             return serve({ ...exchange, gateway, encryption, address, headers, ip }, operation);
@@ -83,12 +86,15 @@ function setCommonHeaders({ request, response, scope }: BareExchange): void {
   // A page may first display a URL and later fetch it with CORS, so the response also depends on the origin.
   if (isReading(request.method ?? "")) response.setHeader("Vary", `Origin, ${bucketSelectingHeaders}`);
   response.setHeader("x-amz-request-id", scope.requestId);
+  response.setHeader("x-amz-id-2", s3HostId);
   response.setHeader("X-Content-Type-Options", "nosniff");
   response.setHeader("Content-Security-Policy", sandboxPolicy);
 }
 
 async function serve(exchange: S3Exchange, operation: Operation | undefined): Promise<void> {
-  const { bucket, repeatedParameter } = exchange.address;
+  const { bucket, query, repeatedParameter } = exchange.address;
+  if (bucket === "" && (exchange.request.method === "POST" || query.has("Action"))) return refuseSts(exchange);
+  requireSupportedExtensions(exchange.headers, query);
   // MinIO's own operations repeat parameters, and its clients give up on them only if they get 501.
   if (repeatedParameter !== undefined)
     throw operation === undefined ? notImplemented("This operation") : repeatedParameterError(repeatedParameter);

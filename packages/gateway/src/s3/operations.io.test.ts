@@ -274,3 +274,23 @@ test("a locked version outlasts a delete marker and a deletion, until its owner 
   await s3.send("DELETE", version ?? "", { headers: { "x-amz-bypass-governance-retention": "true" } });
   expect(await outcomeOf("DELETE", "/locked")).toBe("204");
 });
+
+test("a signed listing has metadata and tags on request, and ends its page after 1 MiB of them", async () => {
+  await s3.send("PUT", "/described", { headers: { "x-amz-acl": "public-read" } });
+  const headers = { "x-amz-meta-a-b": "\u00c3\u00a4&", "x-amz-meta-a*": "x", "x-amz-tagging": "t=1%262" };
+  await s3.send("PUT", "/described/a.jpg", { headers });
+  const padding = { headers: [{ name: "x-amz-meta-padding", value: "x".repeat(400_000) }] };
+  for (const key of ["b", "c", "d", "e"])
+    await files().bucket("described").copy({ bucket: "described", key: "a.jpg" }, key, padding);
+  for (const listing of ["/described?list-type=2", "/described?versions"]) {
+    const page = await s3.send("GET", `${listing}&metadata=true`);
+    expect(["UserMetadata", "UserTags", "IsTruncated"].map((name) => page.all(name)[0])).toEqual([
+      "<content-type>image/jpeg</content-type><X-Amz-Meta-A-B>ä&amp;</X-Amz-Meta-A-B>",
+      "t=1%262",
+      "true",
+    ]);
+    expect((await s3.send("GET", listing)).text).not.toContain("User");
+  }
+  expect((await s3.sendUnsigned("GET", "/described?list-type=2")).status).toBe(200);
+  expect((await s3.sendUnsigned("GET", "/described?list-type=2&metadata=true")).status).toBe(403);
+});

@@ -1,6 +1,7 @@
 /** Tests that invalid requests are refused and change nothing. */
 import { createHmac, hash } from "node:crypto";
 import { once } from "node:events";
+import { readFile } from "node:fs/promises";
 import { request, type IncomingMessage } from "node:http";
 import { crc32 } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -9,6 +10,7 @@ import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { connectS3, S3Client, type S3Call } from "../testing/s3-client.ts";
 import { s3Model } from "../testing/s3-model.ts";
 import { parseAddress } from "./address.ts";
+import { extensions } from "./extensions.ts";
 import { operations } from "./operations.ts";
 import { createRouter } from "./routing.ts";
 
@@ -60,6 +62,51 @@ test("a header that changes the meaning of a write gets 501, even if it is in th
   await expectUnchanged();
   const headers = { "x-amz-acl": "private", "x-amz-storage-class": "STANDARD" };
   expect(await outcomeOf("PUT", "/bucket/plain", { headers })).toBe("200");
+});
+
+test("MinIO's extensions are refused instead of ignored, and the reference lists all of them", async () => {
+  for (const [method, name] of [
+    ["PUT", "x-amz-meta-snowball-auto-extract"],
+    ["PUT", "x-minio-of-tomorrow"],
+    ["GET", "x-minio-extract"],
+    ["DELETE", "x-minio-force-delete"],
+  ] as const) {
+    const refusal = await s3.send(method, "/bucket/key", { headers: { [name]: "true" } });
+    expect([refusal.status, refusal.all("Header")]).toEqual([501, [name]]);
+    expect(await outcomeOf(method, `/bucket/key?${name.toUpperCase()}=true`)).toBe("501 NotImplemented");
+  }
+  expect(await outcomeOf("GET", "/bucket/key?lambdaArn=redact")).toBe("501 NotImplemented");
+  expect((await s3.postForm("bucket", { key: "key", "x-minio-fanout-list": "{}" })).status).toBe(501);
+  await expectUnchanged();
+  expect(await outcomeOf("GET", "/bucket?list-type=2&unsorted=true")).toBe("200");
+  const reference = await readFile(
+    new URL("../../../../docs/reference/minio-compatibility.md", import.meta.url),
+    "utf8",
+  );
+  expect([...extensions.keys()].filter((name) => !reference.includes(`\`${name}\``))).toEqual([]);
+});
+
+test("a request for temporary credentials is refused in the format of STS", async () => {
+  const { text } = await s3.sendUnsigned("POST", "/", { body: "Action=AssumeRole" });
+  expect(text).toMatch(/<ErrorResponse .*<Error>.*<Code>NotImplemented<.*temporary credentials/);
+});
+
+test.each<[string, Record<string, string>, Record<string, string>]>([
+  ["GET /bucket/key", { range: "bytes=9-" }, { ActualObjectSize: "5", RangeRequested: "bytes=9-" }],
+  ["GET /bucket/a%26b", {}, { Key: "a&amp;b", Resource: "/bucket/a&amp;b", HostId: "holdfast" }],
+  ["GET /bucket/key?versionId=999", {}, { VersionId: "999" }],
+  ["GET /bucket/key?uploadId=x", {}, { UploadId: "x" }],
+  ["GET /bucket?max-keys=x", {}, { ArgumentName: "max-keys", ArgumentValue: "x" }],
+  ["GET /bucket/key", { "if-match": "x", "if-none-match": "y" }, { Condition: "If-Match" }],
+  ["PUT /bucket/key", { "if-none-match": "*" }, { Condition: "If-None-Match" }],
+  ["PUT /bucket/key", { "content-md5": hash("md5", "x", "base64") }, { CalculatedDigest: hash("md5", "", "base64") }],
+  ["PUT /bucket/key", { "x-amz-copy-source": "bucket/gone" }, { Key: "gone" }],
+  ["PUT /bucket/key", { "x-amz-copy-source": "gone/key" }, { BucketName: "gone" }],
+  ["PUT /gone/key", { "x-amz-copy-source": "bucket/key" }, { BucketName: "gone" }],
+])("the error for %s with %j has the fields %j", async (line, headers, fields) => {
+  const [method = "", target = ""] = line.split(" ");
+  const error = await s3.send(method, target, { headers });
+  expect(Object.keys(fields).flatMap((name) => error.all(name))).toEqual(Object.values(fields));
 });
 
 test.each([10, 300_000])(

@@ -3,6 +3,7 @@
  * for a similar supported request.
  */
 import type { Address } from "./address.ts";
+import { extensions } from "./extensions.ts";
 import { isHeaderInQuery, type S3Headers } from "./headers.ts";
 
 /** The request properties that identify an operation. */
@@ -38,13 +39,10 @@ export const subresources: ReadonlySet<string> = new Set(
 
 const commonParameters = new Set(["x-id", "AWSAccessKeyId", "Expires", "Signature"]);
 
-/**
- * The query parameters of all listings. The last two are extensions of MinIO and Ceph, which clients send to any server
- * and which are safe to ignore.
- */
+/** The query parameters of all listings. The last one is an extension of Ceph that permits any order. */
 const listingParameters: ReadonlySet<string> = new Set(
   `bucket-region continuation-token delimiter encoding-type fetch-owner key-marker list-type marker max-buckets max-keys
-  max-uploads prefix start-after upload-id-marker version-id-marker metadata allow-unordered`.split(/\s+/),
+  max-uploads prefix start-after upload-id-marker version-id-marker allow-unordered`.split(/\s+/),
 );
 
 /** Whether a method only reads. */
@@ -84,7 +82,8 @@ function allows(route: Route, parameter: string): boolean {
   if (parameter === route.selector || parameter === route.idParameter) return true;
   if (route.parameters?.includes(parameter) === true) return true;
   // An unknown parameter on a bucket selects another server's operation, whose client would misread a listing.
-  if (route.isListing === true) return listingParameters.has(parameter) || isCommon(parameter);
+  if (route.isListing === true)
+    return listingParameters.has(parameter) || extensions.get(parameter) === "supported" || isCommon(parameter);
   // Other reads ignore unknown parameters, because browsers and caches add their own.
   return isReading(route.method) ? !subresources.has(parameter) : isCommon(parameter);
 }

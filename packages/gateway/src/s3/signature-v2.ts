@@ -62,7 +62,7 @@ function claimOf(parts: SignedParts, stated: Readonly<Record<"accessKeyId" | "si
       }
       const matches = (resource: string): boolean =>
         isSameSignature(sign(secretAccessKey, [...lines, resource].join("\n")), stated.signature);
-      if (!resourcesOf(parts).some(matches)) throw wrongSignature();
+      if (!resourcesOf(parts).some(matches)) throw wrongSignature({ SignatureProvided: stated.signature });
       return { contentSha256: headers["x-amz-content-sha256"] ?? unsignedPayload };
     },
   };

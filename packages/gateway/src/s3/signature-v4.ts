@@ -148,13 +148,15 @@ function claimOf(parts: SignedParts, stated: StatedSignature): Claim {
       const context = `${time}\n${credential.scope}`;
       const { host, sentPath, query } = parts.address;
       const canonicalQuery = canonicalQueryOf(query);
-      const matches = (path: string, signedHost: string): boolean => {
+      const stringToSign = (path: string, signedHost: string): string => {
         let canonical = `${parts.request.method}\n${path}\n${canonicalQuery}\n`;
         for (const name of names) canonical += `${name}:${name === "host" ? signedHost : valueOf(parts, name)}\n`;
         canonical += `\n${stated.signedHeaders}\n${contentSha256}`;
         const digest = hash("sha256", Buffer.from(canonical, "latin1"));
-        return isSameSignature(sign(signingKey, `${algorithmV4}\n${context}\n${digest}`), signature);
+        return `${algorithmV4}\n${context}\n${digest}`;
       };
+      const matches = (path: string, signedHost: string): boolean =>
+        isSameSignature(sign(signingKey, stringToSign(path, signedHost)), signature);
       const path = percentEncodedPath(percentDecoded(sentPath));
       const isValid =
         matches(path, host) ||
@@ -162,7 +164,7 @@ function claimOf(parts: SignedParts, stated: StatedSignature): Claim {
         // encoding.
         (path !== sentPath && matches(sentPath, host)) ||
         otherSpellingsOfHost(parts).some((other) => matches(path, other));
-      if (!isValid) throw wrongSignature();
+      if (!isValid) throw wrongSignature({ StringToSign: stringToSign(path, host), SignatureProvided: signature });
       return { contentSha256, chain: chainOf(signingKey, context, signature) };
     },
   };
@@ -178,7 +180,9 @@ function requireSigned({ request }: SignedParts, names: readonly string[]): void
     // The content hash has its own line in the canonical request, and CloudFront adds `x-amz-cf-id` after signing.
     if (!name.startsWith("x-amz-") || name === "x-amz-content-sha256" || name === "x-amz-cf-id") continue;
     if (!names.includes(name))
-      throw new S3Error("AccessDenied", `The header ${name} is not signed. Nothing was changed.`);
+      throw new S3Error("AccessDenied", `The header ${name} is not signed. Nothing was changed.`, {
+        HeadersNotSigned: name,
+      });
   }
 }
 

@@ -4,7 +4,7 @@ import { minuteMs } from "@holdfast/base";
 import type { S3Key } from "../auth/s3-keys.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
 import type { Address } from "./address.ts";
-import { S3Error } from "./errors.ts";
+import { S3Error, type ErrorFields } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 
 /** The parts of a request that are signed. */
@@ -47,11 +47,14 @@ export function isSameSignature(expected: string, stated: string): boolean {
   return a.length === b.length && timingSafeEqual(a, b);
 }
 
-/** Returns the error for a signature that does not match. */
-export function wrongSignature(): S3Error {
+/**
+ * Returns the error for a signature that does not match. Unlike Amazon's, it must not contain the canonical request,
+ * with which a web page could read the web app's cookies, or headers that a proxy adds.
+ */
+export function wrongSignature(fields?: ErrorFields): S3Error {
   const message =
     "The signature does not match. Nothing was changed. Check the secret access key. If you use a proxy, it must forward the Host header and the path unchanged.";
-  return new S3Error("SignatureDoesNotMatch", message);
+  return new S3Error("SignatureDoesNotMatch", message, fields);
 }
 
 /**
@@ -62,12 +65,25 @@ export function requireRecent(signedAtMs: number, nowMs: number): void {
   if (Number.isNaN(signedAtMs)) throw new S3Error("AccessDenied", "A signed request needs a valid x-amz-date or Date.");
   if (Math.abs(nowMs - signedAtMs) <= skewMsMax) return;
   const message = `The request time differs by more than ${skewMsMax / minuteMs} minutes from the server time, ${new Date(nowMs).toISOString()}. Correct your clock.`;
-  throw new S3Error("RequestTimeTooSkewed", message);
+  throw new S3Error("RequestTimeTooSkewed", message, {
+    RequestTime: timeText(signedAtMs),
+    ServerTime: timeText(nowMs),
+    MaxAllowedSkewMilliseconds: skewMsMax,
+  });
 }
 
 /** Checks the expiry time of a presigned URL. Throws AccessDenied if the URL has expired or the time is NaN. */
 export function requireUnexpired(expiresAtMs: number, nowMs: number): void {
-  if (!(nowMs < expiresAtMs)) throw new S3Error("AccessDenied", "Request has expired.");
+  if (nowMs < expiresAtMs) return;
+  throw new S3Error("AccessDenied", "Request has expired.", {
+    Expires: timeText(expiresAtMs),
+    ServerTime: timeText(nowMs),
+  });
+}
+
+function timeText(atMs: number): string | undefined {
+  const date = new Date(atMs);
+  return Number.isNaN(date.getTime()) ? undefined : date.toISOString().replace(/\.\d+/, "");
 }
 
 /**

@@ -7,7 +7,7 @@ import type { ServerResponse } from "../http/exchange.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { readWholeBody, type BodyOptions } from "./body.ts";
-import { notImplemented, S3Error, s3ErrorOf } from "./errors.ts";
+import { notImplemented, S3Error } from "./errors.ts";
 import type { S3Request } from "./request.ts";
 
 export interface DocumentLimits {
@@ -105,7 +105,7 @@ export function exactTimeField(name: string, atMs: number | bigint): string {
 
 /** Sends a document in S3's namespace. The status is 200 unless the caller has set another. */
 export function sendDocument(response: ServerResponse, rootName: string, ...children: readonly string[]): void {
-  send(response, `<${rootName} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join("")}</${rootName}>`);
+  sendXml(response, `<${rootName} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join("")}</${rootName}>`);
 }
 
 /** Sends a response without a body. */
@@ -114,22 +114,8 @@ export function sendEmpty(response: ServerResponse, status: 200 | 204): void {
   response.end();
 }
 
-/**
- * Matches the response headers that describe an object. They must be removed if an error is sent instead of the object.
- */
-const objectHeaderPattern =
-  /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp|server-side|website)-|x-amz-expiration|etag|expires|last-modified|cache-control)/;
-
-/** Sends an error response. The response headers must not have been sent yet. */
-export function sendS3Error(response: ServerResponse, thrown: unknown, requestId: string): void {
-  const { status, code, message, headers } = s3ErrorOf(thrown);
-  for (const name of response.getHeaderNames()) if (objectHeaderPattern.test(name)) response.removeHeader(name);
-  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-  response.statusCode = status;
-  send(response, element("Error", field("Code", code), field("Message", message), field("RequestId", requestId)));
-}
-
-function send(response: ServerResponse, root: string): void {
+/** Sends a document with this root element. */
+export function sendXml(response: ServerResponse, root: string): void {
   const bytes = Buffer.from(`<?xml version="1.0" encoding="UTF-8"?>\n${root}`);
   response.setHeader("Content-Type", "application/xml");
   response.setHeader("Content-Length", bytes.length);

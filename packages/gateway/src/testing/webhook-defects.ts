@@ -18,10 +18,10 @@ export const webhookDefects: readonly Defect[] = [
     patches: [
       {
         file: "packages/domain/src/s3/webhooks/enqueue.ts",
-        find: "creationBy(tables, event, context.index)",
+        find: "creationBy(tables, event, context)",
         replace: `event.kind === "jobReleased"
           ? changeQueue(tables, 1, { sequence: queueOf(tables, 1).endSequence })
-          : creationBy(tables, event, context.index)`,
+          : creationBy(tables, event, context)`,
       },
     ],
   },

@@ -1,9 +1,9 @@
-/** Formats events as MinIO does, and sends one of them. */
+/** Formats events as Amazon S3 or MinIO does, and sends one of them. */
 import { createHmac, hash } from "node:crypto";
-import { errorCodeOf, secondMs } from "@holdfast/base";
+import { errorCodeOf, s3HostId, s3Region, secondMs } from "@holdfast/base";
 import type { ObjectEvent } from "@holdfast/proto/master/v1/webhooks";
 import { linkAbort } from "@holdfast/runtime";
-import { contentTypeOf } from "../http/headers/content-type.ts";
+import { userMetadataOf } from "../http/headers/user-metadata.ts";
 import type { WebhookDeps, WebhookRequest } from "./deps.ts";
 import type { Endpoint } from "./endpoint.ts";
 
@@ -18,43 +18,50 @@ export interface Message {
   readonly body: object;
 }
 
-/** Returns the message for an event. Fields that describe the HTTP request of a change are present but empty. */
+/** The log does not record the addresses of clients. Parsers require a valid address, so this one means "unknown". */
+const unspecifiedAddress = "0.0.0.0";
+
+/** Returns the message for an event. Source: Amazon S3 User Guide, "Event message structure". */
 export function messageOf(event: ObjectEvent): Message {
-  const { eventType, bucket, key, sequencer, versionId } = event;
+  const { eventType, bucket, key, sequencer, versionId, hasAmazonFormat } = event;
+  const id = hash("sha256", `${sequencer}/${key}`).slice(0, 32);
   const principalId = event.changerId === 0n ? "" : String(event.changerId);
+  const encodedKey = hasAmazonFormat ? formEncoded(key).replaceAll("%2F", "/") : formEncoded(key);
   const record = {
-    eventVersion: "2.0",
-    eventSource: "minio:s3",
-    awsRegion: "",
+    eventVersion: "2.1",
+    eventSource: "aws:s3",
+    awsRegion: s3Region,
     eventTime: new Date(Number(event.atMs)).toISOString(),
-    eventName: eventType,
+    eventName: eventType.slice("s3:".length),
     userIdentity: { principalId },
-    requestParameters: { principalId, region: "", sourceIPAddress: "" },
-    responseElements: {},
+    requestParameters: { sourceIPAddress: unspecifiedAddress },
+    responseElements: { "x-amz-request-id": id, "x-amz-id-2": s3HostId },
     s3: {
       s3SchemaVersion: "1.0",
       configurationId: event.configurationId || "Config",
       bucket: { name: bucket, ownerIdentity: { principalId: String(event.ownerId) }, arn: `arn:aws:s3:::${bucket}` },
-      object: { key: formEncoded(key), ...detailsOf(event), ...(versionId !== "" && { versionId }), sequencer },
+      object: { key: encodedKey, ...detailsOf(event), ...(versionId !== "" && { versionId }), sequencer },
     },
+  };
+  if (hasAmazonFormat) return { id, body: { Records: [record] } };
+  const minioRecord = {
+    ...record,
+    eventVersion: "2.0",
+    eventSource: "minio:s3",
+    awsRegion: "",
+    eventName: eventType,
+    requestParameters: { principalId, region: "", ...record.requestParameters },
     source: { host: "", port: "", userAgent: "" },
   };
-  const id = hash("sha256", `${sequencer}/${key}`).slice(0, 32);
-  return { id, body: { EventName: eventType, Key: `${bucket}/${key}`, Records: [record] } };
+  return { id, body: { EventName: eventType, Key: `${bucket}/${key}`, Records: [minioRecord] } };
 }
 
-function detailsOf({ eventType, key, sizeBytes, etag, headers, isPrefix }: ObjectEvent): object {
+function detailsOf({ eventType, key, sizeBytes, etag, headers, isPrefix, hasAmazonFormat }: ObjectEvent): object {
   if (isPrefix) return { isPrefix };
-  if (!eventType.startsWith("s3:ObjectCreated:")) return {};
-  const contentType = headers.find(({ name }) => name === "content-type")?.value ?? contentTypeOf(key);
-  const stored = headers.map(({ name, value }) => [name.startsWith("x-amz-meta-") ? capitalised(name) : name, value]);
-  const userMetadata = { ...Object.fromEntries(stored), "content-type": contentType } as object;
-  return { size: Number(sizeBytes), eTag: etag, contentType, userMetadata };
-}
-
-/** Writes a header's name as Go does, because receivers look up "X-Amz-Meta-Name". */
-function capitalised(name: string): string {
-  return name.replaceAll(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase());
+  const content = etag === "" ? {} : { size: Number(sizeBytes), eTag: etag };
+  if (hasAmazonFormat || !eventType.startsWith("s3:ObjectCreated:")) return content;
+  const userMetadata = userMetadataOf(key, headers);
+  return { ...content, contentType: userMetadata["content-type"], userMetadata };
 }
 
 /** Encodes a key like Go's `url.QueryEscape`, which turns a space into "+" and a slash into "%2F". */

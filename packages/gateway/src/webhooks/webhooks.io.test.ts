@@ -90,12 +90,53 @@ test("an event has MinIO's format, the token and a signature, and a stuck destin
   await expect(moved).rejects.toThrow("Enter the token again");
 });
 
+test.each([
+  ["Put", ["put"]],
+  ["Post", ["form"]],
+  ["Copy", ["put", "copy", "folder/"]],
+  ["CompleteMultipartUpload", ["parts"]],
+])("a subscription to %s receives only requests of that type", async (type, keys) => {
+  const name = type.toLowerCase();
+  await subscribe(name, {}, ruleFor(name, `<Event>s3:ObjectCreated:${type}</Event><Event>s3:ObjectRemoved:*</Event>`));
+  await s3.send("PUT", `/${name}/put`);
+  await s3.postForm(name, { key: "form" });
+  const upload = `/${name}/parts?uploadId=${(await s3.send("POST", `/${name}/parts?uploads`)).all("UploadId")[0]}`;
+  const { etag } = (await s3.send("PUT", `${upload}&partNumber=1`, { body: "a" })).headers;
+  const body = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`;
+  await s3.send("POST", upload, { body });
+  for (const [key, source] of Object.entries({ put: "put", copy: "parts", "folder/": "put" })) {
+    const headers = { "x-amz-copy-source": `${name}/${source}`, "x-amz-metadata-directive": "REPLACE" };
+    await s3.send("PUT", `/${name}/${key}`, { headers });
+  }
+  await s3.send("DELETE", `/${name}/put`);
+  await expect
+    .poll(() => linesAt(name))
+    .toEqual([...keys.map((key) => `${type} ${name}/${key}`), `Delete ${name}/put`]);
+});
+
+test("a subscription with Amazon's ARN receives Amazon's format, and a deletion has a size", async () => {
+  await subscribe("amazon", {}, ruleFor("amazon").replace(/arn:[^<]+/, "arn:aws:sqs:us-east-1:1:amazon"));
+  await s3.send("PUT", "/amazon/a/b%20c", { body: "abc" });
+  await s3.send("DELETE", "/amazon/a/b%20c");
+  const record = {
+    eventSource: "aws:s3",
+    requestParameters: { sourceIPAddress: "0.0.0.0" },
+    responseElements: { "x-amz-request-id": expect.any(String) as string, "x-amz-id-2": "holdfast" },
+    s3: { object: { key: "a/b+c", size: 3 } },
+  };
+  await expect
+    .poll(() => received.get("/amazon")?.map(({ body }) => JSON.parse(body) as object))
+    .toMatchObject(
+      ["ObjectCreated:Put", "ObjectRemoved:Delete"].map((eventName) => ({ Records: [{ ...record, eventName }] })),
+    );
+});
+
 test("a rule that a start-up script adds again is stored once", async () => {
   await subscribe("again", {}, ruleFor("again").repeat(2) + ruleFor("again", "<Event>s3:ObjectRemoved:*</Event>"));
   expect((await s3.send("GET", "/again?notification")).all("QueueConfiguration")).toHaveLength(2);
 });
 
-test("a versioned bucket reports markers, deleted versions and the version that becomes current", async () => {
+test("a versioned bucket reports markers and deleted versions, but no upload for a deletion", async () => {
   await subscribe("kept");
   const body = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
   await s3.send("PUT", "/kept?versioning", { body });
@@ -107,7 +148,7 @@ test("a versioned bucket reports markers, deleted versions and the version that 
     .poll(() => linesAt("kept").map((line, at) => line.replace("kept/a", versionIds()[at] ?? "")))
     .toEqual([
       ...[`Put ${first}`, `Put ${second}`, `DeleteMarkerCreated ${marker}`],
-      ...[`Delete ${marker}`, `Put ${second}`, `Delete ${second}`, `Put ${first}`, `Delete ${first}`],
+      ...[`Delete ${marker}`, `Delete ${second}`, `Delete ${first}`],
     ]);
 });
 

@@ -1,6 +1,6 @@
 import type { Client } from "./client.ts";
 import { awsCli1, awsCli2, duckDb, mc, rcloneForS3, restic, s5cmd } from "./s3-commands.ts";
-import { boto3, deltalake, javaScriptSdk, pyarrow } from "./s3-libraries.ts";
+import { awscrt, boto3, deltalake, javaScriptSdk, pyarrow } from "./s3-libraries.ts";
 import { flydrive, minioForPython, openTofu } from "./s3-settings.ts";
 import { djangoStorages, strapi } from "./s3-public.ts";
 import { nextcloudcmd, owncloudcmd, rcloneAsSyncApp } from "./sync-commands.ts";
@@ -28,6 +28,7 @@ export const s3Clients: readonly Client[] = [
   mc,
   s5cmd,
   boto3,
+  awscrt,
   javaScriptSdk,
   strapi,
   djangoStorages,

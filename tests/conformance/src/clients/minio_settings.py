@@ -5,6 +5,7 @@ import os
 from urllib.parse import urlsplit
 
 from minio import Minio
+from minio.commonconfig import SnowballObject
 from minio.error import S3Error
 
 endpoint = urlsplit(os.environ["AWS_ENDPOINT_URL"])
@@ -29,3 +30,11 @@ for setting in ["encryption", "lifecycle", "notification", "policy", "replicatio
 client.put_object("data", "/reports/first", io.BytesIO(b"one"), 3)
 assert client.get_object("data", "/reports/first").data == b"one"
 assert [found.object_name for found in client.list_objects("data", "/reports/")] == ["reports/first"]
+
+[listed] = client.list_objects("data", recursive=True, include_user_meta=True)
+assert listed.metadata == {"content-type": "application/octet-stream"}, listed
+try:
+    client.upload_snowball_objects("data", [SnowballObject("a", data=io.BytesIO(b"a"), length=1)])
+    raise AssertionError("a bulk upload was accepted")
+except S3Error as error:
+    assert error.code == "NotImplemented", error

@@ -218,6 +218,12 @@ export const mc: Client = {
     async "`stat` of a bucket"(workplace) {
       expect(await shell(workplace, "mc stat holdfast/data")).toMatch(/Anonymous: Disabled\s+ILM: Disabled/);
     },
+    async "find by metadata and tags"(workplace) {
+      await shell(workplace, "mc cp --attr album=pets --tags kind=cat photos/a0 holdfast/data/described");
+      for (const filter of ["--metadata album=pets", "--tags kind=cat"])
+        expect((await shell(workplace, `mc find holdfast/data ${filter}`)).trim()).toBe("holdfast/data/described");
+      await expect(shell(workplace, "mc admin user ls holdfast")).rejects.toThrow("does not have MinIO's admin API");
+    },
     async "versions, undo a deletion"(workplace) {
       await shell(workplace, "mc version enable holdfast/data", "mc rm holdfast/data/photos/a0");
       expect(await workplace.stored("/data/photos/a0")).toBeUndefined();

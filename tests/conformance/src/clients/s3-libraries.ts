@@ -8,6 +8,7 @@ import { Upload } from "@aws-sdk/lib-storage";
 import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
 import {
+  amazonBin,
   expectLocal,
   expectStored,
   guideSnippet,
@@ -125,6 +126,19 @@ export const javaScriptSdk: Client = {
       await symlink(path.join(packageFolder, "node_modules"), path.join(workplace.folder, "node_modules"));
       await workplace.run("node", [await workplace.write("snippet.mjs", await guideSnippet("JavaScript"))]);
       await expectStored(workplace, "/data", { "hello.txt": "Hello" });
+    },
+  },
+};
+
+export const awscrt: Client = {
+  name: "awscrt",
+  isCostly: true,
+  needs: [path.join(amazonBin, "../installed")],
+  versionCommand: [`${amazonBin}/python`, "-c", "import awscrt; print(awscrt.__version__)"],
+  prepare: prepareS3(amazonBin),
+  checks: {
+    async "upload and download empty, small and multipart objects"(workplace) {
+      await workplace.run("python", [path.join(import.meta.dirname, "amazon_native.py")]);
     },
   },
 };

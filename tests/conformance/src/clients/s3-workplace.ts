@@ -14,6 +14,7 @@ import { awkwardName } from "./webdav-commands.ts";
 
 /** The folders into which `.ci/install-s3-clients` installs programs from PyPI and from conda-forge. */
 export const pythonBin = path.join(homedir(), ".cache/holdfast-s3-clients/python/bin");
+export const amazonBin = path.join(homedir(), ".cache/holdfast-s3-clients/amazon-python/bin");
 export const condaBin = path.join(homedir(), ".cache/holdfast-s3-clients/conda/bin");
 
 /** Contents by relative path. */

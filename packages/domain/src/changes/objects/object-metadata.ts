@@ -47,6 +47,8 @@ export function foreignModifiedAtMs({ kind, objectEtag, modifiedAtMs }: EntryRec
 
 /** Returns the encoded S3 metadata of a folder, or of a file's current version. */
 export function metadataOf(tables: TableReader, entry: EntryRecord): Uint8Array {
+  // In the past, a file has no version if its content is missing or may not be read.
+  if (entry.kind === entryKind.file && entry.versionId === 0) return noBytes;
   const isInEntry = entry.kind === entryKind.folder || entry.onlyVersion !== undefined;
   const holder = isInEntry ? entry : must(readVersion(tables, entry.versionId), "a file has a version");
   return holder.objectMetadata ?? noBytes;

@@ -168,6 +168,7 @@ function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry,
     objectEtag: write.etag || undefined,
     objectMetadata: storedMetadata(write.metadata),
     isFromS3: true,
+    creationType: write.creationType,
     ...(write.imported && { originalAtMs: write.imported.originalAtMs }),
   };
   return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE, isFromS3: true }), (event) => {
@@ -185,7 +186,9 @@ function decideKeptFolder(tables: TableReader, write: Write, parent: LocatedEntr
   const { events, outcome } = folder.value;
   const entryId = must(outcome.entryId, "a folder has an id");
   const marked = { kind: "folderMarked", entryId, isImplied: false, objectMetadata: write.metadata } as const;
-  return ok({ events: [...events, marked], outcome });
+  const { creationType } = write;
+  const created = events.map((event) => (event.kind === "folderCreated" ? { ...event, creationType } : event));
+  return ok({ events: [...created, { ...marked, creationType }], outcome });
 }
 
 /** Returns the attributes of an implied folder, which exists only because of the keys below it. */
@@ -239,7 +242,8 @@ export function decideCopyObject(
   // The checksums of the parts belong to the source's overall checksum. They are dropped if the request supplies a new
   // overall checksum, because they would no longer match it.
   const parts = stated.checksum === undefined ? own.parts : own.parts.map((part) => ({ ...part, checksum: "" }));
-  const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags, checksum, parts }) };
+  const metadata = encodeMetadata({ ...own, headers, tags, checksum, parts });
+  const write = { ...target, etag, sizeBytes, metadata, creationType: "Copy" };
   const content =
     entry.kind === entryKind.file
       ? contentOf(must(readVersion(tables, entry.versionId), "a file has a version"))

@@ -162,7 +162,10 @@ export function decideCompleteMultipartUpload(
   const { upload } = context;
   if (!isOpen(upload, context)) return noSuchUpload;
   if (parts.length === 0) return invalid("An object must have at least one part");
-  const write = must(object, "an upload without an object has no bucket");
+  const write = {
+    ...must(object, "an upload without an object has no bucket"),
+    creationType: "CompleteMultipartUpload",
+  };
   const joined = decideJoinPieces(tables, upload, parts, (content) =>
     decideStoreObject(tables, { ...write, sizeBytes: content.sizeBytes }, context, (now, place) =>
       decideContent(now, { ...content, ...place, modifiedAtMs: upload.modifiedAtMs }, context),

@@ -9,9 +9,12 @@ import { packObject } from "@holdfast/proto/packed-objects";
 import type { Slices } from "../../kernel/feature.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { BucketFolder } from "../../changes/objects/object-access.ts";
-import { summaryOf } from "../../changes/objects/object-metadata.ts";
+import { metadataOf, summaryOf } from "../../changes/objects/object-metadata.ts";
 import type { PastView } from "../../tree/past/past-view.ts";
 import { KeyWalk } from "./key-order.ts";
+
+/** A page ends once it has this much metadata. */
+export const pageMetadataBytesMax = 2 ** 20;
 
 /**
  * Returns a page of a bucket's objects. The keys below a common prefix are skipped without being read, so the cost does
@@ -27,7 +30,7 @@ export function* listObjects(
   if (leftCount === 0) return page;
   const objects = new ByteWriter(4096);
   const walk = new KeyWalk(tables, bucket, past);
-  let last = "";
+  let [last, metadataBytes] = ["", 0];
   walk.seek(startOf(request));
   for (let found = walk.next(); found?.key.startsWith(request.prefix) === true; found = walk.next()) {
     yield;
@@ -35,13 +38,18 @@ export function* listObjects(
     const { key, entry } = found;
     const commonPrefix = commonPrefixOf(key, request);
     if (commonPrefix !== undefined || entry.isImplied !== true) {
-      if (leftCount-- === 0) {
+      if (leftCount-- === 0 || metadataBytes >= pageMetadataBytesMax) {
         page.nextAfter = last;
         break;
       }
       last = commonPrefix ?? key;
       if (commonPrefix === undefined) packObject(objects, key, summaryOf(tables, entry));
       else page.commonPrefixes.push(commonPrefix);
+      if (commonPrefix === undefined && request.withMetadata === true) {
+        const metadata = metadataOf(tables, entry);
+        page.metadata.push(metadata);
+        metadataBytes += metadata.length;
+      }
     }
     if (commonPrefix === undefined) walk.enter(found);
     // If the common prefix is exactly this folder, not entering the folder already skips all its keys.

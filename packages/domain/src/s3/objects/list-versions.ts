@@ -12,6 +12,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { originOf } from "../../changes/objects/imported-objects.ts";
 import type { BucketFolder, Child } from "../../changes/objects/object-access.ts";
 import {
+  entryAt,
   historyBelow,
   historyOf,
   idText,
@@ -20,10 +21,11 @@ import {
   type Item,
   type KeyInBucket,
 } from "../../changes/objects/object-history.ts";
+import { metadataOf } from "../../changes/objects/object-metadata.ts";
 import { hiddenAfter } from "../../tree/entries/hidden-set.ts";
 import type { PastView } from "../../tree/past/past-view.ts";
 import { KeyWalk } from "./key-order.ts";
-import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";
+import { beyond, commonPrefixOf, pageMetadataBytesMax, startOf } from "./list-objects.ts";
 import { keyInPast } from "./past-objects.ts";
 
 /**
@@ -68,20 +70,32 @@ export function* listObjectVersions(
 ): Slices<ListObjectVersionsResponse> {
   const limit = Math.min(request.limit, pageKeysMax);
   const walk = new KeyWalk(tables, source.bucket, source.past);
-  const lines: Line[] = [];
+  const lines: (Line & { readonly metadata: Uint8Array | undefined })[] = [];
+  let last: Line | undefined;
+  let metadataBytes = 0;
   for (const line of limit === 0 ? [] : linesOf(tables, request, { ...source, walk })) {
-    if (line !== undefined && lines.push(line) > limit) break;
+    if (line !== undefined) {
+      if (lines.length === limit || metadataBytes >= pageMetadataBytesMax) {
+        last = lines.at(-1);
+        break;
+      }
+      const { item } = line;
+      const metadata =
+        request.withMetadata === true && item?.entry !== undefined ? metadataOf(tables, entryAt(item)) : undefined;
+      metadataBytes += metadata?.length ?? 0;
+      lines.push({ ...line, metadata });
+    }
     yield;
   }
-  const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
   const page: PlainOf<ListObjectVersionsResponse> = {
-    versions: lines.flatMap(({ key, item, isLatest = false }) =>
+    versions: lines.flatMap(({ key, item, isLatest = false, metadata }) =>
       item === undefined
         ? []
         : {
             key,
             versionId: idText(item),
             isLatest,
+            metadata,
             unreadable: Unreadable.UNSPECIFIED,
             isDeleteMarker: item.entry === undefined,
             ...summaryOfItem(tables, item),

@@ -2,10 +2,11 @@
  * Adds events to the queues while the log is applied, so that an event exists if and only if its change was committed.
  * Without destinations this costs one cached read. Otherwise, it also reads the folders above the changed entry.
  */
-import { checkKey, must } from "@holdfast/base";
-import { changerOf } from "../../kernel/changer.ts";
+import { checkKey, controllerNameOfActor, must } from "@holdfast/base";
+import { changerOf, lifecycleControllerName } from "../../kernel/changer.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { keyPartOf, type Subscription } from "../../tree/buckets/buckets.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
@@ -22,7 +23,7 @@ import {
   queueOf,
   type QueuedEvent,
 } from "./state.ts";
-import { activeSubscriptions, matchesKey, wantsEvent } from "./subscriptions.ts";
+import { activeSubscriptions, hasAmazonFormat, matchesKey, wantedTypeOf } from "./subscriptions.ts";
 
 /** If more buckets with subscriptions are nested inside each other, only the outermost ones report a change. */
 const nestedBucketsMax = 4;
@@ -36,7 +37,7 @@ export function queueRemovals(tables: Tables, event: DomainEvent, context: Evolv
 
 /** Queues the objects that an event has created. Call it after the event has been applied. */
 export function queueCreations(tables: Tables, event: DomainEvent, context: EvolveContext): void {
-  if (listDestinations(tables).length > 0) queueChange(tables, creationBy(tables, event, context.index), context);
+  if (listDestinations(tables).length > 0) queueChange(tables, creationBy(tables, event, context), context);
 }
 
 function queueChange(tables: Tables, placed: PlacedChange | undefined, context: EvolveContext): void {
@@ -45,20 +46,31 @@ function queueChange(tables: Tables, placed: PlacedChange | undefined, context: 
   if (described === undefined) return;
   const { folder, ...change } = described;
   const origin = { dateMs: dateOf(context), changerId: changerOf(context).userId };
+  const isExpiry = folder === undefined && controllerNameOfActor(context.actor) === lifecycleControllerName;
   for (const { bucketId, entry, prefix } of buckets) {
     const key = prefix + change.key;
     // A file whose path is too long for a key is not an object.
     if (key !== "" && checkKey(key) !== undefined) continue;
-    const matching = activeSubscriptions(tables, bucketId).filter(
-      (one) => wantsEvent(one, change.eventType) && (folder ? mayMatchInside(one, key) : matchesKey(one, key)),
-    );
+    const matching = activeSubscriptions(tables, bucketId)
+      .filter((one) => (folder ? mayMatchInside(one, key) : matchesKey(one, key)))
+      .flatMap((one) => {
+        const eventType = wantedTypeOf(tables, one, { eventType: change.eventType, isExpiry });
+        return eventType === undefined ? [] : { ...one, eventType };
+      });
     const bucket = isTeamFolder(entry) ? teamBucketName(bucketId, entry.name) : entry.name;
     const place = { bucketId, bucket, ownerId: ownerOf(tables, entry), key, folders: folder ? [folder] : [] };
     for (const destinationId of new Set(matching.map((one) => one.destinationId))) {
       const filters = matching.filter((one) => one.destinationId === destinationId);
-      const { subscriberId } = must(filters[0], "the destination has a subscription");
+      const first = must(filters[0], "the destination has a subscription");
+      const { subscriberId, eventType } = first;
+      const format = { eventType, hasAmazonFormat: hasAmazonFormat(first) && !needsUpgrade(tables) };
       const kept = filters.map(({ id, prefix: keyPrefix, suffix }) => ({ id, prefix: keyPrefix, suffix }));
-      append(tables, destinationId, { ...change, ...origin, ...place, subscriberId, filters: kept }, context.atMs);
+      append(
+        tables,
+        destinationId,
+        { ...change, ...origin, ...place, ...format, subscriberId, filters: kept },
+        context.atMs,
+      );
     }
   }
 }

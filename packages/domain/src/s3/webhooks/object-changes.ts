@@ -2,7 +2,10 @@
  * Translates the events of the log into the objects that they create and remove. The translation looks only at the
  * folder tree, so it covers every protocol and all background work.
  */
+import { controllerNameOfActor } from "@holdfast/base";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { nullVersionId } from "../../changes/objects/object-history.ts";
 import { summaryOf } from "../../changes/objects/object-metadata.ts";
@@ -56,24 +59,26 @@ function wasOnlyPrefix(tables: TableReader, entryId: number, index: number): boo
   return isJustEmptied && isFromS3 === true && storedAtMs === undefined;
 }
 
-/** Returns what an event has created. Call it after the event has been applied. `index` is that of its log entry. */
-export function creationBy(tables: TableReader, event: DomainEvent, index: number): PlacedChange | undefined {
+/** Returns what an event has created. Call it after the event has been applied. */
+export function creationBy(
+  tables: TableReader,
+  event: DomainEvent,
+  { index, actor }: EvolveContext,
+): PlacedChange | undefined {
   switch (event.kind) {
     case "versionCommitted":
     case "versionResaved":
-      // Only the ETag of a multipart object contains a dash.
-      return oneObject(tables, event.entryId, event.objectEtag?.includes("-") ? eventTypes.multipart : eventTypes.put);
+      return oneObject(tables, event.entryId, createdTypeOf(tables, event));
     case "folderCreated":
-      return event.isImplied === true ? undefined : oneObject(tables, event.entryId, eventTypes.put);
+      return event.isImplied === true ? undefined : oneObject(tables, event.entryId, createdTypeOf(tables, event));
     case "folderMarked": {
       // A folder that this log entry has created was reported then.
       const isNew = tables.get(entryTable, [event.entryId])?.revision === index;
-      return event.isImplied || isNew ? undefined : oneObject(tables, event.entryId, eventTypes.put);
+      return event.isImplied || isNew ? undefined : oneObject(tables, event.entryId, createdTypeOf(tables, event));
     }
     case "fileRevealed":
-      return oneObject(tables, event.entryId, eventTypes.put);
     case "versionPurged":
-      return isOlderVersionCurrent(tables, event) ? oneObject(tables, event.entryId, eventTypes.put) : undefined;
+      return isReportedReturn(tables, event, actor) ? oneObject(tables, event.entryId, eventTypes.put) : undefined;
     case "entryMoved":
     case "entryTransferred":
     case "entryRestored":
@@ -83,11 +88,26 @@ export function creationBy(tables: TableReader, event: DomainEvent, index: numbe
   }
 }
 
+function createdTypeOf(
+  tables: TableReader,
+  { creationType = "Put", objectEtag }: Pick<EventOf<"versionCommitted">, "creationType" | "objectEtag">,
+): string {
+  // Feature level 10 recorded no type, and recognised a multipart upload by the dash in its ETag.
+  return objectEtag?.includes("-") && needsUpgrade(tables) ? eventTypes.multipart : `s3:ObjectCreated:${creationType}`;
+}
+
+/** Returns the size and the ETag of a removed object, which feature level 10 did not report. */
+function removedDetailsOf(tables: TableReader, entry: EntryRecord) {
+  const { sizeBytes, etag } = needsUpgrade(tables) ? noDetails : summaryOf(tables, entry);
+  return { eventType: eventTypes.delete, versionId: 0, sizeBytes, etag };
+}
+
 /** Describes the object that an entry is. `entry` is a folder, or a file with the fields of the version to report. */
 export function changeOf(tables: TableReader, entry: EntryRecord, eventType: string): Omit<ObjectChange, "key"> {
   if (eventType === eventTypes.delete) {
     // A file that has several versions leaves with all of them.
-    return { ...noDetails, eventType, shownVersionId: entry.versionCount === 1 ? shownVersionIdOf(tables, entry) : "" };
+    const shownVersionId = entry.versionCount === 1 ? shownVersionIdOf(tables, entry) : "";
+    return { ...removedDetailsOf(tables, entry), shownVersionId };
   }
   const { sizeBytes, etag } = summaryOf(tables, entry);
   return { eventType, sizeBytes, etag, versionId: entry.versionId, shownVersionId: shownVersionIdOf(tables, entry) };
@@ -146,15 +166,27 @@ function purgedVersion(
 ): PlacedChange | undefined {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined) return undefined;
-  const describe = () =>
-    readVersion(tables, versionId)?.listedAs === listedAs.id
-      ? { ...noDetails, eventType: eventTypes.delete, key: keyOf(entry), shownVersionId: String(versionId) }
-      : undefined;
+  const describe = () => {
+    const version = readVersion(tables, versionId);
+    if (version?.listedAs !== listedAs.id) return undefined;
+    const removed = { ...entry, versionId, sizeBytes: version.sizeBytes, objectEtag: version.objectEtag };
+    return { ...removedDetailsOf(tables, removed), key: keyOf(entry), shownVersionId: String(versionId) };
+  };
   return { folderId: entry.parentId, describe };
 }
 
-function isOlderVersionCurrent(tables: TableReader, { entryId, versionId }: EventOf<"versionPurged">): boolean {
-  return (tables.get(entryTable, [entryId])?.versionId ?? Infinity) < versionId;
+/**
+ * Whether an older version has become current, and counts as created. That is the case in a rewind. Since feature
+ * level 11, a client's deletion is reported only as a deletion.
+ */
+function isReportedReturn(
+  tables: TableReader,
+  event: EventOf<"fileRevealed" | "versionPurged">,
+  actor: string,
+): boolean {
+  if (controllerNameOfActor(actor) === undefined && !needsUpgrade(tables)) return false;
+  if (event.kind === "fileRevealed") return true;
+  return (tables.get(entryTable, [event.entryId])?.versionId ?? Infinity) < event.versionId;
 }
 
 type MarkerEvent = EventOf<"deleteMarkerAdded" | "deleteMarkerRemoved">;

@@ -6,7 +6,7 @@ import { message } from "../../store/message-codec.ts";
 import { orderedFamily, orderedInsert, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { blob, flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { blob, flag, later, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import type { Counters } from "../../tree/places/moments.ts";
 
 export type Destination = PlainOf<StoredDestination>;
@@ -172,6 +172,8 @@ export interface QueuedEvent extends ObjectChange {
   readonly filters: readonly KeyFilter[];
   /** The folder whose objects the event stands for. The list is empty if the event is about one object. */
   readonly folders: readonly MovedFolder[];
+  /** See `holdfast.master.v1.ObjectEvent`. */
+  readonly hasAmazonFormat: boolean;
 }
 
 /** The events in the queues; key: destination id and sequence number. */
@@ -202,5 +204,6 @@ export const queuedEventTable = defineTable({
         counters: nested<Counters>({ index: uint, entry: uint, version: uint, place: uint }),
       }),
     ),
+    hasAmazonFormat: later(flag),
   }),
 });

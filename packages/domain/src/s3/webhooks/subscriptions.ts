@@ -5,6 +5,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import { BucketSubscriptionsSchema } from "@holdfast/proto/webhooks/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
 import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -25,33 +26,49 @@ import {
 /** The types of the events that Holdfast sends. */
 export const eventTypes = {
   put: "s3:ObjectCreated:Put",
+  post: "s3:ObjectCreated:Post",
+  copy: "s3:ObjectCreated:Copy",
   multipart: "s3:ObjectCreated:CompleteMultipartUpload",
   delete: "s3:ObjectRemoved:Delete",
   marker: "s3:ObjectRemoved:DeleteMarkerCreated",
+  expiry: "s3:LifecycleExpiration:Delete",
+  expiryMarker: "s3:LifecycleExpiration:DeleteMarkerCreated",
 } as const;
 
-/**
- * The types that a subscription may name, and the events that it then receives. The log does not say whether an object
- * came from a PUT, a form or a copy, so each of these types receives all three rather than miss one.
- */
-const eventsByType = new Map<string, readonly string[]>([
-  ["s3:ObjectCreated:*", [eventTypes.put, eventTypes.multipart]],
-  [eventTypes.put, [eventTypes.put]],
-  ["s3:ObjectCreated:Post", [eventTypes.put]],
-  ["s3:ObjectCreated:Copy", [eventTypes.put]],
-  [eventTypes.multipart, [eventTypes.multipart]],
-  ["s3:ObjectRemoved:*", [eventTypes.delete, eventTypes.marker]],
-  [eventTypes.delete, [eventTypes.delete]],
-  [eventTypes.marker, [eventTypes.marker]],
-]);
+/** Returns the names with which a subscription can ask for a type: the type itself, and the wildcard of its group. */
+function namesOf(eventType: string): readonly string[] {
+  return [eventType, eventType.replace(/\w+$/, "*")];
+}
+
+const supportedNames = new Set(Object.values(eventTypes).flatMap(namesOf));
 
 /** Every change in a bucket decodes its subscriptions, so they must stay small. */
 const subscriptionsBytesMax = 8192;
 const subscriptionsMax = 50;
 
-/** Whether a subscription asks for events of this type. */
-export function wantsEvent(subscription: Subscription, eventType: string): boolean {
-  return subscription.eventTypes.some((type) => eventsByType.get(type)?.includes(eventType) === true);
+/** Whether a subscription gets its events in Amazon's format instead of MinIO's. */
+export function hasAmazonFormat({ arn }: Subscription): boolean {
+  return arn.startsWith("arn:aws:");
+}
+
+/**
+ * Returns the type with which a subscription receives a change, or undefined if it has not asked for that type.
+ * `isExpiry` says that a lifecycle rule made the change.
+ */
+export function wantedTypeOf(
+  tables: TableReader,
+  subscription: Subscription,
+  { eventType, isExpiry }: { readonly eventType: string; readonly isExpiry: boolean },
+): string | undefined {
+  const isWanted = (type: string) => namesOf(type).some((name) => subscription.eventTypes.includes(name));
+  if (needsUpgrade(tables)) {
+    // At feature level 10, these three types meant the same.
+    const aliases = eventType === eventTypes.put ? [eventType, eventTypes.post, eventTypes.copy] : [eventType];
+    return aliases.some(isWanted) ? eventType : undefined;
+  }
+  const type = isExpiry ? eventType.replace("ObjectRemoved", "LifecycleExpiration") : eventType;
+  // MinIO reports an expiry as an ordinary removal, and its users rely on that.
+  return (hasAmazonFormat(subscription) ? [type] : [type, eventType]).find(isWanted);
 }
 
 /** Whether a key passes a filter. */
@@ -127,9 +144,9 @@ function nameInArn(arn: string): string {
 }
 
 function checkEventTypes({ eventTypes: types }: Subscription): Refused | undefined {
-  if (types.length > 0 && types.every((type) => eventsByType.has(type))) return undefined;
+  if (types.length > 0 && types.every((type) => supportedNames.has(type))) return undefined;
   return invalid(
-    'Holdfast reports only created and removed objects. Choose events from s3:ObjectCreated:* and s3:ObjectRemoved:*, for example with "mc event add --event put,delete".',
+    'Holdfast reports only created and removed objects. Choose events from s3:ObjectCreated:*, s3:ObjectRemoved:* and s3:LifecycleExpiration:*, for example with "mc event add --event put,delete".',
   );
 }
 

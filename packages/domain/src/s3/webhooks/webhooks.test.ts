@@ -1,4 +1,4 @@
-import { asAccount, roles } from "@holdfast/base";
+import { asAccount, controllerActor, roles } from "@holdfast/base";
 import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { QueueAction } from "@holdfast/proto/webhooks/v1/model";
@@ -7,6 +7,7 @@ import { JobWorld } from "../../testing/job-world.ts";
 import { suspendAccess } from "../../accounts/suspension/suspend.ts";
 import { decide } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
+import { setCounter } from "../../kernel/state.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { queuedEventTable, queueOf, queueTable } from "./state.ts";
 
@@ -28,9 +29,9 @@ const setDestination = (fields: object) =>
 const giveBob = (role: Role) =>
   world.must({ kind: "setShares", userId: ann, entryId: bucketId, granteeIds: [bob], granteeNames: [], role });
 
-function subscribe(userId: number, suffix = ""): string {
+function subscribe(userId: number, suffix = "", more: object = {}): string {
   const eventTypes = ["s3:ObjectCreated:*", "s3:ObjectRemoved:*"];
-  const rule = { id: "", arn: "arn:minio:sqs::app:webhook", eventTypes, prefix: "", suffix };
+  const rule = { id: "", arn: "arn:minio:sqs::app:webhook", eventTypes, prefix: "", suffix, ...more };
   const subscriptions = [{ ...rule, destinationId: 0, subscriberId: 0 }];
   const command: DomainCommand = { kind: "setSubscriptions", bucket: "bucket", subscriptions };
   const result = decide(world.tables, command, asAccount(userId, bucketId), world.context);
@@ -128,4 +129,30 @@ test("a removed destination leaves no rows, and its subscriptions do not pass to
   setDestination({ isNew: true, sealedEndpoint: Uint8Array.of(1) });
   world.file(ann, bucketId, "unreported");
   expect(queueOf(world.tables, 2).endSequence).toBe(1);
+});
+
+const amazonArn = "arn:aws:sqs:us-east-1:1:app";
+const queuedEvents = () => [1, 2, 3].flatMap((sequence) => world.tables.get(queuedEventTable, [1, sequence]) ?? []);
+
+test.each([
+  ["arn:minio:sqs::app:webhook", "s3:ObjectRemoved:*", ["s3:ObjectRemoved:Delete"]],
+  [amazonArn, "s3:ObjectRemoved:*", []],
+  [amazonArn, "s3:LifecycleExpiration:*", ["s3:LifecycleExpiration:Delete"]],
+])("a subscription of %s to %s receives an expiry as %j", (arn, type, expected) => {
+  const fileId = world.file(ann, bucketId, "a");
+  expect(subscribe(ann, "", { arn, eventTypes: [type] })).toBe("ok");
+  world.actor = controllerActor("lifecycle");
+  trash(fileId);
+  expect(queuedEvents().map(({ eventType }) => eventType)).toEqual(expected);
+});
+
+test("a log of feature level 10 queues the events that it queued before the upgrade", () => {
+  const fileId = world.file(ann, bucketId, "a");
+  subscribe(ann, "", { arn: amazonArn, eventTypes: ["s3:ObjectCreated:Copy", "s3:ObjectRemoved:*"] });
+  setCounter(world.tables, "featureLevel", 10);
+  move(fileId, bucketId, "b");
+  expect(queuedEvents()).toMatchObject([
+    { eventType: "s3:ObjectRemoved:Delete", sizeBytes: 0, etag: "", hasAmazonFormat: false },
+    { eventType: "s3:ObjectCreated:Put", hasAmazonFormat: false },
+  ]);
 });

@@ -23,7 +23,8 @@ export interface ObjectProtection {
 }
 
 /** The content of an S3 object, whose ETag and metadata are known only when the content has been read. */
-export interface ObjectBody extends StreamedBody, Pick<FileBody, "modifiedAtMs">, ObjectProtection {
+export interface ObjectBody
+  extends StreamedBody, Pick<FileBody, "modifiedAtMs">, Pick<ObjectWrite, "creationType">, ObjectProtection {
   /**
    * Called once, when `source` has ended and before anything is visible, with the SHA-256 as in `StoredFile`. If it
    * throws, nothing is stored.
@@ -40,6 +41,7 @@ export function writeObject(
   body: ObjectBody,
 ): Promise<StoredFile> {
   object.imported = body.imported;
+  object.creationType = body.creationType;
   const complete: FileBody["complete"] = ({ sha256 }) => {
     const { etag, metadata } = body.describe(sha256);
     object.etag = etag;

@@ -91,6 +91,7 @@ async function join(uploaded: UploadedParts, stated: readonly StatedPart[], head
     throw new S3Error(
       "InvalidPart",
       `Part ${number} is missing, or has a different ETag or checksum. Nothing was changed.`,
+      { PartNumber: number, ETag: etag },
     );
   });
   const short = parts.slice(0, -1).find(({ lengthBytes }) => lengthBytes < partBytesMin);
@@ -98,6 +99,7 @@ async function join(uploaded: UploadedParts, stated: readonly StatedPart[], head
     throw new S3Error(
       "EntityTooSmall",
       `Part ${short.number} is smaller than 5 MiB, which only the last part may be. Nothing was changed.`,
+      { ProposedSize: short.lengthBytes, MinSizeAllowed: partBytesMin, PartNumber: short.number, ETag: short.etag },
     );
   const sizeBytes = String(parts.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0n));
   const statedBytes = headers["x-amz-mp-object-size"];

@@ -51,7 +51,9 @@ export function isNotModified(headers: S3Headers, { etag, storedAtMs }: ObjectIn
   // Round down to whole seconds, because HTTP dates have no milliseconds.
   const shownMs = storedAtMs - (storedAtMs % secondMs);
   if (ifMatch.length > 0 ? !isAmong(ifMatch) : shownMs > (ifUnmodifiedSinceMs ?? Infinity))
-    throw new S3Error("PreconditionFailed", "The object does not meet a condition of the request.");
+    throw new S3Error("PreconditionFailed", "The object does not meet a condition of the request.", {
+      Condition: prefix + (ifMatch.length > 0 ? "If-Match" : "If-Unmodified-Since"),
+    });
   return ifNoneMatch.length > 0 ? isAmong(ifNoneMatch) : shownMs <= (ifModifiedSinceMs ?? -Infinity);
 }
 

@@ -3,7 +3,7 @@
  * instead of single objects, so nothing is stored for an object or a bucket. Either all objects are reported as
  * encrypted, or none are.
  */
-import { S3Error } from "../errors.ts";
+import { invalidArgument, S3Error } from "../errors.ts";
 import { encryptionHeader, unsupportedKeys } from "../headers.ts";
 import type { S3Request } from "../request.ts";
 import { childrenNamed, element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "../xml.ts";
@@ -32,7 +32,11 @@ export async function reportEncryption({ encryption, response }: S3Request): Pro
 async function requireAvailable({ encryption, scope }: S3Request, algorithm: string): Promise<void> {
   if (algorithm.startsWith("aws:kms")) throw unsupportedKeys("KMS keys (SSE-KMS)");
   if (algorithm !== aes256)
-    throw new S3Error("InvalidArgument", `The encryption algorithm must be ${aes256}. Nothing was changed.`);
+    throw invalidArgument(
+      encryptionHeader,
+      algorithm,
+      `The encryption algorithm must be ${aes256}. Nothing was changed.`,
+    );
   if (await encryption.isConfirmed(scope)) return;
   throw new S3Error(
     "NotImplemented",

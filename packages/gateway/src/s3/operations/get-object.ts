@@ -3,12 +3,12 @@ import { s3ContentHeaders, secondMs, sumOf } from "@holdfast/base";
 import type { ObjectInfo, OpenObject } from "../../fs/bucket-types.ts";
 import type { ByteRange } from "../../fs/ports.ts";
 import { sendRange } from "../../http/answer-content.ts";
-import { contentTypeOf } from "../../http/headers/content-type.ts";
 import { httpDateOf } from "../../http/headers/date-text.ts";
 import { parseRange } from "../../http/headers/range.ts";
+import { defaultObjectTypeOf } from "../../http/headers/user-metadata.ts";
 import { isNotModified } from "./conditions.ts";
 import { reportEncryption } from "./encryption.ts";
-import { S3Error } from "../errors.ts";
+import { invalidArgument, S3Error } from "../errors.ts";
 import { headerValueOf } from "../headers.ts";
 import { setExpirationHeader } from "./lifecycle.ts";
 import { countOf } from "./listing.ts";
@@ -82,8 +82,7 @@ function setObjectHeaders({ address: { key, query }, caller, response }: S3Reque
       if (value !== undefined) response.setHeader(name, headerValueOf(name, value));
     }
   }
-  if (!response.hasHeader("content-type"))
-    response.setHeader("content-type", key.endsWith("/") ? "application/x-directory" : contentTypeOf(key));
+  if (!response.hasHeader("content-type")) response.setHeader("content-type", defaultObjectTypeOf(key));
   if (shownWithoutSandbox.test(String(response.getHeader("content-type"))))
     response.removeHeader("Content-Security-Policy");
 }
@@ -105,7 +104,9 @@ function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
   if (requested.kind === "whole") return undefined;
   if (requested.kind === "part") return { ...requested.range, checksum: "" };
   const headers = { "Content-Range": `bytes */${object.sizeBytes}` };
-  throw new S3Error("InvalidRange", "The range is outside the object.", headers);
+  // Amazon's native client always asks for a range, and recognises an empty object by this size.
+  const fields = { RangeRequested: range, ActualObjectSize: object.sizeBytes };
+  throw new S3Error("InvalidRange", "The range is outside the object.", fields, headers);
 }
 
 /**
@@ -116,7 +117,11 @@ function partOf({ metadata: { parts, checksum }, sizeBytes }: ObjectInfo, number
   if (parts.length === 0 && number === 1)
     return { offsetBytes: 0, lengthBytes: sizeBytes, checksum: checksum?.value ?? "" };
   const part = parts[number - 1];
-  if (part === undefined) throw new S3Error("InvalidPart", "The object has no part with this number.");
+  if (part === undefined)
+    throw new S3Error("InvalidPart", "The object has no part with this number.", {
+      PartNumberRequested: number,
+      ActualPartCount: Math.max(parts.length, 1),
+    });
   const offsetBytes = sumOf(parts.slice(0, number - 1), (before) => Number(before.sizeBytes));
   return { offsetBytes, lengthBytes: Number(part.sizeBytes), checksum: part.checksum, partCount: parts.length };
 }
@@ -135,8 +140,9 @@ export async function getObjectAttributes(request: S3Request): Promise<void> {
   ]);
   const asked = [...new Set((headers["x-amz-object-attributes"] ?? "").split(/ *, */))];
   if (!asked.every((name) => attributes.has(name)))
-    throw new S3Error(
-      "InvalidArgument",
+    throw invalidArgument(
+      "x-amz-object-attributes",
+      asked.join(),
       `x-amz-object-attributes may list only these attributes: ${[...attributes.keys()].join(", ")}.`,
     );
   response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));

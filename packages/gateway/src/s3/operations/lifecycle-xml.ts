@@ -6,7 +6,7 @@ import { dayMs } from "@holdfast/base";
 import { LifecycleFilterForm, type LifecycleRule } from "@holdfast/proto/model/v1/lifecycle";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { XmlElement } from "../../http/xml-parser.ts";
-import { notImplemented, S3Error } from "../errors.ts";
+import { invalidArgument, notImplemented, S3Error } from "../errors.ts";
 import { childrenNamed, element, field, malformedXml, textOf, timeField } from "../xml.ts";
 
 type Rule = PlainOf<LifecycleRule>;
@@ -112,7 +112,7 @@ function numberOf(parent: XmlElement | undefined, name: string, valueMax: number
   if (text === undefined) return undefined;
   if (!/^-?\d+$/.test(text)) throw malformedXml(`${name} must be a whole number.`);
   if (text.startsWith("-") || Number(text) > valueMax)
-    throw new S3Error("InvalidArgument", `${name} is negative or too large. Nothing was changed.`);
+    throw invalidArgument(name, text, `${name} is negative or too large. Nothing was changed.`);
   return Number(text);
 }
 

@@ -1,9 +1,12 @@
 /** Serves ListObjects and ListObjectsV2, and provides helpers for the other listings. */
+import { fromBinary } from "@bufbuild/protobuf";
 import { pageKeysMax } from "@holdfast/base";
+import { ObjectMetadataSchema } from "@holdfast/proto/model/v1/objects";
 import type { ObjectPage } from "../../fs/bucket-types.ts";
 import type { Caller } from "../../fs/caller.ts";
+import { userMetadataOf } from "../../http/headers/user-metadata.ts";
 import { keyOf, percentEncoded, percentEncodedPath } from "../address.ts";
-import { S3Error } from "../errors.ts";
+import { invalidArgument, S3Error } from "../errors.ts";
 import type { S3Exchange, S3Request } from "../request.ts";
 import { element, field, sendDocument, timeField } from "../xml.ts";
 
@@ -11,7 +14,7 @@ import { element, field, sendDocument, timeField } from "../xml.ts";
 export function countOf(name: string, text: string | undefined, countMax: number): number {
   if (text === undefined || text === "") return countMax;
   if (/^\d+$/.test(text)) return Math.min(Number(text), countMax);
-  throw new S3Error("InvalidArgument", `${name} must be a whole number, 0 or more.`);
+  throw invalidArgument(name, text, `${name} must be a whole number, 0 or more.`);
 }
 
 /** Returns the continuation token for the page that follows a name. */
@@ -23,7 +26,7 @@ export function tokenOf(after: string | undefined): string | undefined {
 export function afterOfToken(token: string): string {
   const after = Buffer.from(token, "base64url").toString();
   if (tokenOf(after) === token) return after;
-  throw new S3Error("InvalidArgument", "The continuation token was not issued by this server.");
+  throw invalidArgument("continuation-token", token, "The continuation token was not issued by this server.");
 }
 
 /**
@@ -40,6 +43,8 @@ export interface ListingQuery {
   readonly prefix: string;
   readonly delimiter: string;
   readonly limit: number;
+  /** Whether the client asks for the metadata and tags of each object, which is an extension of MinIO. */
+  readonly withMetadata: boolean;
   readonly encodingType: "url" | undefined;
   /** Formats an XML element that contains a key or a key prefix, using the encoding that the client requested. */
   readonly keyField: (name: string, key: string | undefined) => string;
@@ -49,18 +54,36 @@ export interface ListingQuery {
 export function listingQueryOf({ address: { query } }: S3Exchange, limitName = "max-keys"): ListingQuery {
   const encodingType = query.get("encoding-type");
   if (encodingType !== undefined && encodingType !== "url")
-    throw new S3Error("InvalidArgument", 'The only supported encoding-type is "url".');
+    throw invalidArgument("encoding-type", encodingType, 'The only supported encoding-type is "url".');
   return {
     prefix: keyOf(query.get("prefix") ?? ""),
     delimiter: query.get("delimiter") ?? "",
     limit: countOf(limitName, query.get(limitName), pageKeysMax),
+    withMetadata: query.get("metadata") === "true",
     encodingType,
     keyField: encodingType === undefined ? field : (name, key) => field(name, key && percentEncodedPath(key)),
   };
 }
 
-function pageOf({ address, files }: S3Request, { prefix, delimiter, limit }: ListingQuery, after: string) {
-  return files.bucket(address.bucket).list({ prefix, delimiter, limit, after: keyOf(after) });
+function pageOf({ address, files, caller }: S3Request, asked: ListingQuery, after: string) {
+  const { prefix, delimiter, limit, withMetadata } = asked;
+  // A bucket whose listing is public can contain private objects.
+  if (withMetadata && caller.visitor !== undefined)
+    throw new S3Error("AccessDenied", "Only a signed request can list the metadata and tags of objects.");
+  return files.bucket(address.bucket).list({ prefix, delimiter, limit, withMetadata, after: keyOf(after) });
+}
+
+/** Formats an encoded `ObjectMetadata` as MinIO does in listings. Without metadata, it returns the empty string. */
+export function metadataXml(key: string, metadata: Uint8Array | undefined): string {
+  if (metadata === undefined) return "";
+  const { headers, tags } = fromBinary(ObjectMetadataSchema, metadata);
+  // HTTP allows more characters in a name than XML does, and one such name would make the whole page unreadable.
+  const fields = Object.entries(userMetadataOf(key, headers)).filter(([name]) => /^[\w.-]+$/.test(name));
+  const tagging = tags.map(({ name, value }) => `${percentEncoded(name)}=${percentEncoded(value)}`).join("&");
+  return (
+    element("UserMetadata", ...fields.map(([name, value]) => field(name, value))) +
+    field("UserTags", tagging || undefined)
+  );
 }
 
 /**
@@ -74,8 +97,8 @@ function pageXml(page: ObjectPage, asked: ListingQuery, moreXml: string): string
     keyField("Delimiter", asked.delimiter === "" ? undefined : asked.delimiter) +
     field("EncodingType", asked.encodingType) +
     field("IsTruncated", page.nextAfter !== undefined);
-  const end = `<StorageClass>STANDARD</StorageClass>${moreXml}</Contents>`;
-  for (const { key, etag, sizeBytes, storedAtMs } of page.objects) {
+  for (const [position, { key, etag, sizeBytes, storedAtMs }] of page.objects.entries()) {
+    const end = `<StorageClass>STANDARD</StorageClass>${moreXml}${metadataXml(key, page.metadata[position])}</Contents>`;
     const time = timeField("LastModified", storedAtMs);
     xml += `<Contents>${keyField("Key", key)}${time}<ETag>&quot;${etag}&quot;</ETag><Size>${sizeBytes}</Size>${end}`;
   }

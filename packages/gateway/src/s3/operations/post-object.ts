@@ -7,7 +7,8 @@ import { authenticate, findKey } from "../authenticate.ts";
 import { verifiedFile } from "../body.ts";
 import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
 import { acceptEncryption } from "./encryption.ts";
-import { S3Error } from "../errors.ts";
+import { invalidArgument, S3Error } from "../errors.ts";
+import { requireSupportedExtensions } from "../extensions.ts";
 import { encryptionHeader, headerValueOf, requireSupportedHeaders, type S3Headers } from "../headers.ts";
 import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
 import { judgePolicy, type SizeLimits } from "./post-policy.ts";
@@ -35,6 +36,7 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
         throw thrown;
       });
     if (exchange.headers["origin"] !== undefined) await allowOrigin(request);
+    requireSupportedExtensions({}, fields);
     const limits = judgePolicy(required(fields, "policy"), fields, exchange.gateway.clock.wallMs());
     const headers = headersOfFields(fields);
     requireSupportedHeaders(headers, [encryptionHeader, ...aclHeaders]);
@@ -63,7 +65,7 @@ function fieldsOf(form: Form, bucket: string): Fields {
 function required(fields: Fields, name: string): string {
   const value = fields.get(name);
   if (value !== undefined && value !== "") return value;
-  throw new S3Error("InvalidArgument", `The form needs the field "${name}" before its file. Nothing was stored.`);
+  throw invalidArgument(name, value, `The form needs the field "${name}" before its file. Nothing was stored.`);
 }
 
 function claimOf(fields: Fields): Claim {
@@ -103,11 +105,17 @@ async function* withinLimits(limits: SizeLimits, file: AsyncIterable<Uint8Array>
   for await (const piece of file) {
     sizeBytes += piece.length;
     if (sizeBytes > limits.bytesMax)
-      throw new S3Error("EntityTooLarge", `The policy allows at most ${limits.bytesMax} bytes. Nothing was stored.`);
+      throw new S3Error("EntityTooLarge", `The policy allows at most ${limits.bytesMax} bytes. Nothing was stored.`, {
+        ProposedSize: sizeBytes,
+        MaxSizeAllowed: limits.bytesMax,
+      });
     yield piece;
   }
   if (sizeBytes < limits.bytesMin)
-    throw new S3Error("EntityTooSmall", `The policy requires at least ${limits.bytesMin} bytes. Nothing was stored.`);
+    throw new S3Error("EntityTooSmall", `The policy requires at least ${limits.bytesMin} bytes. Nothing was stored.`, {
+      ProposedSize: sizeBytes,
+      MinSizeAllowed: limits.bytesMin,
+    });
 }
 
 function answer(exchange: S3Exchange, fields: Fields, { key, etag }: Readonly<Record<"key" | "etag", string>>): void {

@@ -6,7 +6,7 @@ import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "../ad
 import { openBody, type VerifiedBody } from "../body.ts";
 import { checksumOfStream, parseAlgorithm } from "../checksums.ts";
 import { readConditionsOf, requireSourceConditions, writeConditionsOf } from "./conditions.ts";
-import { S3Error } from "../errors.ts";
+import { invalidArgument, S3Error, s3ErrorOf } from "../errors.ts";
 import { encryptionHeader, type S3Headers } from "../headers.ts";
 import { setExpirationHeader } from "./lifecycle.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "../metadata.ts";
@@ -41,6 +41,7 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
     modifiedAtMs: modifiedAtMsOf(headers),
     lock: lockOfHeaders(headers),
     isPublic: asksForPublicRead(request),
+    creationType: request.request.method === "POST" ? "Post" : undefined,
   };
   const described = { ...body, ...attributes, describe };
   const stored = await files.bucket(address.bucket).put(address.key, described, writeConditionsOf(headers));
@@ -76,19 +77,36 @@ export async function copySourceOf(request: S3Request): Promise<CopySource> {
   return source;
 }
 
-async function findCopySource({ headers, files }: S3Request): Promise<CopySource> {
-  const text = headers["x-amz-copy-source"] ?? "";
+/** Returns an error handler that rethrows. If the source is missing, the error names it instead of the copy's target. */
+export function namingSource(request: S3Request, source: CopySource): (thrown: unknown) => Promise<never> {
+  return async (thrown) => {
+    if (!isHoldfastError(thrown, "notFound")) throw thrown;
+    const { code, message } = s3ErrorOf(thrown);
+    const bucket = request.files.bucket(source.bucket);
+    const isPresent = await (code === "NoSuchBucket"
+      ? bucket.stat().catch(ignoringKinds("notFound"))
+      : hasObject(request, source));
+    if (isPresent) throw thrown;
+    throw new S3Error(code, message, { BucketName: source.bucket, Key: source.key, VersionId: source.versionId });
+  };
+}
+
+async function hasObject({ files }: S3Request, { bucket, key, versionId }: CopySource): Promise<boolean> {
+  return (await files.bucket(bucket).head(key, versionId).catch(ignoringKinds("notFound")))?.isDeleteMarker === false;
+}
+
+async function findCopySource(request: S3Request): Promise<CopySource> {
+  const text = request.headers["x-amz-copy-source"] ?? "";
   if (!text.includes("+")) return parseCopySource(text);
   const spaced = parseCopySource(text.replaceAll("+", " "));
-  const found = await files.bucket(spaced.bucket).head(spaced.key, spaced.versionId).catch(ignoringKinds("notFound"));
-  return found === undefined || found.isDeleteMarker ? parseCopySource(text) : spaced;
+  return (await hasObject(request, spaced)) ? spaced : parseCopySource(text);
 }
 
 function parseCopySource(text: string): CopySource {
   const [, path = "", query = ""] = /^\/?(.*?)(?:\?(versionId=[^?]*))?$/.exec(text) ?? [];
   const { bucket, key } = splitPath(percentDecoded(path).replace(/^\//, ""));
   if (bucket !== "" && key !== "") return { bucket, key, versionId: parseQuery(query).get("versionId") };
-  throw new S3Error("InvalidArgument", "x-amz-copy-source must be bucket/key. Nothing was changed.");
+  throw invalidArgument("x-amz-copy-source", text, "x-amz-copy-source must be bucket/key. Nothing was changed.");
 }
 
 /** Serves CopyObject. The copy shares the source's data, so no bytes are written again. */
@@ -109,11 +127,12 @@ export async function copyObject(request: S3Request): Promise<void> {
     sourceConditions: readConditionsOf(headers, "x-amz-copy-source-"),
     ...(replacesHeaders && { headers: keptHeadersOf(headers), modifiedAtMs: modifiedAtMsOf(headers) }),
     ...(replacesTags && { tags: tagsOfHeader(headers) }),
-    ...(await newChecksumRulesOf(request, source)),
+    ...(await newChecksumRulesOf(request, source).catch(namingSource(request, source))),
   };
   const copied = await files
     .bucket(address.bucket)
     .copy(source, address.key, rules)
+    .catch(namingSource(request, source))
     .catch((thrown: unknown) => {
       // If the client sent no conditions, the failed condition must be the source ETag that `newChecksumRulesOf` added.
       const isOutdated =
@@ -163,5 +182,5 @@ async function newChecksumRulesOf(
 function isReplaced(headers: S3Headers, name: string): boolean {
   const directive = headers[name] ?? "COPY";
   if (directive === "COPY" || directive === "REPLACE") return directive === "REPLACE";
-  throw new S3Error("InvalidArgument", `${name} must be COPY or REPLACE. Nothing was changed.`);
+  throw invalidArgument(name, directive, `${name} must be COPY or REPLACE. Nothing was changed.`);
 }

@@ -41,11 +41,19 @@ function tagsIn(set: XmlElement | undefined, countMax: number): NamedText[] {
 
 /** Checks tags, and returns them sorted by key. Errors: InvalidTag. */
 export function validTags(tags: readonly NamedText[], countMax = objectTagsMax): NamedText[] {
-  const refusal = (rule: string) => new S3Error("InvalidTag", `${rule}. Nothing was changed.`);
+  const refusal = (rule: string, tag?: NamedText) =>
+    new S3Error("InvalidTag", `${rule}. Nothing was changed.`, { TagKey: tag?.name, TagValue: tag?.value });
   if (tags.length > countMax) throw refusal(`At most ${countMax} tags are allowed`);
-  if (tags.some(({ name, value }) => name === "" || name.length > keyLengthMax || value.length > valueLengthMax))
-    throw refusal(`A tag must have a key of 1 to ${keyLengthMax} characters, and a value of at most ${valueLengthMax}`);
-  if (new Set(tags.map(({ name }) => name)).size < tags.length) throw refusal("Two tags have the same key");
+  const wrong = tags.find(
+    ({ name, value }) => name === "" || name.length > keyLengthMax || value.length > valueLengthMax,
+  );
+  if (wrong !== undefined)
+    throw refusal(
+      `A tag must have a key of 1 to ${keyLengthMax} characters, and a value of at most ${valueLengthMax}`,
+      wrong,
+    );
+  const repeated = tags.find((tag) => tags.find(({ name }) => name === tag.name) !== tag);
+  if (repeated !== undefined) throw refusal("Two tags have the same key", repeated);
   return tags.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 

@@ -6,8 +6,8 @@ import { partsMax, type MultipartUpload, type PartDigests } from "../../fs/uploa
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "../body.ts";
 import { checksumHeaderOf, checksumOfStream } from "../checksums.ts";
 import { requireSourceConditions } from "./conditions.ts";
-import { S3Error } from "../errors.ts";
-import { copySourceOf } from "./put-object.ts";
+import { invalidArgument, S3Error } from "../errors.ts";
+import { copySourceOf, namingSource } from "./put-object.ts";
 import type { S3Request } from "../request.ts";
 import { uploadOf } from "./upload-id.ts";
 import { checksumField, field, sendDocument, sendEmpty, timeField } from "../xml.ts";
@@ -16,7 +16,7 @@ import { checksumField, field, sendDocument, sendEmpty, timeField } from "../xml
 export function partNumberOf(text = ""): number {
   const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
   if (number >= 1 && number <= partsMax) return number;
-  throw new S3Error("InvalidArgument", `The part number must be from 1 to ${partsMax}. Nothing was changed.`);
+  throw invalidArgument("partNumber", text, `The part number must be from 1 to ${partsMax}. Nothing was changed.`);
 }
 
 /** Serves UploadPart, which stores the request's body as a part. */
@@ -49,9 +49,13 @@ export async function uploadPartCopy(request: S3Request): Promise<void> {
   const number = partNumberOf(address.query.get("partNumber"));
   const target = { number, ...uploadOf(request) };
   const named = await copySourceOf(request);
-  const object = await files.bucket(named.bucket).open(named.key, named.versionId);
+  const object = await files.bucket(named.bucket).open(named.key, named.versionId).catch(namingSource(request, named));
   if (object.isDeleteMarker)
-    throw new S3Error(named.versionId === undefined ? "NoSuchKey" : "InvalidRequest", "The source is a delete marker.");
+    throw new S3Error(
+      named.versionId === undefined ? "NoSuchKey" : "InvalidRequest",
+      "The source is a delete marker.",
+      { BucketName: named.bucket, Key: named.key },
+    );
   if (object.versionId !== undefined) response.setHeader("x-amz-copy-source-version-id", object.versionId);
   requireSourceConditions(headers, object);
   const range = copiedRangeOf(headers["x-amz-copy-source-range"], object.sizeBytes);
@@ -93,8 +97,15 @@ function copiedRangeOf(text: string | undefined, sizeBytes: number): ByteRange {
   if (text === undefined) return { offsetBytes: 0, lengthBytes: sizeBytes };
   const [first, last] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(text)?.slice(1).map(Number) ?? [];
   if (first === undefined || last === undefined || first > last)
-    throw new S3Error("InvalidArgument", "x-amz-copy-source-range must be bytes=first-last. Nothing was stored.");
+    throw invalidArgument(
+      "x-amz-copy-source-range",
+      text,
+      "x-amz-copy-source-range must be bytes=first-last. Nothing was stored.",
+    );
   if (last >= sizeBytes)
-    throw new S3Error("InvalidRange", `The source has only ${sizeBytes} bytes. Nothing was stored.`);
+    throw new S3Error("InvalidRange", `The source has only ${sizeBytes} bytes. Nothing was stored.`, {
+      RangeRequested: text,
+      ActualObjectSize: sizeBytes,
+    });
   return { offsetBytes: first, lengthBytes: last - first + 1 };
 }

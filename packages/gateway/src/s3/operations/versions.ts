@@ -7,15 +7,16 @@ import type { StoredFile } from "../../fs/write/file-commit.ts";
 import { httpDateOf } from "../../http/headers/date-text.ts";
 import type { ServerResponse } from "../../http/exchange.ts";
 import { keyOf } from "../address.ts";
-import { notImplemented, S3Error } from "../errors.ts";
-import { listingQueryOf, ownerXml } from "./listing.ts";
+import { invalidArgument, notImplemented, S3Error } from "../errors.ts";
+import { listingQueryOf, metadataXml, ownerXml } from "./listing.ts";
 import type { S3Request } from "../request.ts";
 import { element, exactTimeField, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "../xml.ts";
 
 /** Returns the version that a request names, or undefined for the current one. Errors: InvalidArgument. */
 export function versionIdOf({ address }: S3Request): string | undefined {
   const versionId = address.query.get("versionId");
-  if (versionId === "") throw new S3Error("InvalidArgument", "A version id cannot be empty. Nothing was changed.");
+  if (versionId === "")
+    throw invalidArgument("versionId", versionId, "A version id cannot be empty. Nothing was changed.");
   return versionId;
 }
 
@@ -35,9 +36,10 @@ export function acceptVersion<T extends ObjectInfo>(request: S3Request, object: 
   if (object.versionId !== undefined) request.response.setHeader("x-amz-version-id", object.versionId);
   if (!object.isDeleteMarker) return object;
   const headers = { "x-amz-delete-marker": "true" };
-  if (versionIdOf(request) === undefined) throw new S3Error("NoSuchKey", "The key does not exist.", headers);
+  if (versionIdOf(request) === undefined) throw new S3Error("NoSuchKey", "The key does not exist.", {}, headers);
   const more = { Allow: "DELETE", "Last-Modified": httpDateOf(object.storedAtMs) };
-  throw new S3Error("MethodNotAllowed", "This version is a delete marker.", { ...headers, ...more });
+  const fields = { Method: request.request.method, ResourceType: "DeleteMarker" };
+  throw new S3Error("MethodNotAllowed", "This version is a delete marker.", fields, { ...headers, ...more });
 }
 
 /** Returns the metadata of the requested version. Throws the same errors as `acceptVersion` and `Bucket.head`. */
@@ -71,14 +73,16 @@ export async function putBucketVersioning(request: S3Request): Promise<void> {
  */
 export async function listObjectVersions(request: S3Request): Promise<void> {
   const { address, caller, files, response } = request;
-  const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request);
+  const { prefix, delimiter, limit, withMetadata, encodingType, keyField } = listingQueryOf(request);
   const after = keyOf(address.query.get("key-marker") ?? "");
   const afterVersionId = address.query.get("version-id-marker") || undefined;
   if (after === "" && afterVersionId !== undefined)
-    throw new S3Error("InvalidArgument", "A version-id-marker needs a key-marker.");
-  const page = await files.bucket(address.bucket).listVersions({ prefix, delimiter, limit, after, afterVersionId });
+    throw invalidArgument("version-id-marker", afterVersionId, "A version-id-marker needs a key-marker.");
+  const asked = { prefix, delimiter, limit, withMetadata, after, afterVersionId };
+  const page = await files.bucket(address.bucket).listVersions(asked);
   const owner = ownerXml(caller, page.ownerId);
-  const versions = page.versions.map(({ key, versionId, isLatest, isDeleteMarker, etag, sizeBytes, storedAtMs }) => {
+  const versions = page.versions.map((version) => {
+    const { key, versionId, isLatest, isDeleteMarker, etag, sizeBytes, storedAtMs, metadata } = version;
     const which = keyField("Key", key) + field("VersionId", versionId) + field("IsLatest", isLatest);
     const common = which + exactTimeField("LastModified", storedAtMs) + owner;
     if (isDeleteMarker) return element("DeleteMarker", common);
@@ -88,6 +92,7 @@ export async function listObjectVersions(request: S3Request): Promise<void> {
       field("ETag", `"${etag}"`),
       field("Size", sizeBytes),
       field("StorageClass", "STANDARD"),
+      metadataXml(key, metadata),
     );
   });
   sendDocument(
