@@ -174,7 +174,9 @@ test("only a folder that is an object is reported, and only an event for a whole
 
 test("a redirect is not followed, a full backlog is reported, and the waiting events survive", async () => {
   await subscribe("moved", { backlogMax: 2 });
-  for (const key of ["a", "b", "c"]) await s3.send("PUT", `/moved/${key}`, { body: key });
+  for (const key of ["a", "b"])
+    await s3.send("PUT", `/moved/${key}`, { body: key, headers: { "content-type": "a/b" } });
+  await s3.send("PUT", "/moved/a", { body: "replaced" });
   await expect.poll(async () => (await statusOf("moved"))?.lastError).toMatch(/307.*redirects/);
   expect(await statusOf("moved")).toMatchObject({ backlogCount: 2, droppedCount: 1n });
   const { clusterMetrics } = served.gateway;
@@ -186,6 +188,7 @@ test("a redirect is not followed, a full backlog is reported, and the waiting ev
   expect(metrics).toMatch(/holdfast_cluster_problem\{kind="webhook_dropped"/);
   await api().setDestination({ name: "moved", url: urlOf("fixed") });
   await expect.poll(() => linesAt("fixed"), { timeout: 10_000 }).toEqual(["Put moved/a", "Put moved/b"]);
+  expect(received.get("/fixed")?.[0]?.body).toContain('"contentType":"a/b"');
   expect(received.has("/elsewhere")).toBe(false);
   await api().controlQueue({ name: "moved", action: QueueAction.DISMISS });
   await expect.poll(() => statusOf("moved")).toMatchObject({ backlogCount: 0, droppedCount: 0n, lastError: "" });

@@ -8,12 +8,14 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { needsUpgrade } from "../../kernel/feature-level.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
+import { decodeMetadata } from "../../changes/objects/object-metadata.ts";
 import { keyPartOf, type Subscription } from "../../tree/buckets/buckets.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { ownerOf } from "../../tree/entries/new-owners.ts";
 import { teamBucketName } from "../../tree/access/team-buckets.ts";
 import { isTeamFolder } from "../../tree/places/team-folders.ts";
+import { readVersion } from "../../tree/versions/versions.ts";
 import { creationBy, removalBy, type PlacedChange } from "./object-changes.ts";
 import {
   changeQueue,
@@ -29,6 +31,9 @@ import { activeSubscriptions, hasAmazonFormat, matchesKey, wantedTypeOf } from "
 const nestedBucketsMax = 4;
 /** Sequencers stay below 2^53 for two more centuries. */
 const sequencersPerMs = 1000;
+/** These limits keep the work for an event, and its row, small. */
+const decodedBytesMax = 16_384;
+const contentTypeLengthMax = 255;
 
 /** Queues the objects that an event removes. Call it before the event is applied. */
 export function queueRemovals(tables: Tables, event: DomainEvent, context: EvolveContext): void {
@@ -44,7 +49,7 @@ function queueChange(tables: Tables, placed: PlacedChange | undefined, context: 
   const buckets = placed === undefined ? [] : subscribedBuckets(tables, placed.folderId);
   const described = buckets.length === 0 ? undefined : placed?.describe();
   if (described === undefined) return;
-  const { folder, ...change } = described;
+  const { folder, ...change } = { ...described, contentType: contentTypeOf(tables, described.versionId) };
   const origin = { dateMs: dateOf(context), changerId: changerOf(context).userId };
   const isExpiry = folder === undefined && controllerNameOfActor(context.actor) === lifecycleControllerName;
   for (const { bucketId, entry, prefix } of buckets) {
@@ -73,6 +78,13 @@ function queueChange(tables: Tables, placed: PlacedChange | undefined, context: 
       );
     }
   }
+}
+
+function contentTypeOf(tables: TableReader, versionId: number): string {
+  const metadata = versionId === 0 || needsUpgrade(tables) ? undefined : readVersion(tables, versionId)?.objectMetadata;
+  if (metadata === undefined || metadata.length > decodedBytesMax) return "";
+  const type = decodeMetadata(metadata).headers.find(({ name }) => name === "content-type")?.value ?? "";
+  return type.length > contentTypeLengthMax ? "" : type;
 }
 
 interface SubscribedBucket {

@@ -156,6 +156,7 @@ function rowAt(tables: TableReader, entry: EntryRecord, moment: Moment): EntryRe
 function eventOf(tables: TableReader, event: QueuedEvent) {
   const metadata = event.versionId === 0 ? undefined : readVersion(tables, event.versionId)?.objectMetadata;
   const sequencer = event.sequencer.toString(16).toUpperCase().padStart(16, "0");
-  const headers = metadata === undefined ? [] : decodeMetadata(metadata).headers;
+  const stored = metadata === undefined ? [] : decodeMetadata(metadata).headers;
+  const headers = event.contentType === "" ? stored : [...stored, { name: "content-type", value: event.contentType }];
   return { ...event, atMs: event.dateMs, versionId: event.shownVersionId, sequencer, headers };
 }

@@ -174,6 +174,8 @@ export interface QueuedEvent extends ObjectChange {
   readonly folders: readonly MovedFolder[];
   /** See `holdfast.master.v1.ObjectEvent`. */
   readonly hasAmazonFormat: boolean;
+  /** The content type of a created object, which may be replaced before the event is sent. It is empty if unknown. */
+  readonly contentType: string;
 }
 
 /** The events in the queues; key: destination id and sequence number. */
@@ -205,5 +207,6 @@ export const queuedEventTable = defineTable({
       }),
     ),
     hasAmazonFormat: later(flag),
+    contentType: later(text),
   }),
 });

@@ -40,6 +40,7 @@ export async function completeMultipartUpload(request: S3Request): Promise<void>
     conditions: writeConditionsOf(headers),
     join: (uploaded) => join(uploaded, stated, headers),
   });
+  response.setHeader("ETag", `"${etag}"`);
   setNewVersionHeader(response, stored);
   setExpirationHeader(response, stored.expiry);
   sendDocument(

@@ -142,6 +142,7 @@ export async function copyObject(request: S3Request): Promise<void> {
         : thrown;
     });
   const { etag, storedAtMs, checksum, sourceVersionId } = copied;
+  response.setHeader("ETag", `"${etag}"`);
   setNewVersionHeader(response, copied);
   setExpirationHeader(response, copied.expiry);
   if (sourceVersionId !== undefined) response.setHeader("x-amz-copy-source-version-id", sourceVersionId);

@@ -517,7 +517,7 @@ export type ObjectEvent = Message<"holdfast.master.v1.ObjectEvent"> & {
   etag: string;
 
   /**
-   * Set only for a created object whose version still exists.
+   * The headers of a created object, of which the last with each name applies. A deleted version has only its type.
    *
    * @generated from field: repeated holdfast.model.v1.NamedValue headers = 12;
    */
