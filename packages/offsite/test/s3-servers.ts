@@ -57,7 +57,7 @@ async function start(
   return { access, folder, send, stop };
 }
 
-export function startMinio(): Promise<S3Server> {
+export function startMinio(environment: Readonly<Record<string, string>> = {}): Promise<S3Server> {
   return start("us-east-1", (_, { endpoint, accessKeyId, secretAccessKey }) =>
     Promise.resolve([
       ["minio", "server", "--address", new URL(endpoint).host, "data"],
@@ -67,6 +67,7 @@ export function startMinio(): Promise<S3Server> {
         MINIO_CI_CD: "on",
         MINIO_BROWSER: "off",
         MINIO_UPDATE: "off",
+        ...environment,
       },
     ]),
   );

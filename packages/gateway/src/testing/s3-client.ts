@@ -89,7 +89,7 @@ export class S3Client {
       "x-amz-date": time,
     };
     const conditions = Object.entries({ bucket, ...fields }).map(([name, value]) => ({ [name]: value }));
-    const policy = btoa(JSON.stringify({ expiration: "2099-01-01T00:00:00Z", conditions }));
+    const policy = Buffer.from(JSON.stringify({ expiration: "2099-01-01T00:00:00Z", conditions })).toString("base64");
     const parts = Object.entries({ ...fields, policy, "x-amz-signature": sign(policy), file: "content" }).map(
       ([name, value]) => `--edge\r\nContent-Disposition: form-data; name="${name}"; filename="a"\r\n\r\n${value}\r\n`,
     );

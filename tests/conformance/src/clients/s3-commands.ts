@@ -224,6 +224,13 @@ export const mc: Client = {
         expect((await shell(workplace, `mc find holdfast/data ${filter}`)).trim()).toBe("holdfast/data/described");
       await expect(shell(workplace, "mc admin user ls holdfast")).rejects.toThrow("does not have MinIO's admin API");
     },
+    async "preserve attributes"(workplace) {
+      const mirror = "mc mirror --json --preserve photos holdfast/data/preserved";
+      await shell(workplace, mirror, "mc cp -a photos/a0 holdfast/data/preserved/copy");
+      expect(await shell(workplace, mirror)).not.toMatch(/"target"|"error"/);
+      await shell(workplace, "mc cp -a holdfast/data/preserved/copy copy", "mc rm -r --force holdfast/data/preserved");
+      expect(await workplace.stored("/data/preserved/copy")).toBeUndefined();
+    },
     async "versions, undo a deletion"(workplace) {
       await shell(workplace, "mc version enable holdfast/data", "mc rm holdfast/data/photos/a0");
       expect(await workplace.stored("/data/photos/a0")).toBeUndefined();
