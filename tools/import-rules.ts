@@ -100,6 +100,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   "domain/changes": ["content", "checks", "sharing", "entries", "deletion", "objects", "saving", "moving", "."],
   "domain/activity": ["log", "notifications", "."],
   "domain/files": [
+    "app-data",
     "attributes",
     "content",
     "recent",

@@ -95,6 +95,7 @@ import { grant, needsPresent, readsPast } from "./kernel/resources.ts";
 import { evolveWith } from "./reactions.ts";
 import { retiredFeature } from "./retired/retired-events.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
+import { appDataFeature } from "./files/app-data/feature.ts";
 
 /** The master's features. To add a feature, create a folder with a `feature.ts` and add a line here. */
 const features = [
@@ -112,6 +113,7 @@ const features = [
   ...clusterRestoreFeature,
   ...entriesFeature,
   ...attributesFeature,
+  ...appDataFeature,
   ...savingFeature,
   ...contentFeature,
   ...versionsFeature,
@@ -342,7 +344,7 @@ export function isRefusedOnFullDisk(tables: TableReader, command: DomainCommand)
  */
 export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   const { datedAtMs, changer, events } = batch;
-  const ofEvents = { index: context.index, atMs: context.atMs, actor: context.actor, datedAtMs, changer };
+  const ofEvents = { index: context.index, atMs: context.atMs, actor: context.actor, datedAtMs, changer, events };
   if (events.length > 0) noteCheckpoint(tables, ofEvents);
   noteEarlierDate(tables, ofEvents);
   for (const event of events) evolve(tables, event, ofEvents);

@@ -24,6 +24,8 @@ const reactionOrder = [
   "retired-clocks",
   "lost-history",
   "offsite-leases",
+  "app-data-moves",
+  "losses",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

@@ -1,4 +1,4 @@
-/** The activity and notifications for delete markers and Object Lock. */
+/** The activity and notifications for versioning, delete markers and Object Lock. */
 import { dayMs, phrase, roles, type Phrase } from "@holdfast/base";
 import { ChangeKind } from "@holdfast/proto/rewind/v1/model";
 import type { ActivityKind, ActivityRule } from "../kernel/activity.ts";
@@ -10,6 +10,7 @@ import { ownersOfEntry } from "./notifications/recipients.ts";
 import {
   defaultDaysOf,
   haveSameDefault,
+  isVersioningEnabled,
   versioningIn,
   versioningTable,
   type Versioning,
@@ -17,6 +18,8 @@ import {
 import { entryTable } from "../tree/entries/entries.ts";
 import { locate, type LocatedEntry } from "../tree/places/locate.ts";
 import { isLocking } from "../tree/buckets/version-protection.ts";
+import { fileVersionsMax } from "../changes/checks/version-limit.ts";
+import { needsUpgrade } from "../kernel/feature-level.ts";
 
 type LockEvent = EventOf<"versionCommitted" | "versionLockSet">;
 
@@ -132,6 +135,29 @@ export const lockNotification: NotificationRule<LockEvent> = {
     if (!isLocking(tables, event)) return undefined;
     const { entryId } = versioningIn(tables, event.entryId) ?? event;
     return { recipientIds: ownersOfEntry(tables, entryId), entryId };
+  },
+};
+
+/** The numbers of versions at which the owners of a file are notified. */
+const notifiedVersionCounts = [0.5, 0.9, 1].map((share) => share * fileVersionsMax);
+
+/** Notifies the owners of a file in a versioned bucket well before the file can no longer be written. */
+export const versionLimitNotification: NotificationRule<EventOf<"versionCommitted">> = {
+  kind: {
+    ...forOwners,
+    name: "versionLimitNear",
+    quietForMs: 7 * dayMs,
+    sentence: ({ item, sender }) =>
+      phrase(
+        "stored version {count} of {item}. A file with {limit} versions can no longer be changed, so delete its older versions or add a lifecycle rule",
+        { item, count: Number(sender), limit: fileVersionsMax },
+      ),
+  },
+  notice({ entryId }, tables) {
+    const count = (tables.get(entryTable, [entryId])?.versionCount ?? 0) + 1;
+    if (!notifiedVersionCounts.includes(count) || needsUpgrade(tables) || !isVersioningEnabled(tables, entryId))
+      return undefined;
+    return { recipientIds: ownersOfEntry(tables, entryId), entryId, sender: String(count) };
   },
 };
 

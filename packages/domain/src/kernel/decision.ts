@@ -17,6 +17,8 @@ export interface Refusal {
    * The account whose quota or limits the message states, if any. `refusalFor` hides the message from other accounts.
    */
   readonly accountId?: number;
+  /** Replaces the hidden message for the app passwords and S3 keys of other accounts. */
+  readonly messageForApps?: Phrase;
 }
 
 /** The result of an accepted command. It has no events if the tables are already in the requested state. */

@@ -1,4 +1,5 @@
 import type { BatchChanger } from "./changer.ts";
+import type { DomainEvent } from "./events.ts";
 
 /** The position of an event in the log. It is the same for all events of a batch. */
 export interface EvolveContext {
@@ -14,6 +15,8 @@ export interface EvolveContext {
   readonly actor: string;
   /** See `Decision.changer`. Use `changerOf`, which also covers the batches that have only an actor. */
   readonly changer?: BatchChanger | undefined;
+  /** All events of the batch. A draft does not know them. */
+  readonly events?: readonly DomainEvent[] | undefined;
 }
 
 /** The leader time of a batch, and its date if that is earlier. */

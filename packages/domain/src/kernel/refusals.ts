@@ -108,7 +108,8 @@ export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
   const message = phrase(
     "There is not enough space in this folder, so nothing was stored. Ask its owner to free up space.",
   );
-  return refuseVerbatim(kind, message).error;
+  const isApp = principal.kind === "account" && principal.deviceId !== undefined;
+  return refuseVerbatim(kind, isApp ? (refusal.messageForApps ?? message) : message).error;
 }
 
 /** The refusal for a user who tries to act through a disabled account. */

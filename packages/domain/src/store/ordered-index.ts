@@ -49,6 +49,8 @@ export interface OrderedSet {
 export const orderedFamily = {
   children: 1,
   trash: 2,
+  unlistedTrash: 180,
+  losses: 181,
   sessionsOfUser: 3,
   users: 4,
   uploadExpiry: 5,

@@ -27,6 +27,7 @@ import { reindexName, reindexOwner, unindexTrashed } from "./access/share-indexe
 import { forgetRuleWeight } from "./entries/nested-rules.ts";
 import { addNestedFolders, addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "./usage/sums.ts";
 import { versionsOf } from "./versions/versions.ts";
+import { addUnlisted, removeUnlisted } from "./entries/unlisted-trash.ts";
 
 const noBytes = new Uint8Array(0);
 
@@ -196,6 +197,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   tables.set(entryTable, [event.entryId], trashed);
   if (event.guestId !== undefined) orderedInsert(tables, trashedByCollaboratorSet(event.guestId), idKey(event.entryId));
   orderedInsert(tables, trashSet(entry.ownerId), newestFirstKey(trashed.trashedAtMs, event.entryId));
+  if (event.isUnlisted === true) addUnlisted(tables, event.entryId, trashed);
   noteClassOfMoved(tables, event.entryId, entry);
 }
 
@@ -204,6 +206,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
   const entry = entryOf(tables, event.entryId);
   assert(isTrashedItself(entry), "a restored entry was in the trash");
   orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, event.entryId));
+  removeUnlisted(tables, event.entryId, entry);
   const restored = {
     ...entry,
     parentId: event.targetParentId,

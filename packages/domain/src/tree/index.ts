@@ -63,3 +63,4 @@ export {
   versionWithId,
   versionWithin,
 } from "./versions/versions.ts";
+export { holdsAppData, isAppData } from "./places/app-data.ts";

@@ -50,6 +50,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "removeTeamFolder",
   "removeUser",
   "removeWebhookDestination",
+  "setAppData",
   "setAuthenticator",
   "setBucketAcl",
   "setBucketPolicy",

@@ -6,8 +6,10 @@ import {
   authorSetter,
   bucketLinksCounter,
   entryTable,
+  holdsAppData,
   locate,
   markPublicChildren,
+  memoised,
   placeInPublicBucket,
   readWireEntry,
   shareCounter,
@@ -46,12 +48,14 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
   const sharedIdsOf = sharedIdsIn(batch.tables);
   const setAuthor = authorSetter(batch.tables);
   const setPublic = publicMarker(batch.tables);
+  const isInAppData = memoised((folderId) => holdsAppData(batch.tables, folderId));
   const changes: Change[] = [];
   for (const [entryId, sourceParentId] of entries) {
     const entry = readWireEntry(batch.tables, entryId);
     if (entry === undefined) continue;
     if (entry.isShared === true || sharedIdsOf(entry.parentId).length > 0) setAuthor(entry);
     setPublic(entry);
+    if (entry.versionId !== 0n && isInAppData(Number(entry.parentId || entry.originParentId))) entry.isAppData = true;
     changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId), sharedIdsOf));
   }
   for (const change of others.values()) {

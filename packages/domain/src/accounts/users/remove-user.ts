@@ -47,6 +47,7 @@ import { endSessions } from "./decide-sessions.ts";
 import { disconnectIdentities } from "./identities.ts";
 import { forgetLanguages } from "./language.ts";
 import { endLinks } from "./links.ts";
+import { addUnlisted, removeUnlisted } from "../../tree/entries/unlisted-trash.ts";
 
 const folderNameBytesMax = 200;
 
@@ -199,6 +200,7 @@ export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted"
   tables.set(entryTable, [entryId], adopted);
   addToTrash(tables, ownerId, sums);
   orderedInsert(tables, trashSet(ownerId), newestFirstKey(trashedAtMs, entryId));
+  if (removeUnlisted(tables, entryId, entry)) addUnlisted(tables, entryId, adopted);
   if (trashCount(tables, entry.ownerId) === 0) orderedRemove(tables, adoptingSet, idKey(entry.ownerId));
   noteClassOfMoved(tables, entryId, entry);
 }

@@ -5,12 +5,9 @@ import { messageOf } from "@holdfast/proto/plain";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
 import { readRewind, type Rewind } from "../../history/rewind/state.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
-import { viewOf } from "../../tree/access/access.ts";
 import { pausingRulesOf } from "../../tree/buckets/lifecycles.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import { pastStartMs } from "../../tree/past/past.ts";
-import { entryWithFolderPath } from "../../tree/listings/shown.ts";
-import { asSession } from "../../tree/places/team-folders.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -27,6 +24,7 @@ import {
   credentialOf,
   openWarningsFor,
   openWarningsOf,
+  pathFor,
   sharedItemOf,
   warningFor,
   type IdentifiedWarning,
@@ -153,7 +151,6 @@ export function* getWarningTerms(
     throw queryError(refuse("denied", explanation).error);
   }
   const fromMs = yield* findBurstStart(tables, warning, pastStartMs(tables, nowMs) ?? warning.firstDateMs);
-  const { entry, folderPath = "" } = entryWithFolderPath(tables, viewOf(tables, asSession(readerId)), entryId) ?? {};
-  const path = `${folderPath === "/" ? "" : folderPath}/${entry?.name ?? ""}`;
+  const path = pathFor(tables, readerId, entryId);
   return messageOf(GetWarningTermsResponseSchema, { terms: { entryId, fromMs, changer: { userId, deviceId } }, path });
 }

@@ -4,7 +4,7 @@ import { decodeMetadata, metadataOf } from "../../changes/objects/object-metadat
 import { lifecycleTable } from "../../tree/buckets/lifecycles.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
-import { locate } from "../../tree/places/locate.ts";
+import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { changerOf, lifecycleControllerName } from "../../kernel/changer.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -16,6 +16,8 @@ import { isRecentImport, noOldFiles, oldFilesIn, type OldFiles } from "./old-fil
 import { actsForOwner } from "./readers.ts";
 import { changeTally, tallyOf, warningTable, writeWarning, type Period, type Source, type Tally } from "./state.ts";
 import { addDamage, countedForMs, findMassChange, withChange } from "./thresholds.ts";
+import { unprotectedTree } from "../../tree/places/app-data.ts";
+import { needsUpgrade } from "../../kernel/feature-level.ts";
 
 /** An owner who deletes a folder in the web app means to do so, so the folder weighs no more than this many files. */
 const ownFolderWeightMax = 5;
@@ -38,7 +40,7 @@ export function countChange(tables: Tables, event: CountedEvent, context: Evolve
   if (entry === undefined) return;
   const { fileCount, storedDateMs } = harmedFiles(tables, event, entry, context);
   const found = fileCount === 0 ? undefined : locate(tables, event.entryId);
-  if (found === undefined || found.isInTrash) return;
+  if (found === undefined || found.isInTrash || isRoutineForApp(tables, found, context)) return;
   const { userId, deviceId } = changerOf(context);
   const dateMs = dateOf(context);
   const source = { ownerId: found.ownerId, userId, deviceId };
@@ -47,12 +49,28 @@ export function countChange(tables: Tables, event: CountedEvent, context: Evolve
     atMs: context.atMs,
     weight: isByHand ? ownFolderWeightMax : fileCount,
     fileCount,
+    lostCount: isPermanent(found, context) && !needsUpgrade(tables) ? fileCount : 0,
     firstDateMs: dateMs,
     lastDateMs: dateMs,
     storedDateMs,
     folderIds: found.ancestorIds.slice(-folderDepthMax).reverse(),
     sharedIds: found.sharedIds.slice(-folderDepthMax).reverse(),
   });
+}
+
+/** A controller can delete many folders in one step, so the contents of a folder are checked only for a command. */
+function isRoutineForApp(tables: TableReader, found: LocatedEntry, { actor }: EvolveContext): boolean {
+  const mayCheck = found.entry.kind === entryKind.file || userIdOfActor(actor) !== undefined;
+  return mayCheck && unprotectedTree(tables, found) !== undefined;
+}
+
+/** Returns whether the batch permanently deletes an entry or its current version. */
+function isPermanent({ entryId, entry }: LocatedEntry, { events = [] }: EvolveContext): boolean {
+  return events.some(
+    (event) =>
+      (event.kind === "entryPurged" && event.entryId === entryId) ||
+      (event.kind === "versionPurged" && event.versionId === entry.versionId),
+  );
 }
 
 function harmedFiles(tables: TableReader, event: CountedEvent, entry: EntryRecord, context: EvolveContext): OldFiles {

@@ -18,6 +18,10 @@ import { orderedCount, orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
 import { warningTable, type WarningRecord } from "./state.ts";
+import { appPasswordTable, s3KeyTable } from "../../kernel/app-passwords.ts";
+import { entryWithFolderPath } from "../../tree/listings/shown.ts";
+import { asSession } from "../../tree/places/team-folders.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
 
 const listedMax = 100;
 
@@ -75,14 +79,41 @@ export function sharedItemOf(tables: TableReader, { userId, sharedIds }: Warning
   return sharedIds.find((id) => findFor(tables, asAccount(userId), "edit", id)?.isInTrash === false);
 }
 
+/**
+ * Returns the folder that the reader could mark as application data. None is offered for a sync client with access to all
+ * files, because that is where ransomware usually comes from.
+ */
+function appFolderOf(tables: TableReader, warning: WarningRecord, readerId: number): LocatedEntry | undefined {
+  const tokenSha256 = credentialOf(tables, warning);
+  if (tokenSha256 === undefined || !actsForOwner(tables, readerId, warning.ownerId)) return undefined;
+  const isLimited = tables.get(appPasswordTable, [tokenSha256])?.folderId !== 0;
+  if (!isLimited && tables.get(s3KeyTable, [tokenSha256]) === undefined) return undefined;
+  const view = viewOf(tables, asAccount(readerId));
+  const folderIds = teamOf(tables, warning.ownerId) === undefined ? warning.folderIds.slice(1) : warning.folderIds;
+  const folders = folderIds.flatMap((id) => view.find(id) ?? []);
+  const folder = folders.find(({ entry }) => entry.isFromS3 === true) ?? folders.at(-1);
+  // A warning inside a marked folder is about files that were moved there, and these must stay protected.
+  return folders.some(({ appDataId }) => appDataId !== undefined) ? undefined : folder;
+}
+
+/** Returns the path of a folder as a person sees it in the web app. */
+export function pathFor(tables: TableReader, readerId: number, folderId: number): string {
+  const { entry, folderPath = "" } = entryWithFolderPath(tables, viewOf(tables, asSession(readerId)), folderId) ?? {};
+  return `${folderPath === "/" ? "" : folderPath}/${entry?.name ?? ""}`;
+}
+
 /** Converts a warning to the message that a reader gets. */
 export function warningMessage(tables: TableReader, warning: IdentifiedWarning, readerId: number): PlainOf<Warning> {
   const isOwn = warning.userId === readerId;
   const english = sentenceOf(tables, warning, readerId);
+  const appFolderId = appFolderOf(tables, warning, readerId)?.entryId ?? 0;
   return {
     warningId: warning.warningId,
     changer: namedChanger(tables, warning, readerId),
     fileCount: warning.fileCount,
+    lostCount: warning.lostCount,
+    appFolderId,
+    appFolderPath: appFolderId === 0 ? "" : pathFor(tables, readerId, appFolderId),
     firstAtMs: warning.firstDateMs,
     lastAtMs: warning.lastDateMs,
     isOwn,

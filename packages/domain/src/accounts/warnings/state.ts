@@ -5,7 +5,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { flag, listOf, nested, record, uint } from "../../store/value-codec.ts";
+import { flag, later, listOf, nested, optionalIds, record, uint } from "../../store/value-codec.ts";
 
 /** One changer in the files of one account or team folder. */
 export interface Source extends Changer {
@@ -15,6 +15,8 @@ export interface Source extends Changer {
 /** A summary of changes to old files. */
 export interface Damage {
   readonly fileCount: number;
+  /** How many of the files were deleted or overwritten permanently. */
+  readonly lostCount: number;
   /** The dates of the first and the last change. */
   readonly firstDateMs: number;
   readonly lastDateMs: number;
@@ -67,16 +69,23 @@ const damageFields = {
   sharedIds: listOf(uint),
 };
 
+interface StoredTally extends Omit<Tally, "periods"> {
+  readonly periods: readonly Omit<Period, "lostCount">[];
+  /** A nested record cannot gain fields, so the periods' `lostCount` is stored in a second list with the same order. */
+  readonly lostCounts: readonly number[] | undefined;
+}
+
 const tallyTable = defineTable({
   name: "changeTally",
   tag: 0xf9,
   keyParts: [idPart, idPart, idPart],
-  value: record<Tally>({
-    periods: listOf(nested<Period>({ atMs: uint, weight: uint, ...damageFields })),
+  value: record<StoredTally>({
+    periods: listOf(nested<Omit<Period, "lostCount">>({ atMs: uint, weight: uint, ...damageFields })),
     warningId: uint,
     mutedUntilMs: uint,
     changerMutedUntilMs: uint,
     dueAtMs: uint,
+    lostCounts: later(optionalIds),
   }),
 });
 
@@ -94,6 +103,7 @@ export const warningTable = defineTable({
     ...damageFields,
     recipientIds: listOf(uint),
     isOpenForChanger: flag,
+    lostCount: later(uint),
   }),
 });
 
@@ -113,7 +123,13 @@ const emptyTally: Tally = { periods: [], warningId: 0, mutedUntilMs: 0, changerM
 
 /** Returns the tally of a source, which is empty if no row is stored. */
 export function tallyOf(tables: TableReader, { ownerId, userId, deviceId }: Source): Tally {
-  return tables.get(tallyTable, [ownerId, userId, deviceId]) ?? emptyTally;
+  const stored = tables.get(tallyTable, [ownerId, userId, deviceId]);
+  if (stored === undefined) return emptyTally;
+  const { periods, lostCounts, ...rest } = stored;
+  return {
+    ...rest,
+    periods: periods.map((period, position) => ({ ...period, lostCount: lostCounts?.[position] ?? 0 })),
+  };
 }
 
 /** Changes a tally, and updates `talliesSet` to match. Setting `dueAtMs` to 0 deletes the tally. */
@@ -121,8 +137,10 @@ export function changeTally(tables: Tables, source: Source, change: Partial<Tall
   const { ownerId, userId, deviceId } = source;
   const before = tallyOf(tables, source);
   const after = { ...before, ...change };
+  const lostCounts = after.periods.map(({ lostCount }) => lostCount);
+  const stored = { ...after, lostCounts: lostCounts.some(Boolean) ? lostCounts : undefined };
   if (after.dueAtMs === 0) tables.delete(tallyTable, [ownerId, userId, deviceId]);
-  else tables.set(tallyTable, [ownerId, userId, deviceId], after);
+  else tables.set(tallyTable, [ownerId, userId, deviceId], stored);
   if (after.dueAtMs === before.dueAtMs) return;
   const ids = concatBytes([ownerId, userId, deviceId].map(idKey));
   if (before.dueAtMs !== 0) orderedRemove(tables, talliesSet, oldestFirstKey(before.dueAtMs, ids));

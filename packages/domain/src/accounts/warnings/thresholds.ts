@@ -23,6 +23,7 @@ export function addDamage(earlier: Damage, later: Damage): Damage {
   const differsAt = earlier.folderIds.findIndex((id, depth) => id !== later.folderIds[depth]);
   return {
     fileCount: earlier.fileCount + later.fileCount,
+    lostCount: earlier.lostCount + later.lostCount,
     firstDateMs: earlier.firstDateMs,
     lastDateMs: later.lastDateMs,
     storedDateMs: Math.max(earlier.storedDateMs, later.storedDateMs < earlier.firstDateMs ? later.storedDateMs : 0),

@@ -1,7 +1,7 @@
-import { distinctBytesFormat, formatBytes, joinSentences, phrase, type Phrase } from "@holdfast/base";
+import { distinctBytesFormat, formatBytes, joinSentences, phrase, refused, type Phrase } from "@holdfast/base";
 import { isGuestId } from "../../kernel/guests.ts";
 import { refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { teamOf, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { refuseOverLimit } from "../../tree/usage/account-limits.ts";
 import { addSums, noSums } from "../../tree/usage/sums.ts";
@@ -72,7 +72,31 @@ export function quotaRefusal(tables: TableReader, { ownerId, moreBytes, writer }
       ? phrase("Delete files and empty the trash, or ask an administrator for a larger quota.")
       : versionsAdvice(olderSize, writer));
   const problem = describeShortage({ moreBytes, freeBytes, quotaBytes }, format);
-  return refuseOverLimit(ownerId, joinSentences(joinSentences(problem, phrase("It was not stored.")), advice));
+  const { error } = refuseOverLimit(
+    ownerId,
+    joinSentences(joinSentences(problem, phrase("It was not stored.")), advice),
+  );
+  const messageForApps = trashMessageForApps(tables, ownerId);
+  return refused({ ...error, ...(messageForApps && { messageForApps }) });
+}
+
+/** Tells a collaborator's app why its deletions have freed no space. The size of a person's trash stays private. */
+function trashMessageForApps(tables: TableReader, ownerId: number): Phrase | undefined {
+  const trashBytes = trashBytesOf(tables, ownerId);
+  if (trashBytes === 0) return undefined;
+  return teamOf(tables, ownerId) === undefined
+    ? phrase(
+        "There is not enough space in this folder, so nothing was stored. Deleted files still use space in the trash. Ask the owner to empty it, and to mark the folder as application data if an app manages its files.",
+      )
+    : phrase(
+        "There is not enough space in this folder, so nothing was stored. Deleted files in the trash still use {size}. Ask a manager to empty it, and to mark the folder as application data if an app manages its files.",
+        { size: formatBytes(trashBytes) },
+      );
+}
+
+function trashBytesOf(tables: TableReader, ownerId: number): number {
+  const { bytes, oldBytes } = tables.get(trashSumsTable, [ownerId]) ?? noSums;
+  return bytes + oldBytes;
 }
 
 /**
@@ -102,8 +126,7 @@ function describeShortage(
 
 /** Returns advice to empty the trash, if that would free enough space. */
 function trashAdvice(tables: TableReader, ownerId: number, moreBytes: number): Phrase | undefined {
-  const { bytes, oldBytes } = tables.get(trashSumsTable, [ownerId]) ?? noSums;
-  const trashBytes = bytes + oldBytes;
+  const trashBytes = trashBytesOf(tables, ownerId);
   if (trashBytes === 0 || bytesOverQuota(tables, ownerId) + moreBytes > trashBytes) return undefined;
   return phrase(
     "Deleted files in the trash still use {size}. Empty the trash, give your backup app an app password that bypasses the trash, or ask an administrator for a larger quota.",

@@ -32,6 +32,7 @@ import type { Holding } from "../content/holders.ts";
 import { forgetCopy } from "../entries/running-copies.ts";
 import { isStaged } from "../content/staging.ts";
 import { purgedAtOnceMax } from "./purge.ts";
+import { removeUnlisted } from "../../tree/entries/unlisted-trash.ts";
 
 /** Removes some chunks from a deleted version, and returns them so that the caller can release them. */
 export function evolveChunksFreed(tables: Tables, event: EventOf<"chunksFreed">): readonly Holding[] {
@@ -77,6 +78,7 @@ export function evolveEntryPurged(
   if (isTrashedItself(entry)) {
     if (!isGone(tables, entry)) addToTrash(tables, entry.ownerId, sumsOf(tables, entryId, entry), -1);
     orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));
+    removeUnlisted(tables, entryId, entry);
     forgetEmptied(tables, entry.ownerId);
     countTrashedChild(tables, entry.originParentId, -1);
   } else {

@@ -76,13 +76,13 @@ export function decideEmptyTrash(tables: TableReader, userId: number): DecideRes
 }
 
 /**
- * Returns the number of entries that an owner sees in their trash. In `trashSet`, the visible entries come before those
+ * Returns the number of entries in an owner's trash, or in a subset of it. In `trashSet`, these entries come before those
  * that are waiting to be deleted because the trash was emptied.
  */
-export function trashCount(tables: TableReader, ownerId: number): number {
+export function trashCount(tables: TableReader, ownerId: number, set = trashSet(ownerId)): number {
   const emptied = tables.get(emptiedTable, [ownerId]);
-  if (emptied === undefined) return orderedCount(tables, trashSet(ownerId));
-  return orderedRank(tables, trashSet(ownerId), newestFirstKey(emptied.throughMs, 0));
+  if (emptied === undefined) return orderedCount(tables, set);
+  return orderedRank(tables, set, newestFirstKey(emptied.throughMs, 0));
 }
 
 /**

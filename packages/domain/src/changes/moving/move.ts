@@ -30,6 +30,7 @@ import { trashing } from "../deletion/trashing.ts";
 import { savePauseMsMax } from "../entries/vacated-names.ts";
 import { contentOf } from "../content/version-content.ts";
 import { checkExpectedVersion, replacedBy } from "../checks/write-target.ts";
+import { controlsAppData } from "../../tree/places/app-data.ts";
 
 type MoveOrCopy = CommandOf<"moveEntry" | "copyEntry">;
 
@@ -113,6 +114,18 @@ export function checkMovable(
   return ifRevision === 0 || ifRevision === revision ? undefined : changedMeanwhile();
 }
 
+/** A key could otherwise put a marked folder where people save their documents, which would then be unprotected. */
+function checkAppDataMove(source: LocatedEntry, { writer }: ContentContext): Refused | undefined {
+  if (source.appDataId !== source.entryId || controlsAppData(writer, source)) return undefined;
+  return refuse(
+    "denied",
+    phrase(
+      '"{name}" is marked as application data. To move or rename it, sign in as its owner or as a manager of its team folder.',
+      { name: source.entry.name },
+    ),
+  );
+}
+
 /** Moves or renames an entry. If the target folder has another owner, the caller must have checked `isTransfer`. */
 export function decideMoveEntry(
   tables: TableReader,
@@ -122,7 +135,7 @@ export function decideMoveEntry(
 ): DecideResult {
   const { entryId, entry } = source;
   const wantedName = command.targetName || entry.name;
-  const problem = checkMovable(entry, command) ?? checkEntryName(wantedName);
+  const problem = checkMovable(entry, command) ?? checkEntryName(wantedName) ?? checkAppDataMove(source, context);
   if (problem !== undefined) return problem;
   const targetParentId = parent.entryId;
   if (targetParentId === entryId || parent.ancestorIds.includes(entryId))

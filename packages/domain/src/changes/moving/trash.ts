@@ -24,10 +24,11 @@ import { checkAccessChange } from "../sharing/consent.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
 import type { SaveContext } from "../saving/save-space.ts";
 import { removalOf, vacating } from "../saving/saves.ts";
+import { isPrunable } from "../deletion/pruning.ts";
 
 /**
- * Moves an entry to its owner's trash, or deletes it permanently if the command may bypass the trash. An item that is
- * directly in "Shared with me" is hidden instead.
+ * Moves an entry to its owner's trash, or deletes it permanently if the command may bypass the trash or prunes
+ * application data. An item that is directly in "Shared with me" is hidden instead.
  */
 export function decideTrashEntry(
   tables: TableReader,
@@ -40,7 +41,8 @@ export function decideTrashEntry(
   if (unmet !== undefined) return unmet;
   if (command.onlyIfEmpty && holdsAnything(entry))
     return refuse("notEmpty", phrase('The folder "{name}" is not empty.', { name: entry.name }));
-  if (command.bypassesTrash === true && mayPurge(tables, writer, entryId))
+  const isBypassing = command.bypassesTrash === true && mayPurge(tables, writer, entryId);
+  if (isBypassing || (!isReceived && isPrunable(tables, found, { writer, atMs })))
     return ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
   const step = { writer, atMs, clientId: command.clientId };
   const events = isReceived

@@ -2,17 +2,16 @@
  * Without versioning, S3 clients cannot see older versions, so they could neither use nor delete them. An S3 write
  * therefore deletes the object that it replaces, unless a folder is set to keep replaced objects (ADR 111).
  */
-import type { AccountPrincipal } from "@holdfast/base";
+import { must, type AccountPrincipal } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
-import { entryTable } from "../../tree/entries/entries.ts";
 import { snapshotTest, type IsInSnapshot } from "../../tree/past/snapshots.ts";
-import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { foldersBeforeHiding, lineageOf } from "../../tree/places/lookup.ts";
 import { isDispensable } from "../../tree/versions/version-retention.ts";
 import type { Version } from "../../tree/versions/versions.ts";
 import type { StoredItem } from "./object-history.ts";
+import { isBelowKeepingFolder, pruningTest } from "../deletion/pruning.ts";
 
 /**
  * Returns whether an S3 request may delete a version permanently. The version must have been stored through S3, and
@@ -20,11 +19,6 @@ import type { StoredItem } from "./object-history.ts";
  */
 export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
   return isFromS3 === true && !isKept;
-}
-
-/** Returns whether a folder above an entry is set to keep the objects that S3 clients replace or delete. */
-export function isBelowKeepingFolder(tables: TableReader, { ancestorIds }: LocatedEntry): boolean {
-  return ancestorIds.some((folderId) => tables.get(entryTable, [folderId])?.keepsReplacedObjects === true);
 }
 
 /**
@@ -46,7 +40,7 @@ export function mayDiscardObjects(tables: TableReader, writer: AccountPrincipal,
 /**
  * Returns the versions that an S3 write deletes, newest first. Pass all versions of the file, oldest first, including
  * the new version. Besides the replaced version, the result has the versions that earlier S3 writes had to leave
- * behind, for example for a snapshot that no longer exists.
+ * behind, for example for a snapshot that no longer exists. In application data, this applies to every protocol.
  */
 export function replacedObjects(
   tables: TableReader,
@@ -54,15 +48,17 @@ export function replacedObjects(
   writer: AccountPrincipal,
   isInSnapshot: IsInSnapshot,
 ): Version[] {
+  const { entryId, isFromS3 } = must(versions.at(-1), "the list includes the new version");
+  if (versioningIn(tables, entryId) !== undefined) return [];
+  const mayDiscard = isFromS3 === true && mayDiscardObjects(tables, writer, entryId);
+  const mayPrune = pruningTest(tables, writer, entryId);
   const replaced = versions.filter((version, position) => {
     const next = versions[position + 1];
-    if (next?.isFromS3 !== true || !isDeletableByS3(version) || !isDispensable(version)) return false;
-    return !isInSnapshot(version, next);
+    if (next === undefined || !isDispensable(version)) return false;
+    const isReplacedObject = mayDiscard && next.isFromS3 === true && isDeletableByS3(version);
+    return (isReplacedObject || mayPrune(version)) && !isInSnapshot(version, next);
   });
-  const entryId = replaced[0]?.entryId;
-  if (entryId === undefined) return [];
-  const isUnversioned = versioningIn(tables, entryId) === undefined;
-  return isUnversioned && mayDiscardObjects(tables, writer, entryId) ? replaced.reverse() : [];
+  return replaced.reverse();
 }
 
 /** Returns whether a snapshot may show the "null" version that a write or a deletion would replace. */

@@ -195,8 +195,9 @@ function decideNewVersion(
   context: ContentContext,
 ): DecideResult {
   const { parent, sizeBytes, restoredVersionId, clientId, isFromS3 } = content;
-  const needsSpace = restoredVersionId === undefined && content.isMoved !== true;
-  const added = { ownerId: parent.ownerId, entry, sizeBytes, needsSpace, isFromS3 };
+  const isRestored = restoredVersionId !== undefined;
+  const needsSpace = !isRestored && content.isMoved !== true;
+  const added = { ownerId: parent.ownerId, entry, sizeBytes, needsSpace, isFromS3, isRestored };
   const purges = decideSpaceForVersion(tables, added, context);
   if (!purges.ok) return purges;
   const isReplacedPurged = purges.value.some(

@@ -18,6 +18,7 @@ import { decideRoom } from "../deletion/eviction.ts";
 import { purgesOfOneBatch } from "../deletion/purge.ts";
 import { checkQuota, fitsQuota } from "../checks/quota.ts";
 import { replacedObjects } from "../objects/replaced-objects.ts";
+import { holdsAppData } from "../../tree/places/app-data.ts";
 
 /** The time of a save, and the principal who makes it. */
 export interface SaveContext extends BatchTime {
@@ -34,6 +35,8 @@ interface NewVersion {
   /** False if the quota already counts the content, as it does for a restored version. */
   readonly needsSpace: boolean;
   readonly isFromS3?: boolean | undefined;
+  /** Set if the content comes from an older version of the same file. */
+  readonly isRestored?: boolean;
 }
 
 /** Returns a refusal unless a new file fits without deleting older versions. */
@@ -64,13 +67,14 @@ export function decideSpaceForVersion(
 ): Result<readonly DomainEvent[], Refusal> {
   const { ownerId, entry, sizeBytes, needsSpace, isFromS3 = false } = added;
   const fits = !needsSpace || fitsQuota(tables, ownerId, sizeBytes);
-  if (fits && !isFromS3 && entry.versionCount < recentVersionsMax) return ok([]);
+  const mayDeleteReplaced = isFromS3 || (added.isRestored !== true && holdsAppData(tables, entry.parentId));
+  if (fits && !mayDeleteReplaced && entry.versionCount < recentVersionsMax) return ok([]);
   const request = { ownerId, writer: context.writer, dateMs: dateOf(context) };
   if (isVersioningEnabled(tables, entry.parentId)) return needsSpace ? decideRoom(tables, request, sizeBytes) : ok([]);
   const all = versionsAfterSave(tables, added, context);
   const { entryId } = must(all[0], "a file has a version");
   const isInSnapshot = snapshotTest(tables, entryId, context.atMs);
-  const replaced = isFromS3 ? replacedObjects(tables, all, context.writer, isInSnapshot) : [];
+  const replaced = mayDeleteReplaced ? replacedObjects(tables, all, context.writer, isInSnapshot) : [];
   const surplus = [...new Set([...replaced, ...pushedOut(all, isInSnapshot)])];
   const purges = purgesOfOneBatch(surplus);
   if (!needsSpace) return ok(purges);

@@ -48,6 +48,7 @@ import { purgeEvents, versionPurged } from "../deletion/purge.ts";
 import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../objects/replaced-objects.ts";
 import type { SaveContext } from "./save-space.ts";
 import { contentOf, type VersionContent } from "../content/version-content.ts";
+import { pruningTest } from "../deletion/pruning.ts";
 
 /** The fields of a `Content` that specify its destination. */
 interface ObjectPlace {
@@ -123,7 +124,8 @@ function formerNullRemoval(
   if (former.entry === undefined)
     return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];
   const { entryId, version } = former;
-  if (version === undefined || !isDeletableByS3(version) || !isOwnerOf(bucket.value, writer)) return [];
+  if (version === undefined || !isDeletableByS3(version)) return [];
+  if (!isOwnerOf(bucket.value, writer) && !pruningTest(before, writer, entryId)(version)) return [];
   if (isKeptNullVersion(before, former) || isNullVersionInSnapshot(before, former, atMs)) return [];
   const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
   if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);

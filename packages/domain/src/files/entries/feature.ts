@@ -65,6 +65,7 @@ import {
 import { listTrash } from "./list-trash.ts";
 import { listingPage } from "./listing.ts";
 import { getEntry, listFolder } from "./queries.ts";
+import { changesOfLeaving } from "../app-data/moves.ts";
 
 /** Creates, moves, trashes, restores, deletes and lists files and folders. */
 export const entriesFeature = [
@@ -173,7 +174,10 @@ export const entriesFeature = [
       event.sourceParentId === event.targetParentId
         ? `"${event.sourceName}" renamed to "${event.targetName}"`
         : `"${event.sourceName}" moved to ${entryName(tables, event.targetParentId)} as "${event.targetName}"`,
-    changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
+    changes: ({ entryId, sourceParentId }, tables) => [
+      { kind: "entry", entryId, sourceParentId },
+      ...changesOfLeaving(tables, entryId),
+    ],
     activity: moveActivity,
     changesAccess({ sourceParentId, targetParentId }, tables) {
       const sharedAbove = (folderId: number) => locate(tables, folderId)?.sharedIds.join();
@@ -197,7 +201,10 @@ export const entriesFeature = [
       retainArrived(tables, event.entryId, originParentId, context);
     },
     describe: (event) => `"${event.targetName}" restored from the trash`,
-    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    changes: ({ entryId }, tables) => [
+      { kind: "entry", entryId, sourceParentId: 0 },
+      ...changesOfLeaving(tables, entryId),
+    ],
     activity: [restoreActivity],
     changesAccess: true,
   }),

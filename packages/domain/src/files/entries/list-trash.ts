@@ -34,6 +34,7 @@ import { sortedPage, type SortedRow } from "./sorted-page.ts";
 import { expiryOf } from "./trash-expiry.ts";
 import { isTeamFolder } from "../../tree/places/team-folders.ts";
 import { allPlaced } from "../../tree/access/received-shares.ts";
+import { isUnlisted, unlistedTrashSet } from "../../tree/entries/unlisted-trash.ts";
 
 const pageLimits = { whenZero: 200, max: 1000 } as const;
 /** The number of keys that are read at a time. */
@@ -57,7 +58,8 @@ export function* listTrash(
   if (request.folderId !== 0n && (folder?.isInTrash !== true || folder.entry.kind !== entryKind.folder))
     throw absent("trashedFolder");
   const listed = yield* findListed(tables, request, { account, ownerId, folder });
-  const totalCount = sumOf(listed.parts, ({ keyCount }) => keyCount) + listed.collaboratorIds.length;
+  const totalCount =
+    sumOf(listed.parts, ({ keyCount, unlistedCount }) => keyCount - unlistedCount) + listed.collaboratorIds.length;
   const place = folder && entryWithAncestors(tables, { found: folder, view });
   const folders = place === undefined ? [] : [...place.ancestors, place.entry];
   const page = yield* readOrdered(tables, request, listed);
@@ -111,7 +113,8 @@ function* trashedAsCollaborator(
   for (const entryId of idsIn(tables, trashedByCollaboratorSet(account.userId))) {
     yield;
     const found = findFor(tables, account, "change", entryId);
-    if (found !== undefined && !listedOwnerIds.has(found.ownerId)) entryIds.push(entryId);
+    if (found === undefined || isUnlisted(tables, entryId, found.entry)) continue;
+    if (!listedOwnerIds.has(found.ownerId)) entryIds.push(entryId);
   }
   return entryIds;
 }
@@ -120,6 +123,13 @@ function* trashedAsCollaborator(
 interface Part {
   readonly set: OrderedSet;
   readonly keyCount: number;
+  /** How many of these keys belong to unlisted folders. */
+  readonly unlistedCount: number;
+}
+
+function trashPart(tables: TableReader, ownerId: number): Part {
+  const unlistedCount = trashCount(tables, ownerId, unlistedTrashSet(ownerId));
+  return { set: trashSet(ownerId), keyCount: trashCount(tables, ownerId), unlistedCount };
 }
 
 /** The entries to list. The account has moved `collaboratorIds` to trashes that are not among the parts. */
@@ -133,12 +143,13 @@ function* findListed(
   request: ListTrashRequest,
   { account, ownerId, folder }: Pick<TrashContext, "account" | "ownerId" | "folder">,
 ): Slices<Listed> {
-  const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
   const isOwnTrash = folder === undefined && ownerId === account.userId;
   const teamIds = isOwnTrash && request.includesTeamFolders ? yield* managedTeamIds(tables, account) : [];
   const parts: Listed["parts"] = [
-    { set, keyCount: folder?.entry.childCount ?? trashCount(tables, ownerId) },
-    ...(yield* mapInSlices(teamIds, (id) => ({ set: trashSet(id), keyCount: trashCount(tables, id) }))),
+    folder === undefined
+      ? trashPart(tables, ownerId)
+      : { set: childrenSet(folder.entryId), keyCount: folder.entry.childCount, unlistedCount: 0 },
+    ...(yield* mapInSlices(teamIds, (id) => trashPart(tables, id))),
   ];
   const collaboratorIds = isOwnTrash
     ? yield* trashedAsCollaborator(tables, account, new Set([ownerId, ...teamIds]))
@@ -158,18 +169,21 @@ const newestFirst = create(ListOrderSchema, { by: SortKey.DATE, isDescending: tr
 
 function* readOrdered(tables: TableReader, request: ListTrashRequest, listed: Listed): ReturnType<typeof readPage> {
   const isMerged = listed.parts.length > 1 || listed.collaboratorIds.length > 0;
-  const { order = isMerged ? newestFirst : undefined, cursor } = request;
+  const { order = isMerged || listed.parts[0].unlistedCount > 0 ? newestFirst : undefined, cursor } = request;
   const limit = pageLimit(request.limit, pageLimits);
   if (order === undefined) return yield* readPage(tables, listed.parts[0].set, { cursor, offset: 0 }, limit);
   const sorted = yield* sortedPage(allRows(tables, listed), { order, cursor, limit });
   return { cursor: sorted.cursor, entries: yield* mapInSlices(sorted.entryIds, (id) => readWireEntry(tables, id)) };
 }
 
-function* allRows(tables: TableReader, { parts, collaboratorIds }: Listed): Generator<SortedRow> {
-  for (const { set, keyCount } of parts)
+/** Yields undefined in place of an unlisted folder, so that the caller can pause. */
+function* allRows(tables: TableReader, { parts, collaboratorIds }: Listed): Generator<SortedRow | undefined> {
+  for (const { set, keyCount, unlistedCount } of parts)
     for (let offset = 0; offset < keyCount; offset += keysAtOnce) {
-      for (const key of orderedPage(tables, set, { offset, limit: Math.min(keysAtOnce, keyCount - offset) }))
-        yield sortedRow(tables, idAtEnd(key));
+      for (const id of orderedPage(tables, set, { offset, limit: Math.min(keysAtOnce, keyCount - offset) }).map(
+        idAtEnd,
+      ))
+        yield unlistedCount > 0 && isUnlisted(tables, id, rowOf(tables, id)) ? undefined : sortedRow(tables, id);
     }
   for (const entryId of collaboratorIds) yield sortedRow(tables, entryId);
 }

@@ -14,6 +14,7 @@ import { entryKind } from "../../tree/entries/entry-record.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { entryWithFolderPath } from "../../tree/listings/shown.ts";
 import { putFirst, reasonNames, reasons, recentFiles } from "./list.ts";
+import { isAppData } from "../../tree/places/app-data.ts";
 
 /** Opening a file again within this time is not recorded. */
 const reopeningMs = minuteMs;
@@ -21,6 +22,7 @@ const reopeningMs = minuteMs;
 function decideOpening(tables: TableReader, userId: number, found: LocatedEntry, atMs: number): DecideResult {
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.file) return invalid("Only files can be added to Recent, not folders");
+  if (isAppData(found)) return unchanged;
   // Check all files that were opened recently, not just the last one, so that switching back and forth between files
   // writes only one event for each file.
   for (const file of recentFiles(tables, userId)) {
@@ -33,7 +35,7 @@ function decideOpening(tables: TableReader, userId: number, found: LocatedEntry,
 function* listRecent(tables: TableReader, { userId }: AccountPrincipal, view: View): Slices<ListRecentResponse> {
   const files = yield* mapInSlices(recentFiles(tables, userId), ({ entryId, atMs, reason }) => {
     const found = entryWithFolderPath(tables, view, entryId);
-    if (found === undefined) return undefined;
+    if (found === undefined || found.entry?.isAppData === true) return undefined;
     const { entry, folderPath } = found;
     return { entry, folderPath, atMs: BigInt(atMs), reason: must(reasonNames.get(reason), "a reason has a name") };
   });

@@ -7,6 +7,7 @@ import { defineTable, type TableReader, type Tables } from "../../store/tables.t
 import { blob, record } from "../../store/value-codec.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { locate } from "../../tree/places/locate.ts";
+import { holdsAppData } from "../../tree/places/app-data.ts";
 
 /** The length of an account's list of recent files. Deleted files stay in the list until their slot is needed. */
 export const recentFilesMax = 100;
@@ -115,8 +116,8 @@ function positionsToDrop(
 export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, context: EvolveContext): void {
   const { authorId, entryId, skipsRecent = false } = event;
   if (authorId === undefined || skipsRecent) return;
-  const { versionCount, isTransient } = entryOf(tables, entryId);
-  if (isTransient === true) return;
+  const { versionCount, isTransient, parentId } = entryOf(tables, entryId);
+  if (isTransient === true || holdsAppData(tables, parentId)) return;
   const reason = versionCount === 1 ? reasons.uploaded : reasons.changed;
   putFirst(tables, authorId, { entryId, atMs: dateOf(context), reason });
 }

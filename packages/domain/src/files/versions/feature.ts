@@ -39,7 +39,7 @@ import { isLost } from "../../changes/content/lost-content.ts";
 import { versionPurged } from "../../changes/deletion/purge.ts";
 import { contentOf } from "../../changes/content/version-content.ts";
 import { noteSave } from "../recent/list.ts";
-import { lockActivity, lockNotification } from "../../activity/object-activity.ts";
+import { lockActivity, lockNotification, versionLimitNotification } from "../../activity/object-activity.ts";
 import { startHolding } from "../../changes/content/pending-holds.ts";
 import { mapInSlices } from "../../kernel/sequences.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
@@ -243,7 +243,7 @@ export const versionsFeature = [
     describe: (event, tables) =>
       `${entryName(tables, event.entryId)} has new content of ${formatBytes(event.sizeBytes)}`,
     activity: [saveActivity, lockActivity],
-    notifications: [lockNotification],
+    notifications: [lockNotification, versionLimitNotification],
     addsMetadata: true,
   }),
   defineEvent("versionResaved", {

@@ -11,6 +11,7 @@ import { record, uint } from "../../store/value-codec.ts";
 import { checkpointTable, expirePastBefore, recordedPastTable, type RecordedPast } from "../../tree/places/moments.ts";
 import { pastWindowMs, windowStartMs } from "../../tree/past/past.ts";
 import { forgetPlace, forgetPlaces, orphanedPlacesSet } from "../../tree/places/places.ts";
+import { expireLosses, hasExpiredLosses } from "../../tree/past/losses.ts";
 
 /** Deleting a former place changes up to five rows. */
 const placesAtOnceMax = batchCostMax / 2;
@@ -48,7 +49,9 @@ export function upkeepEvents(tables: TableReader): readonly DomainEvent[] {
   if (orphanIds.length > 0) return orphanIds.map((placeId) => ({ kind: "orphanedPlacesDeleted", placeId, countMax }));
   const placeCount = Math.min(placesAtOnceMax, past.expiredPlaceId - readExpiry(tables).deletedPlaceId);
   const checkpointRowCount = Math.min(placesAtOnceMax, unusedRowCount(past));
-  return placeCount + checkpointRowCount === 0 ? [] : [{ kind: "pastExpired", placeCount, checkpointRowCount }];
+  const expired = { kind: "pastExpired", placeCount, checkpointRowCount } as const;
+  if (placeCount + checkpointRowCount > 0) return [expired];
+  return hasExpiredLosses(tables) ? [{ ...expired, lossCount: placesAtOnceMax }] : [];
 }
 
 function unusedRowCount({ firstRow, lastRow, firstStoredRow, lastStoredRow }: RecordedPast): number {
@@ -65,8 +68,12 @@ export function expirePast(tables: Tables, context: EvolveContext): void {
     expirePastBefore(tables, windowStartMs(tables, dateOf(context)));
 }
 
-/** Deletes the oldest former places, and rows of checkpoints that are no longer used. */
-export function evolvePastExpired(tables: Tables, { placeCount, checkpointRowCount }: EventOf<"pastExpired">): void {
+/** Deletes the oldest former places and records of losses, and rows of checkpoints that are no longer used. */
+export function evolvePastExpired(
+  tables: Tables,
+  { placeCount, checkpointRowCount, lossCount = 0 }: EventOf<"pastExpired">,
+): void {
+  expireLosses(tables, lossCount);
   const past = tables.get(recordedPastTable, []);
   if (past === undefined) return;
   const expiry = readExpiry(tables);

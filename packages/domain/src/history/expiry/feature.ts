@@ -1,6 +1,7 @@
 import { defineController, defineEvent, defineReaction, unannounced } from "../../kernel/feature.ts";
 import { noteLostPeriod } from "../../tree/places/moments.ts";
 import { evolveOrphanedPlacesDeleted, evolvePastExpired, expirePast, upkeepEvents } from "./expiry.ts";
+import { recordLoss } from "../../tree/past/losses.ts";
 
 /** The upkeep of the past. The rows themselves are written by the folder tree, in `tree/places/moments.ts` and `tree/places/places.ts`. */
 export const historyFeature = [
@@ -24,6 +25,7 @@ export const historyFeature = [
     decide: (tables) => ({ events: upkeepEvents(tables), outcome: {} }),
   }),
 
+  defineReaction("losses", { events: ["entryPurged"], before: recordLoss }),
   defineReaction("history-window", {
     events: ["timeNoted"],
     after: (tables, _event, context) => expirePast(tables, context),

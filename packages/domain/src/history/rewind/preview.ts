@@ -1,12 +1,12 @@
 /** Previews a rewind by running its walk on a draft. */
-import { must, type AccountPrincipal } from "@holdfast/base";
+import { must, sumOf, type AccountPrincipal } from "@holdfast/base";
 import {
   PreviewRewindResponseSchema,
   type PreviewRewindRequest,
   type PreviewRewindResponse,
 } from "@holdfast/proto/master/v1/rewinds";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
-import { RewindAction, RewindTermsSchema } from "@holdfast/proto/rewind/v1/model";
+import { RewindAction, RewindTermsSchema, SkipReason } from "@holdfast/proto/rewind/v1/model";
 import { compareAudience, isPublishing } from "../../changes/sharing/audience.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { MayDraft, ReadsDeclarations, Slices } from "../../kernel/feature.ts";
@@ -20,6 +20,9 @@ import { pathIn, shownChange, shownChangesMax, type Reader } from "./queries.ts"
 import { readRewind } from "./state.ts";
 import { eventCost, meteredTables, openStep, type Outcome, type Step } from "./step.ts";
 import { advance } from "./walk.ts";
+import { lossesSince, mayLackLosses } from "../../tree/past/losses.ts";
+import { existedAt } from "../../tree/places/moments.ts";
+import { judgeChange } from "./selection.ts";
 
 /** A preview stops when it holds about this much memory, or after this many slices. */
 const heldBytesMax = 96 * 2 ** 20;
@@ -57,7 +60,9 @@ export function* previewRewind(
   const step = opened.value;
   const changes: object[] = [];
   const access = createAccessCounter(step, context);
+  let lostCount = yield* countDeleted(tables, step);
   step.observe = (outcome) => {
+    if (outcome.skipReason === SkipReason.CONTENT_MISSING) lostCount++;
     access.count(outcome);
     if (changes.length >= shownChangesMax) return;
     step.cost += eventCost;
@@ -82,7 +87,27 @@ export function* previewRewind(
     accessChanges: access.list(),
     pausesRules: step.draft.events.some(({ kind }) => kind === "lifecyclePaused"),
     isPartial,
+    lostCount,
+    isLostCountPartial: mayLackLosses(tables, rewind.ownerId, rewind.fromMs),
   });
+}
+
+/** Counts the files that the rewind would bring back if they had not been deleted permanently. */
+function* countDeleted(tables: TableReader, { rewind, scope, selection, isByOwner }: Step): Slices<number> {
+  const fileCounts = new Map<number, number>();
+  for (const loss of lossesSince(tables, rewind.ownerId, rewind.fromMs)) {
+    tables.meter.charge(1);
+    yield;
+    // As in `noteSkipped`, a collaborator must not learn how many entries other people have deleted.
+    if (!isByOwner && loss.userId !== rewind.userId) continue;
+    const { entryId, placeId: id, folderIds } = loss;
+    const wasInScope = scope.ancestorIds.length === 0 || folderIds.includes(scope.entryId);
+    if (!wasInScope || !existedAt(selection.from, "entry", entryId, loss.createdAtMs)) continue;
+    const [folderId = 0] = folderIds;
+    const change = { ...loss, kind: "deleted", series: "place", id, folderIds: [folderId, folderId] } as const;
+    if (judgeChange(selection, change) === "undone") fileCounts.set(entryId, loss.fileCount);
+  }
+  return sumOf([...fileCounts.values()], (count) => count);
 }
 
 function heldBytesOf({ draft, contentBytes }: Step): number {

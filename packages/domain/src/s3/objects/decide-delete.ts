@@ -40,7 +40,9 @@ import { entryKind } from "../../tree/entries/entry-record.ts";
 import { hiddenIn, locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import { markerBytes } from "../../tree/usage/metadata-bytes.ts";
 import { checkObjectLock } from "./judge-object-lock.ts";
-import { removalEvents, removeWithImplied, type Removal } from "./removal.ts";
+import { purgeUnlisted, removalEvents, removeWithImplied, type Removal } from "./removal.ts";
+import { pruningTest } from "../../changes/deletion/pruning.ts";
+import { readPlace } from "../../tree/places/places.ts";
 
 /** A command stops taking keys once it has handled `keysMax` keys or changed `rowsMax` rows. */
 const keysMax = 250;
@@ -217,7 +219,8 @@ function mayDelete({ draft, writer, bucket }: Deletion, item: Item): boolean {
   if (item.entry === undefined) return true;
   const isPlainObject =
     item.version !== undefined && isDeletableByS3(item.version) && !isKeptNullVersion(draft.tables, item);
-  return isOwnerOf(bucket, writer) && (isPlainObject || writer.appPasswordId === undefined);
+  if (isOwnerOf(bucket, writer)) return isPlainObject || writer.appPasswordId === undefined;
+  return isPlainObject && item.version !== undefined && pruningTest(draft.tables, writer, item.entryId)(item.version);
 }
 
 /**
@@ -239,7 +242,9 @@ function removeItem(deletion: Deletion, key: string, item: Item): void {
   if (!isLast) return;
   const left = { entryId, entry: must(draft.tables.get(entryTable, [entryId]), "a file outlasts one of its versions") };
   const found = entry.hiddenKey === undefined ? locateFolder(draft.tables, entryId) : hiddenIn(bucket, left);
+  const former = readPlace(draft.tables, entry.placeId ?? 0);
   removeWithImplied(deletion, found, entry.versionCount > 1 ? undefined : purgeEvents(draft.tables, entryId, entry));
+  if (former !== undefined) purgeUnlisted(deletion, former.folderId);
 }
 
 /**

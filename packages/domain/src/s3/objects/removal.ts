@@ -7,12 +7,14 @@ import type { TableReader } from "../../store/tables.ts";
 import { purgeEvents } from "../../changes/deletion/purge.ts";
 import { isDeletableByS3, mayDiscardObjects } from "../../changes/objects/replaced-objects.ts";
 import { trashing } from "../../changes/deletion/trashing.ts";
-import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
-import { entryKind, hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
+import { entryKind, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
-import { locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
+import { locate, locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import { departuresSet } from "../../tree/places/places.ts";
 import { versionsOf } from "../../tree/versions/versions.ts";
+import { hasAdditions, isPrunable } from "../../changes/deletion/pruning.ts";
+import { isUnlisted } from "../../tree/entries/unlisted-trash.ts";
 
 /** If deleting an object empties up to this many implied folders, they are removed one by one. */
 const singleRemovalsMax = 8;
@@ -36,13 +38,39 @@ export function removeWithImplied(removal: Removal, object: LocatedEntry, events
   const { tables } = draft;
   const emptiedIds = emptiedWith(removal, object);
   const isUsed = object.entry.kind === entryKind.folder && isInUse(object.entryId);
-  draft.add(events ?? removalEvents(tables, object, { writer, atMs, isUsed }));
+  const own = events ?? removalEvents(tables, object, { writer, atMs, isUsed });
+  const { entry } = object;
+  const isPlainFolder = entry.kind === entryKind.folder && entry.isFromS3 === true && !isUsed && !isConfigured(entry);
+  draft.add(isPlainFolder ? unlisted(own) : own);
   // Each removal updates every ancestor folder. To limit that cost, a long chain of empty folders is removed in one
   // step by removing the outermost folder.
   const isWhole = emptiedIds.length > singleRemovalsMax;
   const isPathNeeded = isWhole && !emptiedIds.every((id) => isDispensableFolder(tables, id));
   for (const folderId of isWhole ? emptiedIds.slice(-1) : emptiedIds)
-    draft.add(removalEvents(tables, locateFolder(tables, folderId), { writer, atMs, isUsed: isPathNeeded }));
+    draft.add(unlisted(removalEvents(tables, locateFolder(tables, folderId), { writer, atMs, isUsed: isPathNeeded })));
+}
+
+/** If these events leave a folder in the trash, hides it there. Only the history needs such a folder. */
+function unlisted(events: readonly DomainEvent[]): readonly DomainEvent[] {
+  const last = events.at(-1);
+  return last?.kind === "entryTrashed" ? events.with(-1, { ...last, isUnlisted: true }) : events;
+}
+
+/** Deletes an unlisted folder in the trash, and the unlisted folders above it, if the history no longer needs them. */
+export function purgeUnlisted({ draft, atMs }: Removal, folderId: number): void {
+  const { tables } = draft;
+  for (let [id, count] = [folderId, 0]; count < singleRemovalsMax; count++) {
+    const folder = locate(tables, id)?.entry;
+    if (folder?.childCount !== 0 || !isUnlisted(tables, id, folder) || !isDispensableFolder(tables, id)) return;
+    if (snapshotTest(tables, id, atMs)(folder)) return;
+    draft.add(purgeEvents(tables, id, folder));
+    id = folder.originParentId;
+  }
+}
+
+function isConfigured(folder: EntryRecord): boolean {
+  const { hasLocks, hasVersioning, hasBucketSettings, hasLifecycle } = folder;
+  return hasAdditions(folder) || [hasLocks, hasVersioning, hasBucketSettings, hasLifecycle].includes(true);
 }
 
 /** Returns the implied folders that contain nothing but this object and are not otherwise needed, innermost first. */
@@ -51,10 +79,7 @@ function emptiedWith({ draft, bucket, isInUse }: Removal, object: LocatedEntry):
   for (let id = object.entry.parentId; ;) {
     const folder = rowOf(draft.tables, id);
     const isEmptied = folder.isImplied === true && folder.childCount === 1 && id !== bucket.entryId;
-    const isNeeded = [folder.hasLocks, folder.hasVersioning, folder.hasBucketSettings, folder.hasLifecycle].includes(
-      true,
-    );
-    if (!isEmptied || hasAdditions(folder) || isNeeded || isInUse(id)) return folderIds;
+    if (!isEmptied || isConfigured(folder) || isInUse(id)) return folderIds;
     folderIds.push(id);
     id = folder.parentId;
   }
@@ -67,7 +92,7 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 /**
  * Returns the events that remove an entry. S3 permanently deletes only entries that were stored through S3, and moves
  * everything else to the trash, as well as the files in a folder that keeps replaced objects, and whatever a snapshot
- * shows.
+ * shows. In application data, it also deletes what `isPrunable` allows.
  *
  * A folder also goes to the trash if an item that still exists came from it, because
  * restoring that item or reading the past needs the folder. Even a collaborator may permanently delete any other empty
@@ -82,7 +107,8 @@ export function removalEvents(
   const isDispensable =
     entry.kind === entryKind.folder
       ? isDispensableFolder(tables, entryId)
-      : mayDiscardObjects(tables, writer, entryId) && [...versionsOf(tables, entry)].every(isDeletableByS3);
+      : (mayDiscardObjects(tables, writer, entryId) && [...versionsOf(tables, entry)].every(isDeletableByS3)) ||
+        isPrunable(tables, found, { writer, atMs });
   const isPermanent = isDispensable && !isUsed && !hasAdditions(entry) && !snapshotTest(tables, entryId, atMs)(entry);
   return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
 }
@@ -90,14 +116,4 @@ export function removalEvents(
 function isDispensableFolder(tables: TableReader, folderId: number): boolean {
   const { isFromS3, trashedChildCount } = rowOf(tables, folderId);
   return isFromS3 === true && trashedChildCount === undefined && orderedCount(tables, departuresSet(folderId)) === 0;
-}
-
-/** Returns whether an entry has shares, links, comments, properties or delete markers, which a permanent deletion would lose. */
-function hasAdditions(entry: EntryRecord): boolean {
-  return (
-    hasSharesOrLinks(entry) ||
-    hasComments(entry) ||
-    entry.hasProperties !== undefined ||
-    entry.hiddenCount !== undefined
-  );
 }

@@ -8,7 +8,7 @@ import { invalid, refuse } from "../../kernel/refusals.ts";
 import { purgingAccount } from "../../kernel/resources.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isOwnerOf } from "../../changes/objects/object-lock.ts";
-import { isBelowKeepingFolder } from "../../changes/objects/replaced-objects.ts";
+import { isBelowKeepingFolder } from "../../changes/deletion/pruning.ts";
 import { aliveEntry } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { settingsOf } from "../../tree/buckets/buckets.ts";

@@ -10,4 +10,5 @@ export const upkeepSampleEvents: readonly DomainEvent[] = [
   { kind: "changesRewound", rewindId: 2, userId: 1, entryId: 2 },
   { kind: "indexesBackfilled", versionIds: [2600], chunkIds: [7], nextVersionId: 2601, nextChunkId: 8 },
   { kind: "lifecyclePassSaved", entryId: 1760, day: 21_915, prefixIndex: 0, after: "logs/a" },
+  { kind: "appDataSet", entryId: 1760, isOn: true },
 ];

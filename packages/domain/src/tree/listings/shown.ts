@@ -30,6 +30,7 @@ import {
 } from "../access/received-shares.ts";
 import { receivedNames } from "../access/share-names.ts";
 import { mayEditorsLink } from "../places/team-folders.ts";
+import { isAppData } from "../places/app-data.ts";
 
 /** A requested entry together with the view of the principal who requested it. */
 export interface SeenEntry {
@@ -75,6 +76,7 @@ interface Presented extends SeenEntry {
 function present(tables: TableReader, { found, view, top, belowIds }: Presented, message: Entry): Entry {
   const { principal } = view;
   const entryId = Number(message.entryId);
+  if (entryId === found.entryId && isAppData(found)) message.isAppData = true;
   if (principal.kind === "link") hideSharing(message);
   else if (entryId === found.entryId) markPublic(tables, found, message);
   if (principal.kind === "account" && found.shares !== undefined) {

@@ -14,6 +14,8 @@ export interface LocatedEntry extends AccessTarget {
   readonly restoreMark?: number | undefined;
   /** Set if the entry or a folder above it has a link. */
   readonly hasLinks?: true | undefined;
+  /** The nearest folder that is marked as application data, which can be the entry itself. See `app-data.ts`. */
+  readonly appDataId?: number | undefined;
 }
 
 /**
@@ -28,6 +30,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   let top = entry;
   let { restoreMark } = entry;
   let hasLinks = entry.linkCount !== undefined;
+  let hasAppData = entry.appDataOwnerId !== undefined;
   while (top.parentId !== 0) {
     ancestorIds.push(top.parentId);
     const parent = tables.get(entryTable, [top.parentId]);
@@ -35,6 +38,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
     if (parent.restoreMark !== undefined) restoreMark = Math.max(restoreMark ?? 0, parent.restoreMark);
     hasLinks ||= parent.linkCount !== undefined;
+    hasAppData ||= parent.appDataOwnerId !== undefined;
     top = parent;
   }
   const isInTrash = isTrashedItself(top);
@@ -50,7 +54,12 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     visitorId: entry.visitorId,
     restoreMark,
     hasLinks: hasLinks || undefined,
+    appDataId: hasAppData ? firstMarkedId(tables, [entryId, ...ancestorIds], top.ownerId) : undefined,
   };
+}
+
+function firstMarkedId(tables: TableReader, entryIds: readonly number[], ownerId: number): number | undefined {
+  return entryIds.find((id) => tables.get(entryTable, [id])?.appDataOwnerId === ownerId);
 }
 
 /**
@@ -67,6 +76,14 @@ export function hiddenIn(
   { entryId, entry }: Pick<LocatedEntry, "entryId" | "entry">,
 ): LocatedEntry {
   return { ...bucket, entryId, entry, ancestorIds: [bucket.entryId, ...bucket.ancestorIds] };
+}
+
+/** Like `locate`, but also finds a file that a delete marker hides. */
+export function locateEvenIfHidden(tables: TableReader, entryId: number): LocatedEntry | undefined {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry?.hiddenKey === undefined) return locate(tables, entryId);
+  const bucket = locate(tables, entry.parentId);
+  return bucket && hiddenIn(bucket, { entryId, entry });
 }
 
 /**

@@ -10,7 +10,8 @@ const pageEntries = 1000;
 
 /**
  * Returns the current versions of the requested files, or one page of all files if the request has no ids. Permanently
- * deleted files are skipped. Throws `invalidArgument` if the request has too many ids or an invalid id.
+ * deleted files and application data are skipped. Throws `invalidArgument` if the request has too many ids or an
+ * invalid id.
  */
 export async function listFileVersions(
   store: KeyValueStore,
@@ -32,7 +33,10 @@ export async function listFileVersions(
   const folderOwners = new Map<number, number | undefined>();
   const ownerOf = (entryId: number, parentId: number): number | undefined => {
     if (parentId === 0) return locate(tables, entryId)?.ownerId;
-    if (!folderOwners.has(parentId)) folderOwners.set(parentId, locate(tables, parentId)?.ownerId);
+    if (!folderOwners.has(parentId)) {
+      const folder = locate(tables, parentId);
+      folderOwners.set(parentId, folder?.appDataId === undefined ? folder?.ownerId : undefined);
+    }
     return folderOwners.get(parentId);
   };
   const files = entryIds.flatMap((entryId): FileVersion | [] => {

@@ -1,7 +1,7 @@
 import { nameParts, searchForm } from "@holdfast/base";
 import { ownAccount, personOf, requestInteger, type Granted, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
-import { allPlaced, memoised, ownView, resolveOwnerId, topIdOf } from "@holdfast/domain/tree";
+import { allPlaced, isAppData, memoised, ownView, resolveOwnerId, topIdOf } from "@holdfast/domain/tree";
 import { blockEntries, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 
@@ -13,7 +13,7 @@ export type Asker = Granted<typeof searchAccess>;
 /** Tests a name in its search form. `spacedName` returns the name with a space between its `nameParts`. */
 export type NamePredicate = (name: string, spacedName: () => string) => boolean;
 
-/** What one caller can see of the name index. All parts of one search share a scope. */
+/** What one caller can see of the name index, without application data. All parts of one search share a scope. */
 export interface SearchScope {
   readonly tables: TableReader;
   readonly names: NameIndex;
@@ -54,8 +54,13 @@ export function* searchScope(
   const seesFolder = memoised((folderId) => {
     tables.meter.charge(1);
     const found = mightSeeFolder(folderId) ? view.find(folderId) : undefined;
-    return found !== undefined && (isEverywhere || [folderId, ...found.ancestorIds].some((id) => topIds.has(id)));
+    if (found === undefined || found.appDataId !== undefined) return false;
+    return isEverywhere || [folderId, ...found.ancestorIds].some((id) => topIds.has(id));
   });
+  const seesShared = (entryId: number) => {
+    const found = view.find(entryId);
+    return found !== undefined && !isAppData(found);
+  };
   const mightSeeOwner = memoised((storedOwnerId) => {
     const { ownerId, isTransferring } = resolveOwnerId(tables, storedOwnerId);
     return isTransferring || ownerIds.has(ownerId);
@@ -75,7 +80,7 @@ export function* searchScope(
       block.ownerIds.includes(account.userId) || (block.ownerIds.some(mightSeeOwner) && mightBeShared(firstId)),
     // A shared entry is visible to the asker even if the entry's parent folder is not.
     seesEntry: (entryId, parentId) =>
-      (isEverywhere ? sharedIds : listedIds).has(entryId) ? view.find(entryId) !== undefined : seesFolder(parentId),
+      (isEverywhere ? sharedIds : listedIds).has(entryId) ? seesShared(entryId) : seesFolder(parentId),
     // The folder to which an app password is limited appears as "/".
     seesFolderName: (folderId) => folderId !== topId && seesFolder(folderId),
     isNamed(block, entryId, test) {

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/devices/v1/devices.proto.
  */
 export const file_holdfast_devices_v1_devices: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSLgAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCBIYChBtYXlfbG9ja19vYmplY3RzGAcgASgIEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAIgBAUIPCg1fcGlubmVkX2F0X21zIpcBChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCRIaCgxwaW5uZWRfYXRfbXMYgA8gASgESACIAQFCDwoNX3Bpbm5lZF9hdF9tcyKXAQoXRW5hYmxlT2JqZWN0TG9ja1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIZCgxkZWZhdWx0X21vZGUYAyABKAlIAIgBARIZCgxkZWZhdWx0X2RheXMYBCABKA1IAYgBAUIPCg1fZGVmYXVsdF9tb2RlQg8KDV9kZWZhdWx0X2RheXMiGgoYRW5hYmxlT2JqZWN0TG9ja1Jlc3BvbnNlIioKFkdldEtlZXBSZXBsYWNlZFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQiVgoXR2V0S2VlcFJlcGxhY2VkUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIEhYKDmhhc192ZXJzaW9uaW5nGAMgASgIIk0KFlNldEtlZXBSZXBsYWNlZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBINCgVpc19vbhgDIAEoCCIZChdTZXRLZWVwUmVwbGFjZWRSZXNwb25zZSIqChdHZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJImEKGEdldERldmljZVJlcXVlc3RSZXNwb25zZRIMCgRuYW1lGAEgASgJEgoKAmlwGAIgASgJEhQKDGlzX2Vsc2V3aGVyZRgDIAEoCBIVCg1zdGFydGVkX2F0X21zGAQgASgEIkcKFEFwcHJvdmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCIlChVBcHByb3ZlRGV2aWNlUmVzcG9uc2USDAoEbmFtZRgBIAEoCSInChREZWNsaW5lRGV2aWNlUmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJIhcKFURlY2xpbmVEZXZpY2VSZXNwb25zZTLbBwoNRGV2aWNlU2VydmljZRJyChFHZXREZXZpY2VTZXR0aW5ncxItLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0Gi4uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1Jlc3BvbnNlEmYKDUNvbm5lY3REZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVzcG9uc2USYAoLQ3JlYXRlUzNLZXkSJy5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVxdWVzdBooLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXNwb25zZRJvChBFbmFibGVPYmplY3RMb2NrEiwuaG9sZGZhc3QuZGV2aWNlcy52MS5FbmFibGVPYmplY3RMb2NrUmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuRW5hYmxlT2JqZWN0TG9ja1Jlc3BvbnNlEmwKD0dldEtlZXBSZXBsYWNlZBIrLmhvbGRmYXN0LmRldmljZXMudjEuR2V0S2VlcFJlcGxhY2VkUmVxdWVzdBosLmhvbGRmYXN0LmRldmljZXMudjEuR2V0S2VlcFJlcGxhY2VkUmVzcG9uc2USbAoPU2V0S2VlcFJlcGxhY2VkEisuaG9sZGZhc3QuZGV2aWNlcy52MS5TZXRLZWVwUmVwbGFjZWRSZXF1ZXN0GiwuaG9sZGZhc3QuZGV2aWNlcy52MS5TZXRLZWVwUmVwbGFjZWRSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2USZgoNRGVjbGluZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkRlY2xpbmVEZXZpY2VSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSLgAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCBIYChBtYXlfbG9ja19vYmplY3RzGAcgASgIEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAIgBAUIPCg1fcGlubmVkX2F0X21zIpcBChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCRIaCgxwaW5uZWRfYXRfbXMYgA8gASgESACIAQFCDwoNX3Bpbm5lZF9hdF9tcyKXAQoXRW5hYmxlT2JqZWN0TG9ja1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIZCgxkZWZhdWx0X21vZGUYAyABKAlIAIgBARIZCgxkZWZhdWx0X2RheXMYBCABKA1IAYgBAUIPCg1fZGVmYXVsdF9tb2RlQg8KDV9kZWZhdWx0X2RheXMiGgoYRW5hYmxlT2JqZWN0TG9ja1Jlc3BvbnNlIioKFkdldEtlZXBSZXBsYWNlZFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQiVgoXR2V0S2VlcFJlcGxhY2VkUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIEhYKDmhhc192ZXJzaW9uaW5nGAMgASgIIk0KFlNldEtlZXBSZXBsYWNlZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBINCgVpc19vbhgDIAEoCCIZChdTZXRLZWVwUmVwbGFjZWRSZXNwb25zZSIlChFHZXRBcHBEYXRhUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBCI5ChJHZXRBcHBEYXRhUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIIkgKEVNldEFwcERhdGFSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSDQoFaXNfb24YAyABKAgiFAoSU2V0QXBwRGF0YVJlc3BvbnNlIioKF0dldERldmljZVJlcXVlc3RSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkiYQoYR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEgwKBG5hbWUYASABKAkSCgoCaXAYAiABKAkSFAoMaXNfZWxzZXdoZXJlGAMgASgIEhUKDXN0YXJ0ZWRfYXRfbXMYBCABKAQiRwoUQXBwcm92ZURldmljZVJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCRIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAIgASgIIiUKFUFwcHJvdmVEZXZpY2VSZXNwb25zZRIMCgRuYW1lGAEgASgJIicKFERlY2xpbmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkiFwoVRGVjbGluZURldmljZVJlc3BvbnNlMpkJCg1EZXZpY2VTZXJ2aWNlEnIKEUdldERldmljZVNldHRpbmdzEi0uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1JlcXVlc3QaLi5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldERldmljZVNldHRpbmdzUmVzcG9uc2USZgoNQ29ubmVjdERldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuQ29ubmVjdERldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXNwb25zZRJgCgtDcmVhdGVTM0tleRInLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXF1ZXN0GiguaG9sZGZhc3QuZGV2aWNlcy52MS5DcmVhdGVTM0tleVJlc3BvbnNlEm8KEEVuYWJsZU9iamVjdExvY2sSLC5ob2xkZmFzdC5kZXZpY2VzLnYxLkVuYWJsZU9iamVjdExvY2tSZXF1ZXN0Gi0uaG9sZGZhc3QuZGV2aWNlcy52MS5FbmFibGVPYmplY3RMb2NrUmVzcG9uc2USbAoPR2V0S2VlcFJlcGxhY2VkEisuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXRLZWVwUmVwbGFjZWRSZXF1ZXN0GiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXRLZWVwUmVwbGFjZWRSZXNwb25zZRJsCg9TZXRLZWVwUmVwbGFjZWQSKy5ob2xkZmFzdC5kZXZpY2VzLnYxLlNldEtlZXBSZXBsYWNlZFJlcXVlc3QaLC5ob2xkZmFzdC5kZXZpY2VzLnYxLlNldEtlZXBSZXBsYWNlZFJlc3BvbnNlEl0KCkdldEFwcERhdGESJi5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldEFwcERhdGFSZXF1ZXN0GicuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXRBcHBEYXRhUmVzcG9uc2USXQoKU2V0QXBwRGF0YRImLmhvbGRmYXN0LmRldmljZXMudjEuU2V0QXBwRGF0YVJlcXVlc3QaJy5ob2xkZmFzdC5kZXZpY2VzLnYxLlNldEFwcERhdGFSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2USZgoNRGVjbGluZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkRlY2xpbmVEZXZpY2VSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceSettingsRequest
@@ -358,6 +358,91 @@ export const SetKeepReplacedResponseSchema: GenMessage<SetKeepReplacedResponse> 
   messageDesc(file_holdfast_devices_v1_devices, 11);
 
 /**
+ * @generated from message holdfast.devices.v1.GetAppDataRequest
+ */
+export type GetAppDataRequest = Message<"holdfast.devices.v1.GetAppDataRequest"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.GetAppDataRequest.
+ * Use `create(GetAppDataRequestSchema)` to create a new message.
+ */
+export const GetAppDataRequestSchema: GenMessage<GetAppDataRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 12);
+
+/**
+ * @generated from message holdfast.devices.v1.GetAppDataResponse
+ */
+export type GetAppDataResponse = Message<"holdfast.devices.v1.GetAppDataResponse"> & {
+  /**
+   * Whether this folder itself is marked.
+   *
+   * @generated from field: bool is_on = 1;
+   */
+  isOn: boolean;
+
+  /**
+   * Whether a folder above this one is marked, so that the setting applies here in any case.
+   *
+   * @generated from field: bool is_inherited = 2;
+   */
+  isInherited: boolean;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.GetAppDataResponse.
+ * Use `create(GetAppDataResponseSchema)` to create a new message.
+ */
+export const GetAppDataResponseSchema: GenMessage<GetAppDataResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 13);
+
+/**
+ * @generated from message holdfast.devices.v1.SetAppDataRequest
+ */
+export type SetAppDataRequest = Message<"holdfast.devices.v1.SetAppDataRequest"> & {
+  /**
+   * 32 random hex digits or a UUID. Use the same id for every retry.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: bool is_on = 3;
+   */
+  isOn: boolean;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.SetAppDataRequest.
+ * Use `create(SetAppDataRequestSchema)` to create a new message.
+ */
+export const SetAppDataRequestSchema: GenMessage<SetAppDataRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 14);
+
+/**
+ * @generated from message holdfast.devices.v1.SetAppDataResponse
+ */
+export type SetAppDataResponse = Message<"holdfast.devices.v1.SetAppDataResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.devices.v1.SetAppDataResponse.
+ * Use `create(SetAppDataResponseSchema)` to create a new message.
+ */
+export const SetAppDataResponseSchema: GenMessage<SetAppDataResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 15);
+
+/**
  * @generated from message holdfast.devices.v1.GetDeviceRequestRequest
  */
 export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequestRequest"> & {
@@ -374,7 +459,7 @@ export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequ
  * Use `create(GetDeviceRequestRequestSchema)` to create a new message.
  */
 export const GetDeviceRequestRequestSchema: GenMessage<GetDeviceRequestRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 12);
+  messageDesc(file_holdfast_devices_v1_devices, 16);
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceRequestResponse
@@ -414,7 +499,7 @@ export type GetDeviceRequestResponse = Message<"holdfast.devices.v1.GetDeviceReq
  * Use `create(GetDeviceRequestResponseSchema)` to create a new message.
  */
 export const GetDeviceRequestResponseSchema: GenMessage<GetDeviceRequestResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 13);
+  messageDesc(file_holdfast_devices_v1_devices, 17);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceRequest
@@ -440,7 +525,7 @@ export type ApproveDeviceRequest = Message<"holdfast.devices.v1.ApproveDeviceReq
  * Use `create(ApproveDeviceRequestSchema)` to create a new message.
  */
 export const ApproveDeviceRequestSchema: GenMessage<ApproveDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 14);
+  messageDesc(file_holdfast_devices_v1_devices, 18);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceResponse
@@ -459,7 +544,7 @@ export type ApproveDeviceResponse = Message<"holdfast.devices.v1.ApproveDeviceRe
  * Use `create(ApproveDeviceResponseSchema)` to create a new message.
  */
 export const ApproveDeviceResponseSchema: GenMessage<ApproveDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 15);
+  messageDesc(file_holdfast_devices_v1_devices, 19);
 
 /**
  * @generated from message holdfast.devices.v1.DeclineDeviceRequest
@@ -478,7 +563,7 @@ export type DeclineDeviceRequest = Message<"holdfast.devices.v1.DeclineDeviceReq
  * Use `create(DeclineDeviceRequestSchema)` to create a new message.
  */
 export const DeclineDeviceRequestSchema: GenMessage<DeclineDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 16);
+  messageDesc(file_holdfast_devices_v1_devices, 20);
 
 /**
  * @generated from message holdfast.devices.v1.DeclineDeviceResponse
@@ -491,7 +576,7 @@ export type DeclineDeviceResponse = Message<"holdfast.devices.v1.DeclineDeviceRe
  * Use `create(DeclineDeviceResponseSchema)` to create a new message.
  */
 export const DeclineDeviceResponseSchema: GenMessage<DeclineDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 17);
+  messageDesc(file_holdfast_devices_v1_devices, 21);
 
 /**
  * Creates app passwords for phones, sync apps and file managers (ADR 61). The caller must be signed in with a session,
@@ -564,6 +649,27 @@ export const DeviceService: GenService<{
     methodKind: "unary";
     input: typeof SetKeepReplacedRequestSchema;
     output: typeof SetKeepReplacedResponseSchema;
+  },
+  /**
+   * Returns whether a folder is marked as application data. Errors: notFound.
+   *
+   * @generated from rpc holdfast.devices.v1.DeviceService.GetAppData
+   */
+  getAppData: {
+    methodKind: "unary";
+    input: typeof GetAppDataRequestSchema;
+    output: typeof GetAppDataResponseSchema;
+  },
+  /**
+   * Marks a folder as application data, or removes the mark. Errors: notFound, denied (the caller is neither the owner
+   * nor a manager of the team folder), invalidArgument (a file, or the root folder of an account).
+   *
+   * @generated from rpc holdfast.devices.v1.DeviceService.SetAppData
+   */
+  setAppData: {
+    methodKind: "unary";
+    input: typeof SetAppDataRequestSchema;
+    output: typeof SetAppDataResponseSchema;
   },
   /**
    * Describes an app that is waiting for approval. Errors: notFound (the request is invalid, has expired or has already

@@ -1,0 +1,77 @@
+/** Decides what an app password or S3 key deletes permanently in a folder with application data (ADR 141). */
+import type { AccountPrincipal } from "@holdfast/base";
+import { pinnedMomentsSet } from "../../kernel/app-passwords.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
+import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { changerOfVersion } from "../../tree/past/past.ts";
+import { snapshotTest } from "../../tree/past/snapshots.ts";
+import { isUnprotected, unprotectedTree, usesAppData } from "../../tree/places/app-data.ts";
+import { locateEvenIfHidden, type LocatedEntry } from "../../tree/places/locate.ts";
+import { isDispensable } from "../../tree/versions/version-retention.ts";
+import { versionsOf, type Version } from "../../tree/versions/versions.ts";
+
+/** A folder goes to the trash if checking its files would take more than about this many reads. */
+const checkCostMax = 4000;
+
+/** Returns whether a folder above an entry is set to keep the objects that S3 clients replace or delete. */
+export function isBelowKeepingFolder(tables: TableReader, { ancestorIds }: LocatedEntry): boolean {
+  return ancestorIds.some((folderId) => tables.get(entryTable, [folderId])?.keepsReplacedObjects === true);
+}
+
+/** Returns whether a permanent deletion would lose shares, links, comments, properties, delete markers or a setting. */
+export function hasAdditions(entry: EntryRecord): boolean {
+  const { hasProperties, hiddenCount, appDataOwnerId } = entry;
+  return (
+    hasSharesOrLinks(entry) || hasComments(entry) || (hasProperties ?? hiddenCount ?? appDataOwnerId) !== undefined
+  );
+}
+
+/** Returns a test for the versions of a file that a writer may prune. The writer must be allowed to edit the file. */
+export function pruningTest(
+  tables: TableReader,
+  writer: AccountPrincipal,
+  entryId: number,
+): (version: Version) => boolean {
+  const found = usesAppData(tables) ? locateEvenIfHidden(tables, entryId) : undefined;
+  const mayPrune = found !== undefined && mayPruneAt(tables, writer, found);
+  return (version) => mayPrune && isStoredByApp(version, writer);
+}
+
+/** Returns whether a file or folder that a writer deletes is deleted permanently, instead of going to the trash. */
+export function isPrunable(
+  tables: TableReader,
+  found: LocatedEntry,
+  { writer, atMs }: { readonly writer: AccountPrincipal; readonly atMs: number },
+): boolean {
+  if (!mayPruneAt(tables, writer, found) || versioningIn(tables, found.entry.parentId) !== undefined) return false;
+  const tree = unprotectedTree(tables, found);
+  if (tree === undefined) return false;
+  const snapshotCost = orderedCount(tables, pinnedMomentsSet) * found.ancestorIds.length;
+  let cost = 0;
+  for (const [entryId, entry] of tree) {
+    if (cost > checkCostMax || hasAdditions(entry) || (entry.hasBucketSettings ?? entry.hasVersioning) === true)
+      return false;
+    const isOwn = [...versionsOf(tables, entry)].every((one) => isDispensable(one) && isStoredByApp(one, writer));
+    if (!isOwn || snapshotTest(tables, entryId, atMs)(entry)) return false;
+    cost += entry.versionCount + snapshotCost;
+  }
+  return true;
+}
+
+function mayPruneAt(tables: TableReader, { deviceId }: AccountPrincipal, found: LocatedEntry): boolean {
+  return isApp(deviceId) && isUnprotected(tables, found) && !isBelowKeepingFolder(tables, found);
+}
+
+/** Any key of the same account counts, so that an app can still prune its files after its key has been replaced. */
+function isStoredByApp(version: Version, writer: AccountPrincipal): boolean {
+  const { userId, deviceId } = changerOfVersion(version, 0);
+  return userId === writer.userId && isApp(deviceId) && !version.isKept;
+}
+
+function isApp(deviceId = 0): boolean {
+  return deviceId !== 0 && writerKindOf(deviceId) === "appPassword";
+}
