@@ -95,6 +95,7 @@ import { init } from "./commands/server/init.ts";
 import { join } from "./commands/server/join.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
 import { login } from "./commands/accounts/login.ts";
+import { folderSet, folderShow } from "./commands/folder.ts";
 import { keepReplaced } from "./commands/keep-replaced.ts";
 import { masterRecover } from "./commands/server/master-recover.ts";
 import { metadataClear, metadataLs } from "./commands/metadata.ts";
@@ -154,6 +155,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Uploading and downloading", commands: [put, get, cat] },
   { title: "Importing", commands: [importS3, importWebdav] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, extract, star, unstar, locksLs, locksBreak, metadataClear] },
+  { title: "Folder settings", commands: [folderShow, folderSet] },
   { title: "Jobs", commands: [jobsLs, jobsCancel] },
   { title: "Warnings about mass changes", commands: [warningsLs, warningsRewind, warningsDismiss] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },

@@ -88,7 +88,7 @@ export class EarlyThumbnails {
     const { files, thumbnails, random } = this.#deps;
     const scope = { requestId: newRequestId(random), signal: this.#stopping.signal };
     const file = await files(await this.#readerOf(caller, entryId, scope), scope).open({ id: entryId });
-    if (file.sizeBytes === 0) return;
+    if (file.sizeBytes === 0 || file.entry.isAppData === true) return;
     const source = thumbnailSourceOf(file, scope.requestId);
     await thumbnails.get(source, "small", scope.signal, "background");
     // For a video, also prepare its metadata, because the web app's grid view shows the video's duration.

@@ -9,7 +9,7 @@ import { folderAt, remoteFolderPath } from "../remote-path.ts";
 import { changerDocument, changerId, deviceOf, findChanger, personOf } from "../rewind/changers.ts";
 import { awaitRewind, reportRewind } from "../rewind/follow.ts";
 import { changedCount, countsText, previewDocument, previewLines, sideEffectLines } from "../rewind/report.ts";
-import { rewindDocument, stateNames } from "../rewind/report.ts";
+import { lossWarning, rewindDocument, stateNames } from "../rewind/report.ts";
 import type { JobListing } from "../server-job.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
@@ -23,10 +23,15 @@ const confirmedChangesMax = 20;
 const countNames = ["added", "edited", "moved", "deleted"] as const;
 const rewindIdValue = { ...wholeNumber(), name: "ID" };
 
+/** The `--trash-new` option of the commands that start a rewind. */
+export const trashNewOption = {
+  help: "move new items to the trash even if some older files can't be brought back",
+} as const;
+
 export const rewind = defineCommand({
   name: "rewind",
   summary: "put a folder back to the way it was",
-  details: `Items get back their former content, names and folders, and newer items go to the trash. Nothing is deleted permanently, and the rewind can be undone. On a terminal, the command shows a preview and asks for confirmation. It waits until the rewind is done, and exits with code 8 if some items could not be put back. App passwords can't rewind. ${timeHelp}`,
+  details: `Items get back their former content, names and folders, and newer items go to the trash. If some files can't be brought back, the command says so first, and keeps the newer items. Nothing is deleted permanently, and the rewind can be undone. On a terminal, the command shows a preview and asks for confirmation. It waits until the rewind is done, and exits with code 8 if some items could not be put back. App passwords can't rewind. ${timeHelp}`,
   arguments: { path: { value: remoteFolderPath, help: "the folder" } },
   options: {
     to: { value: pastTime, isRequired: true, help: "the time to go back to" },
@@ -35,55 +40,88 @@ export const rewind = defineCommand({
       help: "undo only the changes of this app password or S3 key (its name or id), or of this person (an e-mail address)",
     },
     keepNew: { help: "keep the files and folders that were added since that time" },
+    trashNew: trashNewOption,
     dryRun: { help: "show what would change, without changing anything" },
     yes: consentOption,
   },
   examples: ["holdfast rewind /Projects --to 2h --dry-run", 'holdfast rewind / --to "yesterday 18:00" --by Laptop'],
-  async run({ path, to, by, keepNew, dryRun, yes }, context) {
+  async run({ path, to, by, keepNew, trashNew, dryRun, yes }, context) {
+    if (keepNew && trashNew) throw new UsageError("Use either --keep-new or --trash-new, but not both.");
     const { signal } = context;
     const session = await openSession();
     const range = { entryId: (await folderAt(session, path)).entryId, fromMs: BigInt(to) };
     const changer = by === undefined ? undefined : await findChanger(session, by, range, signal);
     const terms = { ...range, keepsNew: keepNew, ...(changer && { changer }) };
-    await runRewind(session, { path, terms, dryRun, yes }, context);
+    await runRewind(session, { path, terms, trashNew, dryRun, yes }, context);
   },
 });
 
 interface RewindRequest {
   readonly path: string;
   readonly terms: MessageInitShape<typeof RewindTermsSchema> & { readonly fromMs: bigint };
+  readonly trashNew: boolean;
   readonly dryRun: boolean;
   readonly yes: boolean;
 }
 
 /** Previews a rewind, asks for confirmation on a terminal, and then runs the rewind and reports its result. */
 export async function runRewind(session: Session, request: RewindRequest, context: CommandContext): Promise<void> {
-  const { path, terms, dryRun, yes } = request;
+  const { path, dryRun, yes } = request;
   const { output, terminal, signal } = context;
+  const { terms, preview, notes } = await planRewind(session, request, signal);
   const to = Number(terms.fromMs);
-  const preview = await withRetries(() => session.rewinds.previewRewind({ terms }, { signal }), signal);
   if (dryRun) {
-    for (const line of [...previewLines(preview), "Nothing was changed."]) output.line(line);
-    return output.document({ path, to: isoTime(to), ...previewDocument(preview) });
+    for (const line of [...previewLines(preview), ...notes, "Nothing was changed."]) output.line(line);
+    return output.document({
+      path,
+      to: isoTime(to),
+      ...(terms.keepsNew === true && { keepsNew: true }),
+      ...previewDocument(preview),
+    });
   }
   const question = `Rewind ${path} to ${formatExactTime(to)}${publishes(preview) ? ", and make files public" : ""}?`;
   if (terminal.isInteractive && !yes)
-    await confirm(terminal, [...previewLines(preview, confirmedChangesMax), question].join("\n"));
-  else await confirmSideEffects(preview, { ...context, yes });
+    await confirm(terminal, [...previewLines(preview, confirmedChangesMax), ...notes, question].join("\n"));
+  else await confirmSideEffects(preview, { ...context, yes }, notes);
   const mayPublish = yes || publishes(preview);
   const { rewindId } = await sendChange(session.rewinds.startRewind, { terms, mayPublish }, signal);
   const result = await awaitRewind(session, rewindId, context);
-  reportRewind(result, context, { headline: `Rewound ${path} to ${formatExactTime(to)}` });
+  reportRewind(result, context, {
+    headline: `Rewound ${path} to ${formatExactTime(to)}`,
+    lostCount: preview.lostCount,
+  });
   if (changedCount(result.rewind.counts) > 0)
     output.line(withOwnCommands(`To undo this rewind, run: holdfast rewind undo ${rewindId}`));
+}
+
+/** Previews a rewind. If older files are lost, new items are kept by default, because they may have replaced those files. */
+async function planRewind(session: Session, { terms: asked, trashNew }: RewindRequest, signal: AbortSignal) {
+  const previewOf = (terms: typeof asked) =>
+    withRetries(() => session.rewinds.previewRewind({ terms }, { signal }), signal);
+  const preview = await previewOf(asked);
+  if (trashNew || asked.keepsNew === true || lossWarning(preview).length === 0)
+    return { terms: asked, preview, notes: [] };
+  const terms = { ...asked, keepsNew: true };
+  const notes = [
+    "New items are kept, because they may replace the lost files. To move them to the trash, add --trash-new.",
+  ];
+  return { terms, preview: await previewOf(terms), notes };
 }
 
 function publishes({ accessChanges }: PreviewRewindResponse): boolean {
   return accessChanges.some(({ name, isGained }) => name === "" && isGained);
 }
 
-/** Applies `confirmAccessChange` to a preview, and returns whether the rewind may make files public. */
-export async function confirmSideEffects(preview: PreviewRewindResponse, context: ConfirmingContext): Promise<boolean> {
+/**
+ * Says what a rewind can't bring back, followed by `notes`, and applies `confirmAccessChange` to its preview. Returns
+ * whether the rewind may make files public.
+ */
+export async function confirmSideEffects(
+  preview: PreviewRewindResponse,
+  context: ConfirmingContext,
+  notes: readonly string[] = [],
+): Promise<boolean> {
+  for (const line of [...lossWarning(preview), ...notes]) context.output.note(line);
   const lines = sideEffectLines(preview);
   if (lines.length > 0) await confirmAccessChange(lines.join("\n"), publishes(preview), context);
   return context.yes || publishes(preview);

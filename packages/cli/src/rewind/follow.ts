@@ -52,16 +52,25 @@ const earlyEndings: Readonly<Partial<Record<RewindState, string>>> = {
 export function reportRewind(
   { rewind, skipped }: RewindResult,
   { output }: CommandContext,
-  { headline, fields }: { readonly headline: string; readonly fields?: object },
+  {
+    headline,
+    fields,
+    lostCount = 0,
+  }: { readonly headline: string; readonly fields?: object; readonly lostCount?: number },
 ): void {
-  const document = { ...fields, ...rewindDocument(rewind), skipped: skipped.map(changeDocument) };
+  const document = {
+    ...fields,
+    ...rewindDocument(rewind),
+    ...(lostCount > 0 && { lostCount }),
+    skipped: skipped.map(changeDocument),
+  };
   const { counts, state } = rewind;
   for (const change of skipped) output.line(changeLine(change));
   const unlistedCount = (counts?.skipped ?? 0) - skipped.length;
   if (unlistedCount > 0) output.line(`... and ${unlistedCount} more`);
   output.line(`${state === RewindState.DONE ? headline : "Changes so far"}: ${countsText(counts)}.`);
   for (const warning of inexactWarning(counts)) output.line(warning);
-  const hasFailures = skipped.some(({ skipReason }) => skipReason !== SkipReason.CHANGED_LATER);
+  const hasFailures = lostCount > 0 || skipped.some(({ skipReason }) => skipReason !== SkipReason.CHANGED_LATER);
   const problem = earlyEndings[state] ?? (hasFailures ? "Some items could not be put back." : undefined);
   if (problem !== undefined) throw new ExitSignal(exitCodes.partial, problem, document);
   output.document(document);

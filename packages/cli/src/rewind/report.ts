@@ -66,6 +66,16 @@ export function inexactWarning(counts: RewindCounts | undefined): readonly strin
   return [`For ${files}, the version from that time may have been deleted, so the newest earlier version is used.`];
 }
 
+/** Returns a warning if some files can't be brought back. */
+export function lossWarning({ lostCount, isLostCountPartial }: PreviewRewindResponse): readonly string[] {
+  if (lostCount === 0)
+    return isLostCountPartial ? ["Too many files were deleted permanently to tell whether any are missing here."] : [];
+  const files = `${isLostCountPartial ? "At least " : ""}${counted(lostCount, "file")}`;
+  return [
+    `${files} can't be brought back, because ${lostCount === 1 ? "it was" : "they were"} deleted or overwritten permanently.`,
+  ];
+}
+
 /** Returns one line of a list of changes, such as "move     /b.txt -> /a.txt". */
 export function changeLine({ action, path, targetPath, isFolder, isInexact, skipReason }: RewindChange): string {
   const shown = (text: string) => printable(text) + (isFolder ? "/" : "");
@@ -83,6 +93,7 @@ export function previewLines(preview: PreviewRewindResponse, changesMax = Infini
     ...listed.map(changeLine),
     ...(unlistedCount > 0 ? [`... and ${unlistedCount} more`] : []),
     `Preview: ${isPartial ? "at least " : ""}${countsText(counts)}.`,
+    ...lossWarning(preview),
     ...inexactWarning(counts),
     ...sideEffectLines(preview),
   ];
@@ -105,12 +116,16 @@ export function previewDocument({
   accessChanges,
   isPartial,
   pausesRules,
+  lostCount,
+  isLostCountPartial,
 }: PreviewRewindResponse): object {
   return {
     isDryRun: true,
     counts: countsDocument(counts),
     isPartial,
     ...(pausesRules && { pausesRules }),
+    ...(lostCount > 0 && { lostCount }),
+    ...(isLostCountPartial && { isLostCountPartial }),
     changes: changes.map(changeDocument),
     accessChanges: accessChanges.map(({ name, isGained, entryCount, paths }) => ({
       name,

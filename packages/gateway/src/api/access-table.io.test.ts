@@ -79,7 +79,8 @@ const table = `
  * The requests that are refused to guests even if their cell has the letter. Guests have no app passwords, no folder of
  * their own to copy or move to, and no insight into the cluster or into what other people do.
  */
-const closedToGuests = /^(WebDAV .*|sync .*|rewind: .*|keep replaced: .*|replicas|activity|copy|move|extract)$/;
+const closedToGuests =
+  /^(WebDAV .*|sync .*|rewind: .*|keep replaced: .*|app data: .*|replicas|activity|copy|move|extract)$/;
 
 const mailbox = new Mailbox();
 const collaboratorId = ({ collaborator }: Scene) => collaborator.caller.userId;

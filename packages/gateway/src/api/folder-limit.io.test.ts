@@ -141,9 +141,9 @@ describe("an app password that is limited to one folder", () => {
     ]).toEqual(["notFound", "notFound", "denied", "done", "done"]);
   });
 
-  test("can neither read nor change whether a folder keeps replaced objects", async () => {
+  test("can neither read nor change a folder's settings", async () => {
     const client = clientOf(edge, DeviceService, app);
-    for (const method of ["getKeepReplaced", "setKeepReplaced"])
+    for (const method of ["getKeepReplaced", "setKeepReplaced", "getAppData", "setAppData"])
       for (const entryId of [places.insideId, places.outsideFolderId])
         expect(await outcomeOf(client, method, { entryId })).toBe("denied");
   });

@@ -37,6 +37,7 @@ export async function answerThumbnail(
   { request, response, scope }: Exchange,
   { file, wanted, caching }: ThumbnailAnswer,
 ): Promise<Exclude<Outcome, { kind: "made" }> | undefined> {
+  if (file.entry.isAppData === true) return { kind: "none" };
   const headers = { ETag: `"v${file.versionId}${clusterPartOf(file.entry.tag)}-${wanted}"`, "Cache-Control": caching };
   if (isNotModified(header(request, "if-none-match"), headers.ETag)) return void response.writeHead(304, headers).end();
   const source = thumbnailSourceOf(file, scope.requestId);

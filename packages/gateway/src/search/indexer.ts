@@ -177,6 +177,7 @@ export class Indexer {
   #onEntry({ entry, sourceParentId }: EntryChanged): void {
     if (entry === undefined) return;
     this.#unchangedIds.delete(Number(entry.entryId));
+    if (entry.isAppData === true) return;
     // This folder was in the trash of a deleted account, and now has a new owner. Nobody could see its files until now,
     // so a walk must add them to the index.
     if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();

@@ -82,6 +82,27 @@ test("each content is read once, scans last, and only current versions outside t
   expect(await edge.names("badger")).toEqual(["renamed.txt"]);
 });
 
+test("application data is not read, found or previewed until it leaves its folder or the setting is off", async () => {
+  const folder = async (name: string, parentId = edge.caller.rootEntryId) =>
+    must((await edge.api().createFolder({ name, parentId })).entry, "it exists").entryId;
+  const entryId = await folder("app");
+  const innerId = await folder("inner", entryId);
+  await edge.api().moveEntry({ entryId: await edge.write("walrus.txt", "narwhal"), targetParentId: entryId });
+  await edge.names("narwhal");
+  await execute(edge.caller)("setAppData", { entryId, isOn: true });
+  await edge.put("block.txt", Buffer.from("narwhal too"), { parent: String(innerId) });
+  expect([await edge.names("narwhal"), await edge.names("walrus")]).toEqual([[], []]);
+  await expect.poll(() => onDisk("narwhal"), patiently).toEqual([]);
+  const { entry } = await edge.api().getEntry({ path: "/app/inner/block.txt" });
+  const preview = await fetch(`${edge.origin}/api/v1/files/${entry?.entryId}/text`, { headers: edge.bearer });
+  expect(await preview.text()).toContain("application data");
+  expect(edge.jobs).not.toContain("text block.txt");
+  await edge.api().moveEntry({ entryId: innerId, targetParentId: edge.caller.rootEntryId });
+  await expect.poll(() => edge.names("narwhal"), patiently).toEqual(["block.txt"]);
+  await execute(edge.caller)("setAppData", { entryId, isOn: false });
+  await expect.poll(() => edge.names("narwhal"), patiently).toHaveLength(2);
+});
+
 test("slow documents are postponed for a new document, and count as waiting until they are read", async () => {
   for (const name of ["slow1.txt", "slow2.txt"]) {
     edge.slowNames.add(name);

@@ -40,6 +40,7 @@ export const photoSizeProperty: LiveProperty<Resource> = {
 async function readSize({ files, thumbnails, exchange }: DavRequest, path: string): Promise<PhotoSize | undefined> {
   const { requestId, signal } = exchange.scope;
   const file = await files.open({ path });
+  if (file.entry.isAppData === true) return undefined;
   const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), "tags", signal);
   if (outcome.kind !== "made") return undefined;
   const { widthPx, heightPx } = parseObject(Buffer.from(outcome.bytes).toString()) ?? {};

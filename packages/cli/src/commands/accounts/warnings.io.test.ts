@@ -5,6 +5,8 @@ import { ada, startHttpGateway } from "../../../../gateway/src/testing/http-gate
 import type { Command } from "../../command.ts";
 import { recordedContext } from "../../testing/recorded-context.ts";
 import { warningsDismiss, warningsLs, warningsRewind } from "./warnings.ts";
+import { folderSet } from "../folder.ts";
+import { rewind } from "../rewind.ts";
 
 const cluster = await startHttpGateway();
 afterAll(async () => {
@@ -39,4 +41,30 @@ test("an app password cannot answer its warning, and its owner disconnects it an
   await run(warningsRewind, "1", "--disconnect");
   expect([(await send("0")).status, await (await cluster.get(entryId)).text()]).toEqual([401, "good"]);
   expect(await run(warningsLs)).toEqual([{ warnings: [] }]);
+});
+
+test("a rewind keeps the new backup if the old one was pruned", async () => {
+  const token = cluster.bearer.Authorization.slice("Bearer ".length);
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", token);
+  const { password } = await clientOf(cluster, SecurityService, token).createAppPassword({ name: "Backup" });
+  const headers = { Authorization: `Bearer ${password}` };
+  const send = (method: string, name: string, body: string | null = null) =>
+    fetch(`${cluster.origin}/dav/backups/${name}`, { method, headers, body });
+  await send("MKCOL", "");
+  expect(await run(folderSet, "/backups", "--app-data", "on")).toMatchObject([{ appData: { isOn: true } }]);
+  await send("PUT", "old", "old backup");
+  const to = new Date(Date.parse((await send("HEAD", "old")).headers.get("last-modified") ?? "") + 2000).toISOString();
+  await cluster.advanceDate(10_000);
+  await send("PUT", "new", "new backup");
+  await send("DELETE", "old");
+
+  expect(await run(rewind, "/backups", "--to", to, "--dry-run")).toMatchObject([{ lostCount: 1, keepsNew: true }]);
+  for (const [option, status] of [
+    ["--yes", 200],
+    ["--trash-new", 404],
+  ] as const) {
+    await expect(run(rewind, "/backups", "--to", to, option)).rejects.toThrow("could not be put back");
+    expect((await send("HEAD", "new")).status).toBe(status);
+  }
 });

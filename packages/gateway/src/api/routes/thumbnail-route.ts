@@ -83,6 +83,11 @@ async function answer(
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });
   if (missing === undefined) return;
+  if (file.entry.isAppData === true)
+    throw new HoldfastError(
+      "notFound",
+      phrase("This file has no preview, because its folder is marked as application data."),
+    );
   const messages = messagesByReason(Math.round(gateway.config.memoryLimitBytes / mebibyte));
   const [status, { message, ...error }] =
     missing.kind === "none"

@@ -46,6 +46,8 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
     requires: "person",
     handle: (request, { execute }) => execute("setKeepReplaced", request),
   },
+  getAppData: { requires: "person", handle: (request, { query }) => query("getAppData", request) },
+  setAppData: { requires: "person", handle: (request, { execute }) => execute("setAppData", request) },
   getDeviceRequest: {
     requires: "person",
     async handle({ request }, { gateway, scope, info }) {
