@@ -19,16 +19,18 @@ describe.skipIf(mustSkipBrowser("the warning about mass changes"))("the warning 
   afterAll(() => shown.stop());
 
   /** Connects a device as a sync app, and lets it upload a folder of files that were last modified a year ago. */
-  async function connectDevice(name: string, folder: string) {
+  async function connectDevice(name: string, folder: string, { prunes = false } = {}) {
     const { cluster } = shown;
     const security = clientOf(cluster, SecurityService, cluster.bearer.Authorization.slice("Bearer ".length));
-    const { password } = await security.createAppPassword({ name });
+    const folderId = BigInt(await shown.makeFolder(folder));
+    const limits = prunes ? { folderId, mayDeletePermanently: true, bypassesTrash: true } : {};
+    const { password } = await security.createAppPassword({ name, ...limits });
+    const url = `${cluster.origin}/remote.php/webdav${prunes ? "" : `/${folder}`}`;
     const Authorization = `Basic ${btoa(`${seedAccount.email}:${password}`)}`;
     const send = async (method: string, file: string, body?: string, headers = {}) => {
       const request = { method, body: body ?? null, headers: { Authorization, ...headers } };
-      return (await fetch(`${cluster.origin}/remote.php/webdav/${folder}/${encodeURIComponent(file)}`, request)).status;
+      return (await fetch(`${url}/${encodeURIComponent(file)}`, request)).status;
     };
-    await shown.makeFolder(folder);
     const oldTime = { "X-OC-Mtime": String(Math.floor((Date.now() - 365 * dayMs) / 1000)) };
     for (const file of fileNames) expect(await send("PUT", file, `Dear ${file}`, oldTime)).toBe(201);
     return send;
@@ -68,6 +70,44 @@ describe.skipIf(mustSkipBrowser("the warning about mass changes"))("the warning 
     await page.getByRole("button", { name: "History", exact: true }).waitFor();
     await expect.poll(() => page.locator("#notices").textContent()).toBe("");
     expect([sent.length, problems]).toEqual([1, []]);
+    await leave();
+  });
+
+  test("a warning about pruned files offers the application data setting instead of a rewind", async () => {
+    const send = await connectDevice("Backup", "Backups", { prunes: true });
+    await send("PUT", "New backup", "New");
+    for (const file of fileNames) await send("DELETE", file);
+    const { page, problems, leave } = await shown.enter();
+    const notice = page.getByRole("region", { name: "Warnings" });
+    await notice.getByText("70 files were deleted or overwritten permanently").waitFor();
+    await expect.poll(() => notice.getByRole("button", { name: /rewind/ }).count()).toBe(0);
+    await notice.getByRole("button", { name: "Mark as application data" }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByRole("link", { name: "Object Lock" }).waitFor();
+    await dialog.getByRole("button", { name: "Mark as application data" }).click();
+    await expect.poll(() => page.locator("#notices").textContent()).toBe("");
+    const { isAppData, parentId, createdAtMs } = must(await shown.find("/Backups/New backup"), "the file exists");
+    expect(isAppData).toBe(true);
+
+    await page.goto(`/history/${parentId}?at=${createdAtMs}&rewind=true`);
+    await dialog.getByText("so a rewind can’t bring them back").waitFor();
+    await expect.poll(() => dialog.getByRole("checkbox", { name: /Keep files/ }).isChecked()).toBe(true);
+    expect(problems).toEqual([]);
+    await leave();
+  });
+
+  test("a new key's folder can be marked as application data", async () => {
+    const parent = String(await shown.makeFolder("Database"));
+    await shown.cluster.put("table", Buffer.from("rows"), { parent });
+    const { page, leave } = await shown.enter();
+    await page.goto("/security");
+    await page.getByRole("button", { name: /(New|Create) S3 key/ }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByRole("textbox", { name: "Name" }).fill("ClickHouse");
+    await dialog.getByText("Database", { exact: true }).click();
+    await dialog.getByRole("checkbox", { name: "Mark this folder as application data" }).check();
+    await dialog.getByRole("button", { name: "Create S3 key" }).click();
+    await expect.poll(async () => (await shown.find("/Database/table"))?.isAppData).toBe(true);
     await leave();
   });
 

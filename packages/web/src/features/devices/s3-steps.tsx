@@ -77,6 +77,14 @@ export function S3Steps({ endpoint, created, onCreated, children }: S3StepsProps
                 {t("The secret key will not be shown again. Anyone who has it can access your files.")}
               </p>
               <Snippet login={created} />
+              <p className={styles["note"]}>
+                {tRich(
+                  "If the client is a backup tool or a database, <help>mark its bucket as application data</help>.",
+                  {
+                    help: (text) => <HelpLink page="how-to/store-application-data">{text}</HelpLink>,
+                  },
+                )}
+              </p>
             </>
           )}
           {children}

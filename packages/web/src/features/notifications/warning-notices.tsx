@@ -5,15 +5,18 @@ import { Link, useLocation, useNavigate } from "@tanstack/react-router";
 import { TriangleAlert, X } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { createPortal } from "react-dom";
-import { formatMoment } from "../../lib/format.ts";
+import { formatFolderPath, formatMoment } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { translated, transport } from "../../lib/rpc.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { HelpLink } from "../../ui/help-link.tsx";
+import { Modal } from "../../ui/modal.tsx";
 import { showToast } from "../../ui/toast-store.ts";
+import { AppDataExplanation, setAppData } from "../devices/app-data.tsx";
 import { historyRoute } from "../files/history/history-address.ts";
+import { lossText } from "../files/rewind/rewind-words.ts";
 import { openShareDialog } from "./share-search.ts";
 import styles from "./warning-notices.module.css";
 
@@ -54,6 +57,8 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
   const { warningId, who, text, isOwn, canDisconnect, sharedEntryId } = warning;
   const navigate = useNavigate();
   const [isBusy, setBusy] = useState(false);
+  const [isMarking, setMarking] = useState(false);
+  const isLost = warning.lostCount >= warning.fileCount;
   const answer = (work: () => Promise<void>) => () => {
     if (isBusy) return;
     setBusy(true);
@@ -64,11 +69,12 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
         onAnswered();
       });
   };
-  const rewind = answer(async () => {
+  const respond = answer(async () => {
     if (canDisconnect) {
       await warningClient.disconnectDevice({ requestId: randomHex(), warningId });
       showToast(t("“{name}” has been disconnected.", { name: warning.changer?.device ?? "" }));
     }
+    if (isLost) return;
     const terms = must((await warningClient.getWarningTerms({ warningId })).terms, "the answer has terms");
     const [user, device] = [Number(terms.changer?.userId), Number(terms.changer?.deviceId)];
     await navigate(historyRoute(Number(terms.entryId), { at: Number(terms.fromMs), rewind: true, user, device }));
@@ -80,6 +86,12 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
         showToast(t("You won’t be warned about this device for 30 days."));
       document.querySelector<HTMLElement>("#view")?.focus();
     });
+  const mark = answer(async () => {
+    setMarking(false);
+    await setAppData(warning.appFolderId, true);
+    await warningClient.dismissWarning({ requestId: randomHex(), warningId });
+    document.querySelector<HTMLElement>("#view")?.focus();
+  });
   return (
     <div className={styles["notice"]} aria-busy={isBusy}>
       <TriangleAlert size={20} aria-hidden />
@@ -89,16 +101,26 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
         </p>
         <p>
           {t("The changes started on {date}.", { date: formatMoment(safeInteger(warning.firstAtMs)) })}{" "}
-          {adviceFor(warning)}{" "}
+          {warning.lostCount > 0 && `${lossText(warning.lostCount)} `}
+          {isLost
+            ? t("If you did not expect this, revoke the access and restore the files from a backup.")
+            : adviceFor(warning)}{" "}
           <HelpLink page="how-to/recover-from-ransomware#respond-to-a-warning-about-mass-changes">
             {t("Learn more")}
           </HelpLink>
         </p>
         <div className={styles["actions"]}>
-          <Button look="primary" onClick={rewind}>
-            {canDisconnect ? t("Disconnect and rewind") : t("Review and rewind")}
-          </Button>
+          {isLost ? (
+            canDisconnect && <Button onClick={respond}>{t("Disconnect")}</Button>
+          ) : (
+            <Button look="primary" onClick={respond}>
+              {canDisconnect ? t("Disconnect and rewind") : t("Review and rewind")}
+            </Button>
+          )}
           <Button onClick={dismiss(true)}>{isOwn ? t("That was me") : t("That was expected")}</Button>
+          {warning.appFolderId !== 0n && (
+            <Button onClick={() => setMarking(true)}>{t("Mark as application data")}</Button>
+          )}
           {isOwn && isFromSession(warning) && <Link to="/security">{t("Review your sessions")}</Link>}
           {sharedEntryId !== 0n && (
             <Link to="/open/$entryId" params={{ entryId: String(sharedEntryId) }} search={openShareDialog}>
@@ -110,7 +132,36 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
       <IconButton label={t("Dismiss this warning")} onClick={dismiss(false)}>
         <X size={18} />
       </IconButton>
+      {isMarking && <MarkDialog path={warning.appFolderPath} onConfirm={mark} onClose={() => setMarking(false)} />}
     </div>
+  );
+}
+
+interface MarkDialogProps {
+  readonly path: string;
+  readonly onConfirm: () => void;
+  readonly onClose: () => void;
+}
+
+function MarkDialog({ path, onConfirm, onClose }: MarkDialogProps): ReactNode {
+  return (
+    <Modal
+      title={t("Mark “{name}” as application data?", { name: formatFolderPath(path) })}
+      text={t("Do this only if you expected these changes, and nobody keeps documents in this folder.")}
+      onClose={onClose}
+      footer={
+        <>
+          <Button onClick={onClose}>{t("Cancel")}</Button>
+          <Button look="primary" onClick={onConfirm}>
+            {t("Mark as application data")}
+          </Button>
+        </>
+      }
+    >
+      <p>
+        <AppDataExplanation />
+      </p>
+    </Modal>
   );
 }
 

@@ -1,15 +1,17 @@
-import { dayMs } from "@holdfast/base";
+import { dayMs, includesRole, roles } from "@holdfast/base";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
 import { submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { useSession } from "../auth/session.ts";
+import { AppDataExplanation, setAppData } from "../devices/app-data.tsx";
 import { devices } from "../devices/device-client.ts";
 import { s3OffMessage, s3Variables, type S3Login } from "../devices/model/s3-snippets.ts";
-import { folderName } from "../files/drive-store.ts";
+import { folderName, useLoadedEntry } from "../files/drive-store.ts";
 import { FolderTree } from "../files/navigation/folder-tree.tsx";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
@@ -65,6 +67,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
   const bypassesTrash = isBypassChosen && mayDeletePermanently;
   const [isLockChosen, setLockChosen] = useState(false);
   const mayLockObjects = isLockChosen && !isReadOnly;
+  const appData = useAppDataChoice(folderId === rootId || isReadOnly ? undefined : folderId);
   const [lifetimeMs, setLifetimeMs] = useState(0);
   const first = useRef<HTMLInputElement>(null);
   const { mutate, data, error, isPending } = useMutation({
@@ -75,7 +78,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
         ? devices.createS3Key({ ...request, mayLockObjects })
         : security.createAppPassword({ ...request, bypassesTrash });
     },
-    onSuccess: reloadSecurity,
+    onSuccess: () => Promise.all([appData.apply(), reloadSecurity()]),
   });
   const { kind: errorKind, title: problem = "" } = failureOf(error) ?? {};
   const isAboutTime = pinnedAtMs !== undefined && errorKind !== "nameTaken";
@@ -147,6 +150,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
               onChange={setLockChosen}
             />
           )}
+          {appData.field}
         </fieldset>
         <PointInTimeField problem={isAboutTime ? problem : ""} onChange={setPinnedAtMs} />
         <Field label={t("Expires")}>
@@ -161,6 +165,38 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
       </form>
     </Modal>
   );
+}
+
+/** Offers to mark the folder to which a new key can write. Pass undefined if there is no single such folder. */
+function useAppDataChoice(folderId: number | undefined) {
+  // The choice applies only to the folder for which it was made.
+  const [chosenId, setChosenId] = useState<number>();
+  const role = useLoadedEntry(folderId, undefined)?.role ?? roles.owner;
+  const isOffered = folderId !== undefined && includesRole(role, roles.owner);
+  const isChosen = isOffered && chosenId === folderId;
+  return {
+    /** Never rejects, because the new secret must be shown in any case. */
+    async apply(): Promise<void> {
+      if (isChosen) await setAppData(BigInt(folderId), true).catch(showFailure);
+    },
+    field: (
+      <>
+        <Choice
+          label={t("Mark this folder as application data")}
+          isChecked={isChosen}
+          isDisabled={!isOffered}
+          onChange={(isOn) => setChosenId(isOn ? folderId : undefined)}
+        />
+        <p className={styles["hint"]}>
+          {isOffered ? (
+            <AppDataExplanation />
+          ) : (
+            t("For a backup tool or a database, give the app write access to one folder that you own or manage.")
+          )}
+        </p>
+      </>
+    ),
+  };
 }
 
 interface CreatedProps {

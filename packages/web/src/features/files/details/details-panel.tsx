@@ -27,7 +27,7 @@ import { useMayAlter } from "../permissions.ts";
 import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/media/use-tags.ts";
 import { Checksum } from "./checksum.tsx";
-import { KeepReplaced } from "./keep-replaced.tsx";
+import { FolderSettings } from "./folder-settings.tsx";
 import { LifecycleNote } from "./lifecycle-note.tsx";
 import { ReplicaStatus } from "./replica-status.tsx";
 import { itemCountOf, type List, type RowSource } from "../list/row-source.ts";
@@ -119,7 +119,7 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
           <h3>{t("Storage")}</h3>
           {sections.replicas && <ReplicaStatus entry={entry} shows="normal" />}
           {sections.checksum && <Checksum entry={entry} />}
-          {sections.keepReplaced && <KeepReplaced folderId={entry.id} />}
+          {sections.folderSettings && <FolderSettings folderId={entry.id} />}
           {sections.folderButtons && <StorageClassButton folderId={entry.id} />}
         </div>
       </DetailsTabs>

@@ -23,7 +23,7 @@ export function sectionsOf(entry: DriveEntry) {
     folderButtons: isStoredFolder,
     access: isLive && !isRoot,
     checksum: isFile && (!isPast(entry) || entry.sha256 !== ""),
-    keepReplaced: isStoredFolder && !isGuest() && includesRole(entry.role ?? roles.owner, roles.owner),
+    folderSettings: isStoredFolder && !isGuest() && includesRole(entry.role ?? roles.owner, roles.owner),
     versions: isLive && isFile,
     activity: isStored && !isGuest(),
   };

@@ -18,7 +18,15 @@ import {
 import { rewinds } from "../history/rewind-client.ts";
 import { useChanges } from "../history/use-changes.ts";
 import { useEntry } from "../preview/use-entry.ts";
-import { AccessChanges, Caution, ChangeList, CountTiles, InexactNote, PausedRulesNote } from "./rewind-effect.tsx";
+import {
+  AccessChanges,
+  Caution,
+  ChangeList,
+  CountTiles,
+  InexactNote,
+  LossNote,
+  PausedRulesNote,
+} from "./rewind-effect.tsx";
 import { RewindProgress } from "./rewind-progress.tsx";
 import { changedCountOf } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
@@ -52,7 +60,7 @@ interface RewindDialogProps {
 export function RewindDialog({ choice, name, onStarted, onClose }: RewindDialogProps): ReactNode {
   const { entryId, fromMs, toMs = 0 } = choice;
   const { changer, options, mayRewindAll, mayRewindOwn, setChanger, isReady, error } = useChangerChoice(choice);
-  const [keepsNew, setKeepsNew] = useState(false);
+  const { keepsNew, setKeepsNew, notePreview } = useKeepsNew(keyOf(changer));
   const key = [entryId, fromMs, toMs, keyOf(changer), keepsNew];
   const terms = useMemo(
     () => ({
@@ -70,6 +78,7 @@ export function RewindDialog({ choice, name, onStarted, onClose }: RewindDialogP
     queryFn: ({ signal }) => rewinds.previewRewind({ terms }, { signal, timeoutMs: 60_000 }),
     enabled: isReady && !hasNoChoice,
   });
+  notePreview(preview.data);
   // A confirmation applies only to the preview for which it was given.
   const [confirmed, setConfirmed] = useState<PreviewRewindResponse | null>(null);
   const mayPublish = confirmed === preview.data;
@@ -128,6 +137,20 @@ export function RewindDialog({ choice, name, onStarted, onClose }: RewindDialogP
       </div>
     </Modal>
   );
+}
+
+/**
+ * Holds whether new files are kept. Until the user chooses, they are kept if the preview for the selected changer reports
+ * lost files, because the new files may have replaced those.
+ */
+function useKeepsNew(changerKey: string) {
+  const [chosen, setKeepsNew] = useState<boolean>();
+  const [keyWithLosses, setKeyWithLosses] = useState<string>();
+  const notePreview = (preview: PreviewRewindResponse | undefined): void => {
+    const hasLosses = preview !== undefined && (preview.lostCount > 0 || preview.isLostCountPartial);
+    if (hasLosses && keyWithLosses !== changerKey) setKeyWithLosses(changerKey);
+  };
+  return { keepsNew: chosen ?? keyWithLosses === changerKey, setKeepsNew, notePreview };
 }
 
 /** Loads the people and devices whose changes the user may undo, and holds the user's choice. */
@@ -235,6 +258,7 @@ function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
           {t("{count, plural, one {# item can’t be put back} other {# items can’t be put back}}", { count: skipped })}
         </Caution>
       )}
+      <LossNote preview={preview} />
       <InexactNote count={counts?.inexact ?? 0} />
       <PausedRulesNote preview={preview} />
       <AccessChanges

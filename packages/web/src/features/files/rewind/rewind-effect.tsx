@@ -6,7 +6,7 @@ import type { ReactNode } from "react";
 import { formatCount, formatFolderPath } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { formatShortList } from "../model/item-text.ts";
-import { skipText } from "./rewind-words.ts";
+import { lossText, skipText } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
 
 const namedItemsMax = 10;
@@ -61,6 +61,17 @@ export function InexactNote({ count }: { readonly count: number }): ReactNode {
         { count },
       )}
     </Caution>
+  );
+}
+
+/** Warns about the files that a rewind can't bring back, if there are any. */
+export function LossNote({ preview }: { readonly preview: PreviewRewindResponse | undefined }): ReactNode {
+  const { lostCount = 0, isLostCountPartial = false } = preview ?? {};
+  return (
+    <>
+      {lostCount > 0 && <Caution>{lossText(lostCount)}</Caution>}
+      {isLostCountPartial && <Caution>{t("Too many files were deleted permanently to count them all.")}</Caution>}
+    </>
   );
 }
 

@@ -54,3 +54,11 @@ export function describeRewind({ path, terms, changer, undoesRewindId }: Rewind,
     ? t("{folder}: all changes since {time}", { folder, time })
     : t("{folder}: changes since {time} ({name})", { folder, time, name: changerName(changer, ownEmail) });
 }
+
+/** Says that some files are beyond the reach of a rewind. */
+export function lossText(count: number): string {
+  return t(
+    "{count, plural, one {# file was deleted or overwritten permanently, so a rewind can’t bring it back.} other {# files were deleted or overwritten permanently, so a rewind can’t bring them back.}}",
+    { count },
+  );
+}

@@ -5,7 +5,7 @@ import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog, type UndoneLine } from "../../../ui/overlay-store.ts";
 import { rewinds } from "../history/rewind-client.ts";
-import { AccessChanges, ChangeList, CountTiles, InexactNote, PausedRulesNote } from "./rewind-effect.tsx";
+import { AccessChanges, ChangeList, CountTiles, InexactNote, LossNote, PausedRulesNote } from "./rewind-effect.tsx";
 import { changedCountOf } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
 import { useStart } from "./use-rewinds.ts";
@@ -63,6 +63,7 @@ export function UndoDialog({ line, onStarted }: UndoDialogProps): ReactNode {
                 t("There is nothing to undo. These items have already been put back, or have changed again since.")}
         </p>
         {preview.isSuccess && hasWork && <CountTiles counts={counts} isPartial={isPartial} />}
+        <LossNote preview={preview.data} />
         <InexactNote count={counts?.inexact ?? 0} />
         <PausedRulesNote preview={preview.data} />
         <AccessChanges changes={accessChanges} mayPublish={mayPublish} onMayPublish={setMayPublish} />

@@ -5,24 +5,76 @@ import { useMutation, useQuery } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { HelpLink } from "../../../ui/help-link.tsx";
+import { useSession } from "../../auth/session.ts";
+import { AppDataExplanation, setAppData } from "../../devices/app-data.tsx";
 import { devices } from "../../devices/device-client.ts";
 import styles from "./details-panel.module.css";
 
-/** Lets the owner of a folder choose whether it keeps the files that S3 clients overwrite or delete. */
-export function KeepReplaced({ folderId }: { readonly folderId: number }): ReactNode {
+/** Lets the owner of a folder choose what happens to the files that apps store, overwrite and delete in it. */
+export function FolderSettings({ folderId }: { readonly folderId: number }): ReactNode {
+  const isOwnRoot = useSession((state) => state.signedIn?.rootId === folderId);
+  const entryId = BigInt(folderId);
+  return (
+    <>
+      {!isOwnRoot && (
+        <Setting title={t("Application data")}>
+          <AppData entryId={entryId} />
+        </Setting>
+      )}
+      <Setting title={t("Files replaced by S3 clients")}>
+        <KeepReplaced entryId={entryId} />
+      </Setting>
+    </>
+  );
+}
+
+function Setting({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <details className={styles["setting"]} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary className={styles["summary"]}>
-        {t("Files replaced by S3 clients")}
+        {title}
         <ChevronDown size={14} aria-hidden />
       </summary>
-      {isOpen && <Choice entryId={BigInt(folderId)} />}
+      {isOpen && children}
     </details>
   );
 }
 
-function Choice({ entryId }: { readonly entryId: bigint }): ReactNode {
+function AppData({ entryId }: { readonly entryId: bigint }): ReactNode {
+  const { data, isError, refetch } = useQuery({
+    queryKey: ["app-data", String(entryId)],
+    queryFn: ({ signal }) => devices.getAppData({ entryId }, { signal }),
+    staleTime: 0,
+  });
+  const change = useMutation({
+    mutationFn: async (isOn: boolean) => {
+      await setAppData(entryId, isOn);
+      await refetch();
+    },
+    onError: showFailure,
+  });
+  if (data === undefined) return <p>{isError ? t("This setting could not be loaded.") : "…"}</p>;
+  return (
+    <>
+      <label>
+        <input
+          type="checkbox"
+          checked={change.isPending ? change.variables : data.isOn || data.isInherited}
+          disabled={data.isInherited && !data.isOn}
+          onChange={(event) => change.mutate(event.target.checked)}
+        />
+        {t("Mark this folder as application data")}
+      </label>
+      {data.isInherited && <p>{t("This setting is turned on for a folder above this one.")}</p>}
+      <p>
+        <AppDataExplanation /> <HelpLink page="how-to/store-application-data">{t("Learn more")}</HelpLink>
+      </p>
+    </>
+  );
+}
+
+function KeepReplaced({ entryId }: { readonly entryId: bigint }): ReactNode {
   const { data, isError, refetch } = useQuery({
     queryKey: ["keep-replaced", String(entryId)],
     queryFn: ({ signal }) => devices.getKeepReplaced({ entryId }, { signal }),
