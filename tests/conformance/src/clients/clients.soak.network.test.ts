@@ -15,6 +15,7 @@ import { clientsByTable, davClients, s3Clients } from "./all-clients.ts";
 import { writeClientTable, type TableHeading } from "./client-table.ts";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 import { tryClient, versionOf } from "./try-clients.ts";
+import { pgBackRest } from "./s3-pgbackrest.ts";
 
 execFileSync(path.resolve(import.meta.dirname, "../../../../.ci/install-s3-clients"), ["--soak"], { stdio: "inherit" });
 
@@ -118,6 +119,7 @@ describe("over HTTPS", () => {
     await rm(folder, { recursive: true });
   });
   tryAll(s3Clients, () => drive);
+  tryClient(pgBackRest, () => drive);
 });
 
 afterAll(async () => {
