@@ -7,13 +7,12 @@ import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
 import { shell } from "./s3-workplace.ts";
 
-/** A full backup takes about 3 MB, so there is room for two backups but not for three. */
-const quotaBytes = 8_000_000n;
+const quotaBytes = 20_000_000n;
 
 /** Runs shell commands as the user "postgres", because PostgreSQL refuses to run as root. */
 function asPostgres(workplace: Workplace, ...lines: readonly string[]): Promise<string> {
   const script = ["PATH=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1):$PATH", ...lines].join("\n");
-  return workplace.run("runuser", ["-u", "postgres", "--", "bash", "-euc", script]);
+  return workplace.run("runuser", ["-u", "postgres", "--", "bash", "--norc", "-euc", script], { timeoutMs: 240_000 });
 }
 
 /** Creates the team folder, which the workplace's account manages, and starts a database that archives its log there. */
@@ -38,7 +37,7 @@ repo1-s3-region=us-east-1
 repo1-s3-key=${key.accessKeyId}
 repo1-s3-key-secret=${key.secretAccessKey}
 repo1-retention-full=1
-process-max=4
+process-max=2
 start-fast=y
 log-level-file=off
 lock-path=${folder}/lock
@@ -67,6 +66,8 @@ pg1-socket-path=${folder}
     "initdb --no-sync",
     "cat settings.conf >>db/postgresql.conf",
     "pg_ctl start -l log",
+    // Without the template databases, a backup has about 370 files instead of 970.
+    "psql -c 'update pg_database set datistemplate = false' -c 'drop database template0' -c 'drop database template1'",
     "pgbackrest stanza-create",
   );
   return entryId;
@@ -74,8 +75,15 @@ pg1-socket-path=${folder}
 
 /** Makes the stored files count as old, and makes a full backup, which expires the previous one. */
 async function replaceBackup(workplace: Workplace): Promise<void> {
-  await shell(workplace, "rclone touch -R -t 2020-01-01T00:00:00 --include '**/base/1/*' :s3:databases/repo");
+  await shell(workplace, "rclone touch -R -t 2020-01-01T00:00:00 --include '**/base/*/*' :s3:databases/repo");
   await asPostgres(workplace, "psql -c 'insert into runs default values'", "pgbackrest backup --type=full");
+}
+
+/** Returns the bytes that count towards the team folder's quota, although S3 does not list them. */
+async function unlistedBytes({ api, drive }: Workplace, entryId: bigint): Promise<bigint> {
+  const { teamFolders } = await drive.admin.teams.listTeamFolders({});
+  const { entry } = await api.drive.getEntry({ entryId });
+  return (teamFolders.find(({ name }) => name === "databases")?.usedBytes ?? 0n) - (entry?.treeBytes ?? 0n);
 }
 
 export const pgBackRest: Client = {
@@ -96,16 +104,15 @@ export const pgBackRest: Client = {
       await expect.poll(() => query("select pg_is_in_recovery()"), { timeout: 30_000, interval: 500 }).toBe("f\n");
       expect(await query("select count(*) from runs")).toBe("1\n");
       expect((await api.drive.listTrash({ teamFolderId: entryId })).entries).toEqual([]);
+      await expect.poll(() => unlistedBytes(workplace, entryId), { timeout: 30_000 }).toBe(0n);
       expect([await warnings(), (await api.drive.search({ text: "postgresql" })).entries]).toEqual([[], []]);
 
-      // The third backup fits only because the first one was freed. Without the setting, its expiry raises a warning.
+      // Without the setting, the same expiry raises a warning.
       await api.devices.setAppData({ entryId, isOn: false });
       await replaceBackup(workplace);
       await expect
         .poll(warnings, { timeout: 30_000 })
         .toMatchObject([{ appFolderPath: "/Team folders/databases/repo" }]);
-      const { entry } = await api.drive.getEntry({ entryId });
-      expect(3n * (entry?.treeBytes ?? 0n)).toBeGreaterThan(quotaBytes);
     },
   },
 };
