@@ -81,7 +81,7 @@ async function replaceBackup(workplace: Workplace): Promise<void> {
 
 /** Returns the bytes that count towards the team folder's quota, although S3 does not list them. */
 async function unlistedBytes({ api, drive }: Workplace, entryId: bigint): Promise<bigint> {
-  const { teamFolders } = await drive.admin.teams.listTeamFolders({});
+  const { teamFolders } = await drive.admin.teams.listAllTeamFolders({});
   const { entry } = await api.drive.getEntry({ entryId });
   return (teamFolders.find(({ name }) => name === "databases")?.usedBytes ?? 0n) - (entry?.treeBytes ?? 0n);
 }
