@@ -5,7 +5,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { signInAsNewUser } from "@holdfast/tests-harness";
 import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
-import { shell } from "./s3-workplace.ts";
+import { pythonBin, shell } from "./s3-workplace.ts";
 
 const quotaBytes = 20_000_000n;
 
@@ -51,11 +51,11 @@ pg1-socket-path=${folder}
     PGBACKREST_STANZA: "main",
     PGHOST: folder,
     PGDATA: `${folder}/db`,
-    RCLONE_S3_PROVIDER: "Other",
-    RCLONE_S3_ENDPOINT: origin,
-    RCLONE_S3_ACCESS_KEY_ID: key.accessKeyId,
-    RCLONE_S3_SECRET_ACCESS_KEY: key.secretAccessKey,
-    SSL_CERT_FILE: certificateFile,
+    AWS_DEFAULT_REGION: "us-east-1",
+    AWS_ENDPOINT_URL: origin,
+    AWS_ACCESS_KEY_ID: key.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: key.secretAccessKey,
+    AWS_CA_BUNDLE: certificateFile,
   });
   const settings = `listen_addresses=''\nunix_socket_directories='${folder}'\narchive_mode=on\narchive_command='pgbackrest archive-push %p'\n`;
   await workplace.write("settings.conf", settings);
@@ -75,7 +75,9 @@ pg1-socket-path=${folder}
 
 /** Makes the stored files count as old, and makes a full backup, which expires the previous one. */
 async function replaceBackup(workplace: Workplace): Promise<void> {
-  await shell(workplace, "rclone touch -R -t 2020-01-01T00:00:00 --include '**/base/*/*' :s3:databases/repo");
+  const base = "s3://databases/repo/backup/";
+  const options = "--recursive --exclude '*' --include '*/base/*' --metadata-directive REPLACE --metadata mtime=1000";
+  await shell(workplace, `${pythonBin}/aws s3 cp ${base} ${base} ${options}`);
   await asPostgres(workplace, "psql -c 'insert into runs default values'", "pgbackrest backup --type=full");
 }
 
@@ -88,7 +90,7 @@ async function unlistedBytes({ api, drive }: Workplace, entryId: bigint): Promis
 
 export const pgBackRest: Client = {
   name: "pgBackRest",
-  needs: ["/usr/bin/pgbackrest", "/usr/lib/postgresql", "/usr/bin/rclone"],
+  needs: ["/usr/bin/pgbackrest", "/usr/lib/postgresql", `${pythonBin}/aws`],
   needsRoot: true,
   versionCommand: ["/usr/bin/pgbackrest", "version"],
   checks: {
