@@ -39,6 +39,7 @@ const s3Reasons = [
   "NoSuchKey",
   "NoSuchUpload",
   "InvalidBucketName",
+  "MalformedPolicy",
   "AccessControlListNotSupported",
   "BucketAlreadyOwnedByYou",
   "BucketAlreadyExists",

@@ -275,6 +275,7 @@ export {
   keyNames,
   webhookArnOf,
 } from "./s3/object-key.ts";
+export { KeyMatcher, wildcardLengthMax, wildcardLengthOf } from "./s3/key-matcher.ts";
 export { commandNamesOf, quoteForShell, withInstalledCommands } from "./wording/command-names.ts";
 export type { CommandNames, Installation } from "./wording/command-names.ts";
 export { StripeCoder, weightsOf } from "./bytes/parity.ts";

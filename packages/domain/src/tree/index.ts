@@ -3,7 +3,7 @@ export { linkTable } from "./access/links.ts";
 export {
   bucketLinksCounter,
   bucketLinksOf,
-  markPublicChildren,
+  markPublicChild,
   placeInPublicBucket,
   type PlaceInBucket,
 } from "./access/public-buckets.ts";

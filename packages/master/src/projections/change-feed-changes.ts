@@ -8,8 +8,8 @@ import {
   entryTable,
   holdsAppData,
   locate,
-  markPublicChildren,
   memoised,
+  markPublicChild,
   placeInPublicBucket,
   readWireEntry,
   shareCounter,
@@ -91,7 +91,7 @@ function publicMarker(tables: TableReader): (entry: Entry) => void {
       const folder = locate(tables, Number(entry.parentId));
       places.set(entry.parentId, folder && placeInPublicBucket(tables, folder));
     }
-    markPublicChildren(tables, places.get(entry.parentId), [entry]);
+    markPublicChild(tables, places.get(entry.parentId), entry);
   };
 }
 

@@ -37,7 +37,7 @@ export function stateLabel({ state, expiresAtMs }: Link): string {
 
 /** Describes a link's kind and settings in a few words. */
 export function settingsLabel(link: Link): string {
-  if (link.bucket !== undefined) return bucketLabel(link.bucket);
+  if (link.bucket !== undefined) return bucketLabel(link.bucket, link);
   const [received, sizeMax] = [link.uploadedBytes, link.uploadBytesMax].map((bytes) => formatBytes(Number(bytes)));
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
@@ -51,13 +51,22 @@ export function settingsLabel(link: Link): string {
   return words.filter(Boolean).join(", ");
 }
 
-function bucketLabel({ source, readPatterns, listPrefixes }: PublicBucket): string {
-  const rules = [...readPatterns.map((one) => `download ${one}`), ...listPrefixes.map((one) => `list ${one}*`)];
+function bucketLabel({ source, readPatterns, listPrefixes }: PublicBucket, { denials }: Link): string {
+  const rules = [
+    ...readPatterns.map((one) => `download ${one}`),
+    ...(denials?.readPatterns ?? []).map((one) => `deny download ${one}`),
+    ...listPrefixes.map((one) => `list ${one}*`),
+    ...(denials?.deniesListing === true ? ["deny list"] : []),
+  ];
   return [`S3 ${sourceWords.get(source)?.[1] ?? "bucket"}`, ...rules].join(", ");
 }
 
-function bucketDocument({ name, source, readPatterns, listPrefixes }: PublicBucket): Record<string, unknown> {
-  return { name, source: sourceWords.get(source)?.[0] ?? "unknown", readPatterns, listPrefixes };
+function bucketDocument(
+  { name, source, readPatterns, listPrefixes }: PublicBucket,
+  { denials }: Link,
+): Record<string, unknown> {
+  const denied = denials && { deniedReadPatterns: denials.readPatterns, deniesListing: denials.deniesListing };
+  return { name, source: sourceWords.get(source)?.[0] ?? "unknown", readPatterns, listPrefixes, ...denied };
 }
 
 /** Formats a link for `--json`. */
@@ -78,7 +87,7 @@ export function linkDocument(link: Link): Record<string, unknown> {
     visitorsMax: link.visitorsMax || null,
     visitorCount,
     ...(isUploadOnly && { uploadBytesMax, uploadedBytes, uploadedFileCount }),
-    ...(link.bucket && { bucket: bucketDocument(link.bucket) }),
+    ...(link.bucket && { bucket: bucketDocument(link.bucket, link) }),
     visitCount,
     lastVisitAt: time(link.lastVisitAtMs),
     createdAt: time(link.createdAtMs),

@@ -182,6 +182,8 @@ export const s3MakePrivate = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     const links = (await linksReaching(session, entryId)).filter(({ bucket }) => bucket !== undefined);
+    // A policy that denies something goes last, because it may be all that keeps files with a public ACL private.
+    links.sort((one, other) => Number(one.denials !== undefined) - Number(other.denials !== undefined));
     for (const { linkId } of links.filter((link) => link.entryId === entryId))
       await sendChange(session.links.removeLink, { linkId }, signal);
     await sendChange(session.links.makeFilePrivate, { entryId }, signal);

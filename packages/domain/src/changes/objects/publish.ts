@@ -15,7 +15,7 @@ import { aliveEntry } from "../../tree/access/access.ts";
 import { settingsOf } from "../../tree/buckets/buckets.ts";
 import { readLinkPolicy, type PublicBucket } from "../../tree/access/links.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { allowsReading, bucketLinksOf, type BucketLink } from "../../tree/access/public-buckets.ts";
+import { bucketLinksOf, linkToRead, placeOfKey, type BucketLink } from "../../tree/access/public-buckets.ts";
 import {
   areAclsDisabled,
   byEditor,
@@ -42,6 +42,8 @@ interface Publication {
   readonly events: readonly DomainEvent[];
 }
 
+type WantedLink = PublicBucket & Pick<BucketLink, "denials">;
+
 /** The fields of a `PublicBucket` that only a policy uses. */
 export const noPolicy = { policy: "", readPatterns: [], listPrefixes: [] } as const;
 
@@ -63,15 +65,19 @@ const noLinkSettings = {
  */
 export function replaceBucketLink(
   tables: TableReader,
-  { source, wanted }: { readonly source: PublicSource; readonly wanted: Omit<PublicBucket, "source"> | undefined },
+  { source, wanted }: { readonly source: PublicSource; readonly wanted: Omit<WantedLink, "source"> | undefined },
   context: Publishing,
 ): Result<Decision, Refusal> {
   const { writer, bucket } = context;
-  const present = bucketLinksOf(tables, bucket.entryId).filter((link) => link.bucket.source === source);
+  const links = bucketLinksOf(tables, bucket.entryId);
+  const present = links.filter((link) => link.bucket.source === source);
   if (!present.every(({ linkId }) => managedLink(linkId)(tables, writer).ok))
     return refuse("denied", "Somebody else made this bucket public, so only its owner or a manager can change that.");
   const removals = removalsOf(present, writer.userId);
-  if (wanted === undefined) return ok({ events: removals, outcome: {} });
+  // Without the policy's denials, the ACLs may make more public than before.
+  const liftsDenials = links.length > present.length && present.some(({ denials }) => denials !== undefined);
+  if (wanted === undefined)
+    return (liftsDenials && checkPublisher(tables, context)) || ok({ events: removals, outcome: {} });
   const refusal = checkSettings(tables, bucket, source) ?? checkPublisher(tables, context);
   if (refusal !== undefined) return refusal;
   const isSame = (link: BucketLink) => link.bucket.policy === wanted.policy && isOwn(tables, link, wanted, context);
@@ -98,9 +104,9 @@ export function publishObject(
   if (blocked !== undefined) return blocked;
   const links = bucketLinksOf(tables, found.value.entryId);
   const refusal = checkPublisher(tables, context);
-  const isPublic = (link: BucketLink) =>
-    allowsReading(link, key, undefined) && stateOf(tables, link, atMs) === LinkState.ACTIVE;
-  if (refusal !== undefined) return links.some(isPublic) ? noPublication : refusal;
+  const isActive = (link: BucketLink) => stateOf(tables, link, atMs) === LinkState.ACTIVE;
+  if (refusal !== undefined)
+    return linkToRead(placeOfKey(tables, found.value.entryId, key, isActive), undefined) ? noPublication : refusal;
   // A folder has no content to publish.
   if (key.endsWith("/")) return noPublication;
   const own = links.find((link) => link.bucket.source === source && isOwn(tables, link, { name }, context));
@@ -193,7 +199,11 @@ function isOwn(tables: TableReader, link: BucketLink, { name }: { name: string }
   return state === LinkState.ACTIVE || state === LinkState.BLOCKED;
 }
 
-function newLink(tables: TableReader, wanted: PublicBucket, context: Publishing): Result<Publication, Refusal> {
+function newLink(
+  tables: TableReader,
+  { denials, ...wanted }: WantedLink,
+  context: Publishing,
+): Result<Publication, Refusal> {
   const { userId, deviceId } = context.writer;
   const { entryId } = context.bucket;
   const claimed = checkSharedEntryLimit(tables, context.bucket) ?? claimPublicName(tables, wanted.name, context.bucket);
@@ -205,5 +215,5 @@ function newLink(tables: TableReader, wanted: PublicBucket, context: Publishing)
   const linkId = nextId(tables, "user");
   const creator = { userId, appPasswordSha256, ...byEditor(tables, userId, entryId) };
   const created = { kind: "linkCreated", linkId, entryId, ...creator, ...noLinkSettings, bucket: wanted } as const;
-  return ok({ linkId, events: [...claimed.value, created] });
+  return ok({ linkId, events: [...claimed.value, { ...created, ...(denials && { denials }) }] });
 }

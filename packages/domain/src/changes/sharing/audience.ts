@@ -3,14 +3,12 @@
  * bounded, and content that it cannot check counts as becoming public.
  */
 import { must } from "@holdfast/base";
-import { PublicSource } from "@holdfast/proto/model/v1/link";
 import { hasExpired } from "../../kernel/expiry.ts";
 import { membershipsOf } from "../../kernel/groups.ts";
 import { teamOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayShare } from "../../tree/access/held-shares.ts";
 import { linkIdsOf, linkTable, type LinkRecord } from "../../tree/access/links.ts";
-import { allowsListing, exposureAt, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
 import { granteesSet, shareTable } from "../../tree/access/shares.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
@@ -19,7 +17,8 @@ import type { IdentifiedEntry } from "../../tree/past/past.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { presentPlace, readPlace } from "../../tree/places/places.ts";
 import { readVersion, type Version } from "../../tree/versions/versions.ts";
-import { entriesWithin, sharedWithin, walkedEntriesMax } from "./subtrees.ts";
+import { compareBuckets } from "./bucket-audience.ts";
+import { sharedWithin, walkedEntriesMax } from "./subtrees.ts";
 
 /** The most grantees that are read for each side of a comparison, and the most of them that are looked up one by one. */
 const granteesMax = 2500;
@@ -122,7 +121,7 @@ function comparePublic(
   const visible = from === undefined || isDeleted(from) || version !== undefined ? undefined : from;
   const before = linkedAmong(tables, pathWithLinks(visible));
   const after = linkedAmong(tables, [...pathWithLinks(to), ...(revivedIds ?? [])]);
-  const buckets = compareBuckets(tables, transition, visible);
+  const buckets = compareBuckets(tables, { from, to, isVisible: visible !== undefined });
   return {
     isGainingLink: hasReadableLink(tables, without(after, before), nowMs),
     isLosingLink: !ignoresLosses && hasReadableLink(tables, without(before, after), nowMs),
@@ -165,35 +164,6 @@ function stopsOwnLink(tables: TableReader, { from, to, moverId, ignoresLosses }:
   );
   const creatorIds = [...new Set(links.map(({ userId }) => userId))].filter((userId) => userId !== moverId);
   return creatorIds.slice(0, examinedCreatorsMax).some((userId) => !mayShare(tables, userId, to, "link"));
-}
-
-function compareBuckets(tables: TableReader, { from, to }: Transition, visible: LocatedEntry | undefined) {
-  const [before, after] = [exposureOf(tables, visible), exposureOf(tables, to)];
-  const [gainedIds, lostIds] = [without(after.aclIds, before.aclIds), without(before.aclIds, after.aclIds)];
-  // The files inside a folder keep their public ACLs, which work only while they are in their bucket.
-  const carriesAcls = from?.entryId === to.entryId && gainedIds.size + lostIds.size > 0;
-  const carried = carriesAcls ? entriesWithin(tables, to) : [];
-  const hasAclOf = (linkIds: ReadonlySet<number>) =>
-    carried?.some(({ entry }) => linkIds.has(entry.publicLinkId ?? 0)) === true;
-  return {
-    isBecomingPublic:
-      (before.readable !== "all" && after.readable !== "none") ||
-      (after.isListed && !before.isListed) ||
-      hasAclOf(gainedIds),
-    isBecomingPrivate: (before.readable !== "none" && after.readable !== "all") || hasAclOf(lostIds),
-    isUnknown: carried === undefined && gainedIds.size > 0,
-  };
-}
-
-/** Returns what anyone can read and list of an entry through S3, and the links on which its bucket's ACLs depend. */
-function exposureOf(tables: TableReader, found: LocatedEntry | undefined) {
-  const place = found && placeInPublicBucket(tables, found);
-  const { key = "", links = [] } = place ?? {};
-  return {
-    readable: found === undefined ? "none" : exposureAt(place, found.entry),
-    isListed: links.some((link) => allowsListing(link, key)),
-    aclIds: new Set(links.flatMap(({ linkId, bucket }) => (bucket.source === PublicSource.OBJECT_ACLS ? linkId : []))),
-  };
 }
 
 /** For deleted and replaced content, only people who had no access at that time count as gaining access. */

@@ -112,7 +112,9 @@ export function* listingPage(
   for (const childId of orderedIds(tables, set, { offset, limit: endOffset - offset })) {
     yield;
     const child = must(tables.get(entryTable, [childId]), "a folder's child exists");
-    const file = isPublicChild(inBucket, child) ? undefined : usualFileFields(tables, childId, child, inherited);
+    const file = isPublicChild(tables, inBucket, child)
+      ? undefined
+      : usualFileFields(tables, childId, child, inherited);
     if (file !== undefined) page.addFile(file);
     else page.add(yield* messageOfChild(childId, child));
     offset++;

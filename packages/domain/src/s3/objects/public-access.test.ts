@@ -136,6 +136,14 @@ test("revoking a key stops only what it published, until the owner takes the lin
   expect(both()).toEqual([true, true]);
 });
 
+test("a policy's denials still apply when its key has been revoked", () => {
+  put("acl", { isPublic: true, sender: newKey(ann) });
+  const denials = { readPatterns: ["a?l"], deniesListing: false };
+  send({ kind: "setBucketPolicy", bucket: "site", policy: "{}", readPatterns: ["*"], listPrefixes: [], denials });
+  send({ kind: "endAppPassword", userId: ann, tokenSha256: key.tokenSha256 }, asAccount(ann));
+  expect([isPublic("acl"), deletePolicy("site", asAccount(ann)), isPublic("acl")]).toEqual([false, "ok", true]);
+});
+
 test("after a suspension, a new public upload does not bring back the earlier ones", () => {
   const both = publishBoth();
   world.fold(suspendAccess(world.tables, "recordsMissing"));

@@ -18,10 +18,11 @@ import { settingsOf } from "../../tree/buckets/buckets.ts";
 import type { LinkRecord } from "../../tree/access/links.ts";
 import { locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import {
-  allowsListing,
-  allowsReading,
   bucketLinksOf,
   linksOfPublicName,
+  linkToList,
+  linkToRead,
+  placeOfKey,
   type BucketLink,
 } from "../../tree/access/public-buckets.ts";
 
@@ -52,11 +53,14 @@ function chooseLink(
   links: readonly BucketLink[],
   { key, prefix, bucketId }: Pick<ResolvePublicBucketRequest, "key" | "prefix"> & { readonly bucketId: number },
 ): BucketLink | undefined {
-  if (prefix !== undefined) return links.find((link) => allowsListing(link, prefix));
-  if (key === undefined) return links.find(({ bucket }) => bucket.source !== PublicSource.OBJECT_ACLS);
+  const isGranting = ({ linkId }: BucketLink) => links.some((link) => link.linkId === linkId);
+  const place = placeOfKey(tables, bucketId, prefix ?? key ?? "", isGranting);
+  if (prefix !== undefined) return linkToList(place);
+  if (key === undefined)
+    return place.deniesListing ? undefined : links.find(({ bucket }) => bucket.source !== PublicSource.OBJECT_ACLS);
   const entry = objectAt(tables, bucketId, key)?.entry;
   // Somebody who could list a key may also learn that it does not exist.
-  return links.find((link) => allowsReading(link, key, entry) || (entry === undefined && allowsListing(link, key)));
+  return linkToRead(place, entry) ?? (entry === undefined && !place.denied.isMatch ? linkToList(place) : undefined);
 }
 
 /** Resolves a bucket in which the principal may list the keys with this prefix. Errors: `notFound`. */
@@ -64,8 +68,8 @@ export function bucketToList(name: string, prefix: string): Resource<LocatedEntr
   return (tables, principal) => {
     const bucket = bucketNamed("read", name)(tables, principal);
     if (!bucket.ok || principal.kind !== "link") return bucket;
-    const link = bucketLinksOf(tables, bucket.value.entryId).find(({ linkId }) => linkId === principal.linkId);
-    return link !== undefined && allowsListing(link, prefix) ? ok(bucket.value) : noSuchBucket;
+    const place = placeOfKey(tables, bucket.value.entryId, prefix, ({ linkId }) => linkId === principal.linkId);
+    return linkToList(place) === undefined ? noSuchBucket : ok(bucket.value);
   };
 }
 

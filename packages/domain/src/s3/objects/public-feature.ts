@@ -1,4 +1,4 @@
-import { must, ok, phrase, type AccountPrincipal } from "@holdfast/base";
+import { must, ok, phrase, wildcardLengthMax, wildcardLengthOf, type AccountPrincipal } from "@holdfast/base";
 import { PublicSource } from "@holdfast/proto/model/v1/link";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -35,12 +35,19 @@ const policyLengthMax = 20 * 1024;
 
 function decideSetBucketPolicy(
   tables: TableReader,
-  { bucket: name, policy, readPatterns, listPrefixes }: CommandOf<"setBucketPolicy">,
+  { bucket: name, policy, readPatterns, listPrefixes, denials }: CommandOf<"setBucketPolicy">,
   context: Publishing,
 ): DecideResult {
-  if (Math.max(policy.length, [...readPatterns, ...listPrefixes].join().length) > policyLengthMax)
+  const patterns = [...readPatterns, ...(denials?.readPatterns ?? [])];
+  if (Math.max(policy.length, [...patterns, ...listPrefixes].join().length) > policyLengthMax)
     return refuse("tooLarge", "A bucket policy can have at most 20 KiB.");
-  const wanted = policy === "" ? undefined : { name, policy, readPatterns, listPrefixes };
+  if (wildcardLengthOf(patterns) > wildcardLengthMax)
+    return refuse(
+      "invalidArgument",
+      `The key patterns that have a wildcard other than a final "*" can have at most ${wildcardLengthMax} characters in total. Use fewer or shorter patterns.`,
+      "MalformedPolicy",
+    );
+  const wanted = policy === "" ? undefined : { name, policy, readPatterns, listPrefixes, denials };
   return replaceBucketLink(tables, { source: PublicSource.POLICY, wanted }, context);
 }
 

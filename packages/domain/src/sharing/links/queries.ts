@@ -37,7 +37,7 @@ import { aliveEntry, viewOf } from "../../tree/access/access.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { allLinksSet, linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../../tree/access/links.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
-import { allowsReading, linksOfPublicName, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
+import { exposureAt, linksOfPublicName, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
 import { numberOfLink } from "./find-share.ts";
 import { isRecorded } from "./visits.ts";
@@ -115,12 +115,13 @@ export function* listLinks(
 
 /** Describes the links of an enclosing bucket that make an entry readable, if the principal manages them. */
 function linksFromBucket(tables: TableReader, { found, view }: SeenEntry, nowMs: number) {
-  const { key = "", links = [] } = placeInPublicBucket(tables, found) ?? {};
-  return links
-    .filter((link) => key !== "" && allowsReading(link, key, found.entry))
+  const place = placeInPublicBucket(tables, found);
+  if (place === undefined || place.key === "") return [];
+  return place.links
+    .filter((link) => exposureAt({ ...place, links: [link] }, found.entry) === "all")
     .filter(({ linkId }) => revocableLink(linkId)(tables, view.principal).ok)
     .flatMap(({ linkId }) => describeLink(tables, linkId, nowMs) ?? [])
-    .map((described) => ({ ...described, objectKey: key }));
+    .map((described) => ({ ...described, objectKey: place.key }));
 }
 
 /** Returns a page of all links in the cluster, newest first. */

@@ -1,6 +1,6 @@
 /** The tables that store public links, their visits and the administrator's link policy. */
 import { concatBytes, hourMs } from "@holdfast/base";
-import type { PublicBucket as WirePublicBucket } from "@holdfast/proto/model/v1/link";
+import type { PolicyDenials, PublicBucket as WirePublicBucket } from "@holdfast/proto/model/v1/link";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
@@ -77,6 +77,7 @@ export interface LinkRecord extends Credential {
   readonly isByEditor?: boolean | undefined;
   /** Set if the link makes part of a bucket public. Such a link has no token, password, expiry date or limits. */
   readonly bucket?: PublicBucket | undefined;
+  readonly denials?: PlainOf<PolicyDenials> | undefined;
 }
 
 /**
@@ -123,6 +124,7 @@ export const linkTable = defineTable({
         }),
       ),
     ),
+    denials: later(optionalOf(nested<PlainOf<PolicyDenials>>({ readPatterns: listOf(text), deniesListing: flag }))),
   }),
 });
 

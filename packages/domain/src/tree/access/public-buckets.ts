@@ -1,5 +1,5 @@
 /** Stores the public names of S3 buckets, and determines which keys the links of a bucket cover (ADR 113). */
-import { isBucketName, must } from "@holdfast/base";
+import { isBucketName, keyBytesMax, KeyMatcher, must, wildcardLengthOf } from "@holdfast/base";
 import { PublicSource } from "@holdfast/proto/model/v1/link";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { teamOf } from "../../kernel/users.ts";
@@ -61,15 +61,80 @@ export function hasBucketName(tables: TableReader, folder: LocatedEntry, name: s
   return folder.ancestorIds.length === 1 && folder.entry.name === name;
 }
 
-/** Returns whether a link lets anyone read an object. `entry` is undefined if the key has no object. */
-export function allowsReading({ linkId, bucket }: BucketLink, key: string, entry: EntryRecord | undefined): boolean {
-  if (bucket.source === PublicSource.OBJECT_ACLS) return entry?.publicLinkId === linkId;
-  return bucket.readPatterns.some((one) => (one.endsWith("*") ? key.startsWith(one.slice(0, -1)) : key === one));
+/** A key in a bucket, with the links of that bucket and the state of their patterns at that key. */
+export interface PlaceInBucket {
+  readonly key: string;
+  readonly links: readonly BucketLink[];
+  /** The keys that the bucket's only policy allows and denies. */
+  readonly allowed: KeyMatcher;
+  readonly denied: KeyMatcher;
+  /** The keys that one of the links lets anyone list. */
+  readonly listed: KeyMatcher;
+  readonly deniesListing: boolean;
+  /** The work that it took to get here from the previous place, which has been charged to the meter. */
+  readonly cost: number;
 }
 
-/** Returns whether a link lets anyone list all keys with this prefix. */
-export function allowsListing({ bucket }: BucketLink, prefix: string): boolean {
-  return bucket.listPrefixes.some((allowed) => prefix.startsWith(allowed));
+/**
+ * Returns the place of a key in a bucket. Only the links that pass `isGranting` allow anything, but a policy's denials
+ * always apply. Otherwise, stopping a policy would publish the denied objects that have a public ACL.
+ */
+export function placeOfKey(
+  tables: TableReader,
+  bucketId: number,
+  key: string,
+  isGranting: (link: BucketLink) => boolean,
+): PlaceInBucket {
+  const all = bucketLinksOf(tables, bucketId);
+  const links = all.filter(isGranting);
+  const { readPatterns: deniedPatterns = [], deniesListing = false } = all.find((one) => one.denials)?.denials ?? {};
+  const patterns = links.flatMap(({ bucket }) => bucket.readPatterns);
+  const cost = wildcardLengthOf([...patterns, ...deniedPatterns]) / 8;
+  tables.meter.charge(cost);
+  const [allowed, denied] = [KeyMatcher.of(patterns), KeyMatcher.of(deniedPatterns)];
+  const listed = KeyMatcher.of([], deniesListing ? [] : links.flatMap(({ bucket }) => bucket.listPrefixes));
+  return placeAfter(tables, { key: "", links, allowed, denied, listed, deniesListing, cost }, key);
+}
+
+function placeAfter(tables: TableReader, place: PlaceInBucket, part: string): PlaceInBucket {
+  const { allowed, denied, listed } = place;
+  const key = place.key + part;
+  // A path can be much longer than any key that S3 accepts, and matching it would be expensive.
+  const isTooLong = key.length > keyBytesMax;
+  const cost = listed.costOf(part) + (isTooLong ? 0 : allowed.costOf(part) + denied.costOf(part));
+  tables.meter.charge(cost);
+  const reading = isTooLong
+    ? { denied: KeyMatcher.of(["*"]) }
+    : { allowed: allowed.after(part), denied: denied.after(part) };
+  return { ...place, ...reading, key, listed: listed.after(part), cost };
+}
+
+/** Returns the place that an entry has, or would have, in the folder at `place`. */
+export function placeOfChild(
+  tables: TableReader,
+  place: PlaceInBucket | undefined,
+  child: EntryRecord,
+): PlaceInBucket | undefined {
+  return place && placeAfter(tables, place, keyPartOf(child));
+}
+
+/** Returns a link that lets anyone read the object at a place. `entry` is undefined if the key has no object. */
+export function linkToRead(
+  { links, allowed, denied }: PlaceInBucket,
+  entry: EntryRecord | undefined,
+): BucketLink | undefined {
+  if (denied.isMatch) return undefined;
+  return links.find((link) => (isPolicy(link) ? allowed.isMatch : entry?.publicLinkId === link.linkId));
+}
+
+/** Returns a link that lets anyone list all keys that begin with the key of a place. */
+export function linkToList({ key, links, listed }: PlaceInBucket): BucketLink | undefined {
+  if (!listed.isMatch) return undefined;
+  return links.find(({ bucket }) => bucket.listPrefixes.some((prefix) => key.startsWith(prefix)));
+}
+
+function isPolicy({ bucket }: BucketLink): boolean {
+  return bucket.source === PublicSource.POLICY;
 }
 
 /** Returns the key of an entry in a bucket. The bucket must be the entry itself or one of its ancestors. */
@@ -89,13 +154,9 @@ export function isPublicThrough(tables: TableReader, linkId: number, found: Loca
   if (link?.bucket === undefined) return false;
   if (found.entryId === link.entryId) return true;
   if (!found.ancestorIds.includes(link.entryId)) return false;
-  return allowsReading({ ...link, linkId, bucket: link.bucket }, keyInBucket(tables, found, link.entryId), found.entry);
-}
-
-/** An entry's key in the bucket that contains it, and the links of that bucket. */
-export interface PlaceInBucket {
-  readonly key: string;
-  readonly links: readonly BucketLink[];
+  const key = keyInBucket(tables, found, link.entryId);
+  const place = placeOfKey(tables, link.entryId, key, (one) => one.linkId === linkId);
+  return linkToRead(place, found.entry) !== undefined;
 }
 
 /**
@@ -103,31 +164,31 @@ export interface PlaceInBucket {
  * but a bucket that has been renamed or moved does not count.
  */
 export function placeInPublicBucket(tables: TableReader, found: LocatedEntry): PlaceInBucket | undefined {
+  const bucket = publicBucketOf(tables, found);
+  return bucket && placeAfter(tables, bucket.top, keyInBucket(tables, found, bucket.bucketId));
+}
+
+function publicBucketOf(tables: TableReader, found: LocatedEntry) {
   if (found.hasLinks !== true || found.isInTrash) return undefined;
   const isTeam = teamOf(tables, found.ownerId) !== undefined;
   const bucketId = [found.entryId, ...found.ancestorIds].at(isTeam ? -1 : -2);
   if (bucketId === undefined) return undefined;
   const name = (bucketId === found.entryId ? found.entry : tables.get(entryTable, [bucketId]))?.name;
-  const links = bucketLinksOf(tables, bucketId).filter(({ bucket }) => isTeam || bucket.name === name);
-  return links.length === 0 ? undefined : { key: keyInBucket(tables, found, bucketId), links };
+  const top = placeOfKey(tables, bucketId, "", ({ bucket }) => isTeam || bucket.name === name);
+  return top.links.length === 0 ? undefined : { bucketId, top };
 }
 
-/** How much of an entry anyone can download through S3. */
+/** How much of an entry anyone can download through S3. "part" means that it depends on the paths inside a folder. */
 type Exposure = "none" | "part" | "all";
 
 /** Returns how much of the entry at `place` is public. Files with a public ACL count only for the bucket itself. */
 export function exposureAt(place: PlaceInBucket | undefined, entry: EntryRecord): Exposure {
   if (place === undefined) return "none";
-  const { key, links } = place;
-  const patterns = links.flatMap(({ bucket }) => bucket.readPatterns);
-  if (key !== "" && !key.endsWith("/")) return isReadableAt(place, entry) ? "all" : "none";
-  if (patterns.some((one) => one.endsWith("*") && key.startsWith(one.slice(0, -1)))) return "all";
-  return key === "" || patterns.some((one) => one.startsWith(key)) ? "part" : "none";
-}
-
-/** Returns the place that an entry has, or would have, in the folder at `place`. */
-function placeOfChild(place: PlaceInBucket | undefined, child: EntryRecord): PlaceInBucket | undefined {
-  return place && { ...place, key: place.key + keyPartOf(child) };
+  const { key, links, allowed, denied } = place;
+  if (key !== "" && !key.endsWith("/")) return linkToRead(place, entry) === undefined ? "none" : "all";
+  const mayBeRead = links.some(isPolicy) && allowed.mayMatch && !denied.matchesAll;
+  if (mayBeRead && allowed.matchesAll && !denied.mayMatch) return "all";
+  return key === "" || mayBeRead ? "part" : "none";
 }
 
 /** Sets `is_public` and `is_partly_public` in the message of an entry. */
@@ -137,12 +198,14 @@ export function markPublic(tables: TableReader, found: LocatedEntry, message: En
 
 /** Like `markPublic`, but for the messages of an entry's ancestors, which are ordered from its parent upwards. */
 export function markPublicAncestors(tables: TableReader, found: LocatedEntry, ancestors: readonly Entry[]): void {
-  const place = placeInPublicBucket(tables, found);
-  if (place === undefined) return;
-  const parts = place.key.match(/[^/]+\/?/g) ?? [];
-  for (const [position, message] of ancestors.slice(0, parts.length).entries()) {
-    const folder = must(tables.get(entryTable, [Number(message.entryId)]), "a located entry has its folders");
-    markAt({ ...place, key: parts.slice(0, -1 - position).join("") }, folder, message);
+  const bucket = publicBucketOf(tables, found);
+  if (bucket === undefined) return;
+  let place = bucket.top;
+  for (let position = found.ancestorIds.indexOf(bucket.bucketId); position >= 0; position--) {
+    const [folderId = 0, message] = [found.ancestorIds[position], ancestors[position]];
+    const folder = must(tables.get(entryTable, [folderId]), "a located entry has its folders");
+    if (folderId !== bucket.bucketId) place = placeAfter(tables, place, keyPartOf(folder));
+    if (message !== undefined) markAt(place, folder, message);
   }
 }
 
@@ -158,26 +221,16 @@ function markAt(place: PlaceInBucket | undefined, entry: EntryRecord, message: E
 }
 
 /** Returns whether a child of the folder at `place` is public. */
-export function isPublicChild(place: PlaceInBucket | undefined, child: EntryRecord): boolean {
-  return exposureAt(placeOfChild(place, child), child) === "all";
+export function isPublicChild(tables: TableReader, place: PlaceInBucket | undefined, child: EntryRecord): boolean {
+  return exposureAt(placeOfChild(tables, place, child), child) === "all";
 }
 
-/** Like `markPublic`, but for a folder's children. `place` is the place of the folder, if it has one. */
-export function markPublicChildren(
-  tables: TableReader,
-  place: PlaceInBucket | undefined,
-  children: readonly Entry[],
-): void {
-  for (const child of children) {
-    const entryId = Number(child.entryId);
-    const entry = place && tables.get(entryTable, [entryId]);
-    if (entry !== undefined) markAt(placeOfChild(place, entry), entry, child);
-    // Outside a public bucket, a child with links can be such a bucket itself.
-    const linked = place === undefined && child.hasLink === true ? locate(tables, entryId) : undefined;
-    if (linked !== undefined) markPublic(tables, linked, child);
-  }
-}
-
-function isReadableAt({ key, links }: PlaceInBucket, entry: EntryRecord): boolean {
-  return links.some((link) => allowsReading(link, key, entry));
+/** Like `markPublic`, but for a child of a folder. `place` is the place of the folder, if it has one. */
+export function markPublicChild(tables: TableReader, place: PlaceInBucket | undefined, child: Entry): void {
+  const entryId = Number(child.entryId);
+  const entry = place && tables.get(entryTable, [entryId]);
+  if (entry !== undefined) markAt(placeOfChild(tables, place, entry), entry, child);
+  // Outside a public bucket, a child with links can be such a bucket itself.
+  const linked = place === undefined && child.hasLink === true ? locate(tables, entryId) : undefined;
+  if (linked !== undefined) markPublic(tables, linked, child);
 }

@@ -19,7 +19,7 @@ import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "../access/held
 import type { LocatedEntry } from "../places/locate.ts";
 import { inheritedLockMessages } from "../access/locks.ts";
 import { formerPath, originalLocation } from "../places/lookup.ts";
-import { markPublic, markPublicAncestors, markPublicChildren, type PlaceInBucket } from "../access/public-buckets.ts";
+import { markPublic, markPublicAncestors, markPublicChild, type PlaceInBucket } from "../access/public-buckets.ts";
 import {
   bareVirtualEntry,
   groupsEtag,
@@ -136,8 +136,11 @@ export function* showChildren(
   children: readonly Entry[],
 ): Slices<void> {
   const { principal } = view;
-  if (principal.kind === "link") for (const child of children) hideSharing(child);
-  else markPublicChildren(tables, inBucket, children);
+  for (const child of children) {
+    if (principal.kind === "link") hideSharing(child);
+    else markPublicChild(tables, inBucket, child);
+    if (tables.meter.isSliceFull()) yield;
+  }
   if (principal.kind !== "account" || found.shares === undefined) return;
   const holder = holderOf(tables, principal.userId);
   const inherited = roleOf(principal.userId, found);

@@ -53,7 +53,8 @@ export const linkAdminHandlers: Handlers<typeof LinkAdminService> = {
 
 /** Removes the rules of a public bucket, because they contain the names of its files and folders. */
 function withoutKeys(link: Link): Link {
-  return { ...link, bucket: link.bucket && { ...link.bucket, policy: "", readPatterns: [], listPrefixes: [] } };
+  const bucket = link.bucket && { ...link.bucket, policy: "", readPatterns: [], listPrefixes: [] };
+  return { ...link, bucket, denials: undefined };
 }
 
 function sharingOf(call: Call): Sharing {

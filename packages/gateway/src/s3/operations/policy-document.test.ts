@@ -4,6 +4,7 @@ import { parsePolicy } from "./policy-document.ts";
 const arn = "arn:aws:s3:::data";
 const read = { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: `${arn}/*` };
 const list = { ...read, Action: "s3:ListBucket", Resource: arn };
+const deny = { ...read, Effect: "Deny", Resource: `${arn}/private/*` };
 const parse = (Statement: unknown) => parsePolicy(JSON.stringify({ Version: "2012-10-17", Statement }), "data");
 
 test("the policy of `mc anonymous set download` for two prefixes makes exactly these prefixes public", () => {
@@ -23,6 +24,7 @@ test("the policy of `mc anonymous set download` for two prefixes makes exactly t
 
 test.each([
   [read, ["*"], []],
+  [{ ...read, Resource: [`${arn}/*/pictures/*`, `${arn}/?.png`] }, ["*/pictures/*", "?.png"], []],
   [{ ...read, Principal: { AWS: "*" }, Action: ["s3:GetObject", "s3:GetObjectVersion"] }, ["*"], []],
   [{ ...read, Action: "S3:getobject", Resource: `${arn}/logo.png` }, ["logo.png"], []],
   [{ ...read, Action: ["s3:GetObject", "s3:ListBucket"], Resource: [arn, `${arn}/pub/*`] }, ["pub/*"], [""]],
@@ -35,7 +37,15 @@ test.each([
 });
 
 test.each([
-  [{ ...read, Effect: "Deny" }, '"Effect" must be "Allow"'],
+  [{ ...read, Effect: "deny" }, '"Effect" must be "Allow" or "Deny"'],
+  [{ ...deny, Action: "s3:GetObjects" }, "cannot be denied"],
+  [{ ...deny, Action: ["s3:GetObject", "s3:List*"] }, "only for the whole bucket"],
+  [{ ...deny, Action: "s3:GetBucketLocation", Resource: arn }, "only together"],
+  [{ ...deny, Action: "s3:GetObjectVersion" }, "only together"],
+  [{ ...deny, Resource: arn }, "needs a resource such as"],
+  [{ ...deny, Principal: { AWS: "arn:aws:iam::1:root" } }, '"Principal" must be "*"'],
+  [{ ...deny, Condition: { Bool: { "aws:SecureTransport": "false" } } }, 'The condition "Bool" is not'],
+  [{ ...list, Effect: "Deny", Condition: { StringLike: { "s3:prefix": "a/*" } } }, "This condition is not"],
   [{ ...read, Principal: { AWS: ["*", "arn:aws:iam::1:root"] } }, "share the folder"],
   [{ ...read, Principal: { AWS: "*", Service: "s3.amazonaws.com" } }, "share the folder"],
   [{ ...read, Principal: undefined }, '"Principal" must be "*"'],
@@ -46,7 +56,7 @@ test.each([
   [{ ...read, Action: [] }, '"Action" must be'],
   [{ ...read, Resource: "arn:aws:s3:::database/*" }, `begin with "${arn}/"`],
   [{ ...read, Resource: arn }, "needs a resource such as"],
-  [{ ...read, Resource: `${arn}/*.png` }, "only one wildcard"],
+  [{ ...list, Condition: { StringLike: { "s3:prefix": "*/pictures/*" } } }, "only one wildcard"],
   [{ ...read, Resource: `${arn}/\${aws:username}/*` }, "no variables"],
   [{ ...read, Condition: { IpAddress: { "aws:SourceIp": "10.0.0.0/8" } } }, '"IpAddress" is not supported'],
   [{ ...read, Condition: { StringLike: { "aws:Referer": "https://example.org/*" } } }, '"aws:Referer" is not'],
@@ -61,4 +71,18 @@ test.each([
 test("a policy without statements makes nothing public, and text that is not a policy is refused", () => {
   expect(parse([])).toBeUndefined();
   for (const text of ["", "{", "[]", "{}"]) expect(() => parsePolicy(text, "data")).toThrow("Nothing was changed.");
+});
+
+test("a Deny narrows what is public, and is refused without an Allow", () => {
+  for (const Action of ["s3:GetObject", "s3:Get*", "s3:*", "*"])
+    expect(parse([read, { ...deny, Action }])?.denials).toMatchObject({
+      readPatterns: ["private/*"],
+      deniesListing: false,
+    });
+  expect(parse([list, { ...list, Effect: "Deny" }])).toMatchObject({
+    listPrefixes: [],
+    denials: { deniesListing: true },
+  });
+  expect(parse([read, { ...deny, Action: ["s3:PutObject", "s3:Delete*"] }])).toEqual(parse(read));
+  expect(() => parse({ ...deny, Action: "s3:DeleteObject" })).toThrow("never restricts an S3 key");
 });

@@ -1,13 +1,23 @@
 /**
- * Parses bucket policies. Holdfast supports only policies that let everyone read or list, and refuses a policy as a
- * whole if it contains anything else (ADR 113). Source: AWS IAM User Guide, "IAM JSON policy element reference".
+ * Parses bucket policies. Holdfast supports only policies that let everyone read or list, with exceptions, and
+ * refuses a policy as a whole if it contains anything else (ADR 113).
+ * Source: AWS IAM User Guide, "IAM JSON policy element reference".
  */
+import { create } from "@bufbuild/protobuf";
+import { KeyMatcher } from "@holdfast/base";
+import { PolicyDenialsSchema, type PolicyDenials } from "@holdfast/proto/model/v1/link";
 import { S3Error } from "../errors.ts";
 
 /** What a policy makes public. See `holdfast.model.v1.PublicBucket`. */
 export interface PublicRules {
   readonly readPatterns: string[];
   readonly listPrefixes: string[];
+  readonly denials?: PolicyDenials;
+}
+
+/** The keys and prefixes that one statement allows or denies. */
+interface Statement extends Omit<PublicRules, "denials"> {
+  readonly isDeny: boolean;
 }
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -15,6 +25,10 @@ type JsonObject = Readonly<Record<string, unknown>>;
 /** Old versions are never public, so `s3:GetObjectVersion` grants nothing. It is accepted because examples include it. */
 const supportedActions = new Set(["s3:getobject", "s3:getobjectversion", "s3:listbucket", "s3:getbucketlocation"]);
 const writingAction = /^(\*|s3:(\*|put|delete|abort|listbucketmultipart|listmultipart))/;
+/** Actions that unsigned requests can never perform, so denying them needs no rule. */
+const neverPublicAction =
+  /^s3:(put|delete|abort|create|restore|replicate|bypass|listbucket(multipart|versions)|listmultipart|get(bucket|object|objectversion)(acl|tagging|policy|cors|versioning|attributes|retention|legalhold))/;
+const actionLengthMax = 64;
 const sharingAdvice = "To give other accounts access, share the folder in the web app.";
 
 /** Returns what a policy makes public in a bucket, or undefined if it has no statements. Errors: MalformedPolicy. */
@@ -25,8 +39,17 @@ export function parsePolicy(text: string, bucket: string): PublicRules | undefin
   if (policy["Statement"] === undefined) throw unsupported('The policy has no "Statement".');
   const statements = [policy["Statement"] ?? []].flat().map((one) => rulesOfStatement(one, bucket));
   if (statements.length === 0) return undefined;
-  const all = (name: keyof PublicRules) => [...new Set(statements.flatMap((rules) => rules[name]))];
-  return { readPatterns: all("readPatterns"), listPrefixes: all("listPrefixes") };
+  if (statements.every(({ isDeny }) => isDeny))
+    throw unsupported(
+      'The policy has no "Allow" statement. "Deny" only limits what is public, and never restricts an S3 key. To protect objects, use a read-only key or Object Lock.',
+    );
+  const all = (name: "readPatterns" | "listPrefixes", isDeny = false) => [
+    ...new Set(statements.flatMap((one) => (one.isDeny === isDeny ? one[name] : []))),
+  ];
+  const [readPatterns, deniesListing] = [all("readPatterns", true), all("listPrefixes", true).length > 0];
+  const allowed = { readPatterns: all("readPatterns"), listPrefixes: deniesListing ? [] : all("listPrefixes") };
+  if (readPatterns.length === 0 && !deniesListing) return allowed;
+  return { ...allowed, denials: create(PolicyDenialsSchema, { readPatterns, deniesListing }) };
 }
 
 function parseJson(text: string): unknown {
@@ -37,20 +60,51 @@ function parseJson(text: string): unknown {
   }
 }
 
-function rulesOfStatement(value: unknown, bucket: string): PublicRules {
+function rulesOfStatement(value: unknown, bucket: string): Statement {
   const statement = objectOf(value, "A statement", ["Sid", "Effect", "Principal", "Action", "Resource", "Condition"]);
-  if (statement["Effect"] !== "Allow") throw unsupported('"Effect" must be "Allow".');
+  const isDeny = statement["Effect"] === "Deny";
+  if (!isDeny && statement["Effect"] !== "Allow") throw unsupported('"Effect" must be "Allow" or "Deny".');
   requireEveryone(statement["Principal"]);
-  const actions = textsOf(statement["Action"], "Action").map(supportedActionOf);
+  const written = textsOf(statement["Action"], "Action");
   const resources = textsOf(statement["Resource"], "Resource").map((one) => keyPatternOf(one, bucket));
+  const [patterns, hasBucket] = [resources.filter((one) => one !== undefined), resources.includes(undefined)];
+  const actions = isDeny ? deniedActionsOf(written, hasBucket) : written.map(supportedActionOf);
   const prefixes = prefixesOf(statement["Condition"]);
-  if (prefixes !== undefined && actions.some((action) => action !== "s3:listbucket"))
-    throw unsupported('Only a statement for "s3:ListBucket" alone can have a "Condition".');
-  const readPatterns = actions.includes("s3:getobject") ? resources.filter((one) => one !== undefined) : [];
-  if (actions.includes("s3:getobject") && readPatterns.length === 0)
+  if (prefixes !== undefined && (isDeny || actions.some((action) => action !== "s3:listbucket")))
+    throw unsupportedCondition("This condition");
+  if (
+    written.some((action) => /^s3:getobject/i.test(action)) &&
+    actions.includes("s3:getobject") &&
+    patterns.length === 0
+  )
     throw unsupported(`"s3:GetObject" needs a resource such as "arn:aws:s3:::${bucket}/*".`);
-  const isListing = actions.includes("s3:listbucket") && resources.includes(undefined);
-  return { readPatterns, listPrefixes: isListing ? (prefixes ?? [""]) : [] };
+  return {
+    isDeny,
+    readPatterns: actions.includes("s3:getobject") ? patterns : [],
+    listPrefixes: actions.includes("s3:listbucket") && hasBucket ? (prefixes ?? [""]) : [],
+  };
+}
+
+/** Returns the public actions that a "Deny" covers. It refuses whatever would have no effect, such as a misspelt action. */
+function deniedActionsOf(written: readonly string[], hasBucket: boolean): string[] {
+  const actions = written.flatMap((one) => {
+    const matcher = KeyMatcher.of(one.length > actionLengthMax ? [] : [one.toLowerCase()]);
+    const covered = [...supportedActions].filter((action) => matcher.after(action).isMatch);
+    if (covered.length === 0 && !neverPublicAction.test(one.toLowerCase()))
+      throw unsupported(`The action "${one}" cannot be denied.`);
+    if (covered.length > 0 && !hasBucket && covered.every((action) => action.includes("bucket")))
+      throw unsupported(
+        `"${one}" can be denied only for the whole bucket. To hide some names, allow listing only for other prefixes.`,
+      );
+    return covered;
+  });
+  if (hasBucket && actions.includes("s3:getbucketlocation") && !actions.includes("s3:listbucket"))
+    throw unsupported('"s3:GetBucketLocation" can be denied only together with "s3:ListBucket".');
+  if (actions.includes("s3:getobjectversion") && !actions.includes("s3:getobject"))
+    throw unsupported(
+      '"s3:GetObjectVersion" can be denied only together with "s3:GetObject". Older versions are never public.',
+    );
+  return actions;
 }
 
 function requireEveryone(principal: unknown): void {
@@ -73,15 +127,20 @@ function supportedActionOf(written: string): string {
 function keyPatternOf(resource: string, bucket: string): string | undefined {
   const arn = `arn:aws:s3:::${bucket}`;
   if (resource === arn) return undefined;
-  if (resource.startsWith(`${arn}/`)) return requireSimplePattern(resource.slice(arn.length + 1));
+  if (resource.startsWith(`${arn}/`)) return patternOf(resource.slice(arn.length + 1));
   throw unsupported(`The resource "${resource}" must be "${arn}" or begin with "${arn}/".`);
 }
 
-function requireSimplePattern(written: string): string {
+function patternOf(written: string): string {
+  if (written.includes("${")) throw unsupported(`"${written}" can have wildcards, but no variables.`);
   // `mc` appends a wildcard even if the user has typed one.
-  const pattern = written.endsWith("**") ? written.slice(0, -1) : written;
-  if (!/[*?]|\$\{/.test(pattern.replace(/\*$/, ""))) return pattern;
-  throw unsupported(`"${written}" can have only one wildcard, which is a "*" at its end, and no variables.`);
+  return written.replaceAll(/\*+/g, "*");
+}
+
+function prefixOf(written: string): string {
+  const prefix = patternOf(written).replace(/\*$/, "");
+  if (!/[*?]/.test(prefix)) return prefix;
+  throw unsupported(`The prefix "${written}" of a listing can have only one wildcard, which is a "*" at its end.`);
 }
 
 /**
@@ -89,21 +148,26 @@ function requireSimplePattern(written: string): string {
  * allowed as well, because a listing of the prefix itself already shows all their keys.
  */
 function prefixesOf(value: unknown): string[] | undefined {
-  const operators = Object.entries(objectOf(value ?? {}, 'A "Condition"', ["StringEquals", "StringLike"]));
+  const operators = Object.entries(objectOf(value ?? {}, 'A "Condition"'));
   const [operator, keys] = operators[0] ?? [];
   if (operator === undefined) return undefined;
   if (operators.length > 1) throw unsupported('A "Condition" can have only one operator.');
-  const prefixes = textsOf(objectOf(keys, `"${operator}"`, ["s3:prefix"])["s3:prefix"], "s3:prefix");
-  return operator === "StringLike" ? prefixes.map((one) => requireSimplePattern(one).replace(/\*$/, "")) : prefixes;
+  if (operator !== "StringEquals" && operator !== "StringLike")
+    throw unsupportedCondition(`The condition "${operator}"`);
+  const { "s3:prefix": written, ...others } = objectOf(keys, `"${operator}"`);
+  const [other] = Object.keys(others);
+  if (other !== undefined) throw unsupportedCondition(`The condition "${other}"`);
+  const prefixes = textsOf(written, "s3:prefix");
+  return operator === "StringLike" ? prefixes.map(prefixOf) : prefixes;
 }
 
 function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function objectOf(value: unknown, subject: string, allowedKeys: readonly string[]): JsonObject {
+function objectOf(value: unknown, subject: string, allowedKeys?: readonly string[]): JsonObject {
   if (!isObject(value)) throw unsupported(`${subject} must be a JSON object.`);
-  const other = Object.keys(value).find((key) => !allowedKeys.includes(key));
+  const other = Object.keys(value).find((key) => allowedKeys?.includes(key) === false);
   if (other !== undefined) throw unsupported(`"${other}" is not supported.`);
   return value;
 }
@@ -113,6 +177,12 @@ function textsOf(value: unknown, name: string): string[] {
   if (items.length > 0 && items.every((item) => typeof item === "string" && item.isWellFormed()))
     return items as string[];
   throw unsupported(`"${name}" must be a string or a list of strings.`);
+}
+
+function unsupportedCondition(subject: string): S3Error {
+  return unsupported(
+    `${subject} is not supported. The only supported "Condition" is "s3:prefix", in an "Allow" statement for "s3:ListBucket" alone.`,
+  );
 }
 
 function unsupported(problem: string): S3Error {

@@ -38,7 +38,7 @@ export function PublicAccessCard({ entryId, link, bucket }: PublicAccessProps): 
           {isBucket && <Usage link={link} />}
         </div>
       </div>
-      {isBucket && bucket.source === PublicSource.POLICY && <PolicyRules bucket={bucket} />}
+      {isBucket && bucket.source === PublicSource.POLICY && <PolicyRules link={link} bucket={bucket} />}
       {obstacle !== "" && <p className={styles["obstacle"]}>{obstacle}.</p>}
       {isStopped(link) && <TakeOver link={link} />}
       {link.address !== "" && <LinkAddress address={link.address} />}
@@ -60,12 +60,16 @@ function titleOfItem({ source, name }: PublicBucket): string {
     : t("Anyone can download this file through S3");
 }
 
-function PolicyRules({ bucket: { name, readPatterns, listPrefixes } }: { readonly bucket: PublicBucket }): ReactNode {
+function PolicyRules({ link: { denials }, bucket }: Omit<PublicAccessProps, "entryId">): ReactNode {
+  const { name, readPatterns, listPrefixes } = bucket;
+  const denied = denials?.readPatterns ?? [];
   const pathsOf = (patterns: readonly string[]) => patterns.map((pattern) => `${name}/${pattern}`).join(", ");
   const listed = listPrefixes.map((prefix) => `${prefix}*`);
   return (
     <div className={styles["words"]}>
       {readPatterns.length > 0 && <p>{t("Anyone can download: {paths}", { paths: pathsOf(readPatterns) })}</p>}
+      {denied.length > 0 && <p>{t("Public downloads are denied for: {paths}", { paths: pathsOf(denied) })}</p>}
+      {denials?.deniesListing === true && <p>{t("Public listing is denied, even if an ACL allows it.")}</p>}
       {listed.length > 0 && <p>{t("Anyone can list: {paths}", { paths: pathsOf(listed) })}</p>}
     </div>
   );
@@ -97,6 +101,9 @@ function MakePrivate({ entryId, link, bucket }: PublicAccessProps): ReactNode {
       {isAsking && (
         <div className={styles["form"]}>
           <p role="alert">{questionOf(bucket, isOneFile)}</p>
+          {link.denials !== undefined && (
+            <p>{t("The policy’s exceptions are deleted too, so anything that has a public ACL will be public.")}</p>
+          )}
           <div className={styles["buttons"]}>
             <Button look="danger" autoFocus onClick={() => change.isPending || change.mutate()}>
               {t("End public access")}
@@ -129,7 +136,7 @@ export function PublicSummary({ entry, mayShare }: { entry: DriveEntry; mayShare
     <div className={styles["card"]}>
       <p>
         {isPartlyPublic
-          ? t("Anyone can download some of the files in this folder through S3.")
+          ? t("Some files in this folder can be public through S3. Each public file is marked.")
           : kind === "folder"
             ? t("Anyone can download the files in this folder through S3, including files that are added later.")
             : t("Anyone can download this file through S3.")}{" "}

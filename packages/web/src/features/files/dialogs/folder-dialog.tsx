@@ -117,7 +117,7 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
 function PublicNote({ folderId = 0 }: { readonly folderId: number | undefined }): ReactNode {
   const folder = useDrive(({ entries }) => entries.get(folderId));
   const note = folder?.isPartlyPublic
-    ? t("Anyone can download some of the files in this folder through S3.")
+    ? t("Some files in this folder can be public through S3. Each public file is marked.")
     : folder?.isPublic &&
       t("Anyone can download the files in this folder through S3, including files that are added later.");
   return <p aria-live="polite">{note}</p>;

@@ -6,6 +6,8 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { PolicyDenials } from "../../model/v1/link_pb.ts";
+import { file_holdfast_model_v1_link } from "../../model/v1/link_pb.ts";
 import type { CorsRule } from "../../model/v1/objects_pb.ts";
 import { file_holdfast_model_v1_objects } from "../../model/v1/objects_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
@@ -14,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/public_buckets.proto.
  */
 export const file_holdfast_master_v1_public_buckets: GenFile = /*@__PURE__*/
-  fileDesc("Cidob2xkZmFzdC9tYXN0ZXIvdjEvcHVibGljX2J1Y2tldHMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJfCg9TZXRCdWNrZXRQb2xpY3kSDgoGYnVja2V0GAEgASgJEg4KBnBvbGljeRgCIAEoCRIVCg1yZWFkX3BhdHRlcm5zGAMgAygJEhUKDWxpc3RfcHJlZml4ZXMYBCADKAkiMQoMU2V0QnVja2V0QWNsEg4KBmJ1Y2tldBgBIAEoCRIRCglpc19wdWJsaWMYAiABKAgiZgoMU2V0T2JqZWN0QWNsEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSFwoKdmVyc2lvbl9pZBgDIAEoCUgAiAEBEhEKCWlzX3B1YmxpYxgEIAEoCEINCgtfdmVyc2lvbl9pZCIjCg9NYWtlRmlsZVByaXZhdGUSEAoIZW50cnlfaWQYASABKAQiegoaUmVzb2x2ZVB1YmxpY0J1Y2tldFJlcXVlc3QSDgoGYnVja2V0GAEgASgJEhAKA2tleRgCIAEoCUgAiAEBEhMKBnByZWZpeBgDIAEoCUgBiAEBEhIKCnZpc2l0b3JfaWQYBCABKARCBgoEX2tleUIJCgdfcHJlZml4IqIBChtSZXNvbHZlUHVibGljQnVja2V0UmVzcG9uc2USLwoKY29yc19ydWxlcxgBIAMoCzIbLmhvbGRmYXN0Lm1vZGVsLnYxLkNvcnNSdWxlEg8KB2xpbmtfaWQYAiABKAQSEAoIZW50cnlfaWQYAyABKAQSEQoJc2hhcmVyX2lkGAQgASgEEhwKFGlzX3RyYW5zZmVyX3JlY29yZGVkGAUgASgIYgZwcm90bzM", [file_holdfast_model_v1_objects]);
+  fileDesc("Cidob2xkZmFzdC9tYXN0ZXIvdjEvcHVibGljX2J1Y2tldHMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKTAQoPU2V0QnVja2V0UG9saWN5Eg4KBmJ1Y2tldBgBIAEoCRIOCgZwb2xpY3kYAiABKAkSFQoNcmVhZF9wYXR0ZXJucxgDIAMoCRIVCg1saXN0X3ByZWZpeGVzGAQgAygJEjIKB2RlbmlhbHMYkBcgASgLMiAuaG9sZGZhc3QubW9kZWwudjEuUG9saWN5RGVuaWFscyIxCgxTZXRCdWNrZXRBY2wSDgoGYnVja2V0GAEgASgJEhEKCWlzX3B1YmxpYxgCIAEoCCJmCgxTZXRPYmplY3RBY2wSDgoGYnVja2V0GAEgASgJEgsKA2tleRgCIAEoCRIXCgp2ZXJzaW9uX2lkGAMgASgJSACIAQESEQoJaXNfcHVibGljGAQgASgIQg0KC192ZXJzaW9uX2lkIiMKD01ha2VGaWxlUHJpdmF0ZRIQCghlbnRyeV9pZBgBIAEoBCJ6ChpSZXNvbHZlUHVibGljQnVja2V0UmVxdWVzdBIOCgZidWNrZXQYASABKAkSEAoDa2V5GAIgASgJSACIAQESEwoGcHJlZml4GAMgASgJSAGIAQESEgoKdmlzaXRvcl9pZBgEIAEoBEIGCgRfa2V5QgkKB19wcmVmaXgiogEKG1Jlc29sdmVQdWJsaWNCdWNrZXRSZXNwb25zZRIvCgpjb3JzX3J1bGVzGAEgAygLMhsuaG9sZGZhc3QubW9kZWwudjEuQ29yc1J1bGUSDwoHbGlua19pZBgCIAEoBBIQCghlbnRyeV9pZBgDIAEoBBIRCglzaGFyZXJfaWQYBCABKAQSHAoUaXNfdHJhbnNmZXJfcmVjb3JkZWQYBSABKAhiBnByb3RvMw", [file_holdfast_model_v1_link, file_holdfast_model_v1_objects]);
 
 /**
  * Replaces a bucket's policy. The gateway has parsed the policy. See holdfast.model.v1.PublicBucket for the fields.
@@ -44,6 +46,11 @@ export type SetBucketPolicy = Message<"holdfast.master.v1.SetBucketPolicy"> & {
    * @generated from field: repeated string list_prefixes = 4;
    */
   listPrefixes: string[];
+
+  /**
+   * @generated from field: holdfast.model.v1.PolicyDenials denials = 2960;
+   */
+  denials?: PolicyDenials | undefined;
 };
 
 /**

@@ -14,7 +14,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/link.proto.
  */
 export const file_holdfast_model_v1_link: GenFile = /*@__PURE__*/
-  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSK5BAoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0IosBCgxQdWJsaWNCdWNrZXQSDAoEbmFtZRgBIAEoCRIvCgZzb3VyY2UYAiABKA4yHy5ob2xkZmFzdC5tb2RlbC52MS5QdWJsaWNTb3VyY2USDgoGcG9saWN5GAMgASgJEhUKDXJlYWRfcGF0dGVybnMYBCADKAkSFQoNbGlzdF9wcmVmaXhlcxgFIAMoCSKYAQoJTGlua1Zpc2l0Eg0KBWF0X21zGAEgASgEEgoKAmlwGAIgASgJEg4KBmNsaWVudBgDIAEoCRITCgtzZW5kZXJfbmFtZRgEIAEoCRIWCg5oYXNfZG93bmxvYWRlZBgFIAEoCBIbChN1cGxvYWRlZF9maWxlX2NvdW50GAYgASgNEhYKDnVwbG9hZGVkX2J5dGVzGAcgASgEIm8KCkxpbmtQb2xpY3kSFAoMaXNfZm9yYmlkZGVuGAEgASgIEhkKEXJlcXVpcmVzX3Bhc3N3b3JkGAIgASgIEhcKD3JlcXVpcmVzX2V4cGlyeRgDIAEoCBIXCg9leHBpcnlfZGF5c19tYXgYBCABKA0qhAEKDFB1YmxpY1NvdXJjZRIdChlQVUJMSUNfU09VUkNFX1VOU1BFQ0lGSUVEEAASGAoUUFVCTElDX1NPVVJDRV9QT0xJQ1kQARIcChhQVUJMSUNfU09VUkNFX0JVQ0tFVF9BQ0wQAhIdChlQVUJMSUNfU09VUkNFX09CSkVDVF9BQ0xTEAMqlgMKCUxpbmtTdGF0ZRIaChZMSU5LX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRTElOS19TVEFURV9BQ1RJVkUQARIWChJMSU5LX1NUQVRFX0VYUElSRUQQAhIWChJMSU5LX1NUQVRFX1VTRURfVVAQAxIXChNMSU5LX1NUQVRFX0lOX1RSQVNIEAQSHQoZTElOS19TVEFURV9PV05FUl9ESVNBQkxFRBAFEhgKFExJTktfU1RBVEVfRk9SQklEREVOEAYSHQoZTElOS19TVEFURV9ORUVEU19QQVNTV09SRBAHEhsKF0xJTktfU1RBVEVfTkVFRFNfRVhQSVJZEAgSIgoeTElOS19TVEFURV9DUkVBVE9SX0xPU1RfQUNDRVNTEAkSIwofTElOS19TVEFURV9BUFBfUEFTU1dPUkRfUkVWT0tFRBAKEhgKFExJTktfU1RBVEVfU1VTUEVOREVEEAsSHQoZTElOS19TVEFURV9CVUNLRVRfUkVOQU1FRBAMEhYKEkxJTktfU1RBVEVfQkxPQ0tFRBANYgZwcm90bzM", [file_holdfast_model_v1_model]);
+  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLtBAoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0EjIKB2RlbmlhbHMYkBcgASgLMiAuaG9sZGZhc3QubW9kZWwudjEuUG9saWN5RGVuaWFscyKLAQoMUHVibGljQnVja2V0EgwKBG5hbWUYASABKAkSLwoGc291cmNlGAIgASgOMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljU291cmNlEg4KBnBvbGljeRgDIAEoCRIVCg1yZWFkX3BhdHRlcm5zGAQgAygJEhUKDWxpc3RfcHJlZml4ZXMYBSADKAkiPgoNUG9saWN5RGVuaWFscxIVCg1yZWFkX3BhdHRlcm5zGAEgAygJEhYKDmRlbmllc19saXN0aW5nGAIgASgIIpgBCglMaW5rVmlzaXQSDQoFYXRfbXMYASABKAQSCgoCaXAYAiABKAkSDgoGY2xpZW50GAMgASgJEhMKC3NlbmRlcl9uYW1lGAQgASgJEhYKDmhhc19kb3dubG9hZGVkGAUgASgIEhsKE3VwbG9hZGVkX2ZpbGVfY291bnQYBiABKA0SFgoOdXBsb2FkZWRfYnl0ZXMYByABKAQibwoKTGlua1BvbGljeRIUCgxpc19mb3JiaWRkZW4YASABKAgSGQoRcmVxdWlyZXNfcGFzc3dvcmQYAiABKAgSFwoPcmVxdWlyZXNfZXhwaXJ5GAMgASgIEhcKD2V4cGlyeV9kYXlzX21heBgEIAEoDSqEAQoMUHVibGljU291cmNlEh0KGVBVQkxJQ19TT1VSQ0VfVU5TUEVDSUZJRUQQABIYChRQVUJMSUNfU09VUkNFX1BPTElDWRABEhwKGFBVQkxJQ19TT1VSQ0VfQlVDS0VUX0FDTBACEh0KGVBVQkxJQ19TT1VSQ0VfT0JKRUNUX0FDTFMQAyqWAwoJTGlua1N0YXRlEhoKFkxJTktfU1RBVEVfVU5TUEVDSUZJRUQQABIVChFMSU5LX1NUQVRFX0FDVElWRRABEhYKEkxJTktfU1RBVEVfRVhQSVJFRBACEhYKEkxJTktfU1RBVEVfVVNFRF9VUBADEhcKE0xJTktfU1RBVEVfSU5fVFJBU0gQBBIdChlMSU5LX1NUQVRFX09XTkVSX0RJU0FCTEVEEAUSGAoUTElOS19TVEFURV9GT1JCSURERU4QBhIdChlMSU5LX1NUQVRFX05FRURTX1BBU1NXT1JEEAcSGwoXTElOS19TVEFURV9ORUVEU19FWFBJUlkQCBIiCh5MSU5LX1NUQVRFX0NSRUFUT1JfTE9TVF9BQ0NFU1MQCRIjCh9MSU5LX1NUQVRFX0FQUF9QQVNTV09SRF9SRVZPS0VEEAoSGAoUTElOS19TVEFURV9TVVNQRU5ERUQQCxIdChlMSU5LX1NUQVRFX0JVQ0tFVF9SRU5BTUVEEAwSFgoSTElOS19TVEFURV9CTE9DS0VEEA1iBnByb3RvMw", [file_holdfast_model_v1_model]);
 
 /**
  * A public link, as its managers see it. Times are in ms since 1970.
@@ -152,6 +152,13 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
    * @generated from field: holdfast.model.v1.PublicBucket bucket = 2340;
    */
   bucket?: PublicBucket | undefined;
+
+  /**
+   * Set if the link is a bucket policy that denies downloads or listings.
+   *
+   * @generated from field: holdfast.model.v1.PolicyDenials denials = 2960;
+   */
+  denials?: PolicyDenials | undefined;
 };
 
 /**
@@ -187,7 +194,7 @@ export type PublicBucket = Message<"holdfast.model.v1.PublicBucket"> & {
   policy: string;
 
   /**
-   * The keys that anyone may read. A pattern is a complete key, or a prefix followed by "*".
+   * The keys that anyone may read. In a pattern, "*" matches any text and "?" matches one character.
    *
    * @generated from field: repeated string read_patterns = 4;
    */
@@ -207,6 +214,33 @@ export type PublicBucket = Message<"holdfast.model.v1.PublicBucket"> & {
  */
 export const PublicBucketSchema: GenMessage<PublicBucket> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 1);
+
+/**
+ * What a bucket policy denies to unsigned requests. It overrides every link of the bucket, even while the policy's own
+ * link does not work.
+ *
+ * @generated from message holdfast.model.v1.PolicyDenials
+ */
+export type PolicyDenials = Message<"holdfast.model.v1.PolicyDenials"> & {
+  /**
+   * The keys that cannot be read. See PublicBucket.read_patterns.
+   *
+   * @generated from field: repeated string read_patterns = 1;
+   */
+  readPatterns: string[];
+
+  /**
+   * @generated from field: bool denies_listing = 2;
+   */
+  deniesListing: boolean;
+};
+
+/**
+ * Describes the message holdfast.model.v1.PolicyDenials.
+ * Use `create(PolicyDenialsSchema)` to create a new message.
+ */
+export const PolicyDenialsSchema: GenMessage<PolicyDenials> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_link, 2);
 
 /**
  * One visitor's use of a link.
@@ -265,7 +299,7 @@ export type LinkVisit = Message<"holdfast.model.v1.LinkVisit"> & {
  * Use `create(LinkVisitSchema)` to create a new message.
  */
 export const LinkVisitSchema: GenMessage<LinkVisit> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_link, 2);
+  messageDesc(file_holdfast_model_v1_link, 3);
 
 /**
  * The requirements that administrators set for all links. An existing link that does not comply is not deleted, but
@@ -302,7 +336,7 @@ export type LinkPolicy = Message<"holdfast.model.v1.LinkPolicy"> & {
  * Use `create(LinkPolicySchema)` to create a new message.
  */
 export const LinkPolicySchema: GenMessage<LinkPolicy> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_link, 3);
+  messageDesc(file_holdfast_model_v1_link, 4);
 
 /**
  * The S3 setting that a link stands for.
