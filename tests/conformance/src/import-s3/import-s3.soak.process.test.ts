@@ -1,7 +1,7 @@
 /** Imports from real MinIO and Garage servers, with the commands of docs/how-to/migrate-from-minio.md. */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
@@ -203,7 +203,7 @@ describe.skipIf(!hasServers)("import s3", { timeout: 400_000 }, () => {
     expect(await runImport([], options)).toMatchObject({
       code: 0,
       errors: "",
-      skipped: ["minioCors backups", "versionIds backups"],
+      skipped: ["listingUnverified backups", "minioCors backups", "versionIds backups"],
     });
     await expectEqual("backups");
     expect((await holdfast.listMultipartUploads({ Bucket: "backups" })).Uploads).toBeUndefined();
@@ -258,6 +258,7 @@ describe.skipIf(!hasServers)("import s3", { timeout: 400_000 }, () => {
       "invalidKey mixed/Icon\r",
       "keyConflict mixed/café",
       "lifecycleDisabled mixed",
+      "listingUnverified mixed",
       "minioCors mixed",
     ]);
     expect((await holdfast.listObjectsV2({ Bucket })).Contents?.map(({ Key }) => Key?.normalize())).toEqual([
@@ -302,6 +303,32 @@ describe.skipIf(!hasServers)("import s3", { timeout: 400_000 }, () => {
     expect((await commandLine.ok(["stat", "/photos/2026/beach.jpg", "--json"])).stdout.toString()).toContain(
       LastModified?.toISOString(),
     );
+  });
+
+  test("keys that MinIO hides are copied or reported if a file names them", async () => {
+    const Bucket = "hidden";
+    await minio.createBucket({ Bucket });
+    await minio.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: "Enabled" } });
+    const keys = ["data", "data/part-0", "report", "report/page1.png"];
+    for (const Key of keys) {
+      await minio.putObject({ Bucket, Key, Body: Key });
+      if (Key === "data") await minio.deleteObject({ Bucket, Key });
+    }
+    const file = path.join(folder, "keys.txt");
+    await writeFile(file, keys.join("\n"));
+    expect((await runImport([Bucket], options)).skipped).toContain("listingUnverified hidden");
+    for (const copied of [["hidden/data/part-0"], []]) {
+      const skipped = expect.arrayContaining(["keyConflict hidden/report/page1.png"]);
+      expect(await runImport([Bucket, "--keys", file], options)).toMatchObject({ code: 8, copied, skipped });
+    }
+    expect(await (await holdfast.getObject({ Bucket, Key: "data/part-0" })).Body?.transformToString()).toBe(
+      "data/part-0",
+    );
+    expect((await runImport([Bucket], options)).skipped).not.toContain("deletedOnSource hidden/data/part-0");
+    expect(await runImport(["hidden/report/", "--keys", file, "--to", "pages"], options)).toMatchObject({
+      code: 0,
+      copied: ["hidden/report/page1.png"],
+    });
   });
 
   test("an import from Garage, which has no versioning and its own region, reads its key from standard input", async () => {

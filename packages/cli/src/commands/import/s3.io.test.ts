@@ -1,7 +1,7 @@
 /** Imports from another account's buckets. `import-s3.soak.process.test.ts` imports from MinIO and Garage. */
 import { hash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -372,4 +372,15 @@ test.each([
   const context = recordedContext();
   await importS3.run(words, context);
   expect(context.notes.join().includes("could not check that the source listed every object")).toBe(prefix !== "");
+});
+
+test("a key that is expected, but that the source lacks, is a problem", async () => {
+  for (const name of ["/expected", "/expected/a"]) await put(source, name);
+  const file = path.join(directory, "keys.txt");
+  await writeFile(file, "a\r\nb\r\n");
+  expect(await run("expected", "--keys", file)).toEqual({
+    code: 8,
+    copied: ["expected/a"],
+    skipped: ["keyNotFound expected/b"],
+  });
 });

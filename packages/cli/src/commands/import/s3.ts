@@ -28,6 +28,10 @@ export const importS3 = defineCommand({
     },
     caFile: { value: localEntry, help: "the certificate of the source's private authority (default: AWS_CA_BUNDLE)" },
     to: { value: anyText("BUCKET"), help: "the name of the bucket in Holdfast (default: the same name)" },
+    keys: {
+      value: localEntry,
+      help: "a file with one key per line, to copy or verify even if the source does not list them",
+    },
     overwrite: { help: "apply the source's changes even to objects and settings that were changed in Holdfast" },
     newOnly: { help: "do not check imported versions for changed tags and locks, which takes one request each" },
     skipFailedVersions: { help: "import the later versions of a key even if an earlier one fails" },
@@ -43,6 +47,7 @@ export const importS3 = defineCommand({
     "holdfast import s3 --endpoint http://minio.example.org:9000 --dry-run",
     "holdfast import s3 photos backups/2026/ --endpoint https://s3.example.org",
     "holdfast import s3 company-logs --to logs --credentials-file aws.env",
+    "holdfast import s3 photos --keys keys.txt",
   ],
   async run(given, context) {
     // The module is imported on demand, so that other commands start faster.

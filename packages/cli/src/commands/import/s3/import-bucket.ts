@@ -1,6 +1,6 @@
 /** Imports one bucket: prepares it, copies its keys, compares both sides, and applies its settings. */
 import { setMaxListeners } from "node:events";
-import { checkKey } from "@holdfast/base";
+import { checkKey, counted } from "@holdfast/base";
 import type { S3Access } from "@holdfast/offsite/node";
 import { createLimit, forEachConcurrently } from "@holdfast/runtime";
 import type { Session } from "../../../session.ts";
@@ -9,9 +9,9 @@ import type { ImportReport } from "../report.ts";
 import { historiesIn, joinHistories, originSuffixOf, type JoinedHistories, type TargetListing } from "./histories.ts";
 import { importKey, pathOf, type BucketImport, type ImportChoices } from "./import-key.ts";
 import { Journal } from "./journal.ts";
-import { findOmittedKeys, withConfirmedDeletions, type OmissionListener } from "./omitted-keys.ts";
+import { findOmittedKeys, readUnlisted, withConfirmedDeletions, type OmissionListener } from "./omitted-keys.ts";
 import { planKey, type KeyHistories } from "./plan.ts";
-import { reasons } from "./reasons.ts";
+import { reasons, type ReasonCode } from "./reasons.ts";
 import { listSource, type ListingScope } from "./source-listing.ts";
 import { checkPermissions, readSettings, type OnSkipped, type SourceSettings } from "./source-settings.ts";
 import { Source } from "./source.ts";
@@ -24,6 +24,8 @@ export interface Selection {
   readonly prefixes: readonly string[];
   /** The name of the bucket in Holdfast. */
   readonly targetBucket: string;
+  /** The keys that the source should have, according to something other than its listings. */
+  readonly expectedKeys?: readonly string[] | undefined;
 }
 
 /** What all buckets of one run share. */
@@ -53,10 +55,13 @@ interface Pass extends BucketImport {
   readonly hasTarget: boolean;
   readonly wasVersioningEnabled: boolean;
   readonly failedKeys: Set<string>;
+  /** The expected keys that the source has not listed so far. */
+  readonly unlistedKeys: Set<string>;
 }
 
 /** Imports a bucket. Failures of single keys go into the report. Throws if the bucket as a whole can't be imported. */
-export async function importBucket(run: ImportRun, { bucket, prefixes, targetBucket }: Selection): Promise<void> {
+export async function importBucket(run: ImportRun, selection: Selection): Promise<void> {
+  const { bucket, prefixes, targetBucket, expectedKeys } = selection;
   const { choices, report } = run;
   const stop = new AbortController();
   const signal = AbortSignal.any([run.signal, stop.signal]);
@@ -83,11 +88,16 @@ export async function importBucket(run: ImportRun, { bucket, prefixes, targetBuc
       settings,
       onSkipped,
       failedKeys: new Set<string>(),
+      unlistedKeys: expectedKeysWithin(selection, report),
     };
     const pass = { ...common, ...(await prepare(target, settings, run)) };
     ({ journal } = pass);
     if (settings.versioning !== undefined) onSkipped("versionIds");
     for (const prefix of prefixes) await copyPrefix(pass, prefix, () => stop.abort());
+    await forEachConcurrently(pass.unlistedKeys, { concurrencyMax: run.requestsMax, signal }, (key) =>
+      copyUnlisted(pass, key).catch((error: unknown) => report.failed(pathOf(pass, key), error)),
+    );
+    if (settings.hidesNestedKeys && expectedKeys === undefined) onSkipped("listingUnverified");
     for (const prefix of prefixes) await compareListings(pass, prefix);
     await applySettings(pass);
   } finally {
@@ -127,7 +137,9 @@ function keysOf(pass: Pass, scope: ListingScope): AsyncIterable<JoinedHistories>
     historyOf: async () => [],
   };
   const keys = joinHistories(historiesIn(listSource(source, scope)), hasTarget ? target.list(scope.prefix) : nothing);
-  return settings.hasExactListings ? keys : withConfirmedDeletions(source, scope, keys, listenerOf(pass, scope));
+  return settings.hasExactListings && !settings.hidesNestedKeys
+    ? keys
+    : withConfirmedDeletions(source, scope, keys, listenerOf(pass, scope));
 }
 
 function listenerOf(pass: Pass, { prefix }: ListingScope): OmissionListener {
@@ -138,6 +150,7 @@ function listenerOf(pass: Pass, { prefix }: ListingScope): OmissionListener {
         `The import could not check that the source listed every object in ${pathOf(pass, prefix)}, because the access key may not list the folder.`,
       ),
     onUnlisted(key) {
+      if (pass.unlistedKeys.has(key)) return;
       if (!failedKeys.has(key)) report.notImported(pathOf(pass, key), reasons.notListed);
       if (failedKeys.size < failedKeysMax) failedKeys.add(key);
     },
@@ -180,6 +193,7 @@ async function copyKeys(pass: Pass, keys: AsyncIterable<JoinedHistories>, cancel
   const options = { concurrencyMax: keysAtOnceMax, signal: pass.signal };
   await forEachConcurrently(keys, options, async (histories) => {
     const { key } = histories;
+    if (histories.source.length > 0) pass.unlistedKeys.delete(key);
     if (pass.failedKeys.has(key)) return;
     // The key "a" may have been deleted before "a/b" was stored. A name can't be both a file and a folder, so "a" is first.
     const copying = copy(
@@ -199,6 +213,29 @@ async function copyKeys(pass: Pass, keys: AsyncIterable<JoinedHistories>, cancel
   });
 }
 
+function expectedKeysWithin({ prefixes, expectedKeys = [] }: Selection, report: ImportReport): Set<string> {
+  const within = expectedKeys.filter((key) => prefixes.some((prefix) => key.startsWith(prefix)));
+  const outsideCount = expectedKeys.length - within.length;
+  if (outsideCount > 0) report.note(`The import ignores ${counted(outsideCount, "key")} outside the chosen prefixes.`);
+  return new Set(within);
+}
+
+/** Copies or verifies the current version of an expected key that the source has not listed. */
+async function copyUnlisted(pass: Pass, key: string): Promise<void> {
+  const skip = (reason: ReasonCode) => pass.report.notImported(pathOf(pass, key), reasons[reason]);
+  if (checkKey(key) !== undefined) return skip("invalidKey");
+  const { hasVersions } = scopeOf(pass, key);
+  const item = await readUnlisted(pass.source, key, hasVersions);
+  if (item === "missing") return skip("keyNotFound");
+  if (hasVersions) skip("historyNotListed");
+  const target = pass.hasTarget ? await pass.target.historyOf(key) : [];
+  if (item === "deleted") return target.length > 0 ? skip("deletedOnSource") : undefined;
+  const histories = withRecordedId(pass, { key, source: [item], target, isTruncated: false });
+  // The versions that earlier runs have imported may still exist on the source.
+  for (const finding of planKey(histories, pass.choices).findings) if (finding !== "deletedOnSource") skip(finding);
+  await importKey(pass, histories);
+}
+
 /** Returns "a" and "a/b" for the key "a/b/c". */
 function folderNamesOf(key: string): string[] {
   return Array.from(key.matchAll(/\//g), ({ index }) => key.slice(0, index));
@@ -209,6 +246,7 @@ async function compareListings(pass: Pass, prefix: string): Promise<void> {
   const { report, choices, failedKeys } = pass;
   for await (const histories of keysOf(pass, scopeOf(pass, prefix))) {
     const { key, isTruncated } = histories;
+    if (histories.source.length === 0 && pass.unlistedKeys.has(key)) continue;
     const path = pathOf(pass, key);
     const { pending, findings } = planKey(withRecordedId(pass, histories), choices);
     for (const finding of findings)

@@ -1,4 +1,6 @@
 /** Runs `holdfast import s3`. */
+import { createReadStream } from "node:fs";
+import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { resolveS3Access, type S3Access } from "@holdfast/offsite/node";
 import type { CommandContext } from "../../../command.ts";
@@ -13,6 +15,7 @@ import { listBuckets } from "./source.ts";
 export interface ImportRequest {
   readonly source: readonly string[];
   readonly to: string | undefined;
+  readonly keys: string | undefined;
   readonly endpoint: string | undefined;
   readonly region: string | undefined;
   readonly addressing: "path" | "virtual" | undefined;
@@ -30,6 +33,9 @@ export interface ImportRequest {
 export async function importBuckets(given: ImportRequest, context: CommandContext): Promise<void> {
   const { signal } = context;
   const named = selectionsOf(given.source, given.to);
+  if (given.keys !== undefined && named.length !== 1)
+    throw new UsageError("--keys requires exactly one source bucket.");
+  const expectedKeys = given.keys === undefined ? undefined : await readKeys(given.keys);
   const access = await accessOf(given);
   const session = await openSession();
   const selections = named.length > 0 ? named : selectionsOf(await listBuckets(access, signal), undefined);
@@ -47,7 +53,10 @@ export async function importBuckets(given: ImportRequest, context: CommandContex
   await runImport(context, { isDryRun: given.dryRun, listsAll: given.fullReport }, async (report) => {
     for (const selection of selections)
       try {
-        await importBucket({ session, access, choices, requestsMax: given.concurrency, report, signal }, selection);
+        await importBucket(
+          { session, access, choices, requestsMax: given.concurrency, report, signal },
+          { ...selection, expectedKeys },
+        );
       } catch (error) {
         // With a single bucket, the exit code can say why it has failed.
         if (selections.length === 1) throw error;
@@ -71,6 +80,15 @@ export function selectionsOf(sources: readonly string[], to: string | undefined)
     const prefixes = all.filter((prefix) => !all.some((other) => other !== prefix && prefix.startsWith(other)));
     return { bucket, prefixes: prefixes.toSorted(), targetBucket: to ?? bucket };
   });
+}
+
+async function readKeys(file: string): Promise<readonly string[]> {
+  const keys: string[] = [];
+  for await (const line of createInterface({ input: createReadStream(file) }))
+    if (line !== "") keys.push(keys.length === 0 ? line.replace(/^\ufeff/, "") : line);
+  if (keys.length === 0)
+    throw new UsageError(`${file} contains no keys. Write one key on each line, without the bucket.`);
+  return keys;
 }
 
 async function accessOf({ endpoint, region, addressing, credentialsFile, caFile }: ImportRequest): Promise<S3Access> {

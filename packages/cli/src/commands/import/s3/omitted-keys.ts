@@ -4,10 +4,17 @@
  * `findings/seaweedfs-*.sh`.
  */
 import { checkKey, isHoldfastError } from "@holdfast/base";
-import { historiesIn, joinHistories, type History, type JoinedHistories, type TargetListing } from "./histories.ts";
+import {
+  historiesIn,
+  joinHistories,
+  originIdOf,
+  type History,
+  type JoinedHistories,
+  type TargetListing,
+} from "./histories.ts";
 import type { SourceItem } from "./plan.ts";
-import { listSource, sourceHistoryOf, type ListingScope } from "./source-listing.ts";
-import type { Source } from "./source.ts";
+import { listSource, sourceHistoryOf, unquoted, type ListingScope } from "./source-listing.ts";
+import { notS3Error, refusalError, type Source } from "./source.ts";
 
 /** Callbacks for what the search could not find out. */
 export interface OmissionListener {
@@ -65,9 +72,9 @@ export async function* findOmittedKeys(
 }
 
 /**
- * Returns the history of a key, or undefined if the source lacks the key. If many other keys begin with this key, the
- * source may omit it from this listing too. The result is then "unlisted", unless the source says that it has no such
- * object.
+ * Returns the history of a key, or undefined if the source lacks the key. If many other keys begin with this key, or if
+ * it is below the name of another object, the source may omit it from this listing too. The result is then "unlisted",
+ * unless the source says that it has no such object.
  */
 async function findByName(
   source: Source,
@@ -77,9 +84,32 @@ async function findByName(
   let hasSeveralPages = false;
   const onTruncated = (): void => void (hasSeveralPages = true);
   const history = await sourceHistoryOf(source, { prefix: key, hasVersions, onTruncated });
-  if (history !== undefined || !hasSeveralPages) return history;
+  const isNestedObject = key.includes("/") && !key.endsWith("/");
+  if (history !== undefined || !(hasSeveralPages || isNestedObject)) return history;
   const { refusal } = await source.ask({ method: "HEAD", key });
   return refusal?.status === 404 ? undefined : "unlisted";
+}
+
+/** Returns the current version of a key without using a listing. Errors: those of `Source.read`. */
+export async function readUnlisted(
+  source: Source,
+  key: string,
+  hasVersions: boolean,
+): Promise<SourceItem | "deleted" | "missing"> {
+  const { headers, refusal } = await source.ask({ method: "HEAD", key });
+  if (headers["x-amz-delete-marker"] === "true") return "deleted";
+  if (refusal?.status === 404) return "missing";
+  if (refusal !== undefined) throw refusalError(refusal);
+  const item = {
+    key,
+    versionId: hasVersions ? String(headers["x-amz-version-id"] ?? "null") : undefined,
+    isDeleteMarker: false,
+    etag: unquoted(headers.etag),
+    sizeBytes: Number(headers["content-length"]),
+    modifiedAtMs: Math.max(0, Date.parse(headers["last-modified"] ?? "")),
+  };
+  if (Number.isNaN(item.sizeBytes + item.modifiedAtMs)) throw notS3Error();
+  return { ...item, originId: originIdOf(item) };
 }
 
 async function* listInFolder(

@@ -20,7 +20,16 @@ const explanations = {
     "These keys changed while the import was running. Run the same command again to catch up.",
   ),
   notListed: problem(
-    "The source has these objects, but omits them from its listings, so the import could not copy them or check them for changes. Copy them with another tool, such as rclone.",
+    "The source has these objects, but omits them from its listings, so the import could not copy them or check them for changes. To copy their current versions, name them in a file and add --keys FILE.",
+  ),
+  keyNotFound: problem(
+    "These keys are in the file for --keys, but the source has no such objects. Check that each line is a key without the bucket.",
+  ),
+  listingUnverified: notice(
+    'MinIO does not list keys below the name of another object, such as "report/page1.png" if "report" exists or has old versions. The import cannot see such keys in these buckets. Before you retire MinIO, check for them with --keys FILE. See /help/reference/import-report in the web app.',
+  ),
+  historyNotListed: notice(
+    "The source omits these keys from its listings, so the import cannot find their older versions.",
   ),
   currentVersionDiffers: problem(
     "The newest version or delete marker of these keys was deleted on the source after it had been imported, so Holdfast shows a different object. Delete that version in Holdfast too.",

@@ -24,8 +24,10 @@ export interface SourceSettings {
   readonly lifecycleXml: Uint8Array;
   /** Whether objects can have ACLs of their own. They are not imported, but each is read for the report. */
   readonly hasObjectAcls: boolean;
-  /** Whether the server is known to list every key, in the right order. */
+  /** Whether the server is known to list keys in the right order, and to skip none between two pages. */
   readonly hasExactListings: boolean;
+  /** Whether the server omits "a/b" from all listings while "a" has a version or a delete marker, as MinIO does. */
+  readonly hidesNestedKeys: boolean;
 }
 
 /** Receives a setting that is not imported. */
@@ -74,7 +76,7 @@ export async function readSettings(source: Source, prefix: string, onSkipped: On
   const hasObjectAcls = !isMinio && (await usesAcls(source));
   const hasExactListings = isMinio || headers.server === "AmazonS3";
   const versioning = versioningOf(versioningXml, lockXml);
-  return { versioning, taggingXml, corsXml, lifecycleXml, hasObjectAcls, hasExactListings };
+  return { versioning, taggingXml, corsXml, lifecycleXml, hasObjectAcls, hasExactListings, hidesNestedKeys: isMinio };
 }
 
 /** Returns false if the server does not implement ACLs, or if the bucket's ownership controls turn them off. */
