@@ -317,9 +317,6 @@ overrides:
   tar-stream>bare-fs: '-'
   pdfjs-dist>@napi-rs/canvas: '-'
 
-patchedDependencies:
-  tar-stream@3.2.2: e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce
-
 importers:
 
   .:
@@ -812,12 +809,13 @@ importers:
       sharp:
         specifier: 'catalog:'
         version: 0.35.6(@types/node@26.6.6)
-      tar-stream:
-        specifier: 'catalog:'
-        version: 3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce)
       word-extractor:
         specifier: 'catalog:'
         version: 1.0.4
+    devDependencies:
+      tar-stream:
+        specifier: 'catalog:'
+        version: 3.2.2
 
   packages/proto:
     dependencies:
@@ -6558,7 +6556,7 @@ snapshots:
       buffer-crc32: 1.0.0
       readable-stream: 4.8.0
       readdir-glob: 1.1.3
-      tar-stream: 3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce)
+      tar-stream: 3.2.2
       zip-stream: 6.0.1
     transitivePeerDependencies:
       - bare-abort-controller
@@ -7886,7 +7884,7 @@ snapshots:
   tar-fs@3.1.3(bare-buffer@3.7.1):
     dependencies:
       pump: 3.0.4
-      tar-stream: 3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce)
+      tar-stream: 3.2.2
     optionalDependencies:
       bare-fs: 4.8.4(bare-buffer@3.7.1)
       bare-path: 3.1.3
@@ -7903,7 +7901,7 @@ snapshots:
       inherits: 2.0.4
       readable-stream: 3.6.2
 
-  tar-stream@3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce):
+  tar-stream@3.2.2:
     dependencies:
       b4a: 1.9.0
       fast-fifo: 1.3.2

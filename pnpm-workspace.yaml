@@ -18,9 +18,6 @@ overrides:
   "tar-stream>bare-fs": "-"
   # pdf.js draws with it in Node.js. Here it only runs in browsers.
   "pdfjs-dist>@napi-rs/canvas": "-"
-# docs/internals/dependencies.md gives the reason for each patch.
-patchedDependencies:
-  tar-stream@3.2.2: patches/tar-stream@3.2.2.patch
 catalogMode: strict
 catalog:
   "@aws-sdk/client-s3": 3.1193.0

@@ -51,16 +51,19 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
   });
 
   test("the preview of an archive extracts it into a new subfolder", async () => {
-    const { page, leave } = await enterFolder("Preview", { "Trip.zip": zipOf({ "plan.txt": "Ferry" }) });
+    const { page, leave } = await enterFolder("Preview", {
+      "Trip.zip": zipOf({ "plan.txt": "Ferry", "S\x94zle\x9fme": "" }),
+    });
     await rowOf(page, "Trip.zip").dblclick();
     await page.setViewportSize({ width: 390, height: 800 });
     await page.getByRole("button", { name: "Extract to…" }).click();
     const question = page.getByRole("dialog", { name: "Extract “Trip.zip”" });
     await question.getByRole("checkbox", { name: "subfolder named “Trip”", checked: true }).waitFor();
     expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await question.getByLabel("Encoding of file names").selectOption({ label: "Turkish (DOS 857)" });
     await question.getByRole("button", { name: "Extract to Preview" }).click();
     await page.getByRole("button", { name: "Open the folder" }).click();
-    await rowOf(page, "plan.txt").waitFor();
+    await rowOf(page, "Sözleşme").waitFor();
     expect(String(await shown.read("/Preview/Trip/plan.txt"))).toBe("Ferry");
     await leave();
   });

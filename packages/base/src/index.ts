@@ -68,7 +68,13 @@ export {
 } from "./actor.ts";
 export { joinAddress, splitAddress } from "./address.ts";
 export { alertDelayMs, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
-export { archiveStem, isExtractable } from "./names/archive-names.ts";
+export {
+  archiveStem,
+  isExtractable,
+  nameEncodings,
+  parseNameEncoding,
+  type NameEncoding,
+} from "./names/archive-names.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { tagsCrc32Of } from "./s3/object-tags.ts";
 export { AsyncQueue } from "./collections/async-queue.ts";

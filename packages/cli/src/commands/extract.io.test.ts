@@ -37,13 +37,13 @@ function pauseAtStop() {
 test("a zip keeps its dates and empty folders, is not extracted twice, and can be undone", async () => {
   const { put, tree, dateOf } = await newUser();
   await put("/in/a.zip", zipOf({ "/": "", "empty/": "", "d\\M\x84rz.txt": "march", "d/large": large, "d/none": "" }));
-  expect(await holdfastOk("extract /in/a.zip /out/new --time-zone Asia/Tokyo")).toMatch(
+  expect(await holdfastOk("extract /in/a.zip /out/new --time-zone Asia/Tokyo --encoding cp850")).toMatch(
     /^Extracted 3 files .* into \/out\/new\.$/,
   );
   const files = { "d/März.txt": "march", "d/large": describeContent(large), "d/none": "" };
   expect(await tree("/out/new")).toEqual({ empty: "folder", d: "folder", ...files });
   for (const path of ["empty", "d/large"]) expect(await dateOf(`/out/new/${path}`)).toBe("2024-03-05T05:30:00.000Z");
-  const again = await holdfast("extract /in /out/new");
+  const again = await holdfast("extract /in /out/new --encoding cp850");
   expect(again.document).toMatchObject({ state: "done", extractedFileCount: 0n, presentFileCount: 3n, notices: [] });
   expect(await holdfastOk("extract ls")).toMatch(/done: 0 files.*\n.*a\.zip +\/out\/new +done: 3 files/);
   await holdfastOk("undo --yes");
@@ -68,8 +68,7 @@ test("existing items stay as they are, and whatever cannot be stored as it is ge
   await put("/all.tgz", gzipSync(tar));
   await put("/all.tzst", zstdCompressSync(tar));
   expect((await holdfastOk("extract /all.tgz")).split("\n").slice(0, -1)).toEqual([
-    'a.txt: renamed to "a (2).txt", because a different item already has this name',
-    './a.txt: renamed to "a (3).txt", because a different item already has this name',
+    './a.txt: renamed to "a (2).txt", because a different item already has this name',
     'file: renamed to "file (2)", because a different item already has this name',
     'folder: renamed to "folder (2)", because a different item already has this name',
     'Shared with me: renamed to "Shared with me (2)", because a different item already has this name',
@@ -77,9 +76,10 @@ test("existing items stay as they are, and whatever cannot be stored as it is ge
     "link: skipped, because it is a link",
     "pipe: skipped, because it is a device or another special file",
     "._a.txt: skipped, because metadata of macOS is not extracted",
+    'a.txt: renamed to "a (3).txt", because a different item already has this name',
   ]);
   const extracted = await tree("");
-  expect(extracted).toMatchObject({ "a.txt": "mine", "a (2).txt": "ours", "a (3).txt": "again", "file (2)/b": "b" });
+  expect(extracted).toMatchObject({ "a.txt": "mine", "a (2).txt": "again", "a (3).txt": "ours", "file (2)/b": "b" });
   expect(await dateOf("/tab_here")).toBe("2020-02-03T04:05:06.000Z");
   await holdfastOk("extract /all.tzst");
   expect(await tree("")).toEqual(extracted);
@@ -127,12 +127,6 @@ describe("an archive that is refused changes nothing", async () => {
   const withField = (offset: number, value: number) =>
     changed(zipOf(files), (zip) => zip.writeUInt32LE(value, zip.lastIndexOf("PK\x01\x02") + offset));
   const nested = zipOf({ ...files, "inner.zip": zipOf({ inner: "inner" }) }, { isStored: true });
-  // The type "S" is followed by a block with more regions, which its size does not include.
-  const header = changed(tar.subarray(0, 512), (block) => {
-    block.write("S", 156);
-    block.write((parseInt(block.toString("latin1", 148, 154), 8) + 35).toString(8).padStart(6, "0"), 148);
-  });
-  const gnuSparse = Buffer.concat([header, Buffer.alloc(512, "0"), tar.subarray(512)]);
   // Without a content size, the sixth byte of a zstd frame states its window. This value means 256 MiB.
   const unsized = zstdCompressSync(tar, { params: { [constants.ZSTD_c_contentSizeFlag]: 0 } });
   const largeWindow = changed(unsized, (frame) => frame.writeUInt8(18 << 3, 5));
@@ -166,10 +160,21 @@ describe("an archive that is refused changes nothing", async () => {
     ["a parent folder", zipOf({ ...files, "a\\..\\..\\b": "b" }), 2, '"a/../../b", which points outside'],
     ["an absolute path", await tarOf({ ...files, "/b": "b" }), 2, '"/b", which points outside'],
     ["a very long path", await tarOf({ ["a/".repeat(2049)]: "" }), 2, "a path of more than 4096 characters"],
-    ["a very large header", await tarOf({ a: { pax: { comment: "a".repeat(2 ** 20) } } }), 9, "damaged"],
+    [
+      "a very large header",
+      await tarOf({ a: { pax: { comment: "a".repeat(2 ** 20) } } }),
+      2,
+      "more than 1 MiB of metadata",
+    ],
     ["a password", zipOf(files, { flags: 1 }), 2, "protected with a password"],
-    ["a sparse file in GNU tar's own format", gnuSparse, 2, "not in a format"],
-    ["zstd with a very large window", largeWindow, 2, "a compression method that is not supported"],
+    [
+      "the last part of a split zip",
+      changed(zipOf(files), (zip) => zip.writeUInt16LE(2, zip.length - 18)),
+      2,
+      "split archives are not supported",
+    ],
+    ["a tar that ends after an extended header", (await tarOf({ ä: "" })).subarray(0, 1024), 9, "damaged"],
+    ["zstd with a very large window", largeWindow, 2, "needs too much memory"],
     ["another format", Buffer.from("7z"), 2, "not in a format"],
     ["a compressed file that is no tar", gzipSync(large), 2, "not in a format"],
   ])("%s", async (_name, archive, code, message) => {

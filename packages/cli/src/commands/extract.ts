@@ -1,7 +1,12 @@
 import type { Client } from "@connectrpc/connect";
 import { counted, errorKinds, formatBytes, HoldfastError, isExtractable, must } from "@holdfast/base";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
-import { ExtractionState, NoticeReason, type Extraction } from "@holdfast/proto/extraction/v1/model";
+import {
+  ExtractionState,
+  NoticeReason,
+  type Extraction,
+  type ExtractionNotice,
+} from "@holdfast/proto/extraction/v1/model";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
@@ -13,7 +18,7 @@ import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 
 type Extractions = Client<typeof ExtractionService>;
-type Reason = readonly [name: string, explanation: string];
+type Reason = readonly [name: string, explanation: string, action?: string];
 
 const stateNames: Readonly<Partial<Record<ExtractionState, string>>> = {
   [ExtractionState.WAITING]: "waiting",
@@ -32,32 +37,62 @@ const noticeReasons: Readonly<Partial<Record<NoticeReason, Reason>>> = {
   [NoticeReason.ENCRYPTED]: ["encrypted", "it is protected with a password"],
   [NoticeReason.UNSUPPORTED]: ["unsupported", "it is stored in a format that is not supported"],
   [NoticeReason.MAC_METADATA]: ["macMetadata", "metadata of macOS is not extracted"],
+  [NoticeReason.NEWER_FILE_EXISTS]: ["newerFileExists", "the existing file is newer"],
+  [NoticeReason.EARLIER_VERSION]: ["earlierVersion", "the existing file has this content as an earlier version"],
+  [NoticeReason.ENCODING_GUESSED]: [
+    "encodingGuessed",
+    "the archive does not state it. If names look wrong, run holdfast undo, and extract it again with --encoding",
+  ],
+  [NoticeReason.DATE_INVALID]: ["dateInvalid", "its date is missing or invalid", "dated today"],
+  [NoticeReason.PHOTO_DATE_UNKNOWN]: [
+    "photoDateUnknown",
+    "the export's dates are unreadable or ambiguous",
+    "no photo date was applied",
+  ],
 };
 
 export const extract = defineCommand({
   name: "extract",
   summary: "extract zip and tar archives on the server",
   details:
-    "Name one or more archives, and then the folder to extract them into, which is created if necessary. Without a folder, the files go to the folder that contains the first archive. A folder in place of an archive stands for all archives in it. Existing files are never replaced, and a damaged archive is refused before anything is written. The command waits until the extraction is done, and exits with code 8 if some files were encrypted or unreadable. The extraction continues if you interrupt the command. See /help/how-to/extract-archives in the web app.",
+    "Name one or more archives, and then the folder to extract them into, which is created if necessary. Without a folder, the files go to the folder that contains the first archive. A folder in place of an archive stands for all archives in it. Existing files are not changed unless you add --update, and a damaged archive is refused before anything is written. The command waits until the extraction is done, and exits with code 8 if some files were encrypted or unreadable. The extraction continues if you interrupt the command. See /help/how-to/extract-archives in the web app.",
   arguments: { paths: { value: remoteEntry, isRepeated: true, help: "the archives, and optionally a folder" } },
   options: {
     timeZone: {
       value: anyText("ZONE"),
       help: "the time zone of zip entries that record only a local time (default: that of this computer)",
     },
+    encoding: {
+      value: anyText("ENCODING"),
+      help: "the encoding of names that are not UTF-8, such as cp852 or shift_jis (default: a guess)",
+    },
+    update: { help: "store changed files as new versions of the existing files, unless those are newer" },
     noWait: { help: "start the extraction and exit" },
   },
   examples: [
     "holdfast extract /Photos/2019.zip",
     "holdfast extract /backup.tar.gz /Restored",
     "holdfast extract /takeout-001.zip /takeout-002.zip /Google",
+    "holdfast extract /Second-export /Google --update",
   ],
-  async run({ paths, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, noWait }, context) {
+  async run({ paths, timeZone: chosenZone, encoding, update, noWait }, context) {
+    const timeZone = chosenZone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
     const session = await openSession();
     const extractions = edgeClient(ExtractionService, session.profile);
-    const request = { ...(await resolvePaths(session, paths)), timeZone };
+    const request = { ...(await resolvePaths(session, paths)), timeZone, nameEncoding: encoding, updatesFiles: update };
     const { extractionId } = await sendChange(extractions.startExtraction, request, context.signal);
-    if (!noWait) return report(await awaitEnd(extractions, extractionId, context), context);
+    if (!noWait) {
+      const ended = await awaitEnd(extractions, extractionId, context);
+      if (chosenZone === undefined && ended.progress?.localTimeFileCount !== undefined)
+        context.output.note(
+          `Some times in the archive have no time zone, so ${timeZone} was assumed. To choose another, use --time-zone.`,
+        );
+      if (!update && ended.notices.some(({ reason }) => reason === NoticeReason.NAME_TAKEN))
+        context.output.note(
+          "To store changed files as new versions instead of renaming them, run holdfast undo, and extract again with --update.",
+        );
+      return report(ended, context);
+    }
     context.output.document({ extractionId });
     context.output.note(
       `Extraction ${extractionId} has been started. To see its progress, run: holdfast jobs ls extraction`,
@@ -141,22 +176,28 @@ function report(extraction: Extraction, { output }: CommandContext): void {
   const document = documentOf(extraction);
   if (state === ExtractionState.CANCELLED)
     throw new ExitSignal(exitCodes.partial, `The extraction was cancelled after ${filesOf(extraction)}.`, document);
-  for (const { path, reason, newName } of notices) {
-    const action = newName === "" ? "skipped" : `renamed to "${printable(newName)}"`;
-    output.line(`${printable(path)}: ${action}, because ${reasonOf(reason)[1]}`);
-  }
-  const unlistedCount = Number(progress.renamedCount + progress.skippedCount) - notices.length;
+  for (const notice of notices) output.line(noticeLine(notice));
+  const unlistedCount =
+    Number(progress.renamedCount + progress.skippedCount + (progress.warningCount ?? 0n)) - notices.length;
   if (unlistedCount > 0) output.line(`... and ${unlistedCount} more`);
   output.line(`Extracted ${filesOf(extraction)} into ${printable(folderPath)}.`);
+  if (progress.updatedFileCount !== undefined)
+    output.line(`${counted(Number(progress.updatedFileCount), "existing file")} got a new version.`);
   if (progress.presentFileCount > 0n)
     output.line(`The folder already contained ${counted(Number(progress.presentFileCount), "identical file")}.`);
   if (progress.datedFileCount > 0n)
     output.line(
-      `Google Takeout's JSON files provided the date of ${counted(Number(progress.datedFileCount), "file")}.`,
+      `The export's JSON or CSV files provided the date of ${counted(Number(progress.datedFileCount), "file")}.`,
     );
   if (progress.unreadableCount === 0n) return output.document(document);
   const unreadable = counted(Number(progress.unreadableCount), "file");
   throw new ExitSignal(exitCodes.partial, `${unreadable} could not be extracted.`, document);
+}
+
+function noticeLine({ path, reason, newName, encoding }: ExtractionNotice): string {
+  const [, explanation, action = newName === "" ? "skipped" : `renamed to "${printable(newName)}"`] = reasonOf(reason);
+  const guess = encoding && `the encoding of names was guessed as ${encoding}`;
+  return `${printable(path)}: ${guess ?? action}, because ${explanation}`;
 }
 
 async function listAll(extractions: Extractions, signal: AbortSignal): Promise<readonly Extraction[]> {
@@ -205,10 +246,11 @@ function documentOf(extraction: Extraction) {
     folder: extraction.folderPath,
     state: nameOf(extraction.state),
     ...progress,
-    notices: extraction.notices.map(({ path, reason, newName }) => ({
+    notices: extraction.notices.map(({ path, reason, newName, encoding }) => ({
       path,
       reason: reasonOf(reason)[0],
       newName: newName || undefined,
+      encoding,
     })),
     failure: extraction.failure || undefined,
     startedAt: isoTime(extraction.startedAtMs),

@@ -1,7 +1,16 @@
 /** The first pass of an extraction, which reads all archives completely and writes nothing. */
-import { extractionLimits, HoldfastError, keptModifiedAtMs, must, phrase, sumOf } from "@holdfast/base";
+import {
+  checkModifiedAt,
+  extractionLimits,
+  HoldfastError,
+  keptModifiedAtMs,
+  must,
+  phrase,
+  sumOf,
+} from "@holdfast/base";
 import { DecodeFailure, type ArchiveItem } from "@holdfast/previews/archives";
 import { StreamHash } from "@holdfast/runtime/hashes";
+import { PhotoListParser, type PhotoList } from "./core/icloud.ts";
 import { isAppleDouble, isInMacFolder, leavesFolder, namesOf } from "./core/item-path.ts";
 import { isJsonName, sidecarBytesMax, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
@@ -16,12 +25,17 @@ export interface CheckedItem {
   readonly sizeBytes: number;
   /** In ms since 1970, or 0 if it is unknown. */
   readonly modifiedAtMs: number;
+  /** "local" means that the time zone was assumed, and "invalid" that the stored time could not be kept. */
+  readonly timeKind: "exact" | "local" | "invalid";
+  readonly nameEncoding: ArchiveItem["nameEncoding"];
   /** The SHA-256 of a file in hex. */
   sha256?: string;
   /** Set for a hard link, which is extracted as a copy of this earlier file. */
   readonly original?: CheckedItem;
   /** Set for a sidecar of Google Takeout. */
   readonly takenAtMs?: number | undefined;
+  /** Set for a readable list of iCloud Photos. */
+  readonly photoList?: PhotoList | undefined;
 }
 
 /** A version of an archive that has been verified. */
@@ -42,26 +56,27 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
     status.progress.fraction = Math.min(1, status.progress.fraction + lengthBytes / Math.max(1, totalBytes));
   };
   const archives: CheckedArchive[] = [];
+  const lists = new PhotoListParser(attempt.limits.pathsLengthMax);
   let [itemCount, pathsLength] = [0, 0];
   for (const { entryId } of order.archives) {
     const file = await attempt.files().open({ id: entryId });
     const items: CheckedItem[] = [];
-    const checker = new ContentChecker(attempt);
+    const checker = new ContentChecker(attempt, lists);
     const links = new HardLinks(items);
     let expandedBytes = 0;
     const visit = async (item: ArchiveItem): Promise<boolean> => {
-      const { path, sizeBytes, modifiedAtMs: storedMs } = item;
+      const { path, sizeBytes, nameEncoding } = item;
       pathsLength += path.length;
       if (++itemCount > attempt.limits.itemsMax || pathsLength > attempt.limits.pathsLengthMax)
         throw tooManyItems(attempt.limits.itemsMax);
       if (path.length > extractionLimits.pathLengthMax) throw pathTooLong(file.entry.name);
       if (leavesFolder(path)) throw pathOutsideFolder(file.entry.name, path);
       const kind = isInMacFolder(path) ? "macMetadata" : item.kind;
-      const modifiedAtMs =
-        storedMs === undefined ? 0 : keptModifiedAtMs(item.isLocalTime ? toUtcMs(storedMs) : storedMs);
       const original = kind === "link" ? links.originalOf(item) : undefined;
       const checked: CheckedItem =
-        original === undefined ? { path, kind, sizeBytes, modifiedAtMs } : { ...original, path, original };
+        original === undefined
+          ? { path, kind, sizeBytes, nameEncoding, ...timeOf(item, toUtcMs) }
+          : { ...original, path, nameEncoding, original };
       // Hard links and the holes of sparse files take no space in the archive, so its reader does not count them.
       if (checked.kind === "file") expandedBytes += checked.sizeBytes;
       if (expandedBytes > expandedBytesMaxOf(file)) throw new DecodeFailure("tooLarge", "the files are too large");
@@ -79,6 +94,16 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
     archives.push({ entryId, versionId: file.versionId, items });
   }
   return archives;
+}
+
+function timeOf(
+  { modifiedAtMs, isLocalTime }: ArchiveItem,
+  toUtcMs: (localMs: number) => number,
+): Pick<CheckedItem, "modifiedAtMs" | "timeKind"> {
+  if (modifiedAtMs === undefined || checkModifiedAt(Math.floor(modifiedAtMs)) !== undefined)
+    return { modifiedAtMs: 0, timeKind: "invalid" };
+  if (isLocalTime) return { modifiedAtMs: keptModifiedAtMs(toUtcMs(modifiedAtMs)), timeKind: "local" };
+  return { modifiedAtMs: keptModifiedAtMs(modifiedAtMs), timeKind: "exact" };
 }
 
 /** Finds the files that the hard links of an archive refer to. Most archives have none, so it indexes files on demand. */
@@ -105,11 +130,13 @@ class HardLinks {
 /** Reads the files of an archive. Their hashes are computed in batches on another thread, while reading continues. */
 class ContentChecker {
   readonly #attempt: Attempt;
+  readonly #lists: PhotoListParser;
   readonly #hash: StreamHash;
   /** The files whose hashes have not arrived yet, oldest first. */
   readonly #unhashed: CheckedItem[] = [];
 
-  constructor(attempt: Attempt) {
+  constructor(attempt: Attempt, lists: PhotoListParser) {
+    this.#lists = lists;
     this.#attempt = attempt;
     this.#hash = new StreamHash(attempt.startHash("sha256"), (digest) => {
       // `toHex` would build the string from pieces, which V8 keeps for as long as the string exists.
@@ -119,11 +146,16 @@ class ContentChecker {
 
   /** Adds what a file's content says to its description. The result has its `sha256` once `finish` has resolved. */
   async check(item: ArchiveItem, described: CheckedItem): Promise<CheckedItem> {
-    const content = item.sizeBytes <= sidecarBytesMax ? await item.wholeContent() : undefined;
+    const isList = this.#lists.accepts(item.path, item.sizeBytes);
+    const content = isList || item.sizeBytes <= sidecarBytesMax ? await item.wholeContent() : undefined;
     if (content !== undefined && isAppleDouble(item.path, content)) return { ...described, kind: "macMetadata" };
     if (content === undefined) await this.#addStream(item.content());
     else this.#hash.add(content);
-    const checked = { ...described, takenAtMs: content && isJsonName(item.path) ? takenAtMsIn(content) : undefined };
+    const checked = {
+      ...described,
+      takenAtMs: content && isJsonName(item.path) ? takenAtMsIn(content) : undefined,
+      photoList: content && isList ? this.#lists.parse(content) : undefined,
+    };
     this.#unhashed.push(checked);
     this.#hash.add("finish");
     if (this.#hash.isBehind) await this.#hash.catchUp();

@@ -20,7 +20,7 @@ export interface ExtractionDeps extends JobDeps {
 }
 
 /** See `holdfast.extraction.v1.ExtractionProgress`. */
-export type Progress = { -readonly [Field in keyof PlainOf<ExtractionProgress>]: number };
+export type Progress = { -readonly [Field in keyof PlainOf<ExtractionProgress>]: PlainOf<ExtractionProgress>[Field] };
 
 /** See `holdfast.extraction.v1.ExtractionReport`. The steps of an extraction update it, and its job reports it. */
 export interface Status {

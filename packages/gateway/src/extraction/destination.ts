@@ -35,8 +35,9 @@ export interface ExistingFile {
   readonly kind: "existing";
   readonly name: string;
   readonly entryId: bigint;
+  readonly versionId: bigint;
   readonly sizeBytes: number;
-  readonly createdAtMs: number;
+  readonly arrivedAtMs: number;
   readonly modifiedAtMs: number;
   /** Whether the file has got new content since it was created. */
   readonly isEdited: boolean;
@@ -44,6 +45,10 @@ export interface ExistingFile {
   readonly isLost: boolean;
   /** In hex. It is empty if the masters do not know it. */
   sha256: string;
+  /** Set if the file must not be updated, because it is locked or already stands for another item. */
+  isKept: boolean;
+  /** Set if `versionId` and `sha256` are those of an earlier version. */
+  readonly isEarlierVersion?: boolean;
 }
 
 export interface NewFile {
@@ -51,6 +56,10 @@ export interface NewFile {
   readonly name: string;
   readonly folder: Folder;
   readonly item: CheckedItem;
+  /** The file of which this one becomes a new version. */
+  readonly updated?: ExistingFile;
+  /** Set if this file would have been a new version, but the existing file is newer. */
+  readonly isOutdated?: boolean;
   modifiedAtMs: number;
 }
 
@@ -100,26 +109,59 @@ export class Destination {
     }
   }
 
-  /** Returns the file that has an item's content under this name or a numbered one, or else plans a new file. */
+  /** Returns the file that has an item's content under this name or a numbered one, or else plans a new file or version. */
   async fileIn(folder: Folder, wantedName: string, item: CheckedItem): Promise<ExistingFile | NewFile> {
     const children = folder.children ?? (await this.#list(folder));
-    const add = (name: string): NewFile => {
-      const file: NewFile = { kind: "new", name, folder, item, modifiedAtMs: item.modifiedAtMs };
+    const add = (name: string, more?: Pick<NewFile, "updated" | "isOutdated">): NewFile => {
+      const file: NewFile = { kind: "new", name, folder, item, modifiedAtMs: item.modifiedAtMs, ...more };
       children.set(name, file);
       return file;
     };
     if (!children.has(wantedName)) return add(wantedName);
+    const existing = this.#fileToUpdate(children.get(wantedName));
+    const isOutdated = existing !== undefined && item.modifiedAtMs !== 0 && item.modifiedAtMs < existing.modifiedAtMs;
+    if (existing !== undefined) {
+      const version = await this.#versionWith(existing, item);
+      const mayUpdate = !existing.isKept && !isOutdated;
+      existing.isKept = true;
+      if (version !== undefined) return version;
+      if (mayUpdate) return add(wantedName, { updated: existing });
+    }
     for (const search = searchFor(folder, wantedName); ; search.number++) {
       const same = search.filesBySha256.get(item.sha256 ?? "");
+      if (same?.kind === "existing") same.isKept = true;
       if (same !== undefined) return same;
       const name = search.number === 1 ? wantedName : labelledName(wantedName, search.number, { isFolder: false });
       const child = children.get(name);
-      if (child === undefined) return add(name);
+      if (child === undefined) return add(name, { isOutdated });
       if (child.kind === "new") search.filesBySha256.set(child.item.sha256 ?? "", child);
       if (child.kind !== "existing" || child.isLost) continue;
-      if (child.sha256 === "" && child.sizeBytes === item.sizeBytes) child.sha256 = await this.#readSha256(child);
-      search.filesBySha256.set(child.sha256, child);
+      search.filesBySha256.set(await this.#sha256Of(child, item), child);
     }
+  }
+
+  /** Returns the existing file at a name if the extraction updates files. It never updates its own archives. */
+  #fileToUpdate(child: Child | undefined): ExistingFile | undefined {
+    const { updatesFiles = false, archives } = this.#attempt.order;
+    const file = child?.kind === "new" ? child.updated : child;
+    if (!updatesFiles || file?.kind !== "existing" || file.isLost) return undefined;
+    return archives.some(({ entryId }) => entryId === file.entryId) ? undefined : file;
+  }
+
+  /** Finds an item's content among a file's versions, so that an export that has not changed never undoes an edit. */
+  async #versionWith(file: ExistingFile, item: CheckedItem): Promise<ExistingFile | undefined> {
+    if ((await this.#sha256Of(file, item)) === item.sha256) return file;
+    const versions = file.isEdited ? await this.#attempt.files().listVersions(file.entryId) : [];
+    const same = versions.find(
+      ({ sha256, unreadable }) => toHex(sha256) === item.sha256 && unreadable !== Unreadable.LOST,
+    );
+    return same && { ...file, versionId: same.versionId, sha256: toHex(same.sha256), isEarlierVersion: true };
+  }
+
+  /** Reads a file whose hash is unknown, but only if it has the size of the item. */
+  async #sha256Of(file: ExistingFile, { sizeBytes }: CheckedItem): Promise<string> {
+    if (file.sha256 === "" && file.sizeBytes === sizeBytes) file.sha256 = await this.#readSha256(file);
+    return file.sha256;
   }
 
   async #list(folder: Folder): Promise<Map<string, Child>> {
@@ -164,8 +206,10 @@ function childOf(parent: Folder, entry: Entry): Child {
     kind: "existing",
     name,
     entryId,
+    versionId: entry.versionId,
+    arrivedAtMs: Number(entry.arrivedAtMs),
+    isKept: entry.locks.length > 0,
     sizeBytes: Number(entry.sizeBytes),
-    createdAtMs: Number(entry.createdAtMs),
     modifiedAtMs: Number(entry.modifiedAtMs),
     isEdited: entry.arrivedAtMs > entry.createdAtMs,
     isLost: entry.unreadable === Unreadable.LOST,

@@ -1,5 +1,5 @@
 import { backOffMs, isHoldfastError, secondMs, sumOf } from "@holdfast/base";
-import { ExtractionState } from "@holdfast/proto/extraction/v1/model";
+import { ExtractionState, NoticeReason } from "@holdfast/proto/extraction/v1/model";
 import type { Timers } from "@holdfast/runtime";
 import { checkArchives, type CheckedArchive } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
@@ -23,8 +23,16 @@ export async function extractArchives(attempt: Attempt, timers: Timers): Promise
       archives ??= await checkArchives(attempt);
       return await addMissingItems(attempt, archives);
     } catch (error) {
-      // If somebody has taken a name in the meantime, the next layout chooses another one.
-      const mayPass = isHoldfastError(error, "nameTaken", "unavailable", "deadline", "notLeader", "tooBusy");
+      // If somebody has taken a name or changed a file in the meantime, the next layout takes that into account.
+      const mayPass = isHoldfastError(
+        error,
+        "nameTaken",
+        "versionConflict",
+        "unavailable",
+        "deadline",
+        "notLeader",
+        "tooBusy",
+      );
       if (attempt.status.progress.extractedFileCount > extractedFileCount) failureCount = 0;
       if (!mayPass || failureCount + 1 >= triesMax) throw error;
       await timers.sleep(backOffMs(retryPauses, failureCount), attempt.scope().signal);
@@ -38,10 +46,15 @@ async function addMissingItems(attempt: Attempt, archives: readonly CheckedArchi
   await attempt.requester().query("checkExtractionFits", {
     folderId: attempt.order.folderId,
     sizeBytes: BigInt(sumOf([...newFiles.keys()], ({ sizeBytes }) => sizeBytes)),
-    itemCount: newFolders.length + newFiles.size,
+    itemCount: newFolders.length + sumOf([...newFiles.values()], ({ updated }) => (updated === undefined ? 1 : 0)),
     levelCount: newFolders.reduce((deepest, { depth }) => Math.max(deepest, depth), 0),
   });
   const lateDates = await findPhotoDates(attempt, layout);
+  for (const { item, modifiedAtMs } of newFiles.values()) {
+    if (modifiedAtMs !== item.modifiedAtMs) continue;
+    if (item.timeKind === "local") layout.count("localTimeFileCount");
+    if (item.timeKind === "invalid") layout.warn(item.path, NoticeReason.DATE_INVALID);
+  }
   Object.assign(attempt.status, { state: ExtractionState.EXTRACTING, progress, notices });
   // The totals must be in the log before the first write, because they tell the user that the folder may have changed.
   await attempt.report();

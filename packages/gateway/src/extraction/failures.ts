@@ -1,6 +1,6 @@
 /** The reasons why an extraction fails. The API adds a sentence that says whether any files were extracted. */
 import { extractionLimits, formatBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
-import { DecodeFailure, WindowTooLarge } from "@holdfast/previews/archives";
+import { DecodeFailure, UnsupportedArchive } from "@holdfast/previews/archives";
 import { shownPath } from "./core/item-path.ts";
 
 /** Returns the failure for a credential that no longer gives access. */
@@ -49,10 +49,31 @@ export function unsupportedCompression(archive: string): HoldfastError {
   return new HoldfastError(
     "invalidArgument",
     phrase(
-      '"{archive}" uses a compression method that is not supported. Extract it on your computer and upload the files.',
+      '"{archive}" uses a compression method or an entry type that is not supported. Extract it on your computer and upload the files.',
       { archive },
     ),
   );
+}
+
+/** The names that zip, 7-Zip and `split` give to the parts of an archive. Their content does not identify them. */
+const partName = /\.z\d{2,}$|\.(zip|tar|t?gz|t?zst)[.-](part[._-]?)?(\d{2,}|a[a-z])$/i;
+
+function unsupportedFeature(archive: string, feature: UnsupportedArchive["feature"]): HoldfastError {
+  const messages = {
+    split: phrase(
+      '"{archive}" is one part of a split archive, and split archives are not supported. Extract the parts on your computer and upload the files.',
+      { archive },
+    ),
+    largeWindow: phrase(
+      '"{archive}" needs too much memory to decompress. Extract it on your computer and upload the files.',
+      { archive },
+    ),
+    largeHeader: phrase(
+      '"{archive}" contains an item with more than 1 MiB of metadata. Extract it on your computer and upload the files.',
+      { archive },
+    ),
+  };
+  return new HoldfastError("invalidArgument", messages[feature]);
 }
 
 /** Explains an error from reading an archive. `path` is the item that was being read, if any. */
@@ -66,7 +87,9 @@ export function explainUnreadable(
   }: { archive: string; path: string | undefined; itemsMax: number; expandedBytesMax: number },
 ): unknown {
   if (!(thrown instanceof DecodeFailure)) return thrown;
-  if (thrown instanceof WindowTooLarge) return unsupportedCompression(archive);
+  if (thrown instanceof UnsupportedArchive) return unsupportedFeature(archive, thrown.feature);
+  if (partName.test(archive) && ["damaged", "unknown"].includes(thrown.reason))
+    return unsupportedFeature(archive, "split");
   if (thrown.reason === "tooMuchMemory") return tooManyItems(itemsMax);
   if (thrown.reason === "tooLarge")
     return new HoldfastError(

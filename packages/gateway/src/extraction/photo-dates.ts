@@ -1,16 +1,19 @@
 /**
- * Gives photos and videos the dates from Google Takeout's sidecars. A photo and its sidecar are in the same folder, but
- * either of them may have come from a part that was extracted earlier.
+ * Gives photos and videos the dates from Google Takeout's sidecars and iCloud's lists. A photo and its sidecar are in
+ * the same folder, but either of them may have come from a part that was extracted earlier.
  */
 import { ignoringKinds, joinBytes } from "@holdfast/base";
+import { NoticeReason } from "@holdfast/proto/extraction/v1/model";
 import { TaskPool } from "@holdfast/runtime";
 import { collect } from "../fs/limits/incoming-bytes.ts";
+import { isPhotoListName, mergePhotoLists, PhotoListParser, type PhotoList } from "./core/icloud.ts";
 import { isJsonName, sidecarBytesMax, SidecarIndex, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
 import type { ExistingFile, Folder } from "./destination.ts";
 import type { Layout, PlacedFile } from "./layout.ts";
 
-type Sidecar = PlacedFile | ExistingFile;
+/** A date, which is NaN if it is unusable, or a stored JSON file. `isNew` means that the folder did not have it yet. */
+type Sidecar = { readonly takenAtMs: number; readonly isNew: boolean } | ExistingFile;
 
 const requestLimits = { tasksMax: 32, heldBytesMax: Infinity };
 
@@ -24,20 +27,24 @@ export interface LateDate {
 export async function findPhotoDates(attempt: Attempt, layout: Layout): Promise<readonly LateDate[]> {
   const pool = new TaskPool(requestLimits);
   const lateDates: LateDate[] = [];
+  const lists = new PhotoListParser(attempt.limits.pathsLengthMax);
+  const otherParts = indexListsByFolderName(layout);
   await pool.within(async () => {
     for (const [folder, placed] of layout.filesByFolder) {
       await attempt.yieldToOthers();
       const existing = existingFilesIn(folder);
-      const sidecars = indexSidecars(existing, placed);
-      if (sidecars === undefined) continue;
+      const sidecars = indexSidecars(existing, placed, await readLists(attempt, existing, lists));
+      const fallback = otherParts.get(folder.name);
+      if (sidecars === undefined && fallback === undefined) continue;
       for (const { wantedName, file, item } of placed) {
         await attempt.yieldToOthers();
         if (file.kind !== "new" || file.item !== item || isJsonName(wantedName)) continue;
-        const sidecar = sidecars.find(wantedName);
+        const sidecar = sidecars?.find(wantedName) ?? fallback?.find(wantedName);
         if (sidecar === undefined) continue;
         await pool.start(0, async () => {
-          const takenAtMs = "item" in sidecar ? sidecar.item.takenAtMs : await readTakenAtMs(attempt, sidecar);
+          const takenAtMs = "isNew" in sidecar ? sidecar.takenAtMs : await readTakenAtMs(attempt, sidecar);
           if (takenAtMs === undefined) return;
+          if (Number.isNaN(takenAtMs)) return layout.warn(item.path, NoticeReason.PHOTO_DATE_UNKNOWN);
           file.modifiedAtMs = takenAtMs;
           layout.progress.datedFileCount++;
         });
@@ -46,11 +53,14 @@ export async function findPhotoDates(attempt: Attempt, layout: Layout): Promise<
       const displacedNames = new Set(placed.flatMap((one) => (one.file.name === one.wantedName ? [] : one.wantedName)));
       for (const file of existing) {
         await attempt.yieldToOthers();
-        const takenAtMs = displacedNames.has(file.name) ? undefined : lateDateOf(file, sidecars);
+        const takenAtMs =
+          sidecars === undefined || displacedNames.has(file.name) ? undefined : lateDateOf(file, sidecars);
         if (takenAtMs !== undefined) lateDates.push({ file, takenAtMs });
       }
     }
   });
+  for (const { path, photoList } of layout.newFiles.keys())
+    if (photoList === undefined && isPhotoListName(path)) layout.warn(path, NoticeReason.PHOTO_DATE_UNKNOWN);
   return lateDates;
 }
 
@@ -74,28 +84,69 @@ function existingFilesIn({ children }: Folder): readonly ExistingFile[] {
 }
 
 /** Returns undefined if a folder has no file that could be a sidecar. */
-function indexSidecars(existing: readonly ExistingFile[], placed: readonly PlacedFile[]) {
+function indexSidecars(
+  existing: readonly ExistingFile[],
+  placed: readonly PlacedFile[],
+  storedLists: readonly PhotoList[],
+) {
   const stored = existing.filter(({ name, sizeBytes }) => isJsonName(name) && sizeBytes <= sidecarBytesMax);
-  const extracted = placed.filter(({ item }) => item.takenAtMs !== undefined);
-  if (stored.length + extracted.length === 0) return undefined;
+  const extracted = placed.filter(({ item }) => (item.takenAtMs ?? item.photoList) !== undefined);
+  if (stored.length + extracted.length + storedLists.length === 0) return undefined;
   const index = new SidecarIndex<Sidecar>();
+  const storedDates = mergePhotoLists(storedLists);
+  for (const [name, takenAtMs] of [...storedDates, ...mergePhotoLists(listsAmong(extracted))])
+    index.addFor(name, { takenAtMs, isNew: !storedDates.has(name) });
   for (const file of stored) index.add(file.name, file);
-  for (const one of extracted) index.add(one.wantedName, one);
+  // If a name occurs twice, the more recent file was placed first.
+  for (const {
+    wantedName,
+    file,
+    item: { takenAtMs },
+  } of extracted.toReversed())
+    if (takenAtMs !== undefined)
+      index.add(wantedName, { takenAtMs, isNew: file.kind === "new" && file.name === wantedName });
   return index;
+}
+
+function listsAmong(placed: readonly PlacedFile[]): readonly PhotoList[] {
+  return placed.map(({ item }) => item.photoList).filter((list) => list !== undefined);
+}
+
+/** Each part of an iCloud export has its own "Photos" folder, whose photos may be listed in another part. */
+function indexListsByFolderName({ filesByFolder }: Layout): ReadonlyMap<string, SidecarIndex<Sidecar>> {
+  const indexes = new Map<string, SidecarIndex<Sidecar>>();
+  const withLists = [...filesByFolder].filter(([, placed]) => placed.some(({ item }) => item.photoList));
+  for (const [folderName, folders] of Map.groupBy(withLists, ([{ name }]) => name)) {
+    const index = new SidecarIndex<Sidecar>();
+    for (const [name, takenAtMs] of mergePhotoLists(folders.flatMap(([, placed]) => listsAmong(placed))))
+      index.addFor(name, { takenAtMs, isNew: false });
+    indexes.set(folderName, index);
+  }
+  return indexes;
 }
 
 /** Returns the date for an existing photo, unless the user has edited the photo or it already had a sidecar. */
 function lateDateOf(photo: ExistingFile, sidecars: SidecarIndex<Sidecar>): number | undefined {
   const sidecar = photo.isEdited || isJsonName(photo.name) ? undefined : sidecars.find(photo.name);
-  if (sidecar === undefined || !("item" in sidecar)) return undefined;
-  const { file, wantedName, item } = sidecar;
-  const isFirstSidecar = file.kind === "new" && file.name === wantedName;
-  return isFirstSidecar && item.takenAtMs !== photo.modifiedAtMs ? item.takenAtMs : undefined;
+  if (sidecar === undefined || !("isNew" in sidecar) || Number.isNaN(sidecar.takenAtMs)) return undefined;
+  return sidecar.isNew && sidecar.takenAtMs !== photo.modifiedAtMs ? sidecar.takenAtMs : undefined;
 }
 
-async function readTakenAtMs(attempt: Attempt, { entryId }: ExistingFile): Promise<number | undefined> {
-  const file = await attempt.files().open({ id: entryId }).catch(ignoringKinds("notFound"));
-  if (file === undefined || file.sizeBytes > sidecarBytesMax) return undefined;
-  const whole = { offsetBytes: 0, lengthBytes: file.sizeBytes };
-  return takenAtMsIn(joinBytes(await collect(file.read(whole, attempt.scope()))));
+async function readLists(attempt: Attempt, existing: readonly ExistingFile[], parser: PhotoListParser) {
+  const lists: PhotoList[] = [];
+  for (const file of existing)
+    if (!file.isLost && parser.accepts(file.name, file.sizeBytes))
+      lists.push(parser.parse(await readContent(attempt, file)) ?? []);
+  return lists;
+}
+
+async function readTakenAtMs(attempt: Attempt, sidecar: ExistingFile): Promise<number | undefined> {
+  return takenAtMsIn(await readContent(attempt, sidecar));
+}
+
+/** Reads the version that was listed. The result is empty if that version has been deleted since. */
+async function readContent(attempt: Attempt, { entryId, versionId }: ExistingFile): Promise<Uint8Array> {
+  const file = await attempt.files().open({ id: entryId }, versionId).catch(ignoringKinds("notFound"));
+  if (file === undefined) return new Uint8Array();
+  return joinBytes(await collect(file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, attempt.scope())));
 }

@@ -5,11 +5,12 @@ import { TaskPool } from "@holdfast/runtime";
 import { collect, once } from "../fs/limits/incoming-bytes.ts";
 import type { CheckedArchive } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
-import type { Folder, NewFile } from "./destination.ts";
+import type { ExistingFile, Folder, NewFile } from "./destination.ts";
 import type { Layout } from "./layout.ts";
 import { visitItems } from "./stored-archive.ts";
 
 type Content = Pick<ArchiveItem, "content" | "wholeContent">;
+type VersionIds = Pick<ExistingFile, "entryId" | "versionId">;
 
 /** Files that are written at the same time share packs and log entries. This many fill four log entries. */
 const writeLimits = { tasksMax: 512, heldBytesMax: 24 * mebibyte };
@@ -35,8 +36,9 @@ export async function createFolders(attempt: Attempt, folders: readonly Folder[]
 }
 
 /**
- * Stores the new files of a layout. A file is stored only if its name is still free and its archive is still the version
- * that the first pass read. No write is in progress once this function has returned or thrown.
+ * Stores the new files of a layout. A file is stored only if its name is still free or has the expected version, and its
+ * archive is still the version that the first pass read.
+ * No write is in progress once this function has returned or thrown.
  */
 export async function storeFiles(attempt: Attempt, archives: readonly CheckedArchive[], layout: Layout): Promise<void> {
   const { progress } = attempt.status;
@@ -48,11 +50,12 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
   const store = async (file: NewFile, source: AsyncIterable<Uint8Array>): Promise<void> => {
     const { sizeBytes: lengthBytes, sha256 = "", original } = file.item;
     const target = { parent: { id: must(file.folder.entryId, "the folder has been created") }, name: file.name };
-    // A version never changes, and reads verify its chunks. Only the original of a hard link may have been edited.
+    // A version never changes, and reads verify its chunks. A hard link is read from another file, so it is verified.
     const checksum = { sha256: plainBytes(Buffer.from(sha256, "hex")), isSha256Verified: original === undefined };
     const body = { source, lengthBytes, ...checksum, modifiedAtMs: BigInt(file.modifiedAtMs) };
-    const { entryId } = await attempt.files().write(target, body);
-    idsBySha256?.set(sha256, entryId);
+    const { entryId, versionId } = await attempt.files().write(target, body, { ifVersionId: file.updated?.versionId });
+    if (file.updated !== undefined) layout.count("updatedFileCount");
+    idsBySha256?.set(sha256, { entryId, versionId });
     progress.extractedFileCount++;
     progress.extractedBytes += lengthBytes;
     advance(fileCostBytes);
@@ -92,22 +95,26 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
   // A hard link has no content in the archive, so it is read from the file that now has that content.
   await pool.within(async () => {
     for (const file of copies) {
-      const entryId = must(idsBySha256?.get(file.item.sha256 ?? ""), "the original has been stored");
-      await start(file, await contentOfFile(attempt, entryId, file.item.sizeBytes));
+      const version = must(idsBySha256?.get(file.item.sha256 ?? ""), "the original has been stored");
+      await start(file, await contentOfFile(attempt, version, file.item.sizeBytes));
     }
     await startBatch();
   });
 }
 
-function existingIdsBySha256({ filesByFolder }: Layout): Map<string, bigint> {
-  const ids = new Map<string, bigint>();
+function existingIdsBySha256({ filesByFolder }: Layout): Map<string, VersionIds> {
+  const ids = new Map<string, VersionIds>();
   for (const placed of filesByFolder.values())
-    for (const { file } of placed) if (file.kind === "existing") ids.set(file.sha256, file.entryId);
+    for (const { file } of placed) if (file.kind === "existing") ids.set(file.sha256, file);
   return ids;
 }
 
-async function contentOfFile(attempt: Attempt, entryId: bigint, sizeBytes: number): Promise<Content> {
-  const file = await attempt.files().open({ id: entryId });
+async function contentOfFile(
+  attempt: Attempt,
+  { entryId, versionId }: VersionIds,
+  sizeBytes: number,
+): Promise<Content> {
+  const file = await attempt.files().open({ id: entryId }, versionId);
   const lengthBytes = Math.min(sizeBytes, file.sizeBytes);
   const content = () => file.read({ offsetBytes: 0, lengthBytes }, attempt.scope());
   return { content, wholeContent: async () => joinBytes(await collect(content())) };
@@ -117,5 +124,5 @@ async function openUnchanged(attempt: Attempt, { entryId, versionId }: CheckedAr
   const file = await attempt.files().open({ id: entryId });
   if (file.versionId === versionId) return file;
   const message = phrase('"{archive}" was replaced while it was being extracted.', { archive: file.entry.name });
-  throw new HoldfastError("versionConflict", message);
+  throw new HoldfastError("precondition", message);
 }

@@ -1,4 +1,4 @@
-import { extractionLimits } from "@holdfast/base";
+import { extractionLimits, parseNameEncoding } from "@holdfast/base";
 import { readArchive, type ArchiveFile, type ArchiveItem } from "@holdfast/previews/archives";
 import type { OpenFile } from "../fs/read-file.ts";
 import type { Attempt } from "./deps.ts";
@@ -27,6 +27,7 @@ export async function visitItems(
   const archive: ArchiveFile = {
     name: file.entry.name,
     sizeBytes: file.sizeBytes,
+    nameEncoding: parseNameEncoding(attempt.order.nameEncoding ?? ""),
     async *read(range) {
       for await (const piece of file.read(range, attempt.scope())) {
         onRead?.(piece.length);

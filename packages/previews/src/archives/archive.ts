@@ -1,6 +1,6 @@
 /** The types and helpers that the readers of all archive formats share. */
 import type { Writable } from "node:stream";
-import { concatBytes, errorCodeOf, errorMessageOf, isHoldfastError } from "@holdfast/base";
+import { concatBytes, errorCodeOf, errorMessageOf, isHoldfastError, type NameEncoding } from "@holdfast/base";
 import type { ByteRange } from "../core/byte-plan.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 
@@ -8,6 +8,8 @@ import { DecodeFailure } from "../decoders/source-file.ts";
 export interface ArchiveFile {
   readonly name: string;
   readonly sizeBytes: number;
+  /** The encoding of the names that are not UTF-8. By default, it is guessed. */
+  readonly nameEncoding?: NameEncoding | undefined;
   /** Reads a range, which is within the file. The memory of the pieces must not be reused. */
   read(range: ByteRange): AsyncIterable<Uint8Array>;
 }
@@ -21,10 +23,15 @@ export interface ArchiveLimits {
   readonly windowBytesMax?: number;
 }
 
-/** The failure for an intact archive whose compression needs more memory than `windowBytesMax`. */
-export class WindowTooLarge extends DecodeFailure {
-  constructor() {
-    super("unknown", "the window of the compression is too large");
+type UnsupportedFeature = "largeWindow" | "largeHeader" | "split";
+
+/** The failure for an archive that cannot be read although it may be intact. */
+export class UnsupportedArchive extends DecodeFailure {
+  readonly feature: UnsupportedFeature;
+
+  constructor(feature: UnsupportedFeature) {
+    super("unknown", `the archive uses an unsupported feature: ${feature}`);
+    this.feature = feature;
   }
 }
 
@@ -32,6 +39,8 @@ export class WindowTooLarge extends DecodeFailure {
 export interface ArchiveItem {
   /** The path as it is stored, separated by "/". It may be absolute or contain "..". */
   readonly path: string;
+  /** The encoding in which the path was read, unless it is UTF-8. */
+  readonly nameEncoding: NameEncoding | undefined;
   /** The content of an `encrypted` or `unsupported` file cannot be read. */
   readonly kind: "file" | "folder" | "link" | "special" | "encrypted" | "unsupported";
   readonly sizeBytes: number;
@@ -60,15 +69,15 @@ export async function readAll(source: AsyncIterable<Uint8Array>): Promise<Uint8A
   return concatBytes(pieces);
 }
 
-/** Treats an error of a decompressor or a parser as damage. An error from reading the file stays what it is. */
+/** Treats an error of a decompressor as damage. An error from reading the file stays what it is. */
 export function asDamage(thrown: unknown): unknown {
-  if (errorCodeOf(thrown) === "ZSTD_error_frameParameter_windowTooLarge") return new WindowTooLarge();
+  if (errorCodeOf(thrown) === "ZSTD_error_frameParameter_windowTooLarge") return new UnsupportedArchive("largeWindow");
   const isOwn = isHoldfastError(thrown) || thrown instanceof DecodeFailure;
   return isOwn ? thrown : new DecodeFailure("damaged", errorMessageOf(thrown));
 }
 
 /**
- * Writes `input` to a decompressor or a parser, and yields its output. Unlike `pipeline`, it has stopped reading the
+ * Writes `input` to a decompressor, and yields its output. Unlike `pipeline`, it has stopped reading the
  * input by the time it ends, so that the caller can continue to read from the same source.
  */
 export async function* through<T>(

@@ -1,3 +1,3 @@
 export { DecodeFailure } from "../decoders/source-file.ts";
-export { WindowTooLarge, type ArchiveFile, type ArchiveItem } from "./archive.ts";
+export { UnsupportedArchive, type ArchiveFile, type ArchiveItem } from "./archive.ts";
 export { readArchive } from "./read-archive.ts";

@@ -1,14 +1,15 @@
 import { crc32, createInflateRaw, inflateRawSync } from "node:zlib";
 import { plainBytes, sumOf } from "@holdfast/base";
 import { clampRange } from "../core/byte-plan.ts";
-import { localHeaderBytes, localTimeMsOf, zipDataOffsetOf, zipMethods } from "../core/zip-directory.ts";
-import { DecodeFailure } from "../decoders/source-file.ts";
+import { endsSplitZip, localHeaderBytes, localTimeMsOf, zipDataOffsetOf, zipMethods } from "../core/zip-directory.ts";
+import { DecodeFailure, runPlan, type SourceFile } from "../decoders/source-file.ts";
 import { readZipEntries, type ZipEntry } from "../decoders/zip-archive.ts";
 import {
   asDamage,
   decompressedPieceBytes,
   readAll,
   through,
+  UnsupportedArchive,
   type ArchiveFile,
   type ArchiveItem,
   type ArchiveLimits,
@@ -22,7 +23,6 @@ const directoryBytesPerItem = 270;
 const smallBytesMax = 256 * 1024;
 /** The first entry follows a marker of this length if a zip was written to be split, but fitted into one part. */
 const splitMarkerBytes = 4;
-const unixTypes = { mask: 0o170000, none: 0, folder: 0o040000, file: 0o100000, link: 0o120000 };
 
 /**
  * Yields the items of a zip in the order of their data. It checks the whole directory before it yields the first item.
@@ -48,6 +48,7 @@ export async function* readZip(
     for (const [position, entry] of entries.entries())
       yield {
         path: entry.path,
+        nameEncoding: entry.nameEncoding,
         kind: kindOf(entry),
         sizeBytes: entry.sizeBytes,
         modifiedAtMs: entry.modifiedAtMs ?? localTimeMsOf(entry.dosTime),
@@ -62,21 +63,28 @@ export async function* readZip(
 
 async function readDirectory(file: ArchiveFile, { itemsMax }: ArchiveLimits): Promise<readonly ZipEntry[]> {
   const { name, sizeBytes } = file;
+  const source: SourceFile = {
+    name,
+    sizeBytes,
+    head: new Uint8Array(),
+    read: (range) => readAll(file.read(clampRange(range, sizeBytes))),
+  };
+  if (await runPlan(source, endsSplitZip(sizeBytes))) throw new UnsupportedArchive("split");
   const { entries, isTruncated, isDamaged } = await readZipEntries(
-    { name, sizeBytes, head: new Uint8Array(), read: (range) => readAll(file.read(clampRange(range, sizeBytes))) },
+    source,
     { recordsMax: itemsMax, directoryBytesMax: itemsMax * directoryBytesPerItem },
+    file.nameEncoding,
   );
   if (isDamaged) throw new DecodeFailure("damaged", "the directory of the zip is damaged");
   if (isTruncated) throw new DecodeFailure("tooMuchMemory", "the zip has too many entries");
   return entries.toSorted((one, other) => one.headerOffsetBytes - other.headerOffsetBytes);
 }
 
-function kindOf({ path, sizeBytes, unixMode, isEncrypted, method }: ZipEntry): ArchiveItem["kind"] {
-  const type = unixMode & unixTypes.mask;
-  if (sizeBytes === 0 && (path.endsWith("/") || type === unixTypes.folder)) return "folder";
-  if (type === unixTypes.link) return "link";
+function kindOf({ isFolder, type, sizeBytes, isEncrypted, method }: ZipEntry): ArchiveItem["kind"] {
+  if (isFolder) return "folder";
+  if (type === "link") return "link";
   // `zip` marks the data from its standard input as a pipe, so an entry with content is a file whatever its type.
-  if (sizeBytes === 0 && type !== unixTypes.none && type !== unixTypes.file) return "special";
+  if (sizeBytes === 0 && type === "special") return "special";
   if (isEncrypted) return "encrypted";
   return Object.values<number>(zipMethods).includes(method) ? "file" : "unsupported";
 }

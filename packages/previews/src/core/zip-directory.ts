@@ -17,8 +17,8 @@ export interface ZipRecord {
   /** The modification time in ms since 1970, if an extra field records it with its time zone. */
   readonly modifiedAtMs: number | undefined;
   readonly crc32: number;
-  /** The file type and permissions, or 0 if the zip was not created on a Unix system. */
-  readonly unixMode: number;
+  /** What the entry is according to its Unix mode or its DOS attributes. */
+  readonly type: "file" | "folder" | "link" | "special";
 }
 
 export interface ZipDirectory {
@@ -51,6 +51,8 @@ const signatures = { record: 0x02014b50, localHeader: 0x04034b50, end: 0x06054b5
 const extraIds = { zip64: 0x0001, ntfs: 0x000a, timestamp: 0x5455, oldUnix: 0x5855, unicodePath: 0x7075 };
 /** The values of "version made by" whose external attributes contain a Unix mode: Unix and macOS. */
 const unixHosts = [3, 19];
+const unixTypes: Readonly<Record<number, ZipRecord["type"]>> = { 0o04: "folder", 0o10: "file", 0o12: "link" };
+const dosAttributes = { volumeLabel: 0x08, folder: 0x10 };
 /** NTFS counts from 1601, in units of 100 ns. */
 const ntfsEpochMs = Date.UTC(1601, 0);
 
@@ -91,6 +93,19 @@ export function* readZipDirectory(
     return undefined;
   }
   return undefined;
+}
+
+/** Returns whether a file ends like the last part of a split zip, whose end record has a disk number above 0. */
+export function* endsSplitZip(fileBytes: number): BytePlan<boolean> {
+  const lengthBytes = Math.min(fileBytes, tailBytes);
+  const tail = viewOf(yield { offsetBytes: fileBytes - lengthBytes, lengthBytes });
+  for (let at = tail.byteLength - endBytes; at >= 0; at--) {
+    if (tail.getUint32(at, true) !== signatures.end || at + endBytes + tail.getUint16(at + 20, true) !== lengthBytes)
+      continue;
+    const isZip64 = at >= 20 && tail.getUint32(at - 20, true) === signatures.zip64Locator;
+    return isZip64 ? tail.getUint32(at - 4, true) > 1 : tail.getUint16(at + 4, true) > 0;
+  }
+  return false;
 }
 
 /** Returns the offset of a record's compressed data, or undefined if its local header is missing. */
@@ -142,7 +157,7 @@ function parseRecords(
       dosTime,
       modifiedAtMs: exactTimeMsOf(extra, dosTime),
       crc32: view.getUint32(at + 16, true),
-      unixMode: unixHosts.includes(view.getUint8(at + 5)) ? view.getUint16(at + 40, true) : 0,
+      type: typeOf(view.getUint8(at + 5), view.getUint32(at + 38, true)),
       packedBytes,
       sizeBytes,
       headerOffsetBytes: headerOffsetBytes + shiftBytes,
@@ -150,6 +165,13 @@ function parseRecords(
     at = next;
   }
   return { records, usedBytes: at };
+}
+
+function typeOf(host: number, attributes: number): ZipRecord["type"] {
+  const unixType = unixHosts.includes(host) ? attributes >>> 28 : 0;
+  if (unixType !== 0) return unixTypes[unixType] ?? "special";
+  if ((attributes & dosAttributes.folder) !== 0) return "folder";
+  return (attributes & dosAttributes.volumeLabel) === 0 ? "file" : "special";
 }
 
 /** Reads the modification time from the extra field of 7-Zip and Windows, of Info-ZIP, or of the Finder. */

@@ -1,8 +1,8 @@
 import { Readable } from "node:stream";
 import { isUtf8 } from "node:buffer";
 import { createInflateRaw } from "node:zlib";
-import { errorMessageOf } from "@holdfast/base";
-import { createDecoder, detectEncoding } from "@holdfast/text";
+import { errorMessageOf, type NameEncoding } from "@holdfast/base";
+import { createDecoder } from "@holdfast/text";
 import {
   localHeaderBytes,
   readZipDirectory,
@@ -12,11 +12,15 @@ import {
   type ZipDirectoryLimits,
   type ZipRecord,
 } from "../core/zip-directory.ts";
+import { guessNameEncoding, nameDecoder } from "./name-encoding.ts";
 import { DecodeFailure, fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
 
-/** A file or folder in a zip. Its path is separated by "/", and ends with "/" for a folder. */
+/** A file or folder in a zip. Its path is separated by "/". */
 export interface ZipEntry extends ZipRecord {
   readonly path: string;
+  readonly isFolder: boolean;
+  /** The encoding in which the path was read, unless it is UTF-8. */
+  readonly nameEncoding: NameEncoding | undefined;
 }
 
 const previewLimits = { recordsMax: 50_000, directoryBytesMax: 16 * 1024 * 1024 };
@@ -28,15 +32,20 @@ const pieceBytes = 1024 * 1024;
 export async function readZipEntries(
   file: SourceFile,
   limits: ZipDirectoryLimits,
+  chosenEncoding?: NameEncoding,
 ): Promise<Omit<ZipDirectory, "records"> & { readonly entries: readonly ZipEntry[] }> {
   const directory = await runPlan(file, readZipDirectory(file.sizeBytes, limits));
   if (directory === undefined) throw new DecodeFailure("damaged", "the zip has no central directory");
   const utf8 = createDecoder("utf-8");
   const isLegacy = (record: ZipRecord): boolean => !record.isUtf8 && !isUtf8(record.name);
-  const decodeLegacy = await decoderOfNames(directory.records.filter(isLegacy).map(({ name }) => name));
+  const encoding =
+    chosenEncoding ?? (await guessNameEncoding(directory.records.filter(isLegacy).map(({ name }) => name)));
+  const decodeLegacy = nameDecoder(encoding);
   const entries = directory.records.map((record) => {
-    const path = isLegacy(record) ? decodeLegacy(record.name) : utf8.decode(record.name);
-    return { ...record, path: path.replaceAll("\\", "/") };
+    const nameEncoding = isLegacy(record) ? encoding : undefined;
+    const path = (nameEncoding ? decodeLegacy(record.name) : utf8.decode(record.name)).replaceAll("\\", "/");
+    const isFolder = record.sizeBytes === 0 && (path.endsWith("/") || record.type === "folder");
+    return { ...record, path, isFolder, nameEncoding };
   });
   return { entries, isTruncated: directory.isTruncated, isDamaged: directory.isDamaged };
 }
@@ -116,38 +125,4 @@ export class ZipArchive {
     }
     return Buffer.concat(pieces);
   }
-}
-
-/**
- * The upper half of code page 850, which Western European versions of Windows use for file names. The common accented
- * letters have the same codes in the US code page 437.
- */
-const codePage850 =
-  "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";
-/** The upper half of code page 852, which Windows uses for Polish, Czech and other Central European languages. */
-const codePage852 =
-  "ÇüéâäůćçłëŐőîŹÄĆÉĹĺôöĽľŚśÖÜŤťŁ×čáíóúĄąŽžĘę¬źČş«»░▒▓│┤ÁÂĚŞ╣║╗╝Żż┐└┴┬├─┼Ăă╚╔╩╦╠═╬¤đĐĎËďŇÍÎě┘┌█▄ŢŮ▀ÓßÔŃńňŠšŔÚŕŰýÝţ´\u00ad˝˛ˇ˘§÷¸°¨˙űŘř■\u00a0";
-/** Matches a letter such as "ę" or "ř" inside a word. Code page 850 would have a symbol or a capital letter there. */
-const centralEuropeanWord = /[A-Za-z][\x9f\xa5\xa7\xa9\xab\xbe\xd8\xfd][a-z\x82\xa0-\xa3]/;
-
-/**
- * Guesses the encoding of a zip's file names. Older applications use the local system's encoding without declaring it,
- * but all names in one zip share the same encoding.
- */
-async function decoderOfNames(names: readonly Uint8Array[]): Promise<(name: Uint8Array) => string> {
-  const sample = Buffer.concat(names.slice(0, 1000).flatMap((name) => [name.subarray(0, 256), Buffer.from("\n")]));
-  const codePage = centralEuropeanWord.test(sample.toString("latin1")) ? codePage852 : codePage850;
-  const dos = (name: Uint8Array): string =>
-    Buffer.from(
-      new Uint16Array(name).map((byte) => (byte < 0x80 ? byte : codePage.charCodeAt(byte - 0x80))).buffer,
-    ).toString("utf16le");
-  if (names.length === 0) return dos;
-  const words = sample.toString("latin1").match(/[a-z\x80-\xff]+/gi) ?? [];
-  const foreign = words.filter((word) => /[\x80-\xff]/.test(word)).join("");
-  // In Latin script, most letters of a word are ASCII.
-  const isLatin = foreign.replaceAll(/[a-z]/gi, "").length < foreign.length * 0.45;
-  const decoder = createDecoder(isLatin ? "windows-1252" : ((await detectEncoding(sample)) ?? "windows-1252"));
-  const smallLetterCount = (text: string): number => text.match(/[ß-öø-ÿąćčęěłńřśůźż]/g)?.length ?? 0;
-  if (isLatin && smallLetterCount(dos(sample)) >= smallLetterCount(decoder.decode(sample))) return dos;
-  return (name) => decoder.decode(name);
 }

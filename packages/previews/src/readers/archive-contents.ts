@@ -52,9 +52,9 @@ async function listZip(
       ? thrown
       : new DecodeFailure("unknown", "the file is not a zip, or is only one part of a split zip");
   });
-  const entries = zip.entries.slice(0, entriesMax).map(({ path, sizeBytes, isEncrypted, dosTime }) => ({
+  const entries = zip.entries.slice(0, entriesMax).map(({ path, isFolder, sizeBytes, isEncrypted, dosTime }) => ({
     path: path.replace(/\/$/, "").slice(0, pathLengthMax),
-    isFolder: path.endsWith("/"),
+    isFolder,
     sizeBytes,
     isLocked: isEncrypted,
     ...modifiedAtOf(localTimeMsOf(dosTime)),

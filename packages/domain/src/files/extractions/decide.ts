@@ -4,8 +4,10 @@ import {
   englishOf,
   extractionLimits,
   invalidNameMessage,
+  nameEncodings,
   normaliseName,
   ok,
+  parseNameEncoding,
   phrase,
   type AccountPrincipal,
 } from "@holdfast/base";
@@ -83,12 +85,15 @@ interface StartContext {
 /** Queues an extraction, and forgets the account's oldest finished one if it has too many records. */
 export function decideStart(
   tables: TableReader,
-  { subfolderPath, timeZone, credential }: CommandOf<"startExtraction">,
+  { subfolderPath, timeZone, credential, updatesFiles, nameEncoding: writtenEncoding }: CommandOf<"startExtraction">,
   { account, archives, target }: StartContext,
 ): DecideResult {
   if (credential === undefined || !isSha256(credential.tokenSha256)) return invalid("The credential is missing");
   if (subfolderPath.length > subfolderPathLengthMax || timeZone.length > timeZoneLengthMax)
     return invalid("The subfolder path or the time zone is too long");
+  const nameEncoding = parseNameEncoding(writtenEncoding ?? "");
+  if (writtenEncoding && nameEncoding === undefined)
+    return invalid(`The encoding is unknown. Use one of ${nameEncodings.join(", ")}`);
   const subfolderNames = subfolderPath.split("/").flatMap((name) => (name === "" ? [] : normaliseName(name)));
   if (subfolderNames.some((name) => checkName(name) !== undefined)) return invalid(invalidNameMessage);
   const tooDeep = checkDepth(target.folder, subfolderNames.length);
@@ -110,6 +115,8 @@ export function decideStart(
     subfolderNames,
     timeZone,
     limitFolderId: account.folderId,
+    ...(updatesFiles === true && { updatesFiles }),
+    ...(nameEncoding && { nameEncoding }),
   };
   const forgotten = earlier.length < recordsOfAccountMax ? [] : finished.slice(0, 1).map(forgottenEvent);
   return ok({ events: [...forgotten, { kind: "extractionStarted", extractionId, order }], outcome: { extractionId } });

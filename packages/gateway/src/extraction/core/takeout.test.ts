@@ -44,3 +44,15 @@ test("only a known time at which the photo was taken counts as its date", () => 
   for (const time of ['{"timestamp":"0"}', '{"timestamp":"soon"}', '{"timestamp":[]}', "null", "{"])
     expect(dateIn(`{"photoTakenTime":${time}}`)).toBeUndefined();
 });
+
+test.each([
+  [["HEIC", "JPG", "PNG"], "HEIC"],
+  [["JPG", "PNG", "GIF"], "JPG"],
+  [["PNG", "webp"], undefined],
+])("among %j, the video of a live photo belongs to %s in any order", (extensions, expected) => {
+  for (const order of [extensions, extensions.toReversed()]) {
+    const index = new SidecarIndex<string>();
+    for (const extension of order) index.add(`IMG_1.${extension}.json`, extension);
+    expect(index.find("IMG_1.MP4")).toBe(expected);
+  }
+});

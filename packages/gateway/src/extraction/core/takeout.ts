@@ -2,7 +2,7 @@
  * Finds the JSON file ("sidecar") that describes a photo or video in an export of Google Takeout. Google does not
  * document the names. The rules are those that the importers of Immich and Ente have found in real exports.
  */
-import { decodeUtf8, keptModifiedAtMs, kindOf, parseObject } from "@holdfast/base";
+import { checkModifiedAt, decodeUtf8, keptModifiedAtMs, kindOf, parseObject } from "@holdfast/base";
 
 /** A sidecar has about 1 kB, so a JSON file above this size is something else. */
 export const sidecarBytesMax = 128 * 1024;
@@ -26,7 +26,10 @@ export function isJsonName(name: string): boolean {
   return name.toLowerCase().endsWith(".json");
 }
 
-/** Returns the time at which a photo was taken, in ms since 1970, or undefined if the content is not a sidecar. */
+/**
+ * Returns the time at which a photo was taken, in ms since 1970. Returns NaN if that time cannot be stored, and undefined
+ * if the content is not a sidecar.
+ */
 export function takenAtMsIn(content: Uint8Array): number | undefined {
   const text = decodeUtf8(content);
   if (!text.includes('"photoTakenTime"')) return undefined;
@@ -34,23 +37,32 @@ export function takenAtMsIn(content: Uint8Array): number | undefined {
   const timestamp = sidecar?.photoTakenTime?.timestamp;
   const seconds = typeof timestamp === "string" || typeof timestamp === "number" ? Number(timestamp) : NaN;
   // Google writes 0 if it does not know the date.
-  return Number.isFinite(seconds) && seconds !== 0 ? keptModifiedAtMs(seconds * 1000) : undefined;
+  if (!Number.isFinite(seconds) || seconds === 0) return undefined;
+  return checkModifiedAt(Math.floor(seconds * 1000)) === undefined ? keptModifiedAtMs(seconds * 1000) : NaN;
 }
 
 /** A name without the number that Takeout gives to a duplicate, and that number, such as "(1)", or "". */
 type Numbered = readonly [name: string, number: string];
 
+/** The rank of images that never belong to a live photo, such as screenshots in PNG. */
+const stillRank = 3;
+
 /** The sidecars of one folder. */
 export class SidecarIndex<Sidecar> {
   readonly #byName = new Map<string, Sidecar>();
-  readonly #byStem = new Map<string, Sidecar>();
+  /** The sidecars by the stems of their photos. Each map is for one result of `rankOf`. */
+  readonly #byStem = Array.from({ length: stillRank + 1 }, () => new Map<string, Sidecar>());
 
   /** Adds a JSON file. It replaces an earlier one that describes the same name. */
   add(jsonName: string, sidecar: Sidecar): void {
     const [, cut = "", number = ""] = /^(.*?)(\(\d+\))?\.json$/is.exec(jsonName) ?? [];
-    const name = withoutSidecarSuffix(cut);
+    this.addFor(withoutSidecarSuffix(cut), sidecar, number);
+  }
+
+  /** Adds the sidecar of the photo or video with this name. */
+  addFor(name: string, sidecar: Sidecar, number = ""): void {
     this.#byName.set(`${name}/${number}`, sidecar);
-    this.#byStem.set(`${stemOf(name)}/${number}`, sidecar);
+    this.#byStem[rankOf(name)]?.set(`${stemOf(name)}/${number}`, sidecar);
   }
 
   /** Returns the sidecar of a photo or video, or of the photo that it belongs to. */
@@ -63,19 +75,31 @@ export class SidecarIndex<Sidecar> {
     // Duplicates whose names were cut can share one sidecar.
     const cutDuplicates = own.flatMap(([name]): Numbered[] => (name.length > sidecarStemLengthMax ? [[name, ""]] : []));
     return (
-      lookUp(this.#byName, [...own, ...originals], describedNamesOf) ??
-      lookUp(this.#byStem, related, (name) => [stemOf(name), name]) ??
-      lookUp(this.#byName, cutDuplicates, describedNamesOf)
+      lookUp([this.#byName], [...own, ...originals], describedNamesOf) ??
+      lookUp(isVideo ? this.#byStem.slice(0, stillRank) : this.#byStem, related, (name) => [stemOf(name), name]) ??
+      lookUp([this.#byName], cutDuplicates, describedNamesOf)
     );
   }
 }
 
-function lookUp<T>(index: ReadonlyMap<string, T>, names: readonly Numbered[], keysOf: (name: string) => string[]) {
+/** Ranks a file as the origin of another file with the same stem. Lower is likelier. Its extension may have been cut. */
+function rankOf(name: string): number {
+  if (/\.h(e|ei|ei[cf])?$/i.test(name)) return 0;
+  if (/\.j(p|pe|pe?g)?$/i.test(name)) return 1;
+  return /\.pn?$/i.test(name) || kindOf({ kind: "file", name }) === "image" ? stillRank : 2;
+}
+
+function lookUp<T>(
+  indexes: readonly ReadonlyMap<string, T>[],
+  names: readonly Numbered[],
+  keysOf: (name: string) => string[],
+) {
   for (const [name, number] of names)
-    for (const key of keysOf(name)) {
-      const found = index.get(`${key}/${number}`);
-      if (found !== undefined) return found;
-    }
+    for (const key of keysOf(name))
+      for (const index of indexes) {
+        const found = index.get(`${key}/${number}`);
+        if (found !== undefined) return found;
+      }
   return undefined;
 }
 

@@ -6,6 +6,7 @@ import { FolderDialog } from "../dialogs/folder-dialog.tsx";
 import { entriesOf } from "../drive-store.ts";
 import { may } from "../permissions.ts";
 import styles from "./extract.module.css";
+import { nameEncodingLabels } from "./extraction-words.ts";
 import { startExtraction } from "./start-extraction.ts";
 
 interface ExtractDialogProps {
@@ -21,8 +22,10 @@ export function ExtractDialog({ ids, rootId }: ExtractDialogProps): ReactNode {
   const stem = ids.length === 1 && !/^\.{0,2}$/.test(archiveStem(name)) ? archiveStem(name) : undefined;
   const [hasSubfolder, setHasSubfolder] = useState(true);
   const subfolderPath = hasSubfolder ? (stem ?? "") : "";
+  const [updatesFiles, setUpdatesFiles] = useState(false);
+  const [nameEncoding, setNameEncoding] = useState("");
   const { mutate, isPending, error } = useMutation({
-    mutationFn: (folderId: number) => startExtraction(ids, { folderId, subfolderPath }),
+    mutationFn: (folderId: number) => startExtraction(ids, { folderId, subfolderPath, updatesFiles, nameEncoding }),
   });
   return (
     <FolderDialog
@@ -40,6 +43,21 @@ export function ExtractDialog({ ids, rootId }: ExtractDialogProps): ReactNode {
           {t("Put the files in a subfolder named “{name}”", { name: stem })}
         </label>
       )}
+      <label className={styles["choice"]}>
+        <input type="checkbox" checked={updatesFiles} onChange={({ target }) => setUpdatesFiles(target.checked)} />
+        {t("Save changed files as new versions")}
+      </label>
+      <label className={styles["encoding"]}>
+        {t("Encoding of file names")}
+        <select value={nameEncoding} onChange={({ target }) => setNameEncoding(target.value)}>
+          <option value="">{t("Detect automatically")}</option>
+          {Array.from(nameEncodingLabels, ([encoding, label]) => (
+            <option key={encoding} value={encoding}>
+              {label}
+            </option>
+          ))}
+        </select>
+      </label>
       {error !== null && (
         <p role="alert" className={styles["problem"]}>
           {problemOf(error)}

@@ -99,8 +99,10 @@ function Running({ extraction, isWaiting }: ExtractionProps & { readonly isWaiti
 
 function Result({ extraction }: ExtractionProps): ReactNode {
   const { notices, progress } = extraction;
-  const count = Number((progress?.renamedCount ?? 0n) + (progress?.skippedCount ?? 0n));
-  const title = t("{count, plural, one {# item was renamed or skipped} other {# items were renamed or skipped}}", {
+  const count = Number(
+    (progress?.renamedCount ?? 0n) + (progress?.skippedCount ?? 0n) + (progress?.warningCount ?? 0n),
+  );
+  const title = t("{count, plural, one {# item to review} other {# items to review}}", {
     count,
   });
   return (

@@ -5,19 +5,21 @@ import { openDialog } from "../../../ui/overlay-store.ts";
 import { extractions } from "./extraction-client.ts";
 import { watchExtraction } from "./watched-extractions.ts";
 
-/** Where an extraction puts its files. See `StartExtractionRequest`. */
+/** Where and how an extraction stores its files. See `StartExtractionRequest`. */
 export interface Destination {
   readonly folderId: number;
   readonly subfolderPath: string;
+  readonly updatesFiles: boolean;
+  readonly nameEncoding: string;
 }
 
 /** Starts to extract archives, and shows the progress. Without a destination, it extracts into their own folder. */
 export async function startExtraction(ids: readonly number[], destination?: Destination): Promise<void> {
   const started = await extractions.startExtraction({
+    ...destination,
     requestId: randomHex(),
     entryIds: ids.map(BigInt),
     folderId: BigInt(destination?.folderId ?? 0),
-    subfolderPath: destination?.subfolderPath ?? "",
     timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
   });
   const extractionId = safeInteger(started.extractionId);

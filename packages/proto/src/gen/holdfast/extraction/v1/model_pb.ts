@@ -14,7 +14,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/extraction/v1/model.proto.
  */
 export const file_holdfast_extraction_v1_model: GenFile = /*@__PURE__*/
-  fileDesc("CiJob2xkZmFzdC9leHRyYWN0aW9uL3YxL21vZGVsLnByb3RvEhZob2xkZmFzdC5leHRyYWN0aW9uLnYxIooCChJFeHRyYWN0aW9uUHJvZ3Jlc3MSEAoIZnJhY3Rpb24YASABKAISGAoQdG90YWxfZmlsZV9jb3VudBgCIAEoBBITCgt0b3RhbF9ieXRlcxgDIAEoBBIcChRleHRyYWN0ZWRfZmlsZV9jb3VudBgEIAEoBBIXCg9leHRyYWN0ZWRfYnl0ZXMYBSABKAQSGgoScHJlc2VudF9maWxlX2NvdW50GAYgASgEEhUKDXJlbmFtZWRfY291bnQYByABKAQSFQoNc2tpcHBlZF9jb3VudBgIIAEoBBIYChBkYXRlZF9maWxlX2NvdW50GAkgASgEEhgKEHVucmVhZGFibGVfY291bnQYCiABKAQiaAoQRXh0cmFjdGlvbk5vdGljZRIMCgRwYXRoGAEgASgJEjQKBnJlYXNvbhgCIAEoDjIkLmhvbGRmYXN0LmV4dHJhY3Rpb24udjEuTm90aWNlUmVhc29uEhAKCG5ld19uYW1lGAMgASgJIoUDCgpFeHRyYWN0aW9uEhUKDWV4dHJhY3Rpb25faWQYASABKAQSFQoNYXJjaGl2ZV9uYW1lcxgCIAMoCRIRCglmb2xkZXJfaWQYAyABKAQSEwoLZm9sZGVyX3BhdGgYBCABKAkSNgoFc3RhdGUYBSABKA4yJy5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25TdGF0ZRI8Cghwcm9ncmVzcxgGIAEoCzIqLmhvbGRmYXN0LmV4dHJhY3Rpb24udjEuRXh0cmFjdGlvblByb2dyZXNzEjkKB25vdGljZXMYByADKAsyKC5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25Ob3RpY2USMwoMZmFpbHVyZV9raW5kGAggASgOMh0uaG9sZGZhc3QuZXJyb3JzLnYxLkVycm9yS2luZBIPCgdmYWlsdXJlGAkgASgJEhUKDXN0YXJ0ZWRfYXRfbXMYCiABKAQSEwoLZW5kZWRfYXRfbXMYCyABKAQq6QEKD0V4dHJhY3Rpb25TdGF0ZRIgChxFWFRSQUNUSU9OX1NUQVRFX1VOU1BFQ0lGSUVEEAASHAoYRVhUUkFDVElPTl9TVEFURV9XQUlUSU5HEAESHQoZRVhUUkFDVElPTl9TVEFURV9DSEVDS0lORxACEh8KG0VYVFJBQ1RJT05fU1RBVEVfRVhUUkFDVElORxADEhkKFUVYVFJBQ1RJT05fU1RBVEVfRE9ORRAEEhsKF0VYVFJBQ1RJT05fU1RBVEVfRkFJTEVEEAUSHgoaRVhUUkFDVElPTl9TVEFURV9DQU5DRUxMRUQQBir/AQoMTm90aWNlUmVhc29uEh0KGU5PVElDRV9SRUFTT05fVU5TUEVDSUZJRUQQABIcChhOT1RJQ0VfUkVBU09OX05BTUVfVEFLRU4QARIeChpOT1RJQ0VfUkVBU09OX05BTUVfSU5WQUxJRBACEhYKEk5PVElDRV9SRUFTT05fTElOSxADEh4KGk5PVElDRV9SRUFTT05fU1BFQ0lBTF9GSUxFEAQSGwoXTk9USUNFX1JFQVNPTl9FTkNSWVBURUQQBRIdChlOT1RJQ0VfUkVBU09OX1VOU1VQUE9SVEVEEAYSHgoaTk9USUNFX1JFQVNPTl9NQUNfTUVUQURBVEEQB2IGcHJvdG8z", [file_holdfast_errors_v1_errors]);
+  fileDesc("CiJob2xkZmFzdC9leHRyYWN0aW9uL3YxL21vZGVsLnByb3RvEhZob2xkZmFzdC5leHRyYWN0aW9uLnYxIq4DChJFeHRyYWN0aW9uUHJvZ3Jlc3MSEAoIZnJhY3Rpb24YASABKAISGAoQdG90YWxfZmlsZV9jb3VudBgCIAEoBBITCgt0b3RhbF9ieXRlcxgDIAEoBBIcChRleHRyYWN0ZWRfZmlsZV9jb3VudBgEIAEoBBIXCg9leHRyYWN0ZWRfYnl0ZXMYBSABKAQSGgoScHJlc2VudF9maWxlX2NvdW50GAYgASgEEhUKDXJlbmFtZWRfY291bnQYByABKAQSFQoNc2tpcHBlZF9jb3VudBgIIAEoBBIYChBkYXRlZF9maWxlX2NvdW50GAkgASgEEhgKEHVucmVhZGFibGVfY291bnQYCiABKAQSHwoSdXBkYXRlZF9maWxlX2NvdW50GAsgASgESACIAQESGgoNd2FybmluZ19jb3VudBgMIAEoBEgBiAEBEiIKFWxvY2FsX3RpbWVfZmlsZV9jb3VudBgNIAEoBEgCiAEBQhUKE191cGRhdGVkX2ZpbGVfY291bnRCEAoOX3dhcm5pbmdfY291bnRCGAoWX2xvY2FsX3RpbWVfZmlsZV9jb3VudCKMAQoQRXh0cmFjdGlvbk5vdGljZRIMCgRwYXRoGAEgASgJEjQKBnJlYXNvbhgCIAEoDjIkLmhvbGRmYXN0LmV4dHJhY3Rpb24udjEuTm90aWNlUmVhc29uEhAKCG5ld19uYW1lGAMgASgJEhUKCGVuY29kaW5nGAQgASgJSACIAQFCCwoJX2VuY29kaW5nIoUDCgpFeHRyYWN0aW9uEhUKDWV4dHJhY3Rpb25faWQYASABKAQSFQoNYXJjaGl2ZV9uYW1lcxgCIAMoCRIRCglmb2xkZXJfaWQYAyABKAQSEwoLZm9sZGVyX3BhdGgYBCABKAkSNgoFc3RhdGUYBSABKA4yJy5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25TdGF0ZRI8Cghwcm9ncmVzcxgGIAEoCzIqLmhvbGRmYXN0LmV4dHJhY3Rpb24udjEuRXh0cmFjdGlvblByb2dyZXNzEjkKB25vdGljZXMYByADKAsyKC5ob2xkZmFzdC5leHRyYWN0aW9uLnYxLkV4dHJhY3Rpb25Ob3RpY2USMwoMZmFpbHVyZV9raW5kGAggASgOMh0uaG9sZGZhc3QuZXJyb3JzLnYxLkVycm9yS2luZBIPCgdmYWlsdXJlGAkgASgJEhUKDXN0YXJ0ZWRfYXRfbXMYCiABKAQSEwoLZW5kZWRfYXRfbXMYCyABKAQq6QEKD0V4dHJhY3Rpb25TdGF0ZRIgChxFWFRSQUNUSU9OX1NUQVRFX1VOU1BFQ0lGSUVEEAASHAoYRVhUUkFDVElPTl9TVEFURV9XQUlUSU5HEAESHQoZRVhUUkFDVElPTl9TVEFURV9DSEVDS0lORxACEh8KG0VYVFJBQ1RJT05fU1RBVEVfRVhUUkFDVElORxADEhkKFUVYVFJBQ1RJT05fU1RBVEVfRE9ORRAEEhsKF0VYVFJBQ1RJT05fU1RBVEVfRkFJTEVEEAUSHgoaRVhUUkFDVElPTl9TVEFURV9DQU5DRUxMRUQQBiqxAwoMTm90aWNlUmVhc29uEh0KGU5PVElDRV9SRUFTT05fVU5TUEVDSUZJRUQQABIcChhOT1RJQ0VfUkVBU09OX05BTUVfVEFLRU4QARIeChpOT1RJQ0VfUkVBU09OX05BTUVfSU5WQUxJRBACEhYKEk5PVElDRV9SRUFTT05fTElOSxADEh4KGk5PVElDRV9SRUFTT05fU1BFQ0lBTF9GSUxFEAQSGwoXTk9USUNFX1JFQVNPTl9FTkNSWVBURUQQBRIdChlOT1RJQ0VfUkVBU09OX1VOU1VQUE9SVEVEEAYSHgoaTk9USUNFX1JFQVNPTl9NQUNfTUVUQURBVEEQBxIjCh9OT1RJQ0VfUkVBU09OX05FV0VSX0ZJTEVfRVhJU1RTEAgSIQodTk9USUNFX1JFQVNPTl9FQVJMSUVSX1ZFUlNJT04QCRIiCh5OT1RJQ0VfUkVBU09OX0VOQ09ESU5HX0dVRVNTRUQQChIeChpOT1RJQ0VfUkVBU09OX0RBVEVfSU5WQUxJRBALEiQKIE5PVElDRV9SRUFTT05fUEhPVE9fREFURV9VTktOT1dOEAxiBnByb3RvMw", [file_holdfast_errors_v1_errors]);
 
 /**
  * What an extraction has done so far.
@@ -73,7 +73,7 @@ export type ExtractionProgress = Message<"holdfast.extraction.v1.ExtractionProgr
   skippedCount: bigint;
 
   /**
-   * The photos and videos that got their date from a JSON file of Google Takeout.
+   * The photos and videos that got their date from a JSON file of Google Takeout or a CSV file of iCloud.
    *
    * @generated from field: uint64 dated_file_count = 9;
    */
@@ -85,6 +85,27 @@ export type ExtractionProgress = Message<"holdfast.extraction.v1.ExtractionProgr
    * @generated from field: uint64 unreadable_count = 10;
    */
   unreadableCount: bigint;
+
+  /**
+   * The extracted files that became new versions of existing files.
+   *
+   * @generated from field: optional uint64 updated_file_count = 11;
+   */
+  updatedFileCount?: bigint | undefined;
+
+  /**
+   * The number of notices about items that were neither renamed nor skipped.
+   *
+   * @generated from field: optional uint64 warning_count = 12;
+   */
+  warningCount?: bigint | undefined;
+
+  /**
+   * The files whose time was assumed to be in the time zone of the request.
+   *
+   * @generated from field: optional uint64 local_time_file_count = 13;
+   */
+  localTimeFileCount?: bigint | undefined;
 };
 
 /**
@@ -95,7 +116,7 @@ export const ExtractionProgressSchema: GenMessage<ExtractionProgress> = /*@__PUR
   messageDesc(file_holdfast_extraction_v1_model, 0);
 
 /**
- * An item of an archive that was renamed or skipped.
+ * An item of an archive that was renamed or skipped, or about which something was changed or guessed.
  *
  * @generated from message holdfast.extraction.v1.ExtractionNotice
  */
@@ -113,11 +134,18 @@ export type ExtractionNotice = Message<"holdfast.extraction.v1.ExtractionNotice"
   reason: NoticeReason;
 
   /**
-   * The name that a renamed item got. Empty for a skipped item.
+   * The name that a renamed item got. Otherwise empty.
    *
    * @generated from field: string new_name = 3;
    */
   newName: string;
+
+  /**
+   * Set for ENCODING_GUESSED. See StartExtractionRequest.name_encoding.
+   *
+   * @generated from field: optional string encoding = 4;
+   */
+  encoding?: string | undefined;
 };
 
 /**
@@ -307,7 +335,7 @@ export const NoticeReason = {
   ENCRYPTED: 5,
 
   /**
-   * Skipped, because it is a sparse file or its compression method is not supported.
+   * Skipped, because its entry type or its compression method is not supported.
    *
    * @generated from enum value: NOTICE_REASON_UNSUPPORTED = 6;
    */
@@ -320,6 +348,41 @@ export const NoticeReason = {
    * @generated from enum value: NOTICE_REASON_MAC_METADATA = 7;
    */
   MAC_METADATA: 7,
+
+  /**
+   * Renamed instead of stored as a new version, because the existing file is newer.
+   *
+   * @generated from enum value: NOTICE_REASON_NEWER_FILE_EXISTS = 8;
+   */
+  NEWER_FILE_EXISTS: 8,
+
+  /**
+   * Skipped, because an earlier version of the existing file has this content.
+   *
+   * @generated from enum value: NOTICE_REASON_EARLIER_VERSION = 9;
+   */
+  EARLIER_VERSION: 9,
+
+  /**
+   * The encoding of this name was guessed. Each archive gets at most one such notice, and they come first.
+   *
+   * @generated from enum value: NOTICE_REASON_ENCODING_GUESSED = 10;
+   */
+  ENCODING_GUESSED: 10,
+
+  /**
+   * The date is invalid or outside the years 1 to 9999, so the file has another one.
+   *
+   * @generated from enum value: NOTICE_REASON_DATE_INVALID = 11;
+   */
+  DATE_INVALID: 11,
+
+  /**
+   * The export's date for this photo is unreadable or ambiguous, or this list of dates could not be read.
+   *
+   * @generated from enum value: NOTICE_REASON_PHOTO_DATE_UNKNOWN = 12;
+   */
+  PHOTO_DATE_UNKNOWN: 12,
 } as const;
 
 /**
