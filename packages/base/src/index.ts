@@ -218,7 +218,7 @@ export {
 } from "./wording/phrase.ts";
 export { activeLocks, coveringLocks, lockOwnerBytesMax } from "./locks.ts";
 export { isLoopbackUrl } from "./loopback-url.ts";
-export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
+export { checkModifiedAt, decodeFileTime, encodeFileTime, isFileTime, keptModifiedAtMs } from "./modification-time.ts";
 export {
   checkName,
   checkPath,

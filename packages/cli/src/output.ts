@@ -1,4 +1,4 @@
-import { withInstalledCommands, otherOccurrenceMs } from "@holdfast/base";
+import { decodeFileTime, withInstalledCommands, otherOccurrenceMs } from "@holdfast/base";
 import { installedCommands } from "@holdfast/runtime/installation";
 
 /** Prints a command's output, either as text for people or, with `--json`, as JSON. */
@@ -62,7 +62,7 @@ export function formatDuration(seconds: number): string {
 
 /** Formats a time such as "2026-11-22 17:33", in local time. */
 export function formatTime(unixMs: number | bigint): string {
-  const date = new Date(Number(unixMs));
+  const date = new Date(decodeFileTime(unixMs));
   return `${date.getFullYear()}-${pad(date.getMonth() + 1)}-${pad(date.getDate())} ${pad(date.getHours())}:${pad(date.getMinutes())}`;
 }
 
@@ -71,7 +71,7 @@ export function formatTime(unixMs: number | bigint): string {
  * its offset from UTC, so that it can be passed to an option such as `--to`.
  */
 export function formatExactTime(unixMs: number | bigint): string {
-  const date = new Date(Number(unixMs));
+  const date = new Date(decodeFileTime(unixMs));
   const text = `${formatTime(unixMs)}:${pad(date.getSeconds())}`;
   if (otherOccurrenceMs(date.getTime()) === undefined) return text;
   const offsetMinutes = Math.abs(date.getTimezoneOffset());
@@ -84,7 +84,7 @@ export function printable(text: string): string {
 }
 
 /** Formats a time for `--json`, in ISO 8601. */
-export const isoTime = (unixMs: number | bigint): string => new Date(Number(unixMs)).toISOString();
+export const isoTime = (unixMs: number | bigint): string => new Date(decodeFileTime(unixMs)).toISOString();
 
 /** Like `isoTime`, but returns undefined for a time that is absent or 0, which means "not set" in the protocol. */
 export const isoTimeIfSet = (unixMs: number | bigint | undefined) => (unixMs ? isoTime(unixMs) : undefined);

@@ -2,12 +2,12 @@ import { dayMs, hourMs, minuteMs, secondMs } from "../durations.ts";
 
 /**
  * Parses a time such as "2026-12-30 14:00", "yesterday 14:00" or "2 hours ago" to milliseconds since 1970. A time
- * without a zone is local time. Returns undefined if the text is not a valid time.
+ * without a zone is local time. Returns undefined if the text is not a valid time, or is before `earliestMs`.
  */
-export function parsePointInTime(text: string, nowMs: number): number | undefined {
+export function parsePointInTime(text: string, nowMs: number, earliestMs = 0): number | undefined {
   const words = text.trim().toLowerCase().replace(/\s+/g, " ");
   const atMs = words === "now" ? nowMs : (unixTime(words) ?? timeAgo(words, nowMs) ?? calendarTime(words, nowMs));
-  return atMs !== undefined && atMs >= 0 ? atMs : undefined;
+  return atMs !== undefined && atMs >= earliestMs ? atMs : undefined;
 }
 
 /** Accepts seconds, or milliseconds if there are 13 digits. Short numbers need an "@", because "2026" is ambiguous. */

@@ -57,9 +57,12 @@ test("a date before 1970 survives an extraction, a copy, a search, a download an
     `put ${file} /again.jpg`,
   ])
     await holdfastOk(line);
-  expect([statSync(file).mtimeMs, await dateOf("/again.jpg")]).toEqual([-144_720_000_000, "1965-06-01T00:00:00.000Z"]);
+  expect([Math.floor(statSync(file).mtimeMs), await dateOf("/again.jpg")]).toEqual([
+    -144_720_000_000,
+    "1965-06-01T00:00:00.000Z",
+  ]);
   expect(await holdfastOk("ls -l /out")).toContain("1965-0");
-  expect(await holdfastOk("search copy --before 1980-01-01")).toContain("copy.jpg");
+  expect(await holdfastOk("search copy --before 1966-01-01")).toContain("copy.jpg");
 });
 
 test.each([[["/1.zip /2.zip"]], [["/1.zip", "/2.zip"]], [["/2.zip", "/1.zip"]]])(

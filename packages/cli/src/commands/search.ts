@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
-import { fileKinds, HoldfastError, ignoreHoldfastError, minuteMs, must } from "@holdfast/base";
+import { encodeFileTime, fileKinds, HoldfastError, ignoreHoldfastError, minuteMs, must } from "@holdfast/base";
 import { IndexState, type SearchRequest, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { SearchFilterSchema } from "@holdfast/proto/master/v1/search";
@@ -8,7 +8,7 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { folderAt, isFolder, joinPath, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { pastTime } from "../time-value.ts";
+import { parseTime } from "../time-value.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, oneOf, optionalBigInt, size, type Value } from "../values.ts";
@@ -42,8 +42,11 @@ const indexGaps: Partial<Record<IndexState, IndexGap>> = {
   [IndexState.OFF]: { state: "off", note: "Only names were searched, because search inside files is turned off." },
 };
 
-/** Parses the time in a filter, such as a date or an age, to milliseconds since 1970. */
-const moment: Value<bigint> = { name: "WHEN", parse: (text) => BigInt(pastTime.parse(text)) };
+/** Parses the time in a filter, such as a date or an age. See `encodeFileTime`. */
+const moment: Value<bigint> = {
+  name: "WHEN",
+  parse: (text) => BigInt(encodeFileTime(parseTime(text, Date.now(), -Infinity))),
+};
 
 export const search = defineCommand({
   name: "search",

@@ -13,7 +13,7 @@ import {
   type Stats,
 } from "node:fs";
 import { open } from "node:fs/promises";
-import { equalBytes, errorCodeOf, HoldfastError, sumOf } from "@holdfast/base";
+import { equalBytes, errorCodeOf, HoldfastError, keptModifiedAtMs, sumOf } from "@holdfast/base";
 import type { Remains } from "@holdfast/chunkserver/stopped-nodes";
 import type { CatalogueChunk, CatalogueExtent } from "@holdfast/catalogue";
 import { matchesDigest } from "@holdfast/runtime/hashes";
@@ -235,7 +235,7 @@ function nameTaken({ localPath }: Exported): HoldfastError {
  */
 async function isSameFile(localPath: Buffer, present: Stats, version: ExportContent): Promise<boolean> {
   if (!present.isFile() || present.size !== version.sizeBytes) return false;
-  if (isUnchanged({ sizeBytes: present.size, modifiedAtMs: present.mtimeMs }, version)) return true;
+  if (isUnchanged({ sizeBytes: present.size, modifiedAtMs: keptModifiedAtMs(present.mtimeMs) }, version)) return true;
   await using file = await open(localPath);
   if (version.extents.length === 0) return equalBytes(await file.readFile(), version.inlineContent);
   for (const { lengthBytes, sha256 } of version.extents) {

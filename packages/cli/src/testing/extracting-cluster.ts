@@ -1,4 +1,4 @@
-import { plainBytes, systemClient } from "@holdfast/base";
+import { decodeFileTime, plainBytes, systemClient } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { vi } from "vitest";
@@ -53,7 +53,8 @@ export async function startExtractingCluster() {
         );
       },
       /** Returns the modification date in ISO 8601. */
-      dateOf: async (path: string) => new Date(Number((await files().stat({ path })).entry.modifiedAtMs)).toISOString(),
+      dateOf: async (path: string) =>
+        new Date(decodeFileTime((await files().stat({ path })).entry.modifiedAtMs)).toISOString(),
     };
   }
 

@@ -1,13 +1,5 @@
 /** The first pass of an extraction, which reads all archives completely and writes nothing. */
-import {
-  checkModifiedAt,
-  extractionLimits,
-  HoldfastError,
-  keptModifiedAtMs,
-  must,
-  phrase,
-  sumOf,
-} from "@holdfast/base";
+import { extractionLimits, HoldfastError, isFileTime, keptModifiedAtMs, must, phrase, sumOf } from "@holdfast/base";
 import { DecodeFailure, type ArchiveItem } from "@holdfast/previews/archives";
 import { StreamHash } from "@holdfast/runtime/hashes";
 import { PhotoListParser, type PhotoList } from "./core/icloud.ts";
@@ -23,7 +15,7 @@ export interface CheckedItem {
   readonly path: string;
   readonly kind: ArchiveItem["kind"] | "macMetadata";
   readonly sizeBytes: number;
-  /** In ms since 1970, or 0 if it is unknown. */
+  /** See `encodeFileTime`. It is 0 if it is unknown. */
   readonly modifiedAtMs: number;
   /** "local" means that the time zone was assumed, and "invalid" that the stored time could not be kept. */
   readonly timeKind: "exact" | "local" | "invalid";
@@ -100,8 +92,7 @@ function timeOf(
   { modifiedAtMs, isLocalTime }: ArchiveItem,
   toUtcMs: (localMs: number) => number,
 ): Pick<CheckedItem, "modifiedAtMs" | "timeKind"> {
-  if (modifiedAtMs === undefined || checkModifiedAt(Math.floor(modifiedAtMs)) !== undefined)
-    return { modifiedAtMs: 0, timeKind: "invalid" };
+  if (modifiedAtMs === undefined || !isFileTime(modifiedAtMs)) return { modifiedAtMs: 0, timeKind: "invalid" };
   if (isLocalTime) return { modifiedAtMs: keptModifiedAtMs(toUtcMs(modifiedAtMs)), timeKind: "local" };
   return { modifiedAtMs: keptModifiedAtMs(modifiedAtMs), timeKind: "exact" };
 }

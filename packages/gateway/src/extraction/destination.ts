@@ -1,5 +1,6 @@
 /** The folder tree that an extraction adds to, as it will be afterwards. Nothing in this file changes stored files. */
 import {
+  decodeFileTime,
   HoldfastError,
   isVirtualFolder,
   labelledName,
@@ -119,7 +120,7 @@ export class Destination {
     };
     if (!children.has(wantedName)) return add(wantedName);
     const existing = this.#fileToUpdate(children.get(wantedName));
-    const isOutdated = existing !== undefined && item.modifiedAtMs !== 0 && item.modifiedAtMs < existing.modifiedAtMs;
+    const isOutdated = existing !== undefined && isOlder(item, existing);
     if (existing !== undefined) {
       const version = await this.#versionWith(existing, item);
       const mayUpdate = !existing.isKept && !isOutdated;
@@ -189,6 +190,11 @@ export class Destination {
     const [sha256] = await digestsOf([this.#attempt.startHash("sha256")], content);
     return toHex(must(sha256, "a hash has a digest"));
   }
+}
+
+/** Returns whether an item is known to have an earlier date than another file. */
+export function isOlder({ modifiedAtMs }: CheckedItem, other: { readonly modifiedAtMs: number }): boolean {
+  return modifiedAtMs !== 0 && decodeFileTime(modifiedAtMs) < decodeFileTime(other.modifiedAtMs);
 }
 
 function searchFor(folder: Folder, key: string): Search {

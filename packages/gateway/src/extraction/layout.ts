@@ -6,7 +6,7 @@ import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CheckedArchive, CheckedItem } from "./check-archives.ts";
 import { namesOf, shownPath, storableName } from "./core/item-path.ts";
 import type { Attempt, Progress } from "./deps.ts";
-import { Destination, type ExistingFile, type Folder, type NewFile } from "./destination.ts";
+import { Destination, isOlder, type ExistingFile, type Folder, type NewFile } from "./destination.ts";
 
 /** A file of an archive, with the name that it would have if that name were free. */
 export interface PlacedFile {
@@ -183,7 +183,7 @@ async function supersededFiles(
       // A hard link has no content of its own, so it cannot be placed before the file that it may refer to.
       const isLatest =
         rival === undefined ||
-        (item.original === undefined && (rival.archive === archive || item.modifiedAtMs >= rival.item.modifiedAtMs));
+        (item.original === undefined && (rival.archive === archive || !isOlder(item, rival.item)));
       if (isLatest) latestByPath.set(path, { item, archive });
       if (rival !== undefined) superseded.add(isLatest ? rival.item : item);
     }

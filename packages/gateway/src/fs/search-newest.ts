@@ -26,7 +26,7 @@ export async function* searchNewest(
   query: NewestQuery,
   pageEntries: number,
 ): AsyncGenerator<ListedEntry> {
-  const { text = "", kinds = [], modifiedFromMs = 0, modifiedBeforeMs = Infinity, belowFolderId = 0n } = query;
+  const { text = "", kinds = [], modifiedFromMs = -Infinity, modifiedBeforeMs = Infinity, belowFolderId = 0n } = query;
   const filter = create(SearchFilterSchema, {
     kinds: [...kinds],
     modifiedFromMs: boundedMs(modifiedFromMs),

@@ -1,5 +1,5 @@
 /** The headers that are stored with an object. */
-import { isStoredS3Header } from "@holdfast/base";
+import { encodeFileTime, isStoredS3Header } from "@holdfast/base";
 import type { ServerResponse } from "../http/exchange.ts";
 import { checksumHeaderOf } from "./checksums.ts";
 import { S3Error } from "./errors.ts";
@@ -48,11 +48,13 @@ function withoutFraming(encodings: string): string {
 }
 
 /**
- * Returns the modification time in `mtimeHeader`, in milliseconds since 1970, or undefined if there is no valid time.
+ * Returns the modification time in `mtimeHeader` (see `encodeFileTime`), or undefined if there is no valid time.
  */
 export function modifiedAtMsOf(headers: S3Headers): bigint | undefined {
-  const [, seconds, fraction = ""] = /^(\d{1,11})(?:\.(\d+))?$/.exec(headers[mtimeHeader] ?? "") ?? [];
-  return seconds === undefined ? undefined : BigInt(seconds + fraction.padEnd(3, "0").slice(0, 3));
+  const [, seconds, fraction = ""] = /^(\d{1,11}|-\d{1,10})(?:\.(\d+))?$/.exec(headers[mtimeHeader] ?? "") ?? [];
+  return seconds === undefined
+    ? undefined
+    : BigInt(encodeFileTime(Number(seconds + fraction.padEnd(3, "0").slice(0, 3))));
 }
 
 /** Sets the headers of a checksum, if there is one. */

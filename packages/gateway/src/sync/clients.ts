@@ -2,6 +2,7 @@
  * Different sync clients need different responses, and this module describes those differences. Clients are recognised
  * by their `User-Agent` header.
  */
+import { decodeFileTime } from "@holdfast/base";
 import { header, type IncomingMessage } from "../http/exchange.ts";
 
 type Client =
@@ -78,7 +79,7 @@ const latestMs = 0xff_ff_ff_fen * 1000n;
 export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => bigint {
   if (!isDesktopClient(request)) return (atMs) => atMs;
   return (atMs) => {
-    if (atMs < earliestMs) return earliestMs;
+    if (decodeFileTime(atMs) < earliestMs) return earliestMs;
     return atMs > latestMs ? latestMs : atMs;
   };
 }

@@ -1,5 +1,5 @@
 /** The headers that Nextcloud and ownCloud have added to WebDAV. */
-import { checkModifiedAt, secondMs } from "@holdfast/base";
+import { dayMs, encodeFileTime, isFileTime, secondMs } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
@@ -25,8 +25,8 @@ function timesOf(request: IncomingMessage): Times {
 }
 
 /**
- * Parses a header that contains a time in seconds, possibly with decimals. A time before 1970-01-01 00:00:01 is
- * ignored, because apps cannot sync it.
+ * Parses a header that contains a time in seconds, possibly with decimals. The day before 1970-01-01 00:00:01 is
+ * ignored, because such a value stands for an unknown time.
  */
 function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
   const text = header(request, name);
@@ -36,7 +36,7 @@ function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
   // Add 0.001 ms to correct floating-point errors, and then round down. Rounding to the nearest millisecond could move
   // the time into the next second, and clients compare whole seconds.
   const atMs = Math.floor(Number(text) * secondMs + 0.001);
-  return atMs >= secondMs && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
+  return (atMs >= secondMs || atMs < -dayMs) && isFileTime(atMs) ? BigInt(encodeFileTime(atMs)) : undefined;
 }
 
 /** Returns the size of the whole file, if the request states it. Errors: 400. */

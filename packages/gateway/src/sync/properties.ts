@@ -2,7 +2,7 @@
  * Defines the properties that Nextcloud and ownCloud add to WebDAV. If a property has no value, it is reported with
  * status 404 instead of as an empty element.
  */
-import { HoldfastError, phrase, sharedWithMeId, teamFoldersId } from "@holdfast/base";
+import { decodeFileTime, HoldfastError, phrase, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { clusterPartOf } from "../http/headers/conditional.ts";
 import { contentTypeOf } from "../http/headers/content-type.ts";
@@ -44,7 +44,7 @@ export function appContentTypeOf(entry: Entry): string {
   return isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, "");
 }
 
-const secondsOf = (atMs: bigint): string => String(atMs / 1000n);
+const secondsOf = (atMs: bigint): string => String(Math.floor(decodeFileTime(atMs) / 1000));
 
 function ofEntry(name: string, read: (entry: Entry) => string | undefined): LiveProperty<Resource> {
   return { name, read: ({ entry }) => read(entry) };

@@ -2,7 +2,7 @@
  * Parses the `where` element of a SEARCH request. The result has two parts: a query that the leading master runs to
  * find candidates, and an exact filter that the gateway applies to them. Source: RFC 5323 section 5.
  */
-import { secondMs, type FileKind } from "@holdfast/base";
+import { decodeFileTime, secondMs, type FileKind } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { NewestQuery } from "../fs/search-newest.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
@@ -53,7 +53,7 @@ const numberField = (read: (entry: Entry) => bigint): Field => ({
  * Dates are compared in seconds since 1970. The Android app sends dates in this form, and other clients use ISO 8601.
  */
 const dateField = (read: (entry: Entry) => bigint): Field => ({
-  of: ({ entry }) => Number(read(entry) / 1000n),
+  of: ({ entry }) => Math.floor(decodeFileTime(read(entry)) / secondMs),
   parse: (literal) => Math.floor(/^\s*-?[\d.]+\s*$/.test(literal) ? Number(literal) : Date.parse(literal) / secondMs),
 });
 
@@ -119,7 +119,7 @@ function allOf(parts: readonly SearchCondition[]): SearchCondition {
     accepts: (candidate) => parts.every(({ accepts }) => accepts(candidate)),
     narrowing: {
       ...narrowings.reduce((all, next) => ({ ...all, ...next }), {}),
-      modifiedFromMs: Math.max(0, ...narrowings.map(({ modifiedFromMs = 0 }) => modifiedFromMs)),
+      modifiedFromMs: Math.max(...narrowings.map(({ modifiedFromMs = -Infinity }) => modifiedFromMs)),
       modifiedBeforeMs: Math.min(...narrowings.map(({ modifiedBeforeMs = Infinity }) => modifiedBeforeMs)),
     },
   };

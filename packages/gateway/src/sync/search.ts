@@ -2,7 +2,7 @@
  * Serves SEARCH requests, and the REPORT request that lists favourites. A response must never be incomplete, because
  * apps delete their local copy of any item that is missing from it.
  */
-import { HoldfastError, ignoringKinds, isVirtualFolder, phrase } from "@holdfast/base";
+import { decodeFileTime, HoldfastError, ignoringKinds, isVirtualFolder, phrase } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
@@ -122,8 +122,8 @@ async function candidatesOf(
     return isTrashed ? [] : [{ entry: found.entry, folderPath: folderPathOf(found.ancestors) }];
   }
   if (narrowing.isStarred === true)
-    return (await files.stars.list()).toSorted((one, other) =>
-      Number(other.entry.modifiedAtMs - one.entry.modifiedAtMs),
+    return (await files.stars.list()).toSorted(
+      (one, other) => decodeFileTime(other.entry.modifiedAtMs) - decodeFileTime(one.entry.modifiedAtMs),
     );
   // The masters cannot limit a search to a virtual folder. They search all files instead.
   const belowFolderId = isVirtualFolder(scopeId) ? 0n : scopeId;

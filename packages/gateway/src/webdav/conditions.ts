@@ -3,7 +3,7 @@
  * asks the masters to make the change only if that state is still the same. Sources: RFC 9110 section 13, RFC 4918
  * section 10.4.
  */
-import { coveringLocks, ignoringKinds, isHoldfastError } from "@holdfast/base";
+import { coveringLocks, decodeFileTime, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { EntryInPlace } from "../fs/file-system.ts";
@@ -91,7 +91,7 @@ async function stateOf(request: DavRequest, place: Place, found: EntryInPlace | 
 
 /** Whether a time is in a later second than an HTTP date. Returns false if the date is missing or invalid. */
 export function isLater(atMs: bigint | number, httpDate: string | undefined): boolean {
-  return Number(atMs) >= Date.parse(httpDate ?? "") + 1000;
+  return decodeFileTime(atMs) >= Date.parse(httpDate ?? "") + 1000;
 }
 
 /**

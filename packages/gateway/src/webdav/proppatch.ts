@@ -1,5 +1,5 @@
 /** Serves PROPPATCH. If any requested change is invalid, no change is made. Source: RFC 4918 section 9.2. */
-import { checkModifiedAt, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { encodeFileTime, HoldfastError, isFileTime, isHoldfastError } from "@holdfast/base";
 import { checkPermission } from "../auth/policy.ts";
 import type { Attributes } from "../fs/file-system.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
@@ -15,8 +15,8 @@ function timeProperty(name: string, attribute: "modifiedAtMs" | "birthAtMs"): Wr
   return {
     name,
     parse(text = "") {
-      const atMs = /^[0-9]+(\.[0-9]+)?$/.test(text) ? Math.floor(Number(text) * 1000) : Date.parse(text);
-      return checkModifiedAt(atMs) === undefined ? { [attribute]: BigInt(atMs) } : undefined;
+      const atMs = /^-?[0-9]+(\.[0-9]+)?$/.test(text) ? Math.floor(Number(text) * 1000) : Date.parse(text);
+      return isFileTime(atMs) ? { [attribute]: BigInt(encodeFileTime(atMs)) } : undefined;
     },
   };
 }

@@ -1,4 +1,4 @@
-import { isExtractable, keptModifiedAtMs } from "@holdfast/base";
+import { decodeFileTime, isExtractable, keptModifiedAtMs } from "@holdfast/base";
 import type { ArchiveFile } from "../archives/archive.ts";
 import { readArchive } from "../archives/read-archive.ts";
 import { recogniseContainer } from "../core/document-kind.ts";
@@ -91,5 +91,7 @@ function inPieces(file: SourceFile): ArchiveFile {
 }
 
 function modifiedAtOf(atMs: number | undefined): { readonly modifiedAt?: string } {
-  return atMs === undefined ? {} : { modifiedAt: new Date(keptModifiedAtMs(atMs)).toISOString().slice(0, 19) };
+  return atMs === undefined
+    ? {}
+    : { modifiedAt: new Date(decodeFileTime(keptModifiedAtMs(atMs))).toISOString().slice(0, 19) };
 }

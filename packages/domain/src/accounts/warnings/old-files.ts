@@ -1,5 +1,5 @@
 /** Finds the old files that an event replaces, renames or deletes. */
-import { dayMs, hourMs } from "@holdfast/base";
+import { dayMs, decodeFileTime, hourMs } from "@holdfast/base";
 import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { changerOfVersion } from "../../tree/past/past.ts";
@@ -44,7 +44,7 @@ export function oldFilesIn(tables: TableReader, entryId: number, entry: EntryRec
  */
 function oldFile(tables: TableReader, entry: EntryRecord, change: Change): OldFiles {
   const isOld = (dateMs: number) => change.dateMs - dateMs >= oldAfterMs;
-  const hasOldTime = entry.modifiedAtMs !== 0 && isOld(entry.modifiedAtMs);
+  const hasOldTime = entry.modifiedAtMs !== 0 && isOld(decodeFileTime(entry.modifiedAtMs));
   if (entry.versionId === 0 || entry.isTransient === true || !(hasOldTime || isOld(entry.createdAtMs)))
     return noOldFiles;
   const version = currentVersionOf(tables, entry);

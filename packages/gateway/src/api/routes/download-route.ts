@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { decodeFileTime, HoldfastError } from "@holdfast/base";
 import type { Gateway } from "../../gateway.ts";
 import { callerAt, type Caller } from "../../fs/caller.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
@@ -58,5 +58,5 @@ function setFileHeaders({ response }: Exchange, file: OpenFile, isInline: boolea
   response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));
   response.setHeader("Last-Modified", httpDateOf(file.modifiedAtMs));
   // `Last-Modified` is accurate only to the second, so the exact time is sent in a separate header.
-  response.setHeader("X-Modified-At-Ms", file.modifiedAtMs);
+  response.setHeader("X-Modified-At-Ms", decodeFileTime(file.modifiedAtMs));
 }

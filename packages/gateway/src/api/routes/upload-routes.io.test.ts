@@ -55,11 +55,14 @@ describe("whole files", () => {
     expect(await timesOf(`?version=${older["versionId"]}`)).toEqual(["Tue, 09 Nov 2004 11:33:20 GMT", "1100000000123"]);
   });
 
-  test.each(["yesterday", "-1", "1.5", "253402300800000", ""])("the time %j is refused with a reason", async (text) => {
-    const response = await edge.put("dated.txt", Buffer.from("x"), { headers: { "X-Modified-At-Ms": text } });
-    const message = expect.stringContaining("milliseconds since 1970") as string;
-    expect({ status: response.status, ...(await response.json()) }).toMatchObject({ status: 400, message });
-  });
+  test.each(["yesterday", "-62135596800001", "1.5", "253402300800000", ""])(
+    "the time %j is refused with a reason",
+    async (text) => {
+      const response = await edge.put("dated.txt", Buffer.from("x"), { headers: { "X-Modified-At-Ms": text } });
+      const message = expect.stringContaining("milliseconds since 1970") as string;
+      expect({ status: response.status, ...(await response.json()) }).toMatchObject({ status: 400, message });
+    },
+  );
 
   test("a part of a file (Content-Range) is refused", async () => {
     const whole = await edge.put("resumed.bin", randomBytes(10));

@@ -1,4 +1,13 @@
-import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifiedAt, toHex } from "@holdfast/base";
+import {
+  decodeFileTime,
+  encodeFileTime,
+  fromHex,
+  HoldfastError,
+  isHoldfastError,
+  keptModifiedAtMs,
+  checkModifiedAt,
+  toHex,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Gateway } from "../../gateway.ts";
 import { parseRequestId, withClientRequestId } from "../../fs/request-id.ts";
@@ -148,8 +157,8 @@ function announcedSha256({ request }: Exchange): Uint8Array | undefined {
 function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
   const text = header(request, "x-modified-at-ms");
   if (text === undefined) return undefined;
-  const atMs = /^[0-9]{1,15}$/.test(text) ? Number(text) : Number.NaN;
-  const problem = checkModifiedAt(atMs);
+  const atMs = /^(-[0-9]{1,14}|[0-9]{1,15})$/.test(text) ? decodeFileTime(Number(text)) : Number.NaN;
+  const problem = checkModifiedAt(encodeFileTime(atMs));
   if (problem !== undefined)
     throw new HoldfastError("invalidArgument", `X-Modified-At-Ms: ${problem}. Nothing was stored.`);
   return BigInt(keptModifiedAtMs(atMs));

@@ -1,7 +1,7 @@
 /** Reads the dates in an export of iCloud Photos, which lists them in "Photo Details.csv", "Photo Details-1.csv" and so on. */
 import { decodeUtf8, keptModifiedAtMs, mebibyte, normaliseName } from "@holdfast/base";
 
-/** When each photo was taken, in ms since 1970. The time is NaN if it is unreadable. */
+/** When each photo was taken (see `encodeFileTime`). The time is NaN if it is unreadable. */
 export type PhotoList = readonly (readonly [name: string, takenAtMs: number])[];
 
 /** A list is parsed without a pause. This is enough for about 25,000 photos. */

@@ -2,7 +2,7 @@
  * Finds the JSON file ("sidecar") that describes a photo or video in an export of Google Takeout. Google does not
  * document the names. The rules are those that the importers of Immich and Ente have found in real exports.
  */
-import { checkModifiedAt, decodeUtf8, keptModifiedAtMs, kindOf, parseObject } from "@holdfast/base";
+import { decodeUtf8, isFileTime, keptModifiedAtMs, kindOf, parseObject } from "@holdfast/base";
 
 /** A sidecar has about 1 kB, so a JSON file above this size is something else. */
 export const sidecarBytesMax = 128 * 1024;
@@ -27,7 +27,7 @@ export function isJsonName(name: string): boolean {
 }
 
 /**
- * Returns the time at which a photo was taken, in ms since 1970. Returns NaN if that time cannot be stored, and undefined
+ * Returns the time at which a photo was taken (see `encodeFileTime`). Returns NaN if that time cannot be stored, and undefined
  * if the content is not a sidecar.
  */
 export function takenAtMsIn(content: Uint8Array): number | undefined {
@@ -38,7 +38,7 @@ export function takenAtMsIn(content: Uint8Array): number | undefined {
   const seconds = typeof timestamp === "string" || typeof timestamp === "number" ? Number(timestamp) : NaN;
   // Google writes 0 if it does not know the date.
   if (!Number.isFinite(seconds) || seconds === 0) return undefined;
-  return checkModifiedAt(Math.floor(seconds * 1000)) === undefined ? keptModifiedAtMs(seconds * 1000) : NaN;
+  return isFileTime(seconds * 1000) ? keptModifiedAtMs(seconds * 1000) : NaN;
 }
 
 /** A name without the number that Takeout gives to a duplicate, and that number, such as "(1)", or "". */
@@ -86,7 +86,7 @@ export class SidecarIndex<Sidecar> {
 function rankOf(name: string): number {
   if (/\.h(e|ei|ei[cf])?$/i.test(name)) return 0;
   if (/\.j(p|pe|pe?g)?$/i.test(name)) return 1;
-  return /\.pn?$/i.test(name) || kindOf({ kind: "file", name }) === "image" ? stillRank : 2;
+  return /\.pn?$/i.test(name) || kindOf({ kind: "file", name }) === "picture" ? stillRank : 2;
 }
 
 function lookUp<T>(

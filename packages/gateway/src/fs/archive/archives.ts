@@ -2,7 +2,15 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { deflateRaw, deflateRawSync, inflateRaw, inflateRawSync } from "node:zlib";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, mayUseOwn, phrase, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
+import {
+  decodeFileTime,
+  HoldfastError,
+  mayUseOwn,
+  phrase,
+  toHex,
+  unreadableReason,
+  type UnreadableReason,
+} from "@holdfast/base";
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
 import { createCache } from "@holdfast/runtime";
@@ -227,7 +235,7 @@ class LaidOutArchive {
         path,
         sizeBytes: Number(sizeBytes),
         crc32,
-        modifiedAtS: Number(modifiedAtS),
+        modifiedAtS: decodeFileTime(modifiedAtS * 1000n) / 1000,
       })),
     );
     this.tag = `"z${createHash("sha256").update(bytes).digest("hex").slice(0, 32)}"`;

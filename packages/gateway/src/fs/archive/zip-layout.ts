@@ -233,7 +233,7 @@ function writeExtra(
   header.writeUInt16LE(extraFieldId.extendedTimestamp, at);
   header.writeUInt16LE(5, at + 2);
   header.writeUInt8(1, at + 4);
-  header.writeInt32LE(entry.modifiedAtS, at + 5);
+  header.writeInt32LE(Math.max(entry.modifiedAtS, -timeSecondsMax), at + 5);
 }
 
 function timeBytes(entry: ZipEntry): number {

@@ -1,7 +1,8 @@
 /**
  * Formats times to whole seconds. `Date`'s own formatting methods are not used because they are several times slower,
- * which is noticeable in large listings.
+ * which is noticeable in large listings. The encoded times of files are accepted too.
  */
+import { decodeFileTime } from "@holdfast/base";
 
 const weekdays = "Sun Mon Tue Wed Thu Fri Sat".split(" ");
 const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
@@ -33,7 +34,7 @@ function timeOfDay(date: Date): string {
 function bySecond(format: (date: Date) => string): (atMs: bigint | number) => string {
   let last = { second: Number.NaN, text: "" };
   return (atMs) => {
-    const second = Math.floor(Number(atMs) / 1000);
+    const second = Math.floor(decodeFileTime(atMs) / 1000);
     if (second !== last.second) last = { second, text: format(new Date(second * 1000)) };
     return last.text;
   };

@@ -1,5 +1,5 @@
 /** GetObject, HeadObject and GetObjectAttributes. */
-import { s3ContentHeaders, secondMs, sumOf } from "@holdfast/base";
+import { decodeFileTime, s3ContentHeaders, secondMs, sumOf } from "@holdfast/base";
 import type { ObjectInfo, OpenObject } from "../../fs/bucket-types.ts";
 import type { ByteRange } from "../../fs/ports.ts";
 import { sendRange } from "../../http/answer-content.ts";
@@ -69,7 +69,8 @@ function setObjectHeaders({ address: { key, query }, caller, response }: S3Reque
   response.setHeader("ETag", `"${object.etag}"`);
   response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));
   response.setHeader("Accept-Ranges", "bytes");
-  if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / secondMs));
+  if (object.modifiedAtMs !== undefined)
+    response.setHeader(mtimeHeader, String(decodeFileTime(object.modifiedAtMs) / secondMs));
   for (const { name, value } of headers) response.setHeader(name, value);
   if (caller.visitor === undefined) {
     if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);

@@ -1,4 +1,4 @@
-import { fileKinds, HoldfastError } from "@holdfast/base";
+import { decodeFileTime, fileKinds, HoldfastError } from "@holdfast/base";
 import type { SortedRow } from "@holdfast/domain/files";
 import { accountByEmail, requestInteger } from "@holdfast/domain/kernel";
 import { authorSetter, readWireEntry } from "@holdfast/domain/tree";
@@ -75,7 +75,7 @@ function rowReader({ tables }: SearchScope, { order, newest, filter }: SearchReq
     const lacksValue = (needsDate && dateMs === unknownDateMs) || (needsFolderSize && kind === "folder");
     if (!lacksValue) return row;
     const { modifiedAtMs = 0n, treeBytes = 0n } = readWireEntry(tables, entryId) ?? {};
-    return { ...row, dateMs: Number(modifiedAtMs), sizeBytes: row.sizeBytes + Number(treeBytes) };
+    return { ...row, dateMs: decodeFileTime(modifiedAtMs), sizeBytes: row.sizeBytes + Number(treeBytes) };
   };
 }
 
@@ -98,7 +98,10 @@ function filterTest(filter: SearchFilter): (row: SortedRow) => boolean {
     throw new HoldfastError("invalidArgument", `The file type must be one of: ${fileKinds.join(", ")}.`);
   const kinds = new Set(filter.kinds.length === 0 ? known : filter.kinds);
   if ((filter.sizeFromBytes ?? filter.sizeBelowBytes) !== undefined) kinds.delete("folder");
-  const [fromMs, beforeMs] = [Number(filter.modifiedFromMs ?? 0), Number(filter.modifiedBeforeMs ?? Infinity)];
+  const [fromMs, beforeMs] = [
+    decodeFileTime(filter.modifiedFromMs ?? -Infinity),
+    decodeFileTime(filter.modifiedBeforeMs ?? Infinity),
+  ];
   const [fromBytes, belowBytes] = [Number(filter.sizeFromBytes ?? 0), Number(filter.sizeBelowBytes ?? Infinity)];
   return ({ kind, dateMs, sizeBytes }) =>
     dateMs >= fromMs && dateMs < beforeMs && sizeBytes >= fromBytes && sizeBytes < belowBytes && kinds.has(kind);

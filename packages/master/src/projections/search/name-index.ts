@@ -1,4 +1,4 @@
-import { fileKinds, isHoldfastError, kindOf, must } from "@holdfast/base";
+import { decodeFileTime, fileKinds, isHoldfastError, kindOf, must } from "@holdfast/base";
 import type { Slices } from "@holdfast/domain/kernel";
 import { idAtEnd, orderedPageAfter, rowsOfTable, type Row, readerOf, type TableReader } from "@holdfast/domain/store";
 import { arrivalInRow, childrenSet, entryKind, entryTable, type EntryRecord } from "@holdfast/domain/tree";
@@ -173,7 +173,7 @@ export class NameIndex {
     block.parentIds[slot] = entry.parentId;
     const kind = entry.kind === entryKind.folder ? "folder" : kindOf({ kind: "file", name: entry.name });
     block.kinds[slot] = fileKinds.indexOf(kind);
-    block.datesMs[slot] = entry.modifiedAtMs || (arrivalInRow(entry) ?? unknownDateMs);
+    block.datesMs[slot] = decodeFileTime(entry.modifiedAtMs) || (arrivalInRow(entry) ?? unknownDateMs);
     block.sizesBytes[slot] = entry.sizeBytes;
     if (!block.ownerIds.includes(entry.ownerId)) block.ownerIds.push(entry.ownerId);
     if (known !== undefined) return;

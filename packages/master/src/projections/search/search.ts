@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { fileKinds, HoldfastError, phrase } from "@holdfast/base";
+import { decodeFileTime, fileKinds, HoldfastError, phrase } from "@holdfast/base";
 import { sortedPage, type SortedPage, type SortedRow } from "@holdfast/domain/files";
 import { mapInSlices, pageLimit, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
@@ -105,10 +105,10 @@ function* newestMatches(scope: SearchScope, request: SearchRequest, page: Newest
   const { filter = create(SearchFilterSchema) } = request;
   const last = {
     entryId: Number(page.afterEntryId),
-    dateMs: page.afterEntryId === 0n ? Infinity : Number(page.afterModifiedAtMs),
+    dateMs: page.afterEntryId === 0n ? Infinity : decodeFileTime(page.afterModifiedAtMs),
   };
-  const beforeMs = Math.min(Number(filter.modifiedBeforeMs ?? Infinity), last.dateMs + 1);
-  let fromMs = Number(filter.modifiedFromMs ?? 0);
+  const beforeMs = Math.min(decodeFileTime(filter.modifiedBeforeMs ?? Infinity), last.dateMs + 1);
+  let fromMs = decodeFileTime(filter.modifiedFromMs ?? -Infinity);
   const isWantedKind = fileKinds.map((kind) => filter.kinds.length === 0 || filter.kinds.includes(kind));
   const isCandidate = (block: NameBlock, slot: number): boolean => {
     const dateMs = block.datesMs[slot] ?? unknownDateMs;

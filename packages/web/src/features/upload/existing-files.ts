@@ -1,6 +1,7 @@
 import {
   activeLocks,
   algorithmOfDigest,
+  decodeFileTime,
   digestAlgorithms,
   hashOfDigest,
   isHoldfastError,
@@ -56,7 +57,7 @@ export async function findExisting(
       name: entry.name,
       kind: "file",
       sizeBytes: safeInteger(entry.sizeBytes),
-      modifiedAtMs: safeInteger(entry.modifiedAtMs),
+      modifiedAtMs: decodeFileTime(entry.modifiedAtMs),
       isSame: !isLost && (await hasSameBytes(entry, local)),
       isLost,
       isLocked: activeLocks(entry, [...folder.ancestors, folder.entry]).length > 0,

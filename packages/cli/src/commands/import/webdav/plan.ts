@@ -1,4 +1,5 @@
 /** Decides what a WebDAV import does with a file, given what the source, Holdfast and the journal say about it. */
+import { decodeFileTime } from "@holdfast/base";
 
 /** The size and the modification time of some content. */
 export interface Stamp {
@@ -80,7 +81,9 @@ export function chooseVersions<Version extends Stamp>(
   const missing =
     position >= 0
       ? older.slice(repeatsExisting ? position : position + 1)
-      : older.filter(({ modifiedAtMs = 0 }) => modifiedAtMs > (existing?.modifiedAtMs ?? -1));
+      : older.filter(
+          ({ modifiedAtMs = 0 }) => decodeFileTime(modifiedAtMs) > decodeFileTime(existing?.modifiedAtMs ?? -Infinity),
+        );
   const omittedCount = Math.max(0, missing.length - countMax);
   return { chosen: missing.slice(omittedCount), omittedCount };
 }

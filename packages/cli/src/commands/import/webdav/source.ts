@@ -1,4 +1,4 @@
-import { HoldfastError, ignoringKinds, parseObject } from "@holdfast/base";
+import { decodeFileTime, HoldfastError, ignoringKinds, parseObject } from "@holdfast/base";
 import { FinalError } from "../../../transfer/retry.ts";
 import { propfindBody, readMultistatus, type Described, type Properties } from "./multistatus.ts";
 import { canonicalPath, positionOf, readablePath, segmentOf } from "./paths.ts";
@@ -145,5 +145,7 @@ export async function versionsOf(
     return versions;
   };
   const versions = (await withSourceRetries(list, signal).catch(ignoringKinds("notFound"))) ?? [];
-  return versions.toSorted((a, b) => (a.modifiedAtMs ?? 0) - (b.modifiedAtMs ?? 0) || (a.path < b.path ? -1 : 1));
+  return versions.toSorted(
+    (a, b) => decodeFileTime(a.modifiedAtMs ?? 0) - decodeFileTime(b.modifiedAtMs ?? 0) || (a.path < b.path ? -1 : 1),
+  );
 }

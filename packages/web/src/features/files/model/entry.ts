@@ -1,4 +1,4 @@
-import { safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
+import { decodeFileTime, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import {
   EntryKind,
   type Author,
@@ -107,7 +107,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
             revision: safeInteger(treeRevision),
           },
     createdAtMs: safeInteger(wire.createdAtMs),
-    modifiedAtMs: safeInteger(wire.modifiedAtMs),
+    modifiedAtMs: decodeFileTime(wire.modifiedAtMs),
     arrivedAtMs: safeInteger(wire.arrivedAtMs),
     changedBy: wire.changedBy,
     revision: safeInteger(wire.revision),

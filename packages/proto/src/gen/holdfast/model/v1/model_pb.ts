@@ -63,6 +63,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   /**
    * The modification time of the content, in ms since 1970. It is the time of the original file if the client sent one,
    * and otherwise equals arrived_at_ms. Renaming and moving do not change it.
+   * In every field for the time of a file, a time before 1970 has 10^15 added to it (ADR 143).
    *
    * @generated from field: uint64 modified_at_ms = 7;
    */
