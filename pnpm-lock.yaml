@@ -174,6 +174,9 @@ catalogs:
     htmlparser2:
       specifier: 12.0.0
       version: 12.0.0
+    iconv-lite:
+      specifier: 0.7.0
+      version: 0.7.0
     idb-keyval:
       specifier: 6.3.0
       version: 6.3.0
@@ -316,6 +319,9 @@ catalogs:
 overrides:
   tar-stream>bare-fs: '-'
   pdfjs-dist>@napi-rs/canvas: '-'
+
+patchedDependencies:
+  tar-stream@3.2.2: 834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a
 
 importers:
 
@@ -794,6 +800,9 @@ importers:
       htmlparser2:
         specifier: 'catalog:'
         version: 12.0.0
+      iconv-lite:
+        specifier: 'catalog:'
+        version: 0.7.0
       libheif-js:
         specifier: 'catalog:'
         version: 1.23.2
@@ -809,13 +818,12 @@ importers:
       sharp:
         specifier: 'catalog:'
         version: 0.35.6(@types/node@26.6.6)
+      tar-stream:
+        specifier: 'catalog:'
+        version: 3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a)
       word-extractor:
         specifier: 'catalog:'
         version: 1.0.4
-    devDependencies:
-      tar-stream:
-        specifier: 'catalog:'
-        version: 3.2.2
 
   packages/proto:
     dependencies:
@@ -3811,6 +3819,10 @@ packages:
     resolution: {integrity: sha512-dFcAjpTQFgoLMzC2VwU+C/CbS7uRL0lWmxDITmqm7C+7F0Odmj6s9l6alZc6AELXhrnggM2CeWSXHGOdX2YtwA==}
     engines: {node: '>= 6'}
 
+  iconv-lite@0.7.0:
+    resolution: {integrity: sha512-cf6L2Ds3h57VVmkZe+Pn+5APsT7FpqJtEhhieDCvrE2MK5Qk9MyffgQyuxQTm6BChfeZNtcOLHp9IcWRVcIcBQ==}
+    engines: {node: '>=0.10.0'}
+
   idb-keyval@6.3.0:
     resolution: {integrity: sha512-um+2dgAWmYsu615EXpWVwSmapJhON0G43t3Ka/EVaohzPQXSMqKEqeDK/oIW3Ow+BXaF2PvSc+oBTFp793A5Ow==}
 
@@ -6556,7 +6568,7 @@ snapshots:
       buffer-crc32: 1.0.0
       readable-stream: 4.8.0
       readdir-glob: 1.1.3
-      tar-stream: 3.2.2
+      tar-stream: 3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a)
       zip-stream: 6.0.1
     transitivePeerDependencies:
       - bare-abort-controller
@@ -7111,6 +7123,10 @@ snapshots:
       debug: 4.4.3
     transitivePeerDependencies:
       - supports-color
+
+  iconv-lite@0.7.0:
+    dependencies:
+      safer-buffer: 2.1.2
 
   idb-keyval@6.3.0: {}
 
@@ -7884,7 +7900,7 @@ snapshots:
   tar-fs@3.1.3(bare-buffer@3.7.1):
     dependencies:
       pump: 3.0.4
-      tar-stream: 3.2.2
+      tar-stream: 3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a)
     optionalDependencies:
       bare-fs: 4.8.4(bare-buffer@3.7.1)
       bare-path: 3.1.3
@@ -7901,7 +7917,7 @@ snapshots:
       inherits: 2.0.4
       readable-stream: 3.6.2
 
-  tar-stream@3.2.2:
+  tar-stream@3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a):
     dependencies:
       b4a: 1.9.0
       fast-fifo: 1.3.2

@@ -18,6 +18,9 @@ overrides:
   "tar-stream>bare-fs": "-"
   # pdf.js draws with it in Node.js. Here it only runs in browsers.
   "pdfjs-dist>@napi-rs/canvas": "-"
+# docs/internals/dependencies.md gives the reason for each patch.
+patchedDependencies:
+  tar-stream@3.2.2: patches/tar-stream@3.2.2.patch
 catalogMode: strict
 catalog:
   "@aws-sdk/client-s3": 3.1193.0
@@ -74,6 +77,7 @@ catalog:
   hash-wasm: 4.13.0
   highlight.js: 11.12.0
   htmlparser2: 12.0.0
+  iconv-lite: 0.7.0
   idb-keyval: 6.3.0
   immer: 11.2.10
   intl-messageformat: 12.2.1

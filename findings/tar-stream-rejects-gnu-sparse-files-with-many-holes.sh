@@ -2,7 +2,7 @@
 # Guess: tar-stream reports an entry of a type that it does not know, and then continues with the next entry.
 # Seen:  tar-stream 3.2.2 does so for a file from `tar --sparse` with three regions of data. With eight regions, GNU tar adds
 #        a block to the header. tar-stream takes it for content, and then calls the valid archive corrupted.
-# So:    "Invalid tar header" after an entry of an unknown type is no proof of damage. Holdfast reports an unsupported format.
+# So:    "Invalid tar header" after an entry of an unknown type is no proof of damage. Holdfast names the sparse file as the cause.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -218,7 +218,14 @@ export {
 } from "./wording/phrase.ts";
 export { activeLocks, coveringLocks, lockOwnerBytesMax } from "./locks.ts";
 export { isLoopbackUrl } from "./loopback-url.ts";
-export { checkModifiedAt, decodeFileTime, encodeFileTime, isFileTime, keptModifiedAtMs } from "./modification-time.ts";
+export {
+  checkModifiedAt,
+  decodeFileTime,
+  encodeFileTime,
+  isFileTime,
+  keptModifiedAtMs,
+  modifiedTimeOf,
+} from "./modification-time.ts";
 export {
   checkName,
   checkPath,

@@ -41,3 +41,11 @@ export function keptModifiedAtMs(atMs: number): number {
   const keptMs = Math.min(Math.max(Math.floor(atMs + 0.001), earliestMs), latestMs);
   return keptMs === 0 ? 1 : encodeFileTime(keptMs);
 }
+
+/** Returns the modification time of an entry or a version from the public API, in ms since 1970. */
+export function modifiedTimeOf(item: {
+  readonly modifiedAtMs: bigint;
+  readonly earlyModifiedAtMs?: bigint | undefined;
+}): number {
+  return Number(item.earlyModifiedAtMs ?? item.modifiedAtMs);
+}

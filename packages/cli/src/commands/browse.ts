@@ -1,4 +1,4 @@
-import { activeLocks, formatBytes, must, roleName, toHex } from "@holdfast/base";
+import { activeLocks, formatBytes, modifiedTimeOf, must, roleName, toHex } from "@holdfast/base";
 import type { Author, Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -30,7 +30,7 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     type: isFolder(entry) ? "folder" : "file",
     entryId: String(entry.entryId),
     sizeBytes: Number(entry.sizeBytes),
-    modifiedAt: isoTime(entry.modifiedAtMs),
+    modifiedAt: isoTime(modifiedTimeOf(entry)),
     arrivedAt: isoTime(entry.arrivedAtMs),
     createdAt: isoTime(entry.createdAtMs),
     ...(entry.changedBy && { changedBy: authorLabel(entry.changedBy) }),
@@ -150,7 +150,7 @@ function longTable(
     ["SIZE", ...(isRecent ? ["WHEN", "WHY"] : ["MODIFIED"]), ...(showsAuthors ? ["CHANGED", "BY"] : []), "NAME"],
     rows.map(({ path: name, entry, recent }) => [
       isFolder(entry) || entry.past?.isContentMissing === true ? "-" : formatBytes(Number(entry.sizeBytes)),
-      ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(entry.modifiedAtMs)]),
+      ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(modifiedTimeOf(entry))]),
       ...(showsAuthors ? [formatTime(entry.arrivedAtMs), entry.changedBy ? authorLabel(entry.changedBy) : "-"] : []),
       longName(name, entry),
     ]),

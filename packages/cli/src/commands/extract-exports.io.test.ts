@@ -6,6 +6,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { zipOf } from "../../../previews/src/testing/documents.ts";
 import { tarOf } from "../../../previews/src/testing/tar-archives.ts";
+import { openSession } from "../session.ts";
 import { holdfast, holdfastOk } from "../testing/backed-up-cluster.ts";
 import { startExtractingCluster } from "../testing/extracting-cluster.ts";
 import { describeContent } from "../testing/local-tree.ts";
@@ -61,6 +62,8 @@ test("a date before 1970 survives an extraction, a copy, a search, a download an
     -144_720_000_000,
     "1965-06-01T00:00:00.000Z",
   ]);
+  const { entry } = await (await openSession()).drive.getEntry({ path: "/again.jpg" });
+  expect(entry).toMatchObject({ modifiedAtMs: 1n, earlyModifiedAtMs: -144_720_000_000n });
   expect(await holdfastOk("ls -l /out")).toContain("1965-0");
   expect(await holdfastOk("search copy --before 1966-01-01")).toContain("copy.jpg");
 });
@@ -122,9 +125,7 @@ describe.skipIf(!hasTools)("an archive from a real tool", () => {
 
   test.each([
     "tar --listed-incremental=state --label=Monday -cz d",
-    "tar --sparse -c d",
-    "tar --sparse-version=0.0 --format=pax -c d",
-    "tar --sparse-version=0.1 --format=pax -c d",
+    "tar --sparse --format=pax -c d",
     "bsdtar --format=pax -cf - d",
     "tar -c d | split -b 100000 --filter='pzstd -c'",
     "zip -qr whole.zip d; cat whole.zip",
@@ -136,6 +137,17 @@ describe.skipIf(!hasTools)("an archive from a real tool", () => {
     expect(await tree("/out")).toEqual({ d: "folder", "d/empty": "folder", "d/sparse": sparse, [long]: "old" });
     expect(await dateOf(`/out/${long}`)).toBe("1965-06-01T00:00:00.000Z");
   });
+
+  test.each(["--sparse", "--sparse-version=0.1 --format=pax"])(
+    "tar %s is refused for its sparse file",
+    async (flags) => {
+      await (await newUser()).put("/a.tar", shell(`tar ${flags} -c d/sparse`));
+      expect(await holdfast("extract /a.tar")).toMatchObject({
+        code: 2,
+        message: expect.stringContaining("sparse files"),
+      });
+    },
+  );
 
   test("the parts of split archives are refused as such", async () => {
     const { put } = await newUser();

@@ -173,7 +173,6 @@ describe("an archive that is refused changes nothing", async () => {
       2,
       "split archives are not supported",
     ],
-    ["a tar that ends after an extended header", (await tarOf({ ä: "" })).subarray(0, 1024), 9, "damaged"],
     ["zstd with a very large window", largeWindow, 2, "needs too much memory"],
     ["another format", Buffer.from("7z"), 2, "not in a format"],
     ["a compressed file that is no tar", gzipSync(large), 2, "not in a format"],

@@ -35,6 +35,7 @@ const noticeReasons: Readonly<Partial<Record<NoticeReason, Reason>>> = {
   [NoticeReason.LINK]: ["link", "it is a link"],
   [NoticeReason.SPECIAL_FILE]: ["specialFile", "it is a device or another special file"],
   [NoticeReason.ENCRYPTED]: ["encrypted", "it is protected with a password"],
+  [NoticeReason.SPARSE_FILE]: ["sparseFile", "it is a sparse file in a format that is not supported"],
   [NoticeReason.UNSUPPORTED]: ["unsupported", "it is stored in a format that is not supported"],
   [NoticeReason.MAC_METADATA]: ["macMetadata", "metadata of macOS is not extracted"],
   [NoticeReason.NEWER_FILE_EXISTS]: ["newerFileExists", "the existing file is newer"],

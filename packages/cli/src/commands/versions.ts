@@ -1,5 +1,5 @@
 import path from "node:path";
-import { formatBytes, HoldfastError, parseId, sumOf } from "@holdfast/base";
+import { formatBytes, HoldfastError, modifiedTimeOf, parseId, sumOf } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { safeLocalName } from "../local/escaped-name.ts";
@@ -57,7 +57,7 @@ export const versionsLs = defineCommand({
       versions: versions.map((version) => ({
         versionId: String(version.versionId),
         sizeBytes: Number(version.sizeBytes),
-        modifiedAt: isoTime(version.modifiedAtMs),
+        modifiedAt: isoTime(modifiedTimeOf(version)),
         arrivedAt: isoTime(version.arrivedAtMs),
         by: version.authorEmail,
         ...(version.isFromLink === true && { isFromLink: true }),
@@ -103,8 +103,16 @@ export const versionsGet = defineCommand({
   examples: ["holdfast versions get /notes.txt 12 old-notes.txt"],
   async run({ local, ...given }, context) {
     const { session, remote, entry, version } = await namedVersion(given);
-    const { versionId, sizeBytes, sha256, modifiedAtMs, unreadable } = version;
-    const content = contentOf(session, { ...entry, versionId, sizeBytes, sha256, modifiedAtMs, unreadable });
+    const { versionId, sizeBytes, sha256, modifiedAtMs, earlyModifiedAtMs, unreadable } = version;
+    const content = contentOf(session, {
+      ...entry,
+      versionId,
+      sizeBytes,
+      sha256,
+      modifiedAtMs,
+      earlyModifiedAtMs,
+      unreadable,
+    });
     if (local === "-") return streamFile(session, content, stdoutUntilClosed(), context.signal);
     const isInto = local.endsWith("/") || (await isLocalFolder(local));
     const top = Buffer.from(path.resolve(local));

@@ -1,6 +1,6 @@
 import { open, rename, rm, type FileHandle } from "node:fs/promises";
 import type { Writable } from "node:stream";
-import { HoldfastError, ignoreSystemError } from "@holdfast/base";
+import { encodeFileTime, HoldfastError, ignoreSystemError, modifiedTimeOf } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { fileTime } from "../local/file-time.ts";
 import { locally } from "../local/local-failure.ts";
@@ -35,7 +35,7 @@ export function contentOf({ atMs }: Session, entry: Entry): RemoteContent {
     address: `/api/v1/files/${entry.entryId}/content?version=${entry.versionId}${atMs === undefined ? "" : `&at=${atMs}`}`,
     sizeBytes: Number(entry.sizeBytes),
     sha256: entry.sha256,
-    modifiedAtMs: Number(entry.modifiedAtMs),
+    modifiedAtMs: encodeFileTime(modifiedTimeOf(entry)),
     file: entry,
   };
 }

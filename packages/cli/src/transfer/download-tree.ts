@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { mkdir, stat, utimes } from "node:fs/promises";
-import { ignoreMissingFile, ignoreSystemError, keptModifiedAtMs } from "@holdfast/base";
+import { encodeFileTime, ignoreMissingFile, ignoreSystemError, keptModifiedAtMs, modifiedTimeOf } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { escapeNameWhole, safeLocalName } from "../local/escaped-name.ts";
@@ -81,7 +81,11 @@ async function* filesBelow(
   const { entry, path, localPath } = wanted;
   let folder: MadeFolder;
   try {
-    folder = new MadeFolder(localPath, (await makeLocal(localPath)) ? Number(entry.modifiedAtMs) : undefined, parent);
+    folder = new MadeFolder(
+      localPath,
+      (await makeLocal(localPath)) ? encodeFileTime(modifiedTimeOf(entry)) : undefined,
+      parent,
+    );
   } catch (thrown) {
     return download.report.failed(wanted, thrown);
   }

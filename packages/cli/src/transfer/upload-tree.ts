@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { keptModifiedAtMs, must, isVirtualFolder } from "@holdfast/base";
+import { encodeFileTime, keptModifiedAtMs, modifiedTimeOf, must, isVirtualFolder } from "@holdfast/base";
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import { createLimit, forEachConcurrently, type Limit } from "@holdfast/runtime";
 import { locally } from "../local/local-failure.ts";
@@ -199,5 +199,5 @@ async function putFile(
 
 /** Returns an entry's size and modification time in the form that `isUnchanged` compares. */
 export function timesOf(entry: Entry): { readonly sizeBytes: number; readonly modifiedAtMs: number } {
-  return { sizeBytes: Number(entry.sizeBytes), modifiedAtMs: Number(entry.modifiedAtMs) };
+  return { sizeBytes: Number(entry.sizeBytes), modifiedAtMs: encodeFileTime(modifiedTimeOf(entry)) };
 }

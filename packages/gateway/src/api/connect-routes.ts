@@ -30,6 +30,7 @@ import { accessRequestHandlers } from "./services/access-request-service.ts";
 import { activityHandlers } from "./services/activity-service.ts";
 import { adminHandlers } from "./services/admin-service.ts";
 import type { Call, Handlers } from "./call.ts";
+import { fieldsWithFileTimes, withEarlyTimes } from "./early-times.ts";
 import { changeHandlers } from "./services/change-service.ts";
 import {
   encryptionHandlers,
@@ -77,8 +78,21 @@ function methodsOf<S extends DescService>(service: S, handlers: Handlers<S>): re
   return service.methods.map((method) => ({
     method,
     path: `/${service.typeName}/${method.name}`,
-    ...must(byName[method.localName], "a method has a handler"),
+    ...convertingTimes(method, must(byName[method.localName], "a method has a handler")),
   }));
+}
+
+function convertingTimes({ output, methodKind }: DescMethod, handler: AnyHandler): AnyHandler {
+  if (fieldsWithFileTimes(output).length === 0) return handler;
+  if (methodKind !== "server_streaming")
+    return { ...handler, handle: async (request, call) => withEarlyTimes(output, await handler.handle(request, call)) };
+  return {
+    ...handler,
+    async *handle(request, call) {
+      for await (const response of handler.handle(request, call) as AsyncIterable<unknown>)
+        yield withEarlyTimes(output, response);
+    },
+  };
 }
 
 /** All methods of all Connect services. */

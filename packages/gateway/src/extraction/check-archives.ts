@@ -6,7 +6,13 @@ import { PhotoListParser, type PhotoList } from "./core/icloud.ts";
 import { isAppleDouble, isInMacFolder, leavesFolder, namesOf } from "./core/item-path.ts";
 import { isJsonName, sidecarBytesMax, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
-import { pathOutsideFolder, pathTooLong, tooManyItems, unsupportedCompression } from "./failures.ts";
+import {
+  pathOutsideFolder,
+  pathTooLong,
+  tooManyItems,
+  unsupportedCompression,
+  unsupportedFeature,
+} from "./failures.ts";
 import { localTimeConverter } from "./local-time.ts";
 import { expandedBytesMaxOf, visitItems } from "./stored-archive.ts";
 
@@ -180,5 +186,6 @@ function requireReadableFile(archive: string, items: readonly CheckedItem[]): vo
         archive,
       }),
     );
+  if (items.some(({ kind }) => kind === "sparse")) throw unsupportedFeature(archive, "sparse");
   if (items.some(({ kind }) => kind === "unsupported")) throw unsupportedCompression(archive);
 }

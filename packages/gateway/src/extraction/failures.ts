@@ -58,10 +58,15 @@ export function unsupportedCompression(archive: string): HoldfastError {
 /** The names that zip, 7-Zip and `split` give to the parts of an archive. Their content does not identify them. */
 const partName = /\.z\d{2,}$|\.(zip|tar|t?gz|t?zst)[.-](part[._-]?)?(\d{2,}|a[a-z])$/i;
 
-function unsupportedFeature(archive: string, feature: UnsupportedArchive["feature"]): HoldfastError {
+/** Returns the failure for an intact archive with a feature that Holdfast lacks. */
+export function unsupportedFeature(archive: string, feature: UnsupportedArchive["feature"]): HoldfastError {
   const messages = {
     split: phrase(
       '"{archive}" is one part of a split archive, and split archives are not supported. Extract the parts on your computer and upload the files.',
+      { archive },
+    ),
+    sparse: phrase(
+      '"{archive}" contains sparse files in a format that is not supported. Create it again without --sparse, or with --format=pax.',
       { archive },
     ),
     largeWindow: phrase(

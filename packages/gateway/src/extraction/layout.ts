@@ -22,6 +22,7 @@ const skipReasons = {
   link: NoticeReason.LINK,
   special: NoticeReason.SPECIAL_FILE,
   encrypted: NoticeReason.ENCRYPTED,
+  sparse: NoticeReason.SPARSE_FILE,
   unsupported: NoticeReason.UNSUPPORTED,
   macMetadata: NoticeReason.MAC_METADATA,
 } as const;
@@ -155,7 +156,8 @@ export class Layout {
 
   #skip(path: string, reason: NoticeReason): void {
     this.progress.skippedCount++;
-    if (reason === NoticeReason.ENCRYPTED || reason === NoticeReason.UNSUPPORTED) this.progress.unreadableCount++;
+    if (reason === NoticeReason.ENCRYPTED || reason === NoticeReason.SPARSE_FILE || reason === NoticeReason.UNSUPPORTED)
+      this.progress.unreadableCount++;
     this.#notice({ path, reason, newName: "" });
   }
 

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, phrase, type FileKind } from "@holdfast/base";
+import { HoldfastError, keptModifiedAtMs, phrase, type FileKind } from "@holdfast/base";
 import { NewestPageSchema, SearchFilterSchema } from "@holdfast/proto/master/v1/search";
 import { listedEntryOf, pageEntriesMax, type ListedEntry } from "./listed-entry.ts";
 import type { Requester } from "./requester.ts";
@@ -48,5 +48,5 @@ export async function* searchNewest(
 }
 
 function boundedMs(atMs: number): bigint {
-  return BigInt(Math.min(Math.max(0, Math.floor(atMs)), Number.MAX_SAFE_INTEGER));
+  return atMs === 0 ? 0n : BigInt(atMs === Infinity ? Number.MAX_SAFE_INTEGER : keptModifiedAtMs(atMs));
 }

@@ -23,7 +23,7 @@ export interface ArchiveLimits {
   readonly windowBytesMax?: number;
 }
 
-type UnsupportedFeature = "largeWindow" | "largeHeader" | "split";
+type UnsupportedFeature = "largeWindow" | "largeHeader" | "sparse" | "split";
 
 /** The failure for an archive that cannot be read although it may be intact. */
 export class UnsupportedArchive extends DecodeFailure {
@@ -41,8 +41,8 @@ export interface ArchiveItem {
   readonly path: string;
   /** The encoding in which the path was read, unless it is UTF-8. */
   readonly nameEncoding: NameEncoding | undefined;
-  /** The content of an `encrypted` or `unsupported` file cannot be read. */
-  readonly kind: "file" | "folder" | "link" | "special" | "encrypted" | "unsupported";
+  /** The content of an `encrypted`, `sparse` or `unsupported` file cannot be read. */
+  readonly kind: "file" | "folder" | "link" | "special" | "encrypted" | "sparse" | "unsupported";
   readonly sizeBytes: number;
   /** Set for a hard link. It is the path of the earlier item whose content the link shares. */
   readonly linkedPath?: string | undefined;
@@ -69,7 +69,7 @@ export async function readAll(source: AsyncIterable<Uint8Array>): Promise<Uint8A
   return concatBytes(pieces);
 }
 
-/** Treats an error of a decompressor as damage. An error from reading the file stays what it is. */
+/** Treats an error of a decompressor or a parser as damage. An error from reading the file stays what it is. */
 export function asDamage(thrown: unknown): unknown {
   if (errorCodeOf(thrown) === "ZSTD_error_frameParameter_windowTooLarge") return new UnsupportedArchive("largeWindow");
   const isOwn = isHoldfastError(thrown) || thrown instanceof DecodeFailure;
@@ -77,7 +77,7 @@ export function asDamage(thrown: unknown): unknown {
 }
 
 /**
- * Writes `input` to a decompressor, and yields its output. Unlike `pipeline`, it has stopped reading the
+ * Writes `input` to a decompressor or a parser, and yields its output. Unlike `pipeline`, it has stopped reading the
  * input by the time it ends, so that the caller can continue to read from the same source.
  */
 export async function* through<T>(

@@ -1,12 +1,10 @@
 /**
  * Restores the holes of a sparse file in a tar archive. bsdtar, which is the `tar` of macOS and Windows, stores every file
- * with holes in this form. Source: GNU tar manual, "Storing Sparse Files".
+ * with holes in this form. Source: GNU tar manual, "Storing Sparse Files: PAX Format, Version 1.0".
  */
 import { sumOf } from "@holdfast/base";
 import { DecodeFailure } from "../decoders/source-file.ts";
 import { decompressedPieceBytes } from "./archive.ts";
-import type { StreamReader } from "./stream-reader.ts";
-import { blockBytes, checkedSize, numberAt, type PaxFields, type TarHeader } from "./tar-header.ts";
 
 /** A part of a file that is not a hole. */
 interface Region {
@@ -14,82 +12,55 @@ interface Region {
   readonly lengthBytes: number;
 }
 
-export interface SparseFile {
+/** The size of an entry in the archive, and of the file that it stands for. */
+interface Sizes {
+  readonly storedBytes: number;
   readonly sizeBytes: number;
-  /** The offset and the length of each region. Undefined if this map is at the start of the entry's content. */
-  readonly map: readonly number[] | undefined;
 }
 
+const blockBytes = 512;
 const regionsMax = 1_000_000;
 const digitsMax = 20;
 
-/** Returns undefined unless an entry is sparse. It reads the blocks that GNU tar's own format adds to the header. */
-export async function readSparseHeader(
-  reader: StreamReader,
-  { type, block }: TarHeader,
-  pax: PaxFields,
-): Promise<SparseFile | undefined> {
-  if (type === "S") return { sizeBytes: checkedSize(numberAt(block, 483, 12)), map: await readGnuMap(reader, block) };
-  const size = pax.get("GNU.sparse.realsize") ?? pax.get("GNU.sparse.size");
-  if (size === undefined) return undefined;
-  const map = pax.get("GNU.sparse.map")?.split(",").map(checkedSize) ?? [];
-  return { sizeBytes: checkedSize(size), map: pax.get("GNU.sparse.major") === "1" ? undefined : map };
+/** Returns the real size of a file if its pax header marks it as sparse in the format that can be read. */
+export function sparseSizeOf(pax: Readonly<Record<string, string>>): number | undefined {
+  const isReadable = pax["GNU.sparse.major"] === "1" && pax["GNU.sparse.minor"] === "0";
+  const size = pax["GNU.sparse.realsize"] ?? "";
+  return isReadable && /^\d{1,15}$/.test(size) ? Number(size) : undefined;
 }
 
-/** Each list of numbers is followed by a byte that says whether another block continues it. */
-async function readGnuMap(reader: StreamReader, header: Buffer): Promise<readonly number[]> {
-  const map: number[] = [];
-  for (
-    let list = header.subarray(386, 483);
-    map.length <= 2 * regionsMax;
-    list = (await reader.read(blockBytes)).subarray(0, 505)
-  ) {
-    for (let at = 0; at + 12 < list.length && list[at] !== 0; at += 12) map.push(checkedSize(numberAt(list, at, 12)));
-    if (list.at(-1) === 0) return map;
-  }
-  return invalidMap();
-}
-
-/** Yields the content of a sparse file, whose entry takes up the next `storedBytes`. Throws `DecodeFailure`. */
-export async function* expandSparseFile(
-  reader: StreamReader,
-  { sizeBytes, map }: SparseFile,
-  storedBytes: number,
-): AsyncGenerator<Uint8Array> {
-  const entryEndBytes = reader.offsetBytes + storedBytes;
-  const regions = regionsOf(map ?? (await readMap(reader)), sizeBytes);
-  if (reader.offsetBytes + sumOf(regions, ({ lengthBytes }) => lengthBytes) !== entryEndBytes) invalidMap();
+/** Yields the content of a file whose entry has a map of its regions, followed by their data. Throws `DecodeFailure`. */
+export async function* expandSparseFile(stored: AsyncIterable<Uint8Array>, sizes: Sizes): AsyncGenerator<Uint8Array> {
+  const entry = new EntryReader(stored);
   let endBytes = 0;
-  for (const { offsetBytes, lengthBytes } of regions) {
+  for (const { offsetBytes, lengthBytes } of await readMap(entry, sizes)) {
     yield* zeros(offsetBytes - endBytes);
-    yield* reader.stream(lengthBytes);
+    yield* entry.take(lengthBytes);
     endBytes = offsetBytes + lengthBytes;
   }
-  yield* zeros(sizeBytes - endBytes);
+  yield* zeros(sizes.sizeBytes - endBytes);
 }
 
 /** The map has one number in each line: the number of regions, and then the offset and the length of each. */
-async function readMap(reader: StreamReader): Promise<readonly number[]> {
+async function readMap(entry: EntryReader, { storedBytes, sizeBytes }: Sizes): Promise<readonly Region[]> {
   const numbers: number[] = [];
   const isComplete = (): boolean => numbers.length > 2 * (numbers[0] ?? 0);
-  for (let unfinished = ""; !isComplete();) {
-    const lines = (unfinished + (await reader.read(blockBytes)).toString("latin1")).split("\n");
+  let [mapBytes, unfinished] = [0, ""];
+  for (; !isComplete(); mapBytes += blockBytes) {
+    for await (const piece of entry.take(blockBytes)) unfinished += Buffer.from(piece).toString("latin1");
+    const lines = unfinished.split("\n");
     unfinished = lines.pop() ?? "";
     for (const line of lines) if (!isComplete()) numbers.push(/^\d+$/.test(line) ? Number(line) : invalidMap());
     if (!isComplete() && (unfinished.length > digitsMax || (numbers[0] ?? 0) > regionsMax)) invalidMap();
   }
-  return numbers.slice(1);
-}
-
-function regionsOf(map: readonly number[], sizeBytes: number): readonly Region[] {
   const regions: Region[] = [];
-  for (let at = 0, endBytes = 0; at < map.length; at += 2) {
-    const [offsetBytes = 0, lengthBytes = 0] = map.slice(at, at + 2);
+  for (let at = 1, endBytes = 0; at < numbers.length; at += 2) {
+    const [offsetBytes = 0, lengthBytes = 0] = numbers.slice(at, at + 2);
     if (offsetBytes < endBytes || offsetBytes + lengthBytes > sizeBytes) invalidMap();
     endBytes = offsetBytes + lengthBytes;
     regions.push({ offsetBytes, lengthBytes });
   }
-  return regions;
+  return mapBytes + sumOf(regions, ({ lengthBytes }) => lengthBytes) === storedBytes ? regions : invalidMap();
 }
 
 function invalidMap(): never {
@@ -99,4 +70,27 @@ function invalidMap(): never {
 function* zeros(lengthBytes: number): Generator<Uint8Array> {
   for (let leftBytes = lengthBytes; leftBytes > 0; leftBytes -= decompressedPieceBytes)
     yield new Uint8Array(Math.min(leftBytes, decompressedPieceBytes));
+}
+
+/** Divides the stream of an entry into parts of given lengths. */
+class EntryReader {
+  readonly #pieces: AsyncIterator<Uint8Array>;
+  #rest: Uint8Array = new Uint8Array();
+
+  constructor(stored: AsyncIterable<Uint8Array>) {
+    this.#pieces = stored[Symbol.asyncIterator]();
+  }
+
+  async *take(lengthBytes: number): AsyncGenerator<Uint8Array> {
+    for (let leftBytes = lengthBytes; leftBytes > 0;) {
+      if (this.#rest.length === 0) {
+        const step = await this.#pieces.next();
+        this.#rest = step.done === true ? invalidMap() : step.value;
+      }
+      const part = this.#rest.subarray(0, leftBytes);
+      this.#rest = this.#rest.subarray(part.length);
+      leftBytes -= part.length;
+      yield part;
+    }
+  }
 }

@@ -1,9 +1,12 @@
 import { isUtf8 } from "node:buffer";
+import type { Writable } from "node:stream";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import type { NameEncoding } from "@holdfast/base";
+import { extract, type Header } from "tar-stream";
 import { nameDecoder } from "../decoders/name-encoding.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 import {
+  asDamage,
   decompressedPieceBytes,
   readAll,
   through,
@@ -12,45 +15,38 @@ import {
   type ArchiveItem,
   type ArchiveLimits,
 } from "./archive.ts";
-import { expandSparseFile, readSparseHeader } from "./sparse-file.ts";
-import { StreamReader } from "./stream-reader.ts";
-import {
-  blockBytes,
-  checkedSize,
-  parseHeader,
-  parsePaxFields,
-  textAt,
-  type PaxFields,
-  type TarHeader,
-} from "./tar-header.ts";
+import { expandSparseFile, sparseSizeOf } from "./sparse-file.ts";
 
 export type Compression = "none" | "gzip" | "zstd";
 
-/** The header of an item, with the extended headers before it applied. */
-interface TarEntry extends TarHeader {
-  readonly pax: PaxFields;
+/** An entry of tar-stream, with the fields that its own types omit. */
+interface TarEntry extends AsyncIterable<Uint8Array> {
+  readonly header: Omit<Header, "pax"> & {
+    /** The offset of the entry's content in the uncompressed archive. */
+    readonly byteOffset: number;
+    readonly typeflag: string;
+    readonly pax: Readonly<Record<string, string>> | null;
+  };
+  resume(): void;
 }
 
-/** An extended header is parsed without a pause. Go's archive/tar has the same limit. */
-const extendedBytesMax = 1024 * 1024;
-const zeroBlock = new Uint8Array(blockBytes);
-/** "S" is a sparse file of GNU tar, and "D" is a folder in one of its incremental backups. */
+const blockBytes = 512;
+/** With Latin-1, the bytes of a name arrive unchanged. The unknown format is that of Unix V7, which has no signature. */
+const parserOptions: object = { filenameEncoding: "latin1", allowUnknownFormat: true };
 const kindByType: Readonly<Record<string, ArchiveItem["kind"]>> = {
-  0: "file",
-  1: "link",
-  2: "link",
-  3: "special",
-  4: "special",
-  5: "folder",
-  6: "special",
-  7: "file",
-  S: "file",
-  D: "folder",
+  file: "file",
+  "contiguous-file": "file",
+  directory: "folder",
+  link: "link",
+  symlink: "link",
+  "block-device": "special",
+  "character-device": "special",
+  fifo: "special",
 };
-/** The headers of pax and Solaris, and GNU tar's long paths and link targets. They describe the next item. */
-const extendedTypes = "xXLK";
-/** Global pax headers, GNU tar's volume labels and rename lists, and the ACLs and attributes of Solaris. */
-const ignoredTypes = "gVNAE";
+/** GNU tar's types for a folder in an incremental backup, and for a sparse file. */
+const kindByFlag: Readonly<Record<string, ArchiveItem["kind"]>> = { D: "folder", S: "sparse" };
+/** GNU tar's volume labels, and the ACLs and extended attributes of Solaris. */
+const ignoredFlags = new Set(["V", "A", "E"]);
 
 /**
  * Yields the items of a tar archive. A compressed archive has a single checksum at its end, so its items can be trusted
@@ -64,36 +60,50 @@ export async function* readTar(
   const stored = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes });
   const expanded =
     compression === "none" ? stored : through<Uint8Array>(stored, createDecompressor(compression, limits));
-  const pieces = limited(expanded, limits);
-  const reader = new StreamReader(pieces);
-  try {
-    for (let itemCount = 1; ; itemCount++) {
-      // gzip has its own check for an archive that was cut off between two entries.
-      if (compression !== "gzip" && (await reader.isAtEnd()))
-        throw new DecodeFailure("damaged", "the archive has no end marker");
-      const entry = await readEntry(reader);
-      if (entry === undefined) return;
-      if (itemCount > limits.itemsMax) throw new DecodeFailure("tooMuchMemory", "the archive has too many entries");
-      const item = await itemOf(reader, entry, file.nameEncoding ?? "windows-1252");
-      const endBytes = endOf(reader, entry);
-      yield item;
-      await reader.skipTo(endBytes);
+  let [expandedBytes, itemCount, contentEndBytes] = [0, 0, 0];
+  // GNU tar's own format for sparse files adds blocks that the parser mistakes for content, so it loses its place.
+  let isAfterSparseFile = false;
+  async function* limited(): AsyncGenerator<Uint8Array> {
+    for await (const piece of expanded) {
+      expandedBytes += piece.length;
+      if (expandedBytes > limits.expandedBytesMax) throw new DecodeFailure("tooLarge", "the archive expands too much");
+      // The parser is synchronous, so it gets pieces that it can handle quickly.
+      for (let at = 0; at < piece.length; at += decompressedPieceBytes)
+        yield piece.subarray(at, at + decompressedPieceBytes);
     }
-  } finally {
-    await pieces.return(undefined);
   }
+  // The parser runs on the event loop, so patches/tar-stream@3.2.2.patch bounds its work for each header.
+  const parser = extract(parserOptions) as unknown as Writable & AsyncIterable<TarEntry>;
+  try {
+    for await (const entry of through<TarEntry>(limited(), parser)) {
+      if (++itemCount > limits.itemsMax) throw new DecodeFailure("tooMuchMemory", "the archive has too many entries");
+      const { type, typeflag, byteOffset, size, name } = entry.header;
+      // These entries continue a file from the previous volume, in GNU tar's own format and in the pax format.
+      if (typeflag === "M" || (itemCount === 1 && /\/GNUFileParts[./]/.test(name)))
+        throw new UnsupportedArchive("split");
+      isAfterSparseFile ||= typeflag === "S";
+      contentEndBytes = byteOffset + (type === "directory" ? 0 : size);
+      if (!ignoredFlags.has(typeflag)) yield await itemOf(entry, file.nameEncoding ?? "windows-1252");
+      entry.resume();
+    }
+  } catch (thrown) {
+    throw explained(thrown, { isAtStart: itemCount === 0, isAfterSparseFile });
+  }
+  // The parser does not notice if an archive was cut off between two entries. gzip has its own check for that.
+  if (compression !== "gzip" && expandedBytes < contentEndBytes + blockBytes)
+    throw new DecodeFailure("damaged", "the archive has no end marker");
 }
 
-/** Enforces the limit on the size. Fewer bytes than a header are not a tar archive. */
-async function* limited(expanded: AsyncIterable<Uint8Array>, limits: ArchiveLimits): AsyncGenerator<Uint8Array> {
-  let expandedBytes = 0;
-  for await (const piece of expanded) {
-    expandedBytes += piece.length;
-    if (expandedBytes > limits.expandedBytesMax) throw new DecodeFailure("tooLarge", "the archive expands too much");
-    for (let at = 0; at < piece.length; at += decompressedPieceBytes)
-      yield piece.subarray(at, at + decompressedPieceBytes);
-  }
-  if (expandedBytes < blockBytes) throw new DecodeFailure("unknown", "the file is not a tar archive");
+/** Replaces the errors of the parser that do not mean damage. */
+function explained(
+  thrown: unknown,
+  { isAtStart, isAfterSparseFile }: Record<"isAtStart" | "isAfterSparseFile", boolean>,
+): unknown {
+  if (!(thrown instanceof DecodeFailure)) return thrown;
+  if (thrown.message.includes("Header exceeds max size")) return new UnsupportedArchive("largeHeader");
+  if (!thrown.message.includes("tar header")) return thrown;
+  if (isAfterSparseFile) return new UnsupportedArchive("sparse");
+  return isAtStart ? new DecodeFailure("unknown", "the file is not a tar archive") : thrown;
 }
 
 function createDecompressor(compression: "gzip" | "zstd", { windowBytesMax }: ArchiveLimits) {
@@ -103,68 +113,50 @@ function createDecompressor(compression: "gzip" | "zstd", { windowBytesMax }: Ar
   return createZstdDecompress({ chunkSize: decompressedPieceBytes, params });
 }
 
-/** Reads the headers of the next item. It continues after an end marker, because archives can be concatenated. */
-async function readEntry(reader: StreamReader): Promise<TarEntry | undefined> {
-  const extended = new Map<string, Buffer>();
-  while (!(await reader.isAtEnd())) {
-    const block = await reader.read(blockBytes);
-    if (block.equals(zeroBlock)) continue;
-    const header = parseHeader(block);
-    if (header === undefined)
-      throw new DecodeFailure(reader.offsetBytes === blockBytes ? "unknown" : "damaged", "a tar header is invalid");
-    const { type, storedBytes } = header;
-    const endBytes = endOf(reader, header);
-    if (type === "M") throw new UnsupportedArchive("split");
-    if (!(extendedTypes + ignoredTypes).includes(type)) return entryOf(header, extended);
-    if (storedBytes <= extendedBytesMax) extended.set(type, await reader.read(storedBytes));
-    else if (extendedTypes.includes(type)) throw new UnsupportedArchive("largeHeader");
-    // In the pax format, this is the only sign that the first file is the rest of one in the previous volume.
-    if (type === "g" && extended.get(type)?.includes(" GNU.volume.offset=") === true)
-      throw new UnsupportedArchive("split");
-    await reader.skipTo(endBytes);
-  }
-  if ([...extended.keys()].some((type) => extendedTypes.includes(type)))
-    throw new DecodeFailure("damaged", "the archive ends after an extended header");
-  return undefined;
-}
-
-function entryOf(header: TarHeader, extended: ReadonlyMap<string, Buffer>): TarEntry {
-  const pax = parsePaxFields(extended.get("x") ?? extended.get("X") ?? Buffer.alloc(0));
-  const [longPath, longLink] = [extended.get("L"), extended.get("K")].map((one) => one && textAt(one, 0, one.length));
-  return {
-    ...header,
-    pax,
-    path: pax.get("GNU.sparse.name") ?? pax.get("path") ?? longPath ?? header.path,
-    linkedPath: pax.get("linkpath") ?? longLink ?? header.linkedPath,
-    // Some programs state a size for a folder, but store no content.
-    storedBytes: header.type === "5" ? 0 : checkedSize(pax.get("size") ?? header.storedBytes),
-    modifiedAtMs: pax.has("mtime") ? Number(pax.get("mtime")) * 1000 : header.modifiedAtMs,
-  };
-}
-
-function endOf({ offsetBytes }: StreamReader, { storedBytes }: TarHeader): number {
-  return offsetBytes + Math.ceil(storedBytes / blockBytes) * blockBytes;
-}
-
-async function itemOf(reader: StreamReader, entry: TarEntry, encoding: NameEncoding): Promise<ArchiveItem> {
-  const { type, storedBytes, modifiedAtMs } = entry;
-  const sparse = await readSparseHeader(reader, entry, entry.pax);
+async function itemOf(entry: TarEntry, encoding: NameEncoding): Promise<ArchiveItem> {
+  const { name, linkname, type, typeflag, size } = entry.header;
+  const pax = entry.header.pax ?? {};
+  const sparseBytes = sparseSizeOf(pax);
+  const isOldSparse = sparseBytes === undefined && Object.keys(pax).some((key) => key.startsWith("GNU.sparse."));
   // Old programs mark a folder only with a final slash.
-  const isOldFolder = type === "0" && storedBytes === 0 && entry.path.endsWith("/");
-  const kind = isOldFolder ? "folder" : (kindByType[type] ?? "unsupported");
+  const isOldFolder = type === "file" && size === 0 && name.endsWith("/");
+  const kind = isOldSparse
+    ? "sparse"
+    : (kindByType[isOldFolder ? "directory" : type] ?? kindByFlag[typeflag] ?? "unsupported");
   const content = () =>
-    sparse === undefined ? reader.stream(storedBytes) : expandSparseFile(reader, sparse, storedBytes);
-  const decode = (name: Buffer): string => (isUtf8(name) ? name.toString() : nameDecoder(encoding)(name));
-  const path = Buffer.from(entry.path, "latin1");
+    sparseBytes === undefined
+      ? contentOf(entry)
+      : expandSparseFile(contentOf(entry), { storedBytes: size, sizeBytes: sparseBytes });
+  const modifiedAtMs = modifiedAtMsOf(entry);
+  const path = pax["GNU.sparse.name"] || pax["path"];
   return {
-    path: decode(path),
-    nameEncoding: isUtf8(path) ? undefined : encoding,
+    ...(path ? { path, nameEncoding: undefined } : await decodeName(name, encoding)),
     kind,
-    sizeBytes: kind === "folder" ? 0 : (sparse?.sizeBytes ?? storedBytes),
-    linkedPath: type === "1" ? decode(Buffer.from(entry.linkedPath, "latin1")) : undefined,
+    sizeBytes: kind === "folder" ? 0 : (sparseBytes ?? size),
+    linkedPath: type === "link" ? pax["linkpath"] || (await decodeName(linkname ?? "", encoding)).path : undefined,
     modifiedAtMs: Number.isFinite(modifiedAtMs) ? modifiedAtMs : undefined,
     isLocalTime: false,
     content,
     wholeContent: () => readAll(content()),
   };
+}
+
+async function* contentOf(entry: TarEntry): AsyncGenerator<Uint8Array> {
+  try {
+    yield* entry;
+  } catch (thrown) {
+    throw asDamage(thrown);
+  }
+}
+
+async function decodeName(latin1: string, encoding: NameEncoding): Promise<Pick<ArchiveItem, "path" | "nameEncoding">> {
+  const name = Buffer.from(latin1, "latin1");
+  if (isUtf8(name)) return { path: name.toString(), nameEncoding: undefined };
+  return { path: (await nameDecoder(encoding))(name), nameEncoding: encoding };
+}
+
+function modifiedAtMsOf({ header: { pax, mtime } }: TarEntry): number {
+  if (pax?.["mtime"] !== undefined) return Number(pax["mtime"]) * 1000;
+  // tar-stream reads a negative number as one too high.
+  return mtime.getTime() - (mtime.getTime() < 0 ? 1000 : 0);
 }

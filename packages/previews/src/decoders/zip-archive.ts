@@ -38,12 +38,15 @@ export async function readZipEntries(
   if (directory === undefined) throw new DecodeFailure("damaged", "the zip has no central directory");
   const utf8 = createDecoder("utf-8");
   const isLegacy = (record: ZipRecord): boolean => !record.isUtf8 && !isUtf8(record.name);
-  const encoding =
-    chosenEncoding ?? (await guessNameEncoding(directory.records.filter(isLegacy).map(({ name }) => name)));
-  const decodeLegacy = nameDecoder(encoding);
+  const legacyNames = directory.records.filter(isLegacy).map(({ name }) => name);
+  const encoding = legacyNames.length === 0 ? undefined : (chosenEncoding ?? (await guessNameEncoding(legacyNames)));
+  const decodeLegacy = encoding && (await nameDecoder(encoding));
   const entries = directory.records.map((record) => {
     const nameEncoding = isLegacy(record) ? encoding : undefined;
-    const path = (nameEncoding ? decodeLegacy(record.name) : utf8.decode(record.name)).replaceAll("\\", "/");
+    const path = (nameEncoding && decodeLegacy ? decodeLegacy(record.name) : utf8.decode(record.name)).replaceAll(
+      "\\",
+      "/",
+    );
     const isFolder = record.sizeBytes === 0 && (path.endsWith("/") || record.type === "folder");
     return { ...record, path, isFolder, nameEncoding };
   });

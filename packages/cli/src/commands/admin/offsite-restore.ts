@@ -1,6 +1,6 @@
 /** The commands that look into an off-site snapshot, and restore a folder from it. */
 import { fromBinary } from "@bufbuild/protobuf";
-import { counted, formatBytes } from "@holdfast/base";
+import { counted, formatBytes, modifiedTimeOf } from "@holdfast/base";
 import {
   FolderRestoreReportSchema,
   FolderRestoreService,
@@ -125,8 +125,8 @@ export const backupRestore = defineCommand({
   },
 });
 
-function itemDocument({ name, kind, isDeleted, fileCount, sizeBytes, olderVersionsBytes, modifiedAtMs }: SnapshotItem) {
-  const modifiedAt = isoTime(modifiedAtMs);
+function itemDocument({ name, kind, isDeleted, fileCount, sizeBytes, olderVersionsBytes, ...times }: SnapshotItem) {
+  const modifiedAt = isoTime(modifiedTimeOf(times));
   return { name, kind: kindNames[kind], isDeleted, fileCount, sizeBytes, olderVersionsBytes, modifiedAt };
 }
 

@@ -18,6 +18,7 @@ import { brandingOfPage } from "./branding-routes.ts";
 import { sendArchive } from "../../http/answer-archive.ts";
 import { getContent } from "./download-route.ts";
 import { getThumbnail } from "./thumbnail-route.ts";
+import { withEarlyTimes } from "../early-times.ts";
 
 const visitBytesMax = 8192;
 const senderNameLengthMax = 100;
@@ -57,7 +58,8 @@ export async function postVisit(gateway: Gateway, exchange: Exchange, token: str
     caller?.visitor === undefined
       ? { needsPassword: true }
       : { ...facts, allowsComments: link.allowsComments, senderName: caller.visitor.senderName };
-  sendJson(response, 200, toJson(VisitResponseSchema, create(VisitResponseSchema, answer)) as Record<string, unknown>);
+  const message = withEarlyTimes(VisitResponseSchema, create(VisitResponseSchema, answer));
+  sendJson(response, 200, toJson(VisitResponseSchema, message) as Record<string, unknown>);
 }
 
 async function readVisitRequest(exchange: Exchange): Promise<VisitRequest> {

@@ -1,4 +1,5 @@
 import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSync } from "node:sqlite";
+import { modifiedTimeOf, encodeFileTime } from "@holdfast/base";
 import { Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import type { StoredVersion } from "../../../transfer/upload-parts.ts";
 import type { Properties } from "./multistatus.ts";
@@ -121,8 +122,8 @@ export class Inventory {
 
   /** Notes an entry of the Holdfast folder that corresponds to `folder`. */
   addExisting(folder: Item, entry: Entry): void {
-    const { entryId, versionId, sizeBytes, modifiedAtMs, unreadable } = entry;
-    const fields = [entryId, versionId, sizeBytes, modifiedAtMs, unreadable].join();
+    const { entryId, versionId, sizeBytes, unreadable } = entry;
+    const fields = [entryId, versionId, sizeBytes, encodeFileTime(modifiedTimeOf(entry)), unreadable].join();
     this.#prepared("INSERT OR REPLACE INTO existing VALUES (?, ?, ?)").run(folder.id, entry.name, fields);
   }
 

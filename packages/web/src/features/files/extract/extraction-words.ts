@@ -106,6 +106,7 @@ export function noticeText({ reason, newName: name, encoding = "" }: ExtractionN
     [NoticeReason.LINK]: t("Skipped, because it is a link."),
     [NoticeReason.SPECIAL_FILE]: t("Skipped, because it is not an ordinary file."),
     [NoticeReason.ENCRYPTED]: t("Skipped, because it is password-protected. Download the archive to open it."),
+    [NoticeReason.SPARSE_FILE]: t("Skipped, because it is a sparse file in a format that is not supported."),
     [NoticeReason.MAC_METADATA]: t("Skipped, because it contains only macOS metadata."),
     [NoticeReason.NEWER_FILE_EXISTS]: t("Saved as “{name}”, because the existing file is newer.", { name }),
     [NoticeReason.EARLIER_VERSION]: t("Skipped, because the existing file has this content as an earlier version."),

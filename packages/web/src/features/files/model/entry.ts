@@ -1,4 +1,4 @@
-import { decodeFileTime, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
+import { modifiedTimeOf, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import {
   EntryKind,
   type Author,
@@ -107,7 +107,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
             revision: safeInteger(treeRevision),
           },
     createdAtMs: safeInteger(wire.createdAtMs),
-    modifiedAtMs: decodeFileTime(wire.modifiedAtMs),
+    modifiedAtMs: modifiedTimeOf(wire),
     arrivedAtMs: safeInteger(wire.arrivedAtMs),
     changedBy: wire.changedBy,
     revision: safeInteger(wire.revision),

@@ -1,4 +1,4 @@
-import { decodeFileTime, minuteMs, safeInteger, unreadableReason } from "@holdfast/base";
+import { minuteMs, modifiedTimeOf, safeInteger, unreadableReason } from "@holdfast/base";
 import { AccessConsent, type Version } from "@holdfast/proto/model/v1/model";
 import { needsConsent } from "../../../lib/failure.ts";
 import { formatSize } from "../../../lib/format.ts";
@@ -32,7 +32,7 @@ export function asOfVersion(entry: DriveEntry, version: Version): DriveEntry {
     ...entry,
     versionId: safeInteger(version.versionId),
     sizeBytes: safeInteger(version.sizeBytes),
-    modifiedAtMs: decodeFileTime(version.modifiedAtMs),
+    modifiedAtMs: modifiedTimeOf(version),
     unreadable: unreadableReason(version.unreadable),
   };
 }
