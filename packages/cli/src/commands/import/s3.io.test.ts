@@ -336,7 +336,8 @@ test.each([
     const query = new URL(url, "http://source").searchParams;
     if (query.has("versioning") && hasVersions)
       return void response.end("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
-    if (!query.has("prefix")) return void response.writeHead(200, { etag }).end("x");
+    const isDeleted = url.endsWith("/db/daily.txt") && !keys.includes("db/daily.txt");
+    if (!query.has("prefix")) return void response.writeHead(isDeleted ? 404 : 200, { etag }).end("x");
     const [root, kind] = query.has("versions") ? ["ListVersionsResult", "Version"] : ["ListBucketResult", "Contents"];
     const wanted = query.get("prefix") ?? "";
     if (deniedPrefixes.has(wanted)) return void response.writeHead(403).end();
