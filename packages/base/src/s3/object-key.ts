@@ -2,7 +2,7 @@ import type { ErrorReason } from "../errors.ts";
 import { checkName, nameBytesMax, normaliseName } from "../names/name.ts";
 import { utf8Length } from "../bytes/utf8.ts";
 
-/** The largest length of a key in UTF-8. */
+/** The longest key that S3 accepts, in bytes of UTF-8. */
 export const keyBytesMax = 1024;
 const shallowNamesMax = 8;
 
