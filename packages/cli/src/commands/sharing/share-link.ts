@@ -182,7 +182,7 @@ export const s3MakePrivate = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     const links = (await linksReaching(session, entryId)).filter(({ bucket }) => bucket !== undefined);
-    // A policy that denies something goes last, because it may be all that keeps files with a public ACL private.
+    // A policy that denies something goes last, because revoking it also revokes the bucket's other links.
     links.sort((one, other) => Number(one.denials !== undefined) - Number(other.denials !== undefined));
     for (const { linkId } of links.filter((link) => link.entryId === entryId))
       await sendChange(session.links.removeLink, { linkId }, signal);

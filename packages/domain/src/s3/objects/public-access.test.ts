@@ -144,6 +144,17 @@ test("a policy's denials still apply when its key has been revoked", () => {
   expect([isPublic("acl"), deletePolicy("site", asAccount(ann)), isPublic("acl")]).toEqual([false, "ok", true]);
 });
 
+test("a denial covers both Unicode forms, and revoking its policy publishes nothing", () => {
+  const keys = ["prive\u0301/a", "b\u00fcro/a"];
+  for (const name of keys) put(name, { isPublic: true });
+  const denials = { readPatterns: ["priv\u00e9/*", "bu\u0308ro/*"], deniesListing: false };
+  send({ kind: "setBucketPolicy", bucket: "site", policy: "{}", readPatterns: ["*"], listPrefixes: [], denials });
+  expect(keys.filter((name) => isPublic(name))).toEqual([]);
+  const linkId = bucketLinksOf(world.tables, bucketId).find((link) => link.denials)?.linkId ?? 0;
+  expect(send({ kind: "removeLink", linkId }, asAccount(ann))).toBe("ok");
+  expect(keys.filter((name) => isPublic(name))).toEqual([]);
+});
+
 test("after a suspension, a new public upload does not bring back the earlier ones", () => {
   const both = publishBoth();
   world.fold(suspendAccess(world.tables, "recordsMissing"));

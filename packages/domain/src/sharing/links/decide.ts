@@ -25,7 +25,8 @@ import {
 import { checkShareable, checkSharedEntryLimit, type Sharing } from "../../changes/sharing/sharing.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
-import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy } from "../../tree/access/links.ts";
+import { goneLinkedEntriesSet, linkIdsOf, linkTable, openPolicy, readLinkPolicy } from "../../tree/access/links.ts";
+import { bucketLinksOf } from "../../tree/access/public-buckets.ts";
 import { uploadsOfUserSet } from "../../tree/usage/upload-tables.ts";
 
 /** The highest visitor limit. It bounds the size of the link's row, which lists the visitors. */
@@ -183,7 +184,10 @@ function checkSettings(
 
 /** Revokes a link on behalf of a user. */
 export function decideRemoveLink(tables: TableReader, link: FoundLink, userId: number): DecideResult {
-  return ok({ events: linkEnding(tables, link, userId), outcome: {} });
+  // A policy's denials may be all that keeps objects with a public ACL private, so the ACLs are revoked with it.
+  const hasDenials = tables.get(linkTable, [link.linkId])?.denials !== undefined;
+  const revoked = hasDenials ? bucketLinksOf(tables, link.entryId) : [link];
+  return ok({ events: revoked.flatMap((one) => linkEnding(tables, one, userId)), outcome: {} });
 }
 
 /**

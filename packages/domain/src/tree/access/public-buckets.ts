@@ -1,5 +1,5 @@
 /** Stores the public names of S3 buckets, and determines which keys the links of a bucket cover (ADR 113). */
-import { isBucketName, keyBytesMax, KeyMatcher, must, wildcardLengthOf } from "@holdfast/base";
+import { isBucketName, keyBytesMax, KeyMatcher, must, normaliseName, wildcardLengthOf } from "@holdfast/base";
 import { PublicSource } from "@holdfast/proto/model/v1/link";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { teamOf } from "../../kernel/users.ts";
@@ -91,7 +91,8 @@ export function placeOfKey(
   const patterns = links.flatMap(({ bucket }) => bucket.readPatterns);
   const cost = wildcardLengthOf([...patterns, ...deniedPatterns]) / 8;
   tables.meter.charge(cost);
-  const [allowed, denied] = [KeyMatcher.of(patterns), KeyMatcher.of(deniedPatterns)];
+  // Both Unicode forms of a name look the same, so a denial applies to both.
+  const [allowed, denied] = [KeyMatcher.of(patterns), KeyMatcher.of(deniedPatterns.map(normaliseName))];
   const listed = KeyMatcher.of([], deniesListing ? [] : links.flatMap(({ bucket }) => bucket.listPrefixes));
   return placeAfter(tables, { key: "", links, allowed, denied, listed, deniesListing, cost }, key);
 }
@@ -105,7 +106,7 @@ function placeAfter(tables: TableReader, place: PlaceInBucket, part: string): Pl
   tables.meter.charge(cost);
   const reading = isTooLong
     ? { denied: KeyMatcher.of(["*"]) }
-    : { allowed: allowed.after(part), denied: denied.after(part) };
+    : { allowed: allowed.after(part), denied: denied.after(normaliseName(part)) };
   return { ...place, ...reading, key, listed: listed.after(part), cost };
 }
 

@@ -86,3 +86,12 @@ test("a Deny narrows what is public, and is refused without an Allow", () => {
   expect(parse([read, { ...deny, Action: ["s3:PutObject", "s3:Delete*"] }])).toEqual(parse(read));
   expect(() => parse({ ...deny, Action: "s3:DeleteObject" })).toThrow("never restricts an S3 key");
 });
+
+test.each([{ Resource: "arn:aws:s3:::data*" }, { Action: "s3:GetObject*" }, { NotAction: [], NotResource: [] }])(
+  "a statement with %j makes all objects readable",
+  (fields) => {
+    const usual = { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::data/*" };
+    const text = JSON.stringify({ Statement: { ...usual, ...fields } });
+    expect(parsePolicy(text, "data")).toEqual({ readPatterns: ["*"], listPrefixes: [] });
+  },
+);

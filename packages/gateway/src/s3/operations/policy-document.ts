@@ -61,12 +61,23 @@ function parseJson(text: string): unknown {
 }
 
 function rulesOfStatement(value: unknown, bucket: string): Statement {
-  const statement = objectOf(value, "A statement", ["Sid", "Effect", "Principal", "Action", "Resource", "Condition"]);
+  // RustFS writes the fields that it does not use as empty lists.
+  const fields = Object.entries(objectOf(value, "A statement")).filter(
+    ([, one]) => !Array.isArray(one) || one.length > 0,
+  );
+  const statement = objectOf(Object.fromEntries(fields), "A statement", [
+    "Sid",
+    "Effect",
+    "Principal",
+    "Action",
+    "Resource",
+    "Condition",
+  ]);
   const isDeny = statement["Effect"] === "Deny";
   if (!isDeny && statement["Effect"] !== "Allow") throw unsupported('"Effect" must be "Allow" or "Deny".');
   requireEveryone(statement["Principal"]);
   const written = textsOf(statement["Action"], "Action");
-  const resources = textsOf(statement["Resource"], "Resource").map((one) => keyPatternOf(one, bucket));
+  const resources = textsOf(statement["Resource"], "Resource").flatMap((one) => keyPatternsOf(one, bucket));
   const [patterns, hasBucket] = [resources.filter((one) => one !== undefined), resources.includes(undefined)];
   const actions = isDeny ? deniedActionsOf(written, hasBucket) : written.map(supportedActionOf);
   const prefixes = prefixesOf(statement["Condition"]);
@@ -117,17 +128,19 @@ function requireEveryone(principal: unknown): void {
 function supportedActionOf(written: string): string {
   const action = written.toLowerCase();
   if (supportedActions.has(action)) return action;
+  if (action === "s3:getobject*") return "s3:getobject";
   const advice = writingAction.test(action)
     ? " Holdfast does not let strangers upload or delete objects. To receive uploads without a key, use a presigned URL or an upload-only link."
     : "";
   throw unsupported(`The action "${written}" cannot be public.${advice}`);
 }
 
-/** Returns the pattern of keys that a resource names, or undefined if it names the bucket itself. */
-function keyPatternOf(resource: string, bucket: string): string | undefined {
+/** Returns the patterns of keys that a resource names. Undefined stands for the bucket itself. */
+function keyPatternsOf(resource: string, bucket: string): (string | undefined)[] {
   const arn = `arn:aws:s3:::${bucket}`;
-  if (resource === arn) return undefined;
-  if (resource.startsWith(`${arn}/`)) return patternOf(resource.slice(arn.length + 1));
+  if (resource === arn) return [undefined];
+  if (resource === `${arn}*`) return [undefined, "*"];
+  if (resource.startsWith(`${arn}/`)) return [patternOf(resource.slice(arn.length + 1))];
   throw unsupported(`The resource "${resource}" must be "${arn}" or begin with "${arn}/".`);
 }
 
