@@ -1,16 +1,18 @@
 /** Decides what an app password or S3 key deletes permanently in a folder with application data (ADR 141). */
 import type { AccountPrincipal } from "@holdfast/base";
-import { pinnedMomentsSet } from "../../kernel/app-passwords.ts";
+import { appPasswordsSet, appPasswordTable, pinnedMomentsSet } from "../../kernel/app-passwords.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
+import { orderedCount, orderedIds, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
-import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { entryKind, entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { changerOfVersion } from "../../tree/past/past.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { isUnprotected, unprotectedTree, usesAppData } from "../../tree/places/app-data.ts";
 import { locateEvenIfHidden, type LocatedEntry } from "../../tree/places/locate.ts";
+import { departuresSet, readPlace } from "../../tree/places/places.ts";
 import { isDispensable } from "../../tree/versions/version-retention.ts";
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 
@@ -59,7 +61,21 @@ export function isPrunable(
     if (!isOwn || snapshotTest(tables, entryId, atMs)(entry)) return false;
     cost += entry.versionCount + snapshotCost;
   }
-  return true;
+  return found.entry.kind === entryKind.file || !hasNeededFolder(tables, tree, writer.userId);
+}
+
+/** Returns whether a key is limited to a folder in a tree, or the history of an entry outside the tree refers to one. */
+function hasNeededFolder(tables: TableReader, tree: ReadonlyMap<number, EntryRecord>, userId: number): boolean {
+  let leftCount = checkCostMax;
+  for (const [entryId, { kind, trashedChildCount }] of tree) {
+    if (kind !== entryKind.folder) continue;
+    const placeIds = orderedIds(tables, departuresSet(entryId), { offset: 0, limit: leftCount });
+    leftCount -= placeIds.length;
+    if (trashedChildCount !== undefined || leftCount === 0) return true;
+    if (placeIds.some((placeId) => !tree.has(readPlace(tables, placeId)?.entryId ?? 0))) return true;
+  }
+  const keys = orderedPage(tables, appPasswordsSet(userId), { offset: 0, limit: Infinity });
+  return keys.some((key) => tree.has(tables.get(appPasswordTable, [restOfTimeKey(key)])?.folderId ?? 0));
 }
 
 function mayPruneAt(tables: TableReader, { deviceId }: AccountPrincipal, found: LocatedEntry): boolean {

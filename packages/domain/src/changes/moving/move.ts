@@ -114,7 +114,7 @@ export function checkMovable(
   return ifRevision === 0 || ifRevision === revision ? undefined : changedMeanwhile();
 }
 
-/** A key could otherwise put a marked folder where people save their documents, which would then be unprotected. */
+/** Moving a marked folder ends its mark, so it takes the same permission as changing the setting. */
 function checkAppDataMove(source: LocatedEntry, { writer }: ContentContext): Refused | undefined {
   if (source.appDataId !== source.entryId || controlsAppData(writer, source)) return undefined;
   return refuse(

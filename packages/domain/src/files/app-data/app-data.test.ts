@@ -40,7 +40,30 @@ test("only a session of the owner changes the setting or moves the folder", () =
   expect(laptop.run(moveEntry({ entryId: appId, targetName: "Letters" }))).toBe("denied");
   expect([mark(scene.rootId), mark(ann.folder(appId, "inner"), false)]).toEqual(["invalidArgument", "precondition"]);
   ann.move(appId, scene.documentsId);
-  expect(locateFolder(scene.world.tables, appId).appDataId).toBe(appId);
+  expect(locateFolder(scene.world.tables, appId).appDataId).toBeUndefined();
+});
+
+test("a key that moves the parent of a marked folder cannot prune the documents that are saved there later", () => {
+  const parentId = ann.folder(scene.rootId, "Backups");
+  const photosId = ann.folder(parentId, "Photos");
+  mark(photosId);
+  laptop.move(parentId, scene.rootId, "Family");
+  const survivesDeletion = () => {
+    const fileId = laptop.put(photosId, "new.jpg");
+    laptop.trash(fileId);
+    return isRecoverable(fileId);
+  };
+  expect(survivesDeletion()).toBe(true);
+  mark(photosId);
+  expect(survivesDeletion()).toBe(false);
+});
+
+test("a folder is pruned only if no file that has left it still exists elsewhere", () => {
+  const [notesId, ownId] = [ann.folder(appId, "notes"), laptop.folder(appId, "own")];
+  laptop.trash(ann.put(notesId, "a"));
+  laptop.move(laptop.put(ownId, "a.tmp"), ownId, "a");
+  for (const id of [notesId, ownId]) laptop.trash(id);
+  expect([notesId, ownId].map(isRecoverable)).toEqual([true, false]);
 });
 
 test("an app frees the space of what it renames, overwrites and deletes, without a warning", () => {

@@ -37,10 +37,16 @@ function decideSetAppData(
 }
 
 function evolveAppDataSet(tables: Tables, { entryId, isOn }: EventOf<"appDataSet">): void {
-  const { entry, ownerId } = must(locate(tables, entryId), "an event marks a folder that exists");
+  const { entry, ownerId, ancestorIds } = must(locate(tables, entryId), "an event marks a folder that exists");
   const [appDataOwnerId, appDataSinceId] = isOn ? [ownerId, nextId(tables, "place")] : [];
   tables.set(entryTable, [entryId], { ...entry, appDataOwnerId, appDataSinceId });
-  if (isOn) addToCounter(tables, appDataCounter, 1);
+  if (!isOn) return;
+  addToCounter(tables, appDataCounter, 1);
+  for (const id of [entryId, ...ancestorIds])
+    tables.set(entryTable, [id], {
+      ...must(tables.get(entryTable, [id]), "a path has its folders"),
+      mayContainAppData: true,
+    });
 }
 
 const activity: readonly ActivityRule<EventOf<"appDataSet">>[] = [

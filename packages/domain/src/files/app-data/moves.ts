@@ -24,13 +24,16 @@ export function noteMoveWithin(tables: Tables, event: EventOf<"entryMoved" | "fi
   tables.set(entryTable, [found.entryId], { ...found.entry, appDataPlaceId: nextId(tables, "place") });
 }
 
-/** Returns the change to report if a folder that was just moved or restored may have left a marked folder. */
+/** Returns the change to report if a folder that was just moved or restored may have left a marked folder or ended a mark. */
 export function changesOfLeaving(tables: TableReader, entryId: number): readonly FeedChange[] {
   const entry = usesAppData(tables) ? tables.get(entryTable, [entryId]) : undefined;
   const former = entry?.kind === entryKind.folder ? readPlace(tables, entry.placeId ?? 0) : undefined;
   if (former === undefined || holdsAppData(tables, entryId)) return [];
   const { folderId, trashed } = originalLocation(tables, { originParentId: former.folderId, parentId: 0 });
   const mayHaveLeft =
-    folderId === 0 || holdsAppData(tables, folderId) || trashed.some((one) => one.appDataOwnerId !== undefined);
+    entry?.mayContainAppData === true ||
+    folderId === 0 ||
+    holdsAppData(tables, folderId) ||
+    trashed.some((one) => one.appDataOwnerId !== undefined);
   return mayHaveLeft ? [searchableFilesChanged] : [];
 }

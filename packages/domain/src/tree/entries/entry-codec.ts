@@ -80,6 +80,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   appDataOwnerId: later(optionalUint),
   appDataSinceId: later(optionalUint),
   appDataPlaceId: later(optionalUint),
+  mayContainAppData: later(optionalFlag),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -95,6 +96,7 @@ type FolderField =
   | "hasLifecycle"
   | "appDataOwnerId"
   | "appDataSinceId"
+  | "mayContainAppData"
   | "creatorId"
   | "creatorDeviceId"
   | "creatorActionTag";

@@ -58,8 +58,18 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   };
 }
 
+/**
+ * Returns the nearest folder on a path whose mark applies. A mark ends when its folder or one above it changes its place,
+ * because a stolen key could otherwise bring the folder to where people save their documents.
+ */
 function firstMarkedId(tables: TableReader, entryIds: readonly number[], ownerId: number): number | undefined {
-  return entryIds.find((id) => tables.get(entryTable, [id])?.appDataOwnerId === ownerId);
+  let [markedId, lastPlaceId]: [number | undefined, number] = [undefined, -1];
+  for (const id of entryIds.toReversed()) {
+    const { placeId = -1, appDataOwnerId, appDataSinceId = 0 } = tables.get(entryTable, [id]) ?? {};
+    lastPlaceId = Math.max(lastPlaceId, placeId);
+    if (appDataOwnerId === ownerId && lastPlaceId < appDataSinceId) markedId = id;
+  }
+  return markedId;
 }
 
 /**
