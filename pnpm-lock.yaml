@@ -321,7 +321,7 @@ overrides:
   pdfjs-dist>@napi-rs/canvas: '-'
 
 patchedDependencies:
-  tar-stream@3.2.2: 834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a
+  tar-stream@3.2.2: aeae2d27506228f4d16e43187b66268d1f9f7fc73a822fd04604f4677beb3755
 
 importers:
 
@@ -820,7 +820,7 @@ importers:
         version: 0.35.6(@types/node@26.6.6)
       tar-stream:
         specifier: 'catalog:'
-        version: 3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a)
+        version: 3.2.2(patch_hash=aeae2d27506228f4d16e43187b66268d1f9f7fc73a822fd04604f4677beb3755)
       word-extractor:
         specifier: 'catalog:'
         version: 1.0.4
@@ -6568,7 +6568,7 @@ snapshots:
       buffer-crc32: 1.0.0
       readable-stream: 4.8.0
       readdir-glob: 1.1.3
-      tar-stream: 3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a)
+      tar-stream: 3.2.2(patch_hash=aeae2d27506228f4d16e43187b66268d1f9f7fc73a822fd04604f4677beb3755)
       zip-stream: 6.0.1
     transitivePeerDependencies:
       - bare-abort-controller
@@ -7900,7 +7900,7 @@ snapshots:
   tar-fs@3.1.3(bare-buffer@3.7.1):
     dependencies:
       pump: 3.0.4
-      tar-stream: 3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a)
+      tar-stream: 3.2.2(patch_hash=aeae2d27506228f4d16e43187b66268d1f9f7fc73a822fd04604f4677beb3755)
     optionalDependencies:
       bare-fs: 4.8.4(bare-buffer@3.7.1)
       bare-path: 3.1.3
@@ -7917,7 +7917,7 @@ snapshots:
       inherits: 2.0.4
       readable-stream: 3.6.2
 
-  tar-stream@3.2.2(patch_hash=834cbd54053e145b412388b97f090064b4004d50e05f9564a3497abf73b95e2a):
+  tar-stream@3.2.2(patch_hash=aeae2d27506228f4d16e43187b66268d1f9f7fc73a822fd04604f4677beb3755):
     dependencies:
       b4a: 1.9.0
       fast-fifo: 1.3.2

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { zipOf } from "../../../previews/src/testing/documents.ts";
 import { tarOf } from "../../../previews/src/testing/tar-archives.ts";
@@ -47,6 +48,17 @@ test("a second export updates the first, keeps edits and newer files, and can be
   expect(await tree("/both")).toMatchObject({ budget: "new", "budget (2)": "old", newer: "1" });
 });
 
+test("an update keeps the edit of a file whose first version has no SHA-256", async () => {
+  const { put, tree, files } = await newUser();
+  const original = "x".repeat(200_000);
+  await files().mkdir({ path: "/out" });
+  await files().write({ path: "/out/a" }, { source: Readable.from([Buffer.from(original)]), skipsSha256: true });
+  await put("/a.tar", await tarOf({ a: dated(original, 2037) }));
+  await put("/out/a", "mine");
+  await holdfastOk("extract /a.tar /out --update");
+  expect(await tree("/out")).toEqual({ a: "mine" });
+});
+
 test("a date before 1970 survives an extraction, a copy, a search, a download and an upload", async () => {
   const { put, dateOf } = await newUser();
   await put("/a.zip", zipOf({ "scan.jpg": "s", "scan.jpg.json": '{"photoTakenTime":{"timestamp":"-144720000"}}' }));
@@ -75,7 +87,10 @@ test.each([[["/1.zip /2.zip"]], [["/1.zip", "/2.zip"]], [["/2.zip", "/1.zip"]]])
     const list = (...rows: string[]) => ["imgName,favorite,originalCreationDate", ...rows, ""].join("\r\n");
     const row = (name: string, time: string) => `${name},no,"Friday October 06,2023 ${time} GMT"`;
     const first = list(row('"b,1.HEIC"', "12:05 AM"), row("c.jpg", "1:00 PM"), row("c.jpg", "2:00 PM"));
-    await put("/1.zip", zipOf({ "Photos/a.jpg": "a", "Photos/c.jpg": "c", "Photos/Photo Details.csv": first }));
+    await put(
+      "/1.zip",
+      zipOf({ "Photos/a.jpg": "a", "Photos/d.jpg": "d", "Photos/c.jpg": "c", "Photos/Photo Details.csv": first }),
+    );
     await put("/2.zip", zipOf({ "Photos/b,1.MOV": "b", "Photos/Photo Details-1.csv": list(row("a.jpg", "12:11 PM")) }));
     let output = "";
     for (const archives of runs) output += await holdfastOk(`extract ${archives} --time-zone UTC`);
@@ -85,7 +100,7 @@ test.each([[["/1.zip /2.zip"]], [["/1.zip", "/2.zip"]], [["/2.zip", "/1.zip"]]])
       "2023-10-06T00:05",
       "2024-03-05T14:30",
     ]);
-    expect(output).toContain("Photos/c.jpg: no photo date was applied");
+    for (const name of ["c", "d"]) expect(output).toContain(`Photos/${name}.jpg: no photo date was applied`);
   },
 );
 
@@ -146,6 +161,17 @@ describe.skipIf(!hasTools)("an archive from a real tool", () => {
         code: 2,
         message: expect.stringContaining("sparse files"),
       });
+    },
+  );
+
+  test.each(["tar -c gbk", "LC_ALL=C bsdtar --format=pax -cf - gbk", "LC_ALL=C bsdtar -acf gbk.zip gbk; cat gbk.zip"])(
+    "a chosen encoding applies to the names of %s, even if they are valid UTF-8",
+    async (line) => {
+      const { put, tree } = await newUser();
+      const create = String.raw`mkdir -p gbk; for n in '\315\274\306\254' '\313\265\303\367'; do printf a > gbk/$(printf $n); done`;
+      await put("/archive", shell(`${create}; ${line}`));
+      await holdfastOk("extract /archive /out --encoding gbk");
+      expect(await tree("/out/gbk")).toEqual({ 图片: "a", 说明: "a" });
     },
   );
 

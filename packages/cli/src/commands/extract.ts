@@ -47,7 +47,7 @@ const noticeReasons: Readonly<Partial<Record<NoticeReason, Reason>>> = {
   [NoticeReason.DATE_INVALID]: ["dateInvalid", "its date is missing or invalid", "dated today"],
   [NoticeReason.PHOTO_DATE_UNKNOWN]: [
     "photoDateUnknown",
-    "the export's dates are unreadable or ambiguous",
+    "the export's dates are missing, unreadable or ambiguous",
     "no photo date was applied",
   ],
 };

@@ -153,10 +153,18 @@ export class Destination {
   async #versionWith(file: ExistingFile, item: CheckedItem): Promise<ExistingFile | undefined> {
     if ((await this.#sha256Of(file, item)) === item.sha256) return file;
     const versions = file.isEdited ? await this.#attempt.files().listVersions(file.entryId) : [];
-    const same = versions.find(
-      ({ sha256, unreadable }) => toHex(sha256) === item.sha256 && unreadable !== Unreadable.LOST,
-    );
-    return same && { ...file, versionId: same.versionId, sha256: toHex(same.sha256), isEarlierVersion: true };
+    for (const { versionId, sha256, sizeBytes, unreadable } of versions) {
+      if (versionId === file.versionId || unreadable === Unreadable.LOST) continue;
+      const earlier = {
+        ...file,
+        versionId,
+        sha256: toHex(sha256),
+        sizeBytes: Number(sizeBytes),
+        isEarlierVersion: true,
+      };
+      if ((await this.#sha256Of(earlier, item)) === item.sha256) return earlier;
+    }
+    return undefined;
   }
 
   /** Reads a file whose hash is unknown, but only if it has the size of the item. */
@@ -184,8 +192,8 @@ export class Destination {
     return children;
   }
 
-  async #readSha256({ entryId }: ExistingFile): Promise<string> {
-    const file = await this.#attempt.files().open({ id: entryId });
+  async #readSha256({ entryId, versionId, isEarlierVersion }: ExistingFile): Promise<string> {
+    const file = await this.#attempt.files().open({ id: entryId }, isEarlierVersion === true ? versionId : undefined);
     const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, this.#attempt.scope());
     const [sha256] = await digestsOf([this.#attempt.startHash("sha256")], content);
     return toHex(must(sha256, "a hash has a digest"));

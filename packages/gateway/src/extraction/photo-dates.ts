@@ -2,7 +2,7 @@
  * Gives photos and videos the dates from Google Takeout's sidecars and iCloud's lists. A photo and its sidecar are in
  * the same folder, but either of them may have come from a part that was extracted earlier.
  */
-import { ignoringKinds, joinBytes } from "@holdfast/base";
+import { ignoringKinds, joinBytes, kindOf } from "@holdfast/base";
 import { NoticeReason } from "@holdfast/proto/extraction/v1/model";
 import { TaskPool } from "@holdfast/runtime";
 import { collect } from "../fs/limits/incoming-bytes.ts";
@@ -40,7 +40,11 @@ export async function findPhotoDates(attempt: Attempt, layout: Layout): Promise<
         await attempt.yieldToOthers();
         if (file.kind !== "new" || file.item !== item || isJsonName(wantedName)) continue;
         const sidecar = sidecars?.find(wantedName) ?? fallback?.find(wantedName);
-        if (sidecar === undefined) continue;
+        if (sidecar === undefined) {
+          if (fallback !== undefined && isPhotoOrVideo(wantedName))
+            layout.warn(item.path, NoticeReason.PHOTO_DATE_UNKNOWN);
+          continue;
+        }
         await pool.start(0, async () => {
           const takenAtMs = "isNew" in sidecar ? sidecar.takenAtMs : await readTakenAtMs(attempt, sidecar);
           if (takenAtMs === undefined) return;
@@ -106,6 +110,10 @@ function indexSidecars(
     if (takenAtMs !== undefined)
       index.add(wantedName, { takenAtMs, isNew: file.kind === "new" && file.name === wantedName });
   return index;
+}
+
+function isPhotoOrVideo(name: string): boolean {
+  return ["picture", "video"].includes(kindOf({ kind: "file", name }));
 }
 
 function listsAmong(placed: readonly PlacedFile[]): readonly PhotoList[] {

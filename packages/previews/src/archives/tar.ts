@@ -1,4 +1,4 @@
-import { isUtf8 } from "node:buffer";
+import { isAscii, isUtf8 } from "node:buffer";
 import type { Writable } from "node:stream";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import type { NameEncoding } from "@holdfast/base";
@@ -83,7 +83,7 @@ export async function* readTar(
         throw new UnsupportedArchive("split");
       isAfterSparseFile ||= typeflag === "S";
       contentEndBytes = byteOffset + (type === "directory" ? 0 : size);
-      if (!ignoredFlags.has(typeflag)) yield await itemOf(entry, file.nameEncoding ?? "windows-1252");
+      if (!ignoredFlags.has(typeflag)) yield await itemOf(entry, file.nameEncoding);
       entry.resume();
     }
   } catch (thrown) {
@@ -113,7 +113,7 @@ function createDecompressor(compression: "gzip" | "zstd", { windowBytesMax }: Ar
   return createZstdDecompress({ chunkSize: decompressedPieceBytes, params });
 }
 
-async function itemOf(entry: TarEntry, encoding: NameEncoding): Promise<ArchiveItem> {
+async function itemOf(entry: TarEntry, encoding: NameEncoding | undefined): Promise<ArchiveItem> {
   const { name, linkname, type, typeflag, size } = entry.header;
   const pax = entry.header.pax ?? {};
   const sparseBytes = sparseSizeOf(pax);
@@ -128,12 +128,13 @@ async function itemOf(entry: TarEntry, encoding: NameEncoding): Promise<ArchiveI
       ? contentOf(entry)
       : expandSparseFile(contentOf(entry), { storedBytes: size, sizeBytes: sparseBytes });
   const modifiedAtMs = modifiedAtMsOf(entry);
-  const path = pax["GNU.sparse.name"] || pax["path"];
+  const decode = (inPax: string | undefined, inHeader: string) =>
+    decodeName(inPax || inHeader, encoding, Boolean(inPax) && pax["hdrcharset"] !== "BINARY");
   return {
-    ...(path ? { path, nameEncoding: undefined } : await decodeName(name, encoding)),
+    ...(await decode(pax["GNU.sparse.name"] || pax["path"], name)),
     kind,
     sizeBytes: kind === "folder" ? 0 : (sparseBytes ?? size),
-    linkedPath: type === "link" ? pax["linkpath"] || (await decodeName(linkname ?? "", encoding)).path : undefined,
+    linkedPath: type === "link" ? (await decode(pax["linkpath"], linkname ?? "")).path : undefined,
     modifiedAtMs: Number.isFinite(modifiedAtMs) ? modifiedAtMs : undefined,
     isLocalTime: false,
     content,
@@ -149,14 +150,20 @@ async function* contentOf(entry: TarEntry): AsyncGenerator<Uint8Array> {
   }
 }
 
-async function decodeName(latin1: string, encoding: NameEncoding): Promise<Pick<ArchiveItem, "path" | "nameEncoding">> {
+/** A name can be valid UTF-8 by chance, so a chosen encoding applies unless the archive declares the name as UTF-8. */
+async function decodeName(
+  latin1: string,
+  chosen: NameEncoding | undefined,
+  isDeclared: boolean,
+): Promise<Pick<ArchiveItem, "path" | "nameEncoding">> {
   const name = Buffer.from(latin1, "latin1");
-  if (isUtf8(name)) return { path: name.toString(), nameEncoding: undefined };
-  return { path: (await nameDecoder(encoding))(name), nameEncoding: encoding };
+  if (isAscii(name) || (isUtf8(name) && (isDeclared || chosen === undefined)))
+    return { path: name.toString(), nameEncoding: undefined };
+  const nameEncoding = chosen ?? "windows-1252";
+  return { path: (await nameDecoder(nameEncoding))(name), nameEncoding };
 }
 
 function modifiedAtMsOf({ header: { pax, mtime } }: TarEntry): number {
   if (pax?.["mtime"] !== undefined) return Number(pax["mtime"]) * 1000;
-  // tar-stream reads a negative number as one too high.
-  return mtime.getTime() - (mtime.getTime() < 0 ? 1000 : 0);
+  return mtime.getTime();
 }

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { isUtf8 } from "node:buffer";
+import { isAscii, isUtf8 } from "node:buffer";
 import { createInflateRaw } from "node:zlib";
 import { errorMessageOf, type NameEncoding } from "@holdfast/base";
 import { createDecoder } from "@holdfast/text";
@@ -37,12 +37,17 @@ export async function readZipEntries(
   const directory = await runPlan(file, readZipDirectory(file.sizeBytes, limits));
   if (directory === undefined) throw new DecodeFailure("damaged", "the zip has no central directory");
   const utf8 = createDecoder("utf-8");
-  const isLegacy = (record: ZipRecord): boolean => !record.isUtf8 && !isUtf8(record.name);
-  const legacyNames = directory.records.filter(isLegacy).map(({ name }) => name);
+  const undeclared = directory.records.filter((record) => !record.isUtf8 && !isAscii(record.name));
+  const legacyNames = undeclared
+    .map(({ name }) => name)
+    .filter((name) => chosenEncoding !== undefined || !isUtf8(name));
   const encoding = legacyNames.length === 0 ? undefined : (chosenEncoding ?? (await guessNameEncoding(legacyNames)));
+  // Many Chinese names in GBK are also valid UTF-8, but only as sequences of two bytes.
+  const isGbk = (name: Uint8Array): boolean => encoding === "gb18030" && name.every((byte) => byte < 0xe0);
+  const legacy = new Set(undeclared.filter(({ name }) => chosenEncoding !== undefined || !isUtf8(name) || isGbk(name)));
   const decodeLegacy = encoding && (await nameDecoder(encoding));
   const entries = directory.records.map((record) => {
-    const nameEncoding = isLegacy(record) ? encoding : undefined;
+    const nameEncoding = legacy.has(record) ? encoding : undefined;
     const path = (nameEncoding && decodeLegacy ? decodeLegacy(record.name) : utf8.decode(record.name)).replaceAll(
       "\\",
       "/",

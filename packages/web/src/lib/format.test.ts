@@ -27,6 +27,7 @@ describe("format", () => {
     expect(formatWhen(new Date(2026, 10, 21, 23, 59).getTime(), now)).toBe("yesterday");
     expect(formatWhen(new Date(2026, 2, 12).getTime(), now)).toBe("12 Mar");
     expect(formatWhen(new Date(2024, 2, 12).getTime(), now)).toBe("12 Mar 2024");
+    expect(formatWhen(new Date(1965, 5, 12).getTime(), now)).toBe("12 Jun 1965");
     expect(formatWhen(0, now)).toBe("–");
   });
 

@@ -91,7 +91,7 @@ const fullFormat = dateFormatOf({ dateStyle: "full", timeStyle: "medium" });
 
 /** Formats a time for a list: "just now", "4 min ago", "09:12", "yesterday" or "12 Mar". */
 export function formatWhen(atMs: number, nowMs: number): string {
-  if (atMs <= 0) return noTime;
+  if (atMs === 0) return noTime;
   const ageMs = nowMs - atMs;
   if (Math.abs(ageMs) < minuteMs) return t("just now");
   if (ageMs > 0 && ageMs < hourMs) return t("{minutes} min ago", { minutes: Math.floor(ageMs / minuteMs) });
@@ -104,14 +104,14 @@ export function formatWhen(atMs: number, nowMs: number): string {
 
 /** Formats the full date and time, for tooltips and the details panel. */
 export function formatMoment(atMs: number): string {
-  return atMs <= 0 ? noTime : fullFormat(atMs);
+  return atMs === 0 ? noTime : fullFormat(atMs);
 }
 
 const dateFormat = dateFormatOf({ dateStyle: "long", timeStyle: "short" });
 
 /** Formats a time for use in a sentence: "14 August 2026 at 05:52". */
 export function formatDate(atMs: number): string {
-  return atMs <= 0 ? noTime : dateFormat(atMs);
+  return atMs === 0 ? noTime : dateFormat(atMs);
 }
 
 const minuteFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "short" });

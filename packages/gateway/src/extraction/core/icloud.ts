@@ -58,6 +58,6 @@ function cellsOf(row: string): readonly string[] {
 
 /** Parses a date such as "Friday October 06,2023 12:11 PM GMT". */
 function parseDate(text: string): number {
-  const parts = /^\w+,? (\w+ \d\d?), ?(\d{4}) ([\d:]+)\s?([AP]M)? ([A-Z]{3}[-+\d:]*)$/.exec(text);
+  const parts = /^(?:\w+,? )?(\w+ \d\d?), ?(\d{4}) ([\d:]+)\s?([AP]M)? ([A-Z]{3}[-+\d:]*)$/.exec(text);
   return parts === null ? NaN : keptModifiedAtMs(Date.parse(parts.slice(1).join(" ")));
 }

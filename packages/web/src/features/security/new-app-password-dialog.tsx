@@ -78,7 +78,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
         ? devices.createS3Key({ ...request, mayLockObjects })
         : security.createAppPassword({ ...request, bypassesTrash });
     },
-    onSuccess: () => Promise.all([appData.apply(), reloadSecurity()]),
+    onSuccess: () => appData.apply().then(reloadSecurity),
   });
   const { kind: errorKind, title: problem = "" } = failureOf(error) ?? {};
   const isAboutTime = pinnedAtMs !== undefined && errorKind !== "nameTaken";
@@ -171,6 +171,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
 function useAppDataChoice(folderId: number | undefined) {
   // The choice applies only to the folder for which it was made.
   const [chosenId, setChosenId] = useState<number>();
+  const hint = useRef<HTMLParagraphElement>(null);
   const role = useLoadedEntry(folderId, undefined)?.role ?? roles.owner;
   const isOffered = folderId !== undefined && includesRole(role, roles.owner);
   const isChosen = isOffered && chosenId === folderId;
@@ -185,9 +186,12 @@ function useAppDataChoice(folderId: number | undefined) {
           label={t("Mark this folder as application data")}
           isChecked={isChosen}
           isDisabled={!isOffered}
-          onChange={(isOn) => setChosenId(isOn ? folderId : undefined)}
+          onChange={(isOn) => {
+            setChosenId(isOn ? folderId : undefined);
+            hint.current?.scrollIntoView({ block: "nearest" });
+          }}
         />
-        <p className={styles["hint"]}>
+        <p ref={hint} className={styles["hint"]}>
           {isOffered ? (
             <AppDataExplanation />
           ) : (

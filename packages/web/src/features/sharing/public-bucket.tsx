@@ -102,7 +102,7 @@ function MakePrivate({ entryId, link, bucket }: PublicAccessProps): ReactNode {
         <div className={styles["form"]}>
           <p role="alert">{questionOf(bucket, isOneFile)}</p>
           {link.denials !== undefined && (
-            <p>{t("The policy’s exceptions are deleted too, so anything that has a public ACL will be public.")}</p>
+            <p>{t("The bucket’s public ACLs are revoked too, because the policy limits them.")}</p>
           )}
           <div className={styles["buttons"]}>
             <Button look="danger" autoFocus onClick={() => change.isPending || change.mutate()}>

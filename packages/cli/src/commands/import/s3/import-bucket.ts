@@ -246,7 +246,7 @@ async function compareListings(pass: Pass, prefix: string): Promise<void> {
   const { report, choices, failedKeys } = pass;
   for await (const histories of keysOf(pass, scopeOf(pass, prefix))) {
     const { key, isTruncated } = histories;
-    if (histories.source.length === 0 && pass.unlistedKeys.has(key)) continue;
+    if (pass.unlistedKeys.has(key)) continue;
     const path = pathOf(pass, key);
     const { pending, findings } = planKey(withRecordedId(pass, histories), choices);
     for (const finding of findings)

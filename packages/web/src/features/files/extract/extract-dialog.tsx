@@ -44,7 +44,15 @@ export function ExtractDialog({ ids, rootId }: ExtractDialogProps): ReactNode {
         </label>
       )}
       <label className={styles["choice"]}>
-        <input type="checkbox" checked={updatesFiles} onChange={({ target }) => setUpdatesFiles(target.checked)} />
+        <input
+          type="checkbox"
+          checked={updatesFiles}
+          onChange={({ target }) => {
+            setUpdatesFiles(target.checked);
+            // A new subfolder would contain nothing to update.
+            if (target.checked) setHasSubfolder(false);
+          }}
+        />
         {t("Save changed files as new versions")}
       </label>
       <label className={styles["encoding"]}>

@@ -111,12 +111,12 @@ export function noticeText({ reason, newName: name, encoding = "" }: ExtractionN
     [NoticeReason.NEWER_FILE_EXISTS]: t("Saved as “{name}”, because the existing file is newer.", { name }),
     [NoticeReason.EARLIER_VERSION]: t("Skipped, because the existing file has this content as an earlier version."),
     [NoticeReason.ENCODING_GUESSED]: t(
-      "The encoding of the names in this archive was guessed as {encoding}. If they look wrong, choose another encoding in “Extract to…”.",
+      "The encoding of the names in this archive was guessed as {encoding}. If they look wrong, delete the extracted files, and choose another encoding in “Extract to…”.",
       { encoding: nameEncodingLabels.get(encoding) ?? encoding },
     ),
     [NoticeReason.DATE_INVALID]: t("Saved with today’s date, because its date is missing or invalid."),
     [NoticeReason.PHOTO_DATE_UNKNOWN]: t(
-      "No photo date was applied, because the export’s dates are unreadable or ambiguous.",
+      "No photo date was applied, because the export’s dates are missing, unreadable or ambiguous.",
     ),
   };
   return texts[reason] ?? t("Skipped, because its format is not supported. Download the archive to open it.");

@@ -378,7 +378,7 @@ export const NoticeReason = {
   DATE_INVALID: 11,
 
   /**
-   * The export's date for this photo is unreadable or ambiguous, or this list of dates could not be read.
+   * The export's date for this photo is missing, unreadable or ambiguous, or this list of dates could not be read.
    *
    * @generated from enum value: NOTICE_REASON_PHOTO_DATE_UNKNOWN = 12;
    */
