@@ -51,8 +51,11 @@ test("a second export updates the first, keeps edits and newer files, and can be
 test("an update keeps the edit of a file whose first version has no SHA-256", async () => {
   const { put, tree, files } = await newUser();
   const original = "x".repeat(200_000);
-  await files().mkdir({ path: "/out" });
-  await files().write({ path: "/out/a" }, { source: Readable.from([Buffer.from(original)]), skipsSha256: true });
+  await files().mkdir({ parent: { path: "/" }, name: "out" });
+  await files().write(
+    { parent: { path: "/out" }, name: "a" },
+    { source: Readable.from([Buffer.from(original)]), skipsSha256: true },
+  );
   await put("/a.tar", await tarOf({ a: dated(original, 2037) }));
   await put("/out/a", "mine");
   await holdfastOk("extract /a.tar /out --update");

@@ -29,7 +29,7 @@ const explanations = {
     'MinIO does not list keys below the name of another object, such as "report/page1.png" if "report" exists or has old versions. The import cannot see such keys in these buckets. Before you retire MinIO, check for them with --keys FILE. See /help/reference/import-report in the web app.',
   ),
   historyNotListed: notice(
-    "The source omits these keys from its listings, so the import cannot find their older versions.",
+    "The source omits these keys from its listings, so the import copies only their current versions.",
   ),
   currentVersionDiffers: problem(
     "The newest version or delete marker of these keys was deleted on the source after it had been imported, so Holdfast shows a different object. Delete that version in Holdfast too.",

@@ -52,7 +52,11 @@ export function usePastSource(folderId: number, atMs: number, search: HistorySea
     order: serverOrder,
     isPaused: search.job !== undefined,
     empty: (
-      <EmptyNote title={t("This folder was empty at that time")} text={t("Choose another time above.")} list={null} />
+      <EmptyNote
+        title={t("There are no files to show for that time")}
+        text={t("Permanently deleted files are not shown. Choose another time above.")}
+        list={null}
+      />
     ),
   });
   // The server lists the past only by name, so any other order needs all pages.
