@@ -2,10 +2,11 @@ import { randomBytes } from "node:crypto";
 import { cp, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { cloneFiles, openForFilling } from "@holdfast/master/testing/scale";
 import { ManyFiles, signIn, waitFor } from "@holdfast/tests-harness";
 import { listFiles, sizeOfNewFiles } from "../offsite/input.ts";
 import { cpuMsOf, memoryOf } from "../process-tree.ts";
-import { type Build, defaultAccount, launch, localMachine, runCommandLine } from "../versus/holdfast.ts";
+import { type Build, defaultAccount, launch, localMachine, runCommandLine, thisBuild } from "../versus/holdfast.ts";
 import { ensureFixture, type Figures, run, sizeOf, timeoutMs, type Trial } from "./fixture.ts";
 
 const settings = {
@@ -16,10 +17,12 @@ const settings = {
   HOLDFAST_PRESET: "production",
 };
 const changedCount = 100;
+/** Uploading this many files takes half an hour, so each further million is cloned in the master's tables. */
+const uploadedMax = 1_000_000;
 
 /** Measures a restart, including the background work that follows it. */
 export async function measureRestart(trial: Trial): Promise<Figures> {
-  const folder = await ensureCluster(trial, "files", new ManyFiles(trial.fileCount));
+  const folder = await ensureCluster(trial, "files", new ManyFiles(Math.min(trial.fileCount, uploadedMax)));
   await using cleanup = new AsyncDisposableStack();
   const startedAtMs = performance.now();
   const { pid } = await start(trial.build, folder, cleanup);
@@ -39,7 +42,7 @@ export async function measureRestart(trial: Trial): Promise<Figures> {
 
 /** Measures what a second off-site snapshot uploads after scattered files have been overwritten. */
 export async function measureOffsiteIncrement(trial: Trial): Promise<Figures> {
-  const files = new ManyFiles(trial.fileCount);
+  const files = new ManyFiles(Math.min(trial.fileCount, uploadedMax));
   const folder = await ensureCluster(trial, "files", files);
   await using cleanup = new AsyncDisposableStack();
   const { pid, httpOrigin, holdfast } = await start(trial.build, folder, cleanup);
@@ -74,11 +77,19 @@ export async function measureBackupSize(trial: Trial): Promise<Figures> {
 }
 
 /** Returns the folder of a stopped cluster with these files, which the measured build has already upgraded. */
-async function ensureCluster(
-  { build, writer, fileCount, folder }: Trial,
-  name: string,
-  files: ManyFiles,
-): Promise<string> {
+async function ensureCluster(trial: Trial, name: string, files: ManyFiles): Promise<string> {
+  const { build, writer, fileCount, folder } = trial;
+  if (fileCount > uploadedMax) {
+    if (writer !== thisBuild) throw new Error("--against works with at most a million files.");
+    const uploaded = await ensureCluster({ ...trial, fileCount: uploadedMax }, name, files);
+    return ensureFixture(path.join(folder, `${name}-${fileCount}-${build.name}`), async (target) => {
+      await copyData(uploaded, target);
+      const store = await openForFilling(`${target}/data/master-1/projections`);
+      for (let count = uploadedMax; count < fileCount; count += uploadedMax) await cloneFiles(store);
+      await store.close();
+      await settleCopy(build, target);
+    });
+  }
   const source = await ensureFixture(path.join(folder, `${name}-${fileCount}-${writer.name}`), async (target) => {
     await using cleanup = new AsyncDisposableStack();
     const { pid, httpOrigin } = await start(writer, target, cleanup);
@@ -87,19 +98,27 @@ async function ensureCluster(
   });
   if (build === writer) return source;
   return ensureFixture(`${source}-${build.name}`, async (target) => {
-    await cp(`${source}/data`, `${target}/data`, {
-      recursive: true,
-      preserveTimestamps: true,
-      filter: (file) => !file.endsWith("/node-1/chunks"),
-    });
-    // Replicas never change, so the builds can share them.
-    await run("cp", ["-al", `${source}/data/node-1/chunks`, `${target}/data/node-1`]);
-    await using cleanup = new AsyncDisposableStack();
-    const { pid, holdfast } = await start(build, target, cleanup);
-    // A copied cluster suspends some of its background work.
-    await holdfast("admin", "confirm-original", "--yes");
-    await untilSettled(pid);
+    await copyData(source, target);
+    await settleCopy(build, target);
   });
+}
+
+async function copyData(source: string, target: string): Promise<void> {
+  await cp(`${source}/data`, `${target}/data`, {
+    recursive: true,
+    preserveTimestamps: true,
+    filter: (file) => !file.endsWith("/node-1/chunks"),
+  });
+  // Replicas never change, so the builds can share them.
+  await run("cp", ["-al", `${source}/data/node-1/chunks`, `${target}/data/node-1`]);
+}
+
+async function settleCopy(build: Build, target: string): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const { pid, holdfast } = await start(build, target, cleanup);
+  // A copied cluster suspends some of its background work.
+  await holdfast("admin", "confirm-original", "--yes");
+  await untilSettled(pid);
 }
 
 async function start(build: Build, folder: string, cleanup: AsyncDisposableStack) {
