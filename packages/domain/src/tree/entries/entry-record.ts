@@ -162,7 +162,7 @@ export interface EntryRecord extends ObjectFields {
   /** The id of the first former place that was recorded after the folder was marked. */
   readonly appDataSinceId?: number | undefined;
   /** Set on a folder if it, or a folder that was then inside it, has ever been marked. */
-  readonly mayContainAppData?: true | undefined;
+  readonly mayContainAppData?: boolean | undefined;
   /** Equals `placeId` if the entry was an app's own data before its last move, and stayed in the same marked folder. */
   readonly appDataPlaceId?: number | undefined;
   /**
