@@ -140,7 +140,9 @@ export class Replicator {
   /** Runs a fetch once a slot is free. It logs failures and never rejects. */
   #run(command: ReplicateCommand, pull: Pull): Promise<void> {
     const { signal } = pull.stop;
-    const slotCount = Math.min(slotsPerPull, Math.ceil(command.chunk.lengthBytes / slotBytes));
+    // Decoding a member reads the rest of its stripe, which can be much larger.
+    const readBytes = command.stripe === undefined ? command.chunk.lengthBytes : Infinity;
+    const slotCount = Math.min(slotsPerPull, Math.ceil(readBytes / slotBytes));
     return this.#semaphore.run(async () => {
       if (signal.aborted) return;
       pull.isRunning = true;
