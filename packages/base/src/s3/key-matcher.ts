@@ -79,6 +79,17 @@ export class KeyMatcher {
     return new KeyMatcher(literals, this.#automaton, positions);
   }
 
+  /** Returns the matcher that has read either of two spellings, and matches whatever one of them would. */
+  afterEither(part: string, otherPart: string): KeyMatcher {
+    const one = this.after(part);
+    if (part === otherPart) return one;
+    const other = this.after(otherPart);
+    const literals = new Map(
+      [...one.#literals, ...other.#literals].map((each) => [`${each.isPrefix}${each.text}`, each]),
+    );
+    return new KeyMatcher([...literals.values()], this.#automaton, one.#positions | other.#positions);
+  }
+
   /** Estimates the work of `after`, in the unit of the masters' step meter. */
   costOf(part: string): number {
     return this.#literals.length / 64 + (this.#positions === 0n ? 0 : part.length / 8);

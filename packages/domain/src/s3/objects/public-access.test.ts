@@ -145,9 +145,9 @@ test("a policy's denials still apply when its key has been revoked", () => {
 });
 
 test("a denial covers both Unicode forms, and revoking its policy publishes nothing", () => {
-  const keys = ["prive\u0301/a", "b\u00fcro/a"];
+  const keys = ["prive\u0301/a", "b\u00fcro/a", "cafe\u0301"];
   for (const name of keys) put(name, { isPublic: true });
-  const denials = { readPatterns: ["priv\u00e9/*", "bu\u0308ro/*"], deniesListing: false };
+  const denials = { readPatterns: ["priv\u00e9/*", "bu\u0308ro/*", "cafe*"], deniesListing: false };
   send({ kind: "setBucketPolicy", bucket: "site", policy: "{}", readPatterns: ["*"], listPrefixes: [], denials });
   expect(keys.filter((name) => isPublic(name))).toEqual([]);
   const linkId = bucketLinksOf(world.tables, bucketId).find((link) => link.denials)?.linkId ?? 0;

@@ -92,7 +92,8 @@ export function placeOfKey(
   const cost = wildcardLengthOf([...patterns, ...deniedPatterns]) / 8;
   tables.meter.charge(cost);
   // Both Unicode forms of a name look the same, so a denial applies to both.
-  const [allowed, denied] = [KeyMatcher.of(patterns), KeyMatcher.of(deniedPatterns.map(normaliseName))];
+  const deniedForms = new Set([...deniedPatterns, ...deniedPatterns.map(normaliseName)]);
+  const [allowed, denied] = [KeyMatcher.of(patterns), KeyMatcher.of([...deniedForms])];
   const listed = KeyMatcher.of([], deniesListing ? [] : links.flatMap(({ bucket }) => bucket.listPrefixes));
   return placeAfter(tables, { key: "", links, allowed, denied, listed, deniesListing, cost }, key);
 }
@@ -106,7 +107,7 @@ function placeAfter(tables: TableReader, place: PlaceInBucket, part: string): Pl
   tables.meter.charge(cost);
   const reading = isTooLong
     ? { denied: KeyMatcher.of(["*"]) }
-    : { allowed: allowed.after(part), denied: denied.after(normaliseName(part)) };
+    : { allowed: allowed.after(part), denied: denied.afterEither(part, normaliseName(part)) };
   return { ...place, ...reading, key, listed: listed.after(part), cost };
 }
 
