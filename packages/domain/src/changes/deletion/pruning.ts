@@ -61,11 +61,15 @@ export function isPrunable(
     if (!isOwn || snapshotTest(tables, entryId, atMs)(entry)) return false;
     cost += entry.versionCount + snapshotCost;
   }
-  return found.entry.kind === entryKind.file || !hasNeededFolder(tables, tree, writer.userId);
+  return found.entry.kind === entryKind.file || !hasNeededFolder(tables, tree, [writer.userId, found.ownerId]);
 }
 
 /** Returns whether a key is limited to a folder in a tree, or the history of an entry outside the tree refers to one. */
-function hasNeededFolder(tables: TableReader, tree: ReadonlyMap<number, EntryRecord>, userId: number): boolean {
+function hasNeededFolder(
+  tables: TableReader,
+  tree: ReadonlyMap<number, EntryRecord>,
+  userIds: readonly number[],
+): boolean {
   let leftCount = checkCostMax;
   for (const [entryId, { kind, trashedChildCount }] of tree) {
     if (kind !== entryKind.folder) continue;
@@ -74,7 +78,7 @@ function hasNeededFolder(tables: TableReader, tree: ReadonlyMap<number, EntryRec
     if (trashedChildCount !== undefined || leftCount === 0) return true;
     if (placeIds.some((placeId) => !tree.has(readPlace(tables, placeId)?.entryId ?? 0))) return true;
   }
-  const keys = orderedPage(tables, appPasswordsSet(userId), { offset: 0, limit: Infinity });
+  const keys = userIds.flatMap((id) => orderedPage(tables, appPasswordsSet(id), { offset: 0, limit: Infinity }));
   return keys.some((key) => tree.has(tables.get(appPasswordTable, [restOfTimeKey(key)])?.folderId ?? 0));
 }
 
