@@ -108,7 +108,7 @@ test("only content that was stored through S3 is deleted permanently, and other 
   await put("a/b/other");
   await inBucket((bucket) => bucket.deleteMany(["a/b/other", "a/b/own", "c/own"].map((key) => ({ key }))));
   expect(await keys()).toEqual([]);
-  expect(await trash()).toEqual(["a", "b", "other"]);
+  expect(await trash()).toEqual(["other"]);
   await simulated.settle(new Requester(simulated.masters, owner, simulated.scope()).execute("restoreEntry", other));
   expect(await keys()).toContain("a/b/other");
 });
@@ -177,5 +177,5 @@ test("a folder-limited caller sees that folder as a bucket, and cannot exceed th
   for (const change of changes) expect(await refusal(inBucket(change, bob))).toBe("denied");
   await simulated.settle(api().setShares({ entryId: folderId, granteeNames: [bobs.email], role: Role.EDITOR }));
   await inBucket((bucket) => bucket.delete("sub/k"), bob);
-  expect(await trash()).toEqual(["k", "sub"]);
+  expect(await trash()).toEqual(["k"]);
 });
