@@ -1,5 +1,6 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { zipOf as legacyZipOf } from "../../packages/previews/src/testing/documents.ts";
 import { openThumbnailsForTest } from "../../packages/previews/src/testing/thumbnails-for-test.ts";
 import { axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { mustSkipBrowser, untilFocused } from "./src/browser.ts";
@@ -52,7 +53,7 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
 
   test("the preview of an archive extracts it into a new subfolder", async () => {
     const { page, leave } = await enterFolder("Preview", {
-      "Trip.zip": zipOf({ "plan.txt": "Ferry", "S\x94zle\x9fme": "" }),
+      "Trip.zip": legacyZipOf({ "plan.txt": "Ferry", "S\x94zle\x9fme": "" }),
     });
     await rowOf(page, "Trip.zip").dblclick();
     await page.setViewportSize({ width: 390, height: 800 });
