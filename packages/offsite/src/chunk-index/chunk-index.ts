@@ -1,8 +1,8 @@
-/** The index in memory: which objects exist, what state they are in, and where each chunk is. */
+/** The index: which objects exist, what state they are in, and where each chunk is. */
 import { concatBytes, must } from "@holdfast/base";
 import { idBytes, uint32At, uint32Bytes } from "../format/cipher.ts";
 import { entryBytes, indexBytesOf } from "../format/object.ts";
-import { IdTable } from "./id-table.ts";
+import { IdTable, type PlacedEntry } from "./id-table.ts";
 
 export interface StoredObject {
   readonly id: string;
@@ -47,12 +47,9 @@ function rankOf(copy: ChunkCopy): number {
   return isIntact(copy) ? 1 : 2;
 }
 
-/** The values of an entry. A chunk begins where the previous one ends. */
-const [objectValue, endValue] = [0, 1];
-
-/** Needs about 32 bytes for each chunk, and about 200 for each object. Deleted objects are only marked as absent. */
+/** Needs about 200 bytes of memory for each object. Deleted objects are only marked as absent. */
 export class ChunkIndex {
-  readonly #table = new IdTable(2);
+  readonly #table = new IdTable();
   readonly #objects: StoredObject[] = [];
   readonly #byId = new Map<string, StoredObject>();
 
@@ -76,8 +73,10 @@ export class ChunkIndex {
     const [firstEntry, entryCount] = [this.#table.size, entries.length / entryBytes];
     let endBytes = indexBytesOf(entryCount);
     for (let at = 0; at < entries.length; at += entryBytes) {
-      endBytes += uint32At(entries, at + idBytes);
-      this.#table.add(entries.subarray(at, at + idBytes), this.#objects.length, endBytes);
+      const lengthBytes = uint32At(entries, at + idBytes);
+      const place = { objectNumber: this.#objects.length, offsetBytes: endBytes, lengthBytes };
+      this.#table.add(entries.subarray(at, at + idBytes), place);
+      endBytes += lengthBytes;
     }
     const expectedBytes = endBytes + indexBytesOf(entryCount);
     const state = { sizeBytes, isPresent: true, isCondemned: false, damage: undefined };
@@ -98,7 +97,7 @@ export class ChunkIndex {
 
   /** Returns the chunks of an object, in the order in which it stores them. */
   copiesIn({ firstEntry, entryCount }: StoredObject): ChunkCopy[] {
-    return Array.from({ length: entryCount }, (_, position) => this.#copyAt(firstEntry + position));
+    return this.#table.slice(firstEntry, entryCount).map((entry) => this.#copyAt(entry));
   }
 
   chunkIdOf({ entry }: ChunkCopy): Uint8Array {
@@ -110,10 +109,7 @@ export class ChunkIndex {
     return concatBytes(this.copiesIn(object).flatMap((copy) => [this.chunkIdOf(copy), uint32Bytes(copy.lengthBytes)]));
   }
 
-  #copyAt(entry: number): ChunkCopy {
-    const object = must(this.#objects[this.#table.valueAt(entry, objectValue)], "every entry has an object");
-    const offsetBytes =
-      entry === object.firstEntry ? indexBytesOf(object.entryCount) : this.#table.valueAt(entry - 1, endValue);
-    return { object, entry, offsetBytes, lengthBytes: this.#table.valueAt(entry, endValue) - offsetBytes };
+  #copyAt({ entry, objectNumber, offsetBytes, lengthBytes }: PlacedEntry): ChunkCopy {
+    return { object: must(this.#objects[objectNumber], "every entry has an object"), entry, offsetBytes, lengthBytes };
   }
 }

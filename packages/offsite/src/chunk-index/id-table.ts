@@ -1,29 +1,36 @@
-import { concatBytes, must } from "@holdfast/base";
-import { idBytes, uint32At, uint32Bytes } from "../format/cipher.ts";
+import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlite";
+import { errorMessageOf, HoldfastError, must } from "@holdfast/base";
 
-const idWords = idBytes / 4;
-const pageEntries = 4096;
-/** The hash table is split into shards that grow separately, so that no insertion has to move millions of slots. */
-const shardCount = 256;
-
-/** Open addressing. A slot holds an entry's number plus one, or 0 if it is free. */
-interface Shard {
-  slots: Uint32Array;
-  count: number;
+/** Where a chunk is stored. Objects are numbered by the caller. */
+export interface Place {
+  readonly objectNumber: number;
+  readonly offsetBytes: number;
+  readonly lengthBytes: number;
 }
 
+/** An entry's number and place. */
+export type PlacedEntry = Place & { readonly entry: number };
+
+const nowhere: Place = { objectNumber: 0, offsetBytes: 0, lengthBytes: 0 };
+const selectEntries = "SELECT entry, objectNumber, offsetBytes, lengthBytes FROM entries";
+
 /**
- * An append-only multimap from chunk ids to a fixed number of 32-bit values. It uses typed arrays, because a `Map` would
- * need several times as much memory. Entries are numbered from 0. Ids are pseudorandom, so they need no hashing.
+ * An append-only multimap from chunk ids to places, with entries that are numbered from 0. It is a temporary SQLite
+ * database, which keeps 32 MiB in memory and the rest in a nameless file in `TMPDIR` or /var/tmp. If that file cannot be
+ * written, the table may be incomplete, so all methods throw `noSpace` from then on.
  */
 export class IdTable {
-  readonly #entryWords: number;
-  readonly #pages: Uint32Array[] = [];
-  readonly #shards: Shard[] = Array.from({ length: shardCount }, () => ({ slots: new Uint32Array(8), count: 0 }));
+  readonly #database = new DatabaseSync("");
+  readonly #statements = new Map<string, StatementSync>();
   #size = 0;
+  #isIndexed = false;
+  #failure: HoldfastError | undefined;
 
-  constructor(valueCount: number) {
-    this.#entryWords = idWords + valueCount;
+  constructor(memoryKibibytes = 32 * 1024) {
+    // Nothing outlasts the process, so the transaction is never committed.
+    this.#database.exec(`
+      PRAGMA journal_mode = OFF; PRAGMA cache_size = -${memoryKibibytes}; BEGIN;
+      CREATE TABLE entries (entry INTEGER PRIMARY KEY, id BLOB, objectNumber INT, offsetBytes INT, lengthBytes INT)`);
   }
 
   get size(): number {
@@ -31,54 +38,38 @@ export class IdTable {
   }
 
   /** Appends an entry, even if the id is already present. */
-  add(id: Uint8Array, ...values: readonly number[]): void {
-    const entry = this.#size++;
-    const page = (this.#pages[Math.floor(entry / pageEntries)] ??= new Uint32Array(pageEntries * this.#entryWords));
-    const start = (entry % pageEntries) * this.#entryWords;
-    for (let word = 0; word < idWords; word++) page[start + word] = uint32At(id, word * 4);
-    page.set(values, start + idWords);
-    const shard = this.#shardOf(id);
-    if (++shard.count > shard.slots.length * 0.75) {
-      const full = shard.slots;
-      shard.slots = new Uint32Array(full.length * 2);
-      for (const slot of full) if (slot !== 0) this.#place(shard.slots, slot - 1);
-    }
-    this.#place(shard.slots, entry);
+  add(id: Uint8Array, { objectNumber, offsetBytes, lengthBytes }: Place = nowhere): void {
+    this.#query("INSERT INTO entries VALUES (?, ?, ?, ?, ?)", this.#size++, id, objectNumber, offsetBytes, lengthBytes);
   }
 
-  /** Returns the numbers of the entries that have this id. */
-  find(id: Uint8Array): number[] {
-    const { slots } = this.#shardOf(id);
-    const found: number[] = [];
-    for (let at = uint32At(id, 4) % slots.length; slots[at] !== 0; at = (at + 1) % slots.length) {
-      const entry = (slots[at] ?? 0) - 1;
-      let word = 0;
-      while (word < idWords && this.#word(entry, word) === uint32At(id, word * 4)) word++;
-      if (word === idWords) found.push(entry);
-    }
-    return found;
+  /** Returns the entries that have this id. */
+  find(id: Uint8Array): PlacedEntry[] {
+    // Most entries are added before the first search, and sorting them once avoids a random write for each of them.
+    if (!this.#isIndexed) this.#query("CREATE INDEX by_id ON entries (id)");
+    this.#isIndexed = true;
+    return this.#query(`${selectEntries} WHERE id = ?`, id);
+  }
+
+  /** Returns `count` consecutive entries. */
+  slice(firstEntry: number, count: number): PlacedEntry[] {
+    return this.#query(`${selectEntries} WHERE entry >= ? ORDER BY entry LIMIT ?`, firstEntry, count);
   }
 
   idAt(entry: number): Uint8Array {
-    return concatBytes(Array.from({ length: idWords }, (_, word) => uint32Bytes(this.#word(entry, word))));
+    const [row] = this.#query<{ id: Uint8Array }>("SELECT id FROM entries WHERE entry = ?", entry);
+    return must(row, "the entry exists").id;
   }
 
-  /** Returns one of the values that were passed to `add`. */
-  valueAt(entry: number, position: number): number {
-    return this.#word(entry, idWords + position);
-  }
-
-  #word(entry: number, word: number): number {
-    return this.#pages[Math.floor(entry / pageEntries)]?.[(entry % pageEntries) * this.#entryWords + word] ?? 0;
-  }
-
-  #shardOf(id: Uint8Array): Shard {
-    return must(this.#shards[id[0] ?? 0], "every first byte has a shard");
-  }
-
-  #place(slots: Uint32Array, entry: number): void {
-    let at = this.#word(entry, 1) % slots.length;
-    while (slots[at] !== 0) at = (at + 1) % slots.length;
-    slots[at] = entry + 1;
+  #query<Row>(sql: string, ...values: readonly SQLInputValue[]): Row[] {
+    if (this.#failure !== undefined) throw this.#failure;
+    try {
+      const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
+      this.#statements.set(sql, statement);
+      return statement.all(...values) as Row[];
+    } catch (cause) {
+      const message = `The backup's index could not be written to a temporary file (${errorMessageOf(cause)}). Set TMPDIR to a folder that has free space.`;
+      this.#failure = new HoldfastError("noSpace", message, { cause });
+      throw this.#failure;
+    }
   }
 }

@@ -142,7 +142,7 @@ export class Verification {
   async #findNeeds(files: readonly SnapshotFile[]): Promise<Needs> {
     const { inventory } = this.#context;
     const reader = new StreamReader(this.#context);
-    const needs: Needs = { objects: new Set(), lost: new IdTable(0), lostCounts: new Map(), incompleteIds: new Set() };
+    const needs: Needs = { objects: new Set(), lost: new IdTable(), lostCounts: new Map(), incompleteIds: new Set() };
     for (const file of files) {
       await this.#reportingDamage(file.snapshot.id, () =>
         reader.forEachNeeded(file, (chunkId, isBlock) => {
