@@ -51,8 +51,10 @@ function writeReplicas(target: string, count: number): void {
 async function startNode({ checkout }: Build, folder: string, awaitsRenaming = false) {
   await using cleanup = new AsyncDisposableStack();
   const command = [
+    // The launcher passes this option in the same way. On the command line, it would turn the bundles off.
+    "env",
+    `NODE_OPTIONS=--import=${checkout}/tools/bundles.mjs`,
     `${checkout}/node_modules/nodejs/bin/node`,
-    `--import=${checkout}/tools/bundles.mjs`,
     `${checkout}/packages/chunkserver/src/main.ts`,
   ];
   const flags = ["--data", "data", "--masters", "127.0.0.1:1", "--trusted-network"];
