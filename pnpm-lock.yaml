@@ -171,6 +171,9 @@ catalogs:
     highlight.js:
       specifier: 11.12.0
       version: 11.12.0
+    hls.js:
+      specifier: 1.7.5
+      version: 1.7.5
     htmlparser2:
       specifier: 12.0.0
       version: 12.0.0
@@ -219,9 +222,6 @@ catalogs:
     minisearch:
       specifier: 7.2.0
       version: 7.2.0
-    mpegts.js:
-      specifier: 1.8.2
-      version: 1.8.2
     music-metadata:
       specifier: 12.1.0
       version: 12.1.0
@@ -1042,6 +1042,9 @@ importers:
       highlight.js:
         specifier: 'catalog:'
         version: 11.12.0
+      hls.js:
+        specifier: 'catalog:'
+        version: 1.7.5
       idb-keyval:
         specifier: 'catalog:'
         version: 6.3.0
@@ -1057,9 +1060,6 @@ importers:
       marked:
         specifier: 'catalog:'
         version: 18.4.2
-      mpegts.js:
-        specifier: 'catalog:'
-        version: 1.8.2
       papaparse:
         specifier: 'catalog:'
         version: 5.7.2
@@ -3645,9 +3645,6 @@ packages:
   es-toolkit@1.53.2:
     resolution: {integrity: sha512-iUqZ+NlwH4jUgRmXZUxFBsV/9762TQEa1O4IXLFBmDEjVHScBytKuseX23I0+v9ShZ5MYxEx6WKNzm6IPnex8g==}
 
-  es6-promise@4.2.8:
-    resolution: {integrity: sha512-HJDGx5daxeIvxdBxvG2cb9g4tEvwIk3i8+nhX0yGrYmZUzbkdg8QbDevheDB8gd0//uPj4c1EQua8Q+MViT0/w==}
-
   escalade@3.2.0:
     resolution: {integrity: sha512-WUj2qlxaQtO4g6Pq5c29GTcWGDyd8itL8zTlipgECz3JesAiiOKotd8JU6otB3PACgG6xkJUyVhboMS+bje/jA==}
     engines: {node: '>=6'}
@@ -3798,6 +3795,9 @@ packages:
   highlight.js@11.12.0:
     resolution: {integrity: sha512-nbfWpyRMcMrPMmDwJB+dhX/eiaPKtc2RB+0QZskqJ3WjRA/FDS0e9hZrx8EC/lbEv8gXy98FcDbNa/dspAaJMg==}
     engines: {node: '>=12.0.0'}
+
+  hls.js@1.7.5:
+    resolution: {integrity: sha512-QeE7+eC4fQ5LoeUbfg86tf6M5Nr9LMPMtRCRN42SsKM7AAKGjNULFFlWfKlNZDtBbFBmwQ8VM/pKIcx7TvNE5g==}
 
   htmlparser2@12.0.0:
     resolution: {integrity: sha512-Tz7u1i95/g2x2jz81+x0FBVhBhY5aRTvD3tXXdFaljuNdzDLJ8UGNRrTcj2cgQvAg3iW/h77Fz15nLW0L0CrZw==}
@@ -4092,10 +4092,6 @@ packages:
   module-error@1.0.2:
     resolution: {integrity: sha512-0yuvsqSCv8LbaOKhnsQ/T5JhyFlCYLPXK3U2sgV10zoKQwzs/MyfuQUOZQ1V/6OCOJsK/TRgNVrPuPDqtdMFtA==}
     engines: {node: '>=10'}
-
-  mpegts.js@1.8.2:
-    resolution: {integrity: sha512-cZYMa5muASH55wrS6JK5IGkUqnCA96c0f+WdnW91jIK9s/N6NzjmTQDJNYg9A5u/G2Q5nj2b3w1Zwzze/9guxA==}
-    engines: {node: '>=20.9.0'}
 
   ms@2.1.3:
     resolution: {integrity: sha512-6FlzubTLZG3J2a/NVCAleEhjzq5oxgHyaCU9yYXvcLsvoVaHJq/s5xXI6/XXP6tz7R9xAOtHnSO/tXtF3WRTlA==}
@@ -6942,8 +6938,6 @@ snapshots:
 
   es-toolkit@1.53.2: {}
 
-  es6-promise@4.2.8: {}
-
   escalade@3.2.0: {}
 
   escape-html@1.0.3: {}
@@ -7088,6 +7082,8 @@ snapshots:
       function-bind: 1.1.2
 
   highlight.js@11.12.0: {}
+
+  hls.js@1.7.5: {}
 
   htmlparser2@12.0.0:
     dependencies:
@@ -7347,11 +7343,6 @@ snapshots:
   mkdirp@3.0.1: {}
 
   module-error@1.0.2: {}
-
-  mpegts.js@1.8.2:
-    dependencies:
-      es6-promise: 4.2.8
-      events: 3.3.0
 
   ms@2.1.3: {}
 

@@ -76,6 +76,7 @@ catalog:
   github-slugger: 2.0.0
   hash-wasm: 4.13.0
   highlight.js: 11.12.0
+  hls.js: 1.7.5
   htmlparser2: 12.0.0
   iconv-lite: 0.7.0
   idb-keyval: 6.3.0
@@ -92,7 +93,6 @@ catalog:
   mediabunny: 1.64.0
   mime: 4.1.2
   minisearch: 7.2.0
-  mpegts.js: 1.8.2
   music-metadata: 12.1.0
   nodemailer: 10.6.7
   oidc-provider: 9.16.1

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { type EdgeClient, signIn } from "@holdfast/tests-harness";
@@ -123,16 +124,58 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
     await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.paused)).toBe(true);
   });
 
-  test("a video whose video track cannot be decoded shows an explanation", async () => {
-    const dialog = await open("hevc.mkv", await bytesOf("hevc.mkv"));
-    await dialog.getByRole("status").getByText("HEVC").waitFor(limits);
-  });
+  /** Records 21 seconds of the test image and a tone. A MOV file is stored on its side, as a phone stores it. */
+  async function record(name: string, options: string): Promise<Buffer> {
+    const file = path.join(thumbnails.directory, name);
+    const turn = name.endsWith(".mov") ? ",transpose=cclock" : "";
+    const input = `-v error -r 10 -i - -f lavfi -i sine=440:r=48000 -t 21 -vf scale=128:96${turn},format=yuv420p,loop=-1:1`;
+    execFileSync("ffmpeg", [...`${input} ${options}`.split(" "), file], { input: await bytesOf("photo.png") });
+    const bytes = await readFile(file);
+    const quarterTurn = turn === "" ? [] : [0, 0x10000, 0, -0x10000, 0];
+    for (const [at, value] of quarterTurn.entries())
+      bytes.writeInt32BE(value, bytes.lastIndexOf("tkhd", bytes.lastIndexOf("vmhd")) + 44 + at * 4);
+    return bytes;
+  }
 
-  test("a camcorder video plays, with a note that its audio track is not supported", async () => {
-    const dialog = await open("00001.MTS", await bytesOf("camera.m2ts"));
-    await dialog.getByRole("status").getByText("can’t play the audio track (Dolby Digital").waitFor(limits);
-    const hasEnded = (video: HTMLVideoElement) => video.videoWidth > 0 && video.ended;
-    await expect.poll(() => dialog.locator("video").evaluate(hasEnded), limits).toBe(true);
+  const converted = [
+    ["phone.mov", "-c:v libx265 -preset ultrafast -x265-params log-level=none -c:a aac"],
+    ["00001.MTS", "-c:v libx264 -flags +ildct+ilme -g 10 -c:a ac3 -mpegts_m2ts_mode 1 -f mpegts"],
+    ["camera.avi", "-c:v mjpeg -q:v 2 -c:a pcm_s16le"],
+    ["old phone.mp4", "-c:v mpeg4 -q:v 2 -c:a aac"],
+    ["film.mkv", "-c:v libx264 -g 100 -c:a ac3"],
+  ] as const;
+  test.each(inject("isSoak") ? converted : converted.slice(0, 2))(
+    "%s plays upright and with sound before it is fully converted, and allows seeking",
+    async (name, options) => {
+      // This segment never arrives, so the later ones can only be reached by seeking.
+      await page.route(/segment=1$/, () => undefined);
+      const film = (await open(name, await record(name, options))).locator("video");
+      const isHeard = (video: HTMLVideoElement & { webkitAudioDecodedByteCount: number }) =>
+        video.currentTime > 0 && video.videoWidth > 0 && video.webkitAudioDecodedByteCount > 0;
+      await expect.poll(() => film.evaluate(isHeard), limits).toBe(true);
+      await film.evaluate((video: HTMLVideoElement) => (video.currentTime = 19.5));
+      await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.ended), limits).toBe(true);
+      expect(await film.evaluate(wrongQuarters, quarters)).toEqual([]);
+      await page.unroute(/segment=1$/);
+    },
+  );
+
+  test("without ffmpeg, the viewer names the codec and says what to install", async () => {
+    await page.route(/\/video\?/, (route) => route.fulfill({ status: 422, json: { message: "Install ffmpeg." } }));
+    const partly = await open("hevc.mkv", await bytesOf("hevc.mkv"));
+    await partly
+      .getByRole("status")
+      .getByText(/HEVC.*Install ffmpeg/)
+      .waitFor(limits);
+    await expect
+      .poll(() => partly.locator("video").evaluate((video: HTMLVideoElement) => video.ended), limits)
+      .toBe(true);
+    await (
+      await open("00002.MTS", await bytesOf("camera.m2ts"))
+    )
+      .getByText(/Dolby Digital.*Install ffmpeg/)
+      .waitFor(limits);
+    await page.unroute(/\/video\?/);
   });
 
   test("a multi-page TIFF shows its page count, and an image has a chequered background", async () => {
@@ -186,8 +229,8 @@ function paint({
 }
 
 /** Runs in the browser. Returns the colours of the image's quarters that differ from the expected colours. */
-function wrongQuarters(image: HTMLImageElement, quarters: readonly (readonly number[])[]): string[] {
-  if (image.naturalWidth === 0) return ["nothing is drawn"];
+function wrongQuarters(image: HTMLImageElement | HTMLVideoElement, quarters: readonly (readonly number[])[]): string[] {
+  if (image instanceof HTMLImageElement && image.naturalWidth === 0) return ["nothing is drawn"];
   const canvas = document.createElement("canvas");
   [canvas.width, canvas.height] = [40, 40];
   const context = canvas.getContext("2d");

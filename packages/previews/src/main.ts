@@ -1,10 +1,10 @@
 import { Socket } from "node:net";
-import { errorMessageOf } from "@holdfast/base";
+import { errorMessageOf, must } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
-import { isDocumentJob, type Task } from "./jobs.ts";
-import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
+import { isDocumentJob, isVideoJob } from "./jobs.ts";
+import { receiveFrames, sendFrame, type Frame, type MakeMessage, type ToWorker } from "./node/frames.ts";
 
 /**
  * The worker process that decodes files, one at a time. A gateway starts the worker and communicates with it through
@@ -73,7 +73,13 @@ function isSpent(): boolean {
   return process.memoryUsage.rss() > reusedBytesMax || process.cpuUsage().user / 1e6 > cpuSecondsMax;
 }
 
-async function work(file: SourceFile, { wanted, converters }: Task): Promise<Uint8Array | undefined> {
+async function work(file: SourceFile, job: MakeMessage): Promise<Uint8Array | undefined> {
+  const { wanted, converters, segment } = job;
+  if (isVideoJob(wanted)) {
+    const { convertSegment, readVideoPlan } = await import("./decoders/convert-video.ts");
+    const access = must(job.videoAccess, "a video job has a proxy");
+    return segment === undefined ? readVideoPlan(file, access) : convertSegment(segment, access);
+  }
   if (converters !== undefined || wanted === "pages")
     return (await import("./readers/conversions.ts")).runConversion(file, wanted, converters ?? []);
   if (isDocumentJob(wanted)) return (await import("./readers/read.ts")).readDocument(file, wanted);

@@ -40,6 +40,7 @@ const allowed: Allowed = {
     GetTags: "transfer",
     GetText: "transfer",
     GetPages: "transfer",
+    GetVideo: "transfer",
     GetZipContents: "transfer",
     GetCapabilities: "look",
     // The masters refuse these methods unless the link allows comments.

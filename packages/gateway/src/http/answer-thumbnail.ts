@@ -15,8 +15,11 @@ interface ThumbnailAnswer {
   readonly wanted: Wanted;
   /** The value of the `Cache-Control` header. */
   readonly caching: string;
+  /** Turns the job's result into the body of the response. By default, the result is sent unchanged. */
+  readonly render?: ((result: Uint8Array) => Uint8Array) | undefined;
 }
 
+/** Every other job is a segment of a video. */
 const contentTypes: Readonly<Record<Wanted, string>> = {
   small: "image/webp",
   large: "image/webp",
@@ -26,6 +29,7 @@ const contentTypes: Readonly<Record<Wanted, string>> = {
   ocr: "application/json",
   contents: "application/json",
   pages: "application/pdf",
+  video: "application/vnd.apple.mpegurl",
 };
 
 /**
@@ -35,7 +39,7 @@ const contentTypes: Readonly<Record<Wanted, string>> = {
 export async function answerThumbnail(
   thumbnails: Thumbnails,
   { request, response, scope }: Exchange,
-  { file, wanted, caching }: ThumbnailAnswer,
+  { file, wanted, caching, render }: ThumbnailAnswer,
 ): Promise<Exclude<Outcome, { kind: "made" }> | undefined> {
   if (file.entry.isAppData === true) return { kind: "none" };
   const headers = { ETag: `"v${file.versionId}${clusterPartOf(file.entry.tag)}-${wanted}"`, "Cache-Control": caching };
@@ -43,10 +47,11 @@ export async function answerThumbnail(
   const source = thumbnailSourceOf(file, scope.requestId);
   const outcome = await endSpanAfter(scope.span?.child("get preview"), thumbnails.get(source, wanted, scope.signal));
   if (outcome.kind !== "made") return outcome;
-  const contentType = contentTypes[wanted];
+  const contentType = contentTypes[wanted] ?? "video/mp2t";
+  const body = render?.(outcome.bytes) ?? outcome.bytes;
   if (wanted === "pages") response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));
-  response.writeHead(200, { ...headers, "Content-Type": contentType, "Content-Length": outcome.bytes.length });
-  return void response.end(request.method === "HEAD" ? undefined : outcome.bytes);
+  response.writeHead(200, { ...headers, "Content-Type": contentType, "Content-Length": body.length });
+  return void response.end(request.method === "HEAD" ? undefined : body);
 }
 
 /** Adapts an open file to the interface through which `Thumbnails` reads it. */

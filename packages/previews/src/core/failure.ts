@@ -6,7 +6,7 @@ import { dayMs, hourMs, minuteMs } from "@holdfast/base";
  * not conform to its format. `tooMuchMemory` means that no machine would give the file enough memory, whereas
  * `notEnoughMemory` means that a machine with more memory might. `memoryInUse` means that the file stayed within its
  * limit, but the machine could not free enough memory for it, even after transfers had been slowed down.
- * `needsConverter` means that the format needs LibreOffice or Ghostscript, which this machine cannot run.
+ * `needsConverter` means that the format needs LibreOffice, Ghostscript or ffmpeg, which this machine cannot run.
  */
 export type FailureReason =
   | "locked"

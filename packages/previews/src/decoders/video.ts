@@ -58,7 +58,7 @@ export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uin
  * Returns whether the file's header describes an encrypted track. MP4 files are checked for an encrypted sample entry
  * (ISO/IEC 14496-12, 8.12), and Matroska files for a ContentEncryption element (RFC 9559).
  */
-async function isEncrypted(file: SourceFile): Promise<boolean> {
+export async function isEncrypted(file: SourceFile): Promise<boolean> {
   const index = (await runPlan(file, findMovieIndex()))?.index;
   if (index === undefined)
     return /^1a45dfa3(..)*?6d80(..){1,8}6240(..){1,32}5035(..){1,8}47e1/.test(toHex(file.head.subarray(0, 4096)));

@@ -60,3 +60,15 @@ test("an owner who fills the cache loses their own oldest images, not those of o
   }
   expect((await cache.list()).map(({ entryId }) => entryId)).toEqual([0, 3, 4]);
 });
+
+test("a long video displaces its own segments, and not its owner's thumbnails", async () => {
+  const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const cache = new DiskCache(directory, 3500);
+  await cache.list();
+  for (const [entryId, job] of ["small", "segment-0", "segment-1", "segment-2"].entries()) {
+    const origin = { ownerId: 1, entryId, versionId: 1 };
+    await cache.write(`aa-${job}`, { kind: "made", bytes: new Uint8Array(1000), origin }, 0);
+  }
+  expect((await cache.list()).map(({ entryId }) => entryId)).toEqual([0, 2, 3]);
+});

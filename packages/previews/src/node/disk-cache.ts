@@ -1,7 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, statfs, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { accountClient, ClientTree, hourMs, ignoreSystemError, isSystemError, systemClient } from "@holdfast/base";
+import {
+  accountClient,
+  ClientTree,
+  hourMs,
+  ignoreSystemError,
+  isSystemError,
+  systemClient,
+  type ClientId,
+} from "@holdfast/base";
 import type { CachedOrigins, Origin } from "../cached-origins.ts";
 import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
@@ -138,7 +146,10 @@ export class DiskCache implements CachedOrigins {
   #keep(key: string, kept: Kept): void {
     this.#kept.set(key, kept);
     const owner = kept.origin === undefined ? systemClient : accountClient(kept.origin.ownerId);
-    this.#byOwner.set(key, owner, kept.sizeBytes);
+    // An owner's converted videos and thumbnails share the space equally, so that one long video cannot displace all
+    // thumbnails.
+    const share = `${owner}/${key.includes("-segment-") ? "videos" : "images"}` as ClientId;
+    this.#byOwner.set(key, share, kept.sizeBytes);
   }
 
   /** Files are spread across subfolders by the first two digits of their key, because very large folders are slow. */

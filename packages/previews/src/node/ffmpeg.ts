@@ -1,11 +1,14 @@
 /**
- * Runs ffmpeg and ffprobe on bytes from a pipe. All other protocols are disabled, as are formats that refer to other
- * files, such as playlists. A malicious file therefore cannot make the tools read the disk or reach the network.
+ * Runs ffmpeg and ffprobe on bytes from a pipe, or from a proxy that serves a single file. All other protocols are
+ * disabled, as are formats that refer to other files, such as playlists. A malicious file therefore cannot make the
+ * tools read the disk or reach the network.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { pipeline } from "node:stream/promises";
 import { handledElsewhere, ignoringCodes, parseObject } from "@holdfast/base";
+import type { VideoAccess } from "../jobs.ts";
+import { runProgram } from "./run-program.ts";
 
 /** The allowed containers and raw video streams. ffmpeg ignores names that it does not know. */
 const formats =
@@ -14,17 +17,10 @@ const formats =
   "avs2,avs3,flic,bink,smk,roq,4xm,ipmovie,film_cpk,thp,wsvqa,ea,vmd,xmv,psxstr,anm,cdxl,mv,rpl,dxa,pmp,moflex,vc1test," +
   "mjpeg_2000,mpjpeg,gif,apng,kux,mxg,nc,sdr2,luodat,lvf,lmlm4,iv8,ingenient,msnwctcp,vividas,ipu,mgsts,dfa,bethsoftvid," +
   "bfi,bmv,c93,cdg,dsicin,gdv,hnm,idcin,iff,jv,mm,mods,mvi,paf,rl2,sga,siff,smush,tiertexseq,tmv,wc3movie,yop,argo_brp,avs";
-const inputOptions = [
-  "-hide_banner",
-  "-protocol_whitelist",
-  "pipe",
-  "-format_whitelist",
-  formats,
-  "-threads",
-  "1",
-  "-max_pixels",
-  "70000000",
-];
+const restrictions = ["-hide_banner", "-format_whitelist", formats, "-max_pixels", "70000000"];
+const inputOptions = [...restrictions, "-protocol_whitelist", "pipe", "-threads", "1"];
+/** The only URL that the proxy of a video job serves. The host cannot exist (RFC 2606). */
+export const proxiedFileUrl = "http://holdfast.invalid:80/video";
 const logLengthMax = 256 * 1024;
 const reportBytesMax = 16 * 1024 * 1024;
 
@@ -108,6 +104,33 @@ export async function probe(film: AsyncIterable<Uint8Array>, entries: string): P
     }
   });
   return parseObject(Buffer.concat(parts).toString());
+}
+
+/** Runs ffmpeg or ffprobe on the file of a video job, with options for the input and for the output. */
+export function runThroughProxy(
+  program: "ffmpeg" | "ffprobe",
+  { proxyUrl, threadCount }: VideoAccess,
+  options: Record<"input" | "output", readonly string[]>,
+): ReturnType<typeof runProgram> {
+  const threads = ["-threads", String(threadCount)];
+  const input = [
+    ...restrictions,
+    "-protocol_whitelist",
+    "http,tcp",
+    ...threads,
+    ...options.input,
+    "-i",
+    proxiedFileUrl,
+  ];
+  const pipe = program === "ffmpeg" ? ["-filter_threads", String(threadCount), ...threads, "pipe:1"] : [];
+  const environment = { http_proxy: proxyUrl, MALLOC_ARENA_MAX: "2" };
+  return runProgram([program, "-v", "error", ...input, ...options.output, ...pipe], { environment });
+}
+
+/** Returns whether ffmpeg is installed with the H.264 encoder libx264. */
+export async function canConvertVideos(): Promise<boolean> {
+  const command = "ffmpeg -v error -f lavfi -i color=s=16x16:d=0.04 -c:v libx264 -f null -";
+  return (await runProgram(command.split(" "), { timeoutMs: 60_000 })).status === 0;
 }
 
 /**

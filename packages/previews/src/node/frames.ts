@@ -1,10 +1,18 @@
 import type { Duplex } from "node:stream";
 import type { FailureReason } from "../core/failure.ts";
-import type { Task } from "../jobs.ts";
+import type { Task, VideoAccess } from "../jobs.ts";
+
+/** Tells a worker to start a job. */
+export interface MakeMessage extends Task {
+  readonly kind: "make";
+  readonly name: string;
+  readonly sizeBytes: number;
+  readonly videoAccess?: VideoAccess | undefined;
+}
 
 /** Messages from the gateway to a worker. */
 export type ToWorker =
-  | (Task & { readonly kind: "make"; readonly name: string; readonly sizeBytes: number })
+  | MakeMessage
   /** The frame's binary data contains the next piece of the requested range. */
   | { readonly kind: "piece" }
   | { readonly kind: "endOfRange" };

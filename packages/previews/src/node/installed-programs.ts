@@ -2,6 +2,7 @@ import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { converters, type Converter } from "../core/conversion.ts";
 import { findConversionObstacle } from "./converters.ts";
+import { canConvertVideos } from "./ffmpeg.ts";
 import { findOcrLanguages } from "./tesseract.ts";
 
 interface Deps {
@@ -29,6 +30,7 @@ export class InstalledPrograms {
   readonly #deps: Deps;
   #converters: Check<readonly Converter[]> | undefined;
   #ocr: Check<boolean> | undefined;
+  #ffmpeg: Check<boolean> | undefined;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -46,6 +48,12 @@ export class InstalledPrograms {
     if (this.#deps.isOcrOff === true) return false;
     this.#ocr = this.#repeatIfDue(this.#ocr, async () => (await findOcrLanguages()).length > 0);
     return this.#ocr.result;
+  }
+
+  /** Returns whether ffmpeg can convert videos for browsers. */
+  hasFfmpeg(): Promise<boolean> {
+    this.#ffmpeg = this.#repeatIfDue(this.#ffmpeg, canConvertVideos);
+    return this.#ffmpeg.result;
   }
 
   #repeatIfDue<T>(last: Check<T> | undefined, check: () => Promise<T>): Check<T> {

@@ -3,11 +3,11 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import { alignedInterval, linkAbort, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import { isDocumentJob, type Capabilities, type Task, type Wanted } from "../jobs.ts";
 import { outcomeOfRecord, recordOf, type Conditions } from "./cache-record.ts";
-import { isWorthConverting } from "../core/conversion.ts";
-import { isForeground, JobQueue, reserveWorkers, type Lane } from "../core/job-queue.ts";
+import { isForeground, JobQueue, reserveWorkers } from "../core/job-queue.ts";
 import type { Outcome, Priority, Thumbnails, ThumbnailSource } from "../thumbnails.ts";
 import type { DiskCache } from "./disk-cache.ts";
 import { InstalledPrograms } from "./installed-programs.ts";
+import { laneOf, runTasks } from "./job-tasks.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { ThumbnailMeter } from "./thumbnail-meter.ts";
 import { tooBusy, ThumbnailRequest } from "./thumbnail-request.ts";
@@ -115,17 +115,10 @@ export class ThumbnailMaker implements Thumbnails {
     return this.#deps.clock.monotonicMs() < this.#shortOfMemoryUntilMs;
   }
 
-  async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
-    if (wanted === "ocr" && !(await this.hasOcr())) return { kind: "none" };
-    const conversion = async (): Promise<Task> => ({ wanted, converters: await this.#programs.converters() });
-    if (wanted === "pages") return this.#run(source, await conversion(), signal, priority);
-    const own = await this.#run(source, { wanted }, signal, priority);
-    if (own.kind === "made" || !isWorthConverting(source.name, wanted, own.kind === "none" ? "none" : own.reason))
-      return own;
-    // The caller is told only once that its job has started.
-    const started = typeof priority === "object" ? { onStart: () => undefined } : priority;
-    const converted = await this.#run(source, await conversion(), signal, started);
-    return converted.kind === "none" ? own : converted;
+  get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
+    return runTasks({ name: source.name, wanted, priority }, this.#programs, (task, taskPriority) =>
+      this.#run(source, task, signal, taskPriority),
+    );
   }
 
   async #run(source: ThumbnailSource, task: Task, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
@@ -374,13 +367,6 @@ export class ThumbnailMaker implements Thumbnails {
     void cache.trim();
     this.#meter.cache(cache.usedBytes);
   }
-}
-
-function laneOf({ wanted, converters }: Task, priority: Priority | undefined): Lane {
-  if (wanted === "ocr") return "ocr";
-  if (wanted === "pages" || (converters !== undefined && priority === undefined)) return "conversions";
-  if (typeof priority === "object") return "brief";
-  return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }
 
 function workersUnavailable(): HoldfastError {

@@ -35,7 +35,7 @@ export class ThumbnailMeter {
       this.#metrics.counter({ name: "holdfast_thumbnails_failed_total", help, labels: { reason } }).add();
     }
     if (outcome.kind !== "made") return;
-    const labels = { wanted };
+    const labels = { wanted: wanted.replace(/-\d+$/, "") };
     this.#metrics.counter({ name: "holdfast_thumbnails_made_total", help: "Thumbnails created.", labels }).add();
     const description = {
       name: "holdfast_thumbnails_duration_seconds",

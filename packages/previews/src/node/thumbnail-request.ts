@@ -22,6 +22,7 @@ export class ThumbnailRequest {
   readonly source: ThumbnailSource;
   readonly wanted: Wanted;
   readonly converters: Task["converters"];
+  readonly segment: Task["segment"];
   /** Resolves when a worker starts the job. */
   readonly started = Promise.withResolvers<void>();
   /** This is aborted when nobody wants the result any more and the work should stop. */
@@ -35,11 +36,12 @@ export class ThumbnailRequest {
   readonly #onAbandoned: () => void;
   readonly #waiters = new Set<Waiter>();
 
-  constructor({ key, source, wanted, converters, onAbandoned }: ThumbnailRequestOptions) {
+  constructor({ key, source, wanted, converters, segment, onAbandoned }: ThumbnailRequestOptions) {
     this.key = key;
     this.source = source;
     this.wanted = wanted;
     this.converters = converters;
+    this.segment = segment;
     this.#onAbandoned = onAbandoned;
   }
 

@@ -1,14 +1,16 @@
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
 import type { Duplex } from "node:stream";
 import { errorMessageOf, HoldfastError, ignoreSystemError, must } from "@holdfast/base";
 import { type FailureReason, isFailureReason } from "../core/failure.ts";
 import { clampRange, type ByteRange } from "../core/byte-plan.ts";
 import { heapMebibytesFor, reasonForExceeding, type Activity } from "../core/memory-budget.ts";
-import type { Task } from "../jobs.ts";
+import { isVideoJob, type Task, type VideoAccess } from "../jobs.ts";
 import type { Outcome, ThumbnailSource } from "../thumbnails.ts";
 import { receiveFrames, sendFrame, type Frame, type FromWorker } from "./frames.ts";
 import { convertedBytesMax } from "./converters.ts";
+import { withFileProxy } from "./file-proxy.ts";
 import type { GuardedProcess, MemoryGuard } from "./memory-guard.ts";
 import { lowerPriority, spawnWorker, type KernelLimits } from "./spawn-worker.ts";
 
@@ -35,6 +37,7 @@ export class Worker {
   readonly #child: ChildProcess;
   readonly #guarded: GuardedProcess;
   readonly #memoryFailure: FailureReason;
+  readonly #videoThreadCount: number;
   readonly #channel: Duplex;
   readonly #frames: AsyncGenerator<Frame<FromWorker>>;
   /** Why this class killed the process. */
@@ -61,6 +64,8 @@ export class Worker {
     }
     this.#guarded = memory.watch(this.#child.pid, "background");
     this.#memoryFailure = reasonForExceeding(memory.budget);
+    // Each thread of a decoder holds its own frames, so a small machine uses fewer threads.
+    this.#videoThreadCount = Math.min(4, availableParallelism(), memory.budget.workersMax);
     this.#channel = must(this.#child.stdio[3], "a worker has a channel") as Duplex;
     this.#frames = receiveFrames<FromWorker>(this.#channel, answerBytesMax);
     // Writes to a dead worker fail. The error is ignored, because the reading side detects that the worker has exited.
@@ -121,10 +126,17 @@ export class Worker {
    * Runs a job. Errors from reading the source are thrown, whereas a crash or an exceeded limit is returned as an
    * outcome.
    */
-  async make(source: ThumbnailSource, { wanted, converters }: Task, signal: AbortSignal): Promise<Outcome> {
+  make(source: ThumbnailSource, task: Task, signal: AbortSignal): Promise<Outcome> {
+    if (!isVideoJob(task.wanted)) return this.#make(source, task, signal);
+    const threadCount = this.#videoThreadCount;
+    return withFileProxy(source, (proxyUrl) => this.#make(source, task, signal, { proxyUrl, threadCount }));
+  }
+
+  async #make(source: ThumbnailSource, task: Task, signal: AbortSignal, videoAccess?: VideoAccess): Promise<Outcome> {
+    const { wanted, converters, segment } = task;
     const { name, sizeBytes } = source;
     this.#jobCount++;
-    sendFrame(this.#channel, { kind: "make", wanted, converters, name, sizeBytes });
+    sendFrame(this.#channel, { kind: "make", wanted, converters, segment, videoAccess, name, sizeBytes });
     const cpuMsBefore = await cpuMsOf(this.#child.pid);
     const usage = setInterval(() => void this.#checkUsage(cpuMsBefore), usageCheckIntervalMs);
     try {

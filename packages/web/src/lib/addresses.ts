@@ -66,9 +66,9 @@ export function tagsUrl(entry: FileVersion): string {
 }
 
 /**
- * Returns the URL of content that the gateway extracts from a file: its text, its pages as a PDF, or the list of files
- * in a zip archive.
+ * Returns the URL of content that the gateway extracts from a file: its text, its pages as a PDF, the list of files in
+ * a zip archive, or the playlist of a converted video.
  */
-export function readingUrl(entry: FileVersion, wanted: "text" | "pages" | "contents"): string {
+export function readingUrl(entry: FileVersion, wanted: "text" | "pages" | "contents" | "video"): string {
   return fileUrl(entry, wanted, `version=${entry.versionId}`);
 }

@@ -9,7 +9,7 @@ import { getLogo } from "./branding-routes.ts";
 import { getContent, getContentByPath } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
-import { documentRoute, getCapabilities, getThumbnail } from "./thumbnail-route.ts";
+import { documentRoute, getCapabilities, getThumbnail, getVideo } from "./thumbnail-route.ts";
 import { putFile, putImportedPart, putPart } from "./upload-routes.ts";
 
 interface Route {
@@ -83,6 +83,7 @@ export const apiRoutes: readonly Route[] = [
   fileRoute("GetTags", "tags", documentRoute("tags")),
   fileRoute("GetText", "text", documentRoute("text")),
   fileRoute("GetPages", "pages", documentRoute("pages")),
+  fileRoute("GetVideo", "video", getVideo),
   fileRoute("GetZipContents", "contents", documentRoute("contents")),
   { name: "GetLogo", requires: "nobody", methods: ["GET", "HEAD"], pattern: /^\/api\/v1\/logo$/, serve: getLogo },
   {

@@ -10,6 +10,8 @@ import { visitorOf } from "../../testing/link-visitor.ts";
 const thumbnails: Thumbnails = {
   ...noThumbnails,
   async get(source, wanted, signal): Promise<Outcome> {
+    if (source.name === "no ffmpeg.avi") return { kind: "failed", reason: "needsConverter" };
+    if (wanted === "video") return { kind: "made", bytes: Buffer.from('{"durationS":9}') };
     let text = `${wanted} `;
     const range = { offsetBytes: 0, lengthBytes: source.sizeBytes };
     for await (const bytes of source.read(range, signal)) text += Buffer.from(bytes).toString();
@@ -70,7 +72,7 @@ test("a link visitor gets previews of the shared file, but of no other file", as
   ];
   const links = clientOf(edge, LinkService, edge.bearer.Authorization.slice("Bearer ".length));
   const visitor = visitorOf(must((await links.createLink({ entryId: BigInt(id) })).link, "a link was made"));
-  for (const job of ["text", "pages", "contents"]) {
+  for (const job of ["text", "pages", "contents", "video", "video?segment=1"]) {
     const head = (entryId: string) => visitor.send(`/api/v1/files/${entryId}/${job}`, { method: "HEAD" });
     expect([(await head(id)).status, (await head(otherId)).status]).toEqual([200, 404]);
   }
@@ -100,4 +102,17 @@ test("browsers do not cache a failure that an administrator can end by raising a
     return (await ask(entryId, `?version=${versionId}`)).headers.get("cache-control");
   };
   expect([await cachingOf("slow.jpg"), await cachingOf("large.jpg")]).toEqual(["no-store", "no-store"]);
+});
+
+test("a video's playlist leads to the segments of the same version, even after the file has been replaced", async () => {
+  const get = (url: string | URL) => fetch(url, { headers: edge.bearer });
+  const url = `${edge.origin}/api/v1/files/${await edge.store("video.jpg", Buffer.from("one"))}/video`;
+  const playlist = await (await get(url)).text();
+  expect(playlist.match(/(?<=#EXTINF:)[\d.]+/g)).toEqual(["4.000", "5.000"]);
+  await edge.put("video.jpg", Buffer.from("two"), { conflict: "replace" });
+  const last = await get(new URL(playlist.split("\n").at(-3) ?? "", url));
+  expect([last.headers.get("content-type"), await last.text()]).toEqual(["video/mp2t", "segment-1 one"]);
+  expect((await get(`${url}?segment=-1`)).status).toBe(400);
+  const refused = await get(`${edge.origin}/api/v1/files/${await edge.store("no ffmpeg.avi", Buffer.from("x"))}/video`);
+  expect(await refused.text()).toContain("install ffmpeg");
 });

@@ -1,6 +1,6 @@
 import { HoldfastError, mebibyte, phrase, type Phrase } from "@holdfast/base";
 import { translatePhrase } from "@holdfast/i18n";
-import type { FailureReason, Wanted } from "@holdfast/previews";
+import { isVideoJob, parseVideoPlan, playlistOf, type FailureReason, type Wanted } from "@holdfast/previews";
 import { currentVersionId } from "../../fs/refs.ts";
 import type { Gateway } from "../../gateway.ts";
 import { answerThumbnail } from "../../http/answer-thumbnail.ts";
@@ -21,7 +21,7 @@ const passingReasons: ReadonlySet<FailureReason> = new Set([
 ]);
 
 /** Tells the user why a file has no preview. `limit` is the server's memory in MiB. */
-const messagesByReason = (limit: number): Readonly<Record<FailureReason, Phrase>> => ({
+const messagesByReason = (limit: number, wanted: Wanted): Readonly<Record<FailureReason, Phrase>> => ({
   locked: phrase("This file is protected by a password or a key. Download it and open it in another app."),
   unknown: phrase("This file format cannot be previewed. Download the file and open it in another app."),
   damaged: phrase("This file cannot be previewed because it is damaged or incomplete."),
@@ -36,9 +36,11 @@ const messagesByReason = (limit: number): Readonly<Record<FailureReason, Phrase>
     "The server could not free enough of its {limit} MiB of memory to preview this file. Download the file, or ask your administrator to add memory.",
     { limit },
   ),
-  needsConverter: phrase(
-    "The server needs an additional program to preview this file. Download the file, or ask your administrator to install LibreOffice and Ghostscript.",
-  ),
+  needsConverter: isVideoJob(wanted)
+    ? phrase("To play it here, ask your administrator to install ffmpeg with libx264.")
+    : phrase(
+        "The server needs an additional program to preview this file. Download the file, or ask your administrator to install LibreOffice and Ghostscript.",
+      ),
   crashed: phrase("An error occurred while the preview was being created."),
 });
 
@@ -63,6 +65,24 @@ export function documentRoute(wanted: "tags" | "text" | "pages" | "contents") {
     answer(gateway, exchange, { entryId, wanted });
 }
 
+/**
+ * `GET|HEAD /api/v1/files/<entryId>/video?version=<id>[&segment=<number>]`: returns the HLS playlist of a video, or
+ * one of its segments.
+ */
+export async function getVideo(gateway: Gateway, exchange: Exchange, [entryId = ""]: readonly string[]): Promise<void> {
+  const segment = queryText(exchange.url, "segment");
+  if (segment !== undefined && !/^[0-9]{1,6}$/.test(segment))
+    throw new HoldfastError("invalidArgument", 'The query parameter "segment" must be a number from the playlist.');
+  await answer(gateway, exchange, { entryId, wanted: segment === undefined ? "video" : `segment-${Number(segment)}` });
+}
+
+/** The segments' URLs name the version, so that a video is not mixed with another that replaces it during playback. */
+function renderPlaylist(plan: Uint8Array, versionId: bigint, url: URL): Uint8Array {
+  const at = queryText(url, "at");
+  const prefix = `video?${at === undefined ? "" : `at=${at}&`}version=${versionId}&segment=`;
+  return Buffer.from(playlistOf(parseVideoPlan(plan), prefix));
+}
+
 /** `GET /api/v1/capabilities`: lists the optional document converters that are installed on this gateway. */
 export async function getCapabilities(gateway: Gateway, { response }: Exchange): Promise<void> {
   sendJson(response, 200, await gateway.thumbnails.capabilities());
@@ -78,17 +98,19 @@ async function answer(
   const isVersionNamed = versionId !== currentVersionId;
   const file = await gateway.files(await callerAtRequestedTime(exchange), scope).open({ id: idOf(entryId) }, versionId);
   // If the URL includes a version id, its content never changes. However, only the owner's browser may cache the
-  // response permanently, because other users can lose access to the file.
-  const isImmutable = isVersionNamed && file.isOwn;
+  // response permanently, because other users can lose access to the file. The URLs in a playlist lack the parameter
+  // with which the web app separates the caches of sessions, so videos are always revalidated.
+  const isImmutable = isVersionNamed && file.isOwn && !isVideoJob(wanted);
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
-  const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });
+  const render = wanted === "video" ? (plan: Uint8Array) => renderPlaylist(plan, file.versionId, url) : undefined;
+  const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching, render });
   if (missing === undefined) return;
   if (file.entry.isAppData === true)
     throw new HoldfastError(
       "notFound",
       phrase("This file has no preview, because its folder is marked as application data."),
     );
-  const messages = messagesByReason(Math.round(gateway.config.memoryLimitBytes / mebibyte));
+  const messages = messagesByReason(Math.round(gateway.config.memoryLimitBytes / mebibyte), wanted);
   const [status, { message, ...error }] =
     missing.kind === "none"
       ? [404, { kind: "notFound", message: phrase("No preview is available for this file type.") }]

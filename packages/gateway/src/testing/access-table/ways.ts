@@ -131,7 +131,7 @@ export const ways: readonly Way[] = [
     allFiles,
     fileRoute(() => "tags"),
   ),
-  ...["text", "pages", "contents"].map((job) =>
+  ...["text", "pages", "contents", "video?segment=0"].map((job) =>
     way(
       "r",
       job,

@@ -1,6 +1,6 @@
 import { Captions } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode, type RefObject } from "react";
-import { contentUrl } from "../../../../lib/addresses.ts";
+import { contentUrl, readingUrl } from "../../../../lib/addresses.ts";
 import { formatList } from "../../../../lib/format.ts";
 import { t } from "../../../../lib/i18n.ts";
 import { useThumbnail } from "../../../../ui/thumbnail.tsx";
@@ -10,9 +10,9 @@ import type { DriveEntry } from "../../model/entry.ts";
 import styles from "../media-view.module.css";
 import { NotDecoded } from "../not-decoded.tsx";
 import { useSource } from "../use-source.ts";
+import { useConvertedVideo } from "./use-converted-video.ts";
 import { useSubtitles, type Track } from "./use-subtitles.ts";
 import { useTags } from "./use-tags.ts";
-import { useTransportStream } from "./use-transport-stream.ts";
 
 /**
  * The known codecs, keyed by the names that appear in a file's tags. For an audio codec, `type` is the media type that
@@ -31,35 +31,35 @@ const codecs: Readonly<Record<string, { readonly name: string; readonly type?: s
   alac: { name: "Apple Lossless", type: "alac" },
 };
 
-const downloadAdvice = t("Download the video and play it in another app.");
-
 /**
- * Plays a video with the browser's own controls, and offers any subtitle files stored next to the video. Shows a
- * warning if the browser cannot play one of the tracks.
+ * Plays a video with the browser's own controls, and offers any subtitle files stored next to the video. If the
+ * browser cannot play one of the tracks, the gateway converts the video. If that fails too, the browser plays what it
+ * can, with a warning.
  */
 export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const video = useRef<HTMLVideoElement>(null);
-  const [isRefused, setRefused] = useState(false);
+  // Camcorders and television use transport streams, which a browser may wait for instead of refusing them.
+  const [isRefused, setRefused] = useState(/\.(m|m2)?ts$/i.test(entry.name));
   const [hasPicture, setHasPicture] = useState(true);
   const [isSilent, setSilent] = useState(false);
   const poster = useThumbnail(entry);
   const tracks = useSubtitles(entry);
   const { videoCodec, audioCodec, durationMs } = useTags(entry);
-  const url = contentUrl(entry, true);
-  const isStream = /\.(m|m2)?ts$/i.test(entry.name);
-  // The transport stream player supports only AVC and HEVC. With another codec, such as MPEG-2, it would wait forever.
-  const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
-  useSource(video, isStream ? undefined : url);
-  useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
-  usePlayerPlace(video, !isUnplayable);
-  if (isUnplayable) return <NotDecoded entry={entry} otherwise={unplayableText(videoCodec, audioCodec)} />;
   const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
   const lacksVideo = !hasPicture && !isOnlySound;
   const lacksAudio = audioCodec !== undefined && (isSilent || !mayPlay(audioCodec));
+  const needsConversion = isRefused || lacksVideo || lacksAudio;
+  const failure = useConvertedVideo(video, needsConversion ? readingUrl(entry, "video") : undefined);
+  const isConverted = needsConversion && failure === undefined;
+  const isUnplayable = isRefused && !isConverted;
+  useSource(video, isConverted ? undefined : contentUrl(entry, true));
+  usePlayerPlace(video, !isUnplayable);
+  if (isUnplayable)
+    return <NotDecoded entry={entry} otherwise={`${unplayableText(videoCodec, audioCodec)} ${failure}`} />;
   const notes = [
     lacksVideo && t("Your browser can’t play the video track ({codec}).", { codec: codecName(videoCodec) }),
     lacksAudio && t("Your browser can’t play the audio track ({codec}).", { codec: codecName(audioCodec) }),
-    (lacksVideo || lacksAudio) && downloadAdvice,
+    failure,
   ].filter(Boolean);
   return (
     <div className={styles["stage"]}>
@@ -71,9 +71,9 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
         playsInline
         aria-label={entry.name}
         // Browsers skip a track that they cannot decode, without reporting an error.
-        onLoadedData={({ currentTarget }) => setHasPicture(currentTarget.videoWidth > 0)}
-        onTimeUpdate={({ currentTarget }) => setSilent(hasPlayedNoSound(currentTarget))}
-        onError={({ target, currentTarget }) => target === currentTarget && setRefused(true)}
+        onLoadedData={({ currentTarget }) => currentTarget.videoWidth === 0 && setHasPicture(false)}
+        onTimeUpdate={({ currentTarget }) => hasPlayedNoSound(currentTarget) && setSilent(true)}
+        onError={({ target, currentTarget }) => target === currentTarget && !isConverted && setRefused(true)}
       >
         {tracks.map(({ url, label, language }) => (
           <track key={url} kind="subtitles" src={url} label={label} srcLang={language} />
@@ -81,7 +81,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
       </video>
       <TimeMarks />
       <div className={styles["below"]}>
-        <p role="status">{notes.join(" ")}</p>
+        <p role="status">{failure !== undefined && notes.join(" ")}</p>
         {tracks.length > 0 && <SubtitleChoice video={video} tracks={tracks} />}
       </div>
     </div>
@@ -90,11 +90,9 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
 
 function unplayableText(...usedCodecs: readonly (string | undefined)[]): string {
   const names = usedCodecs.filter((codec) => codec !== undefined).map(codecName);
-  const problem =
-    names.length === 0
-      ? t("Your browser can’t play this video format.")
-      : t("Your browser can’t play this video format ({codecs}).", { codecs: formatList(names) });
-  return `${problem} ${downloadAdvice}`;
+  return names.length === 0
+    ? t("Your browser can’t play this video format.")
+    : t("Your browser can’t play this video format ({codecs}).", { codecs: formatList(names) });
 }
 
 function codecName(codec: string | undefined): string {
