@@ -142,7 +142,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
     ["00001.MTS", "-c:v libx264 -flags +ildct+ilme -g 10 -c:a ac3 -mpegts_m2ts_mode 1 -f mpegts"],
     ["camera.avi", "-c:v mjpeg -q:v 2 -c:a pcm_s16le"],
     ["old phone.mp4", "-c:v mpeg4 -q:v 2 -c:a aac"],
-    ["film.mkv", "-c:v libx264 -g 100 -c:a ac3"],
+    ["film.mkv", "-c:v libx264 -g 55 -c:a ac3"],
   ] as const;
   test.each(inject("isSoak") ? converted : converted.slice(0, 2))(
     "%s plays upright and with sound before it is fully converted, and allows seeking",

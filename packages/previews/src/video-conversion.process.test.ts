@@ -3,7 +3,9 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, linkClient } from "@holdfast/base";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { readMatroskaKeyFrames } from "./core/matroska.ts";
 import { segmentCountOf } from "./core/video-plan.ts";
+import { fileInMemory, runPlan } from "./decoders/source-file.ts";
 import { parseVideoPlan, type Wanted } from "./jobs.ts";
 import { quadrants } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
@@ -14,13 +16,13 @@ import type { ThumbnailSource } from "./thumbnails.ts";
 const videos: readonly (readonly [string, string, string])[] = [
   ["phone.mov", "-c:v libx265 -preset ultrafast -x265-params log-level=none:keyint=30 -c:a aac", "audio"],
   ["camcorder.m2ts", "-c:v libx264 -flags +ildct+ilme -g 70 -sc_threshold 0 -c:a ac3", ""],
-  ["film.mkv", "-c:v libx264 -g 230 -sc_threshold 0 -c:a ac3", "video"],
+  ["film.mkv", "-c:v libx264 -g 115 -sc_threshold 0 -c:a ac3", "video"],
 ];
 const moreVideos: typeof videos = [
   ["camera.avi", "-c:v mjpeg -q:v 2 -c:a pcm_s16le -ar 22050", ""],
   ["xvid.avi", "-c:v mpeg4 -bf 2 -q:v 2 -c:a libmp3lame", ""],
   ["dvd.vob", "-c:v mpeg2video -bf 2 -b:v 2M -minrate 2M -maxrate 2M -bufsize 500k -c:a ac3", ""],
-  ["recording.ts", "-c:v libx264 -c:a aac -output_ts_offset 5000", "video,audio"],
+  ["recording.ts", "-c:v libx264 -g 60 -sc_threshold 0 -c:a aac -output_ts_offset 5000", "video,audio"],
 ];
 
 const ffmpeg = (options: string, input?: Uint8Array): Buffer =>
@@ -97,6 +99,12 @@ describe.runIf(spawnSync("ffmpeg", ["-version"]).status === 0)("converting video
     leave.abort();
     made.resolve();
     await Promise.allSettled(opened);
+  });
+
+  test("the key frames of a Matroska file are found in its index", async () => {
+    await record("indexed.mkv", "-c:v libx264 -g 115 -sc_threshold 0 -an");
+    const file = fileInMemory("indexed.mkv", await readFile(path.join(thumbnails.directory, "indexed.mkv")));
+    expect(await runPlan(file, readMatroskaKeyFrames(file.head, 1))).toEqual([0, 4.6, 9.2]);
   });
 
   test("the last frame stays visible if the sound is longer than the picture", async () => {

@@ -6,7 +6,7 @@ import type { Cut } from "./cut-transport-stream.ts";
 
 /** The value of ffprobe's `-show_entries` option for a `VideoReport`. */
 export const videoReportEntries =
-  "format=format_name,start_time,duration,bit_rate:stream_disposition=attached_pic,default:stream_side_data=rotation:" +
+  "format=format_name,start_time,duration:stream_disposition=attached_pic,default:stream_side_data=rotation:" +
   "stream=index,codec_type,codec_name,profile,height,pix_fmt,field_order,color_space,color_transfer," +
   "sample_aspect_ratio,avg_frame_rate,r_frame_rate,channels,duration";
 
@@ -31,7 +31,7 @@ interface Stream extends Partial<
 
 /** ffprobe's report, with its own field names. Times are in seconds. */
 export interface VideoReport {
-  readonly format?: Partial<Record<"format_name" | "start_time" | "duration" | "bit_rate", string>>;
+  readonly format?: Partial<Record<"format_name" | "start_time" | "duration", string>>;
   readonly streams?: readonly Stream[];
 }
 
@@ -46,7 +46,8 @@ interface Track {
 export interface VideoPlan {
   /** The file's first timestamp. */
   readonly startS: number;
-  readonly durationS: number;
+  /** The times since `startS` at which the segments begin, followed by the duration. */
+  readonly boundariesS: readonly number[];
   /** Whether ffmpeg finds the previous key frame when it seeks. */
   readonly seeksToKeyFrames: boolean;
   readonly video: Track & {
@@ -61,8 +62,8 @@ export interface VideoPlan {
 const segmentS = 4;
 /** A playlist covers at most a day. */
 const segmentCountMax = (24 * 3600) / segmentS;
-/** Above this rate, a copied segment could exceed the size limit of a worker's result. */
-const copiedBitsPerSecondMax = 30e6;
+/** At the average bit rate, a copied segment has at most this size. A worker can return more than twice as much. */
+const copiedBytesMax = 20e6;
 const sidePxMax = 1280;
 const samplesPerSecond = 48_000;
 const aacFrameSamples = 1024;
@@ -72,7 +73,10 @@ const leadS = 0.5;
 const firstTimestampS = 100;
 const packetIds = { video: 256, audio: 257 };
 
-/** Returns undefined if the file has no video track, or if its duration is unknown. */
+/**
+ * Returns undefined if the file has no video track, or if its duration is unknown. If the picture is to be copied, pass
+ * the result to `alignToKeyFrames`.
+ */
 export function planVideo({ format = {}, streams = [] }: VideoReport): VideoPlan | undefined {
   const video = streams.find((stream) => stream.codec_type === "video" && stream.disposition?.attached_pic !== 1);
   // A stream has no codec name if ffmpeg does not know its codec, such as the spatial audio of an iPhone.
@@ -81,17 +85,36 @@ export function planVideo({ format = {}, streams = [] }: VideoReport): VideoPlan
   const { format_name: container = "" } = format;
   const durationS = Number(format.duration);
   if (video === undefined || !(durationS > 0)) return undefined;
-  // Copied packets need their own timestamps, and a player waits for ever if a track is missing from a segment.
+  // Copied packets need their own timestamps, and a player waits forever if a track is missing from a segment.
   const mayCopy = (stream: Stream): boolean =>
     /^(mov|matroska|mpegts|flv)/.test(container) && Number(stream.duration ?? durationS) > durationS - 1;
-  const isLight = Number(format.bit_rate) <= copiedBitsPerSecondMax;
+  // The last segment takes the remainder, so that it is never very short.
+  const count = Math.min(segmentCountMax, Math.max(1, Math.round(durationS / segmentS)));
+  const endS = Math.min(durationS, (count + 0.5) * segmentS);
   return {
     startS: Number(format.start_time ?? 0),
-    durationS,
+    boundariesS: [...Array.from({ length: count }, (_, segment) => segment * segmentS), endS],
     seeksToKeyFrames: !/^(mpeg|wtv)/.test(container),
-    video: { ...pictureOf(video), index: video.index, isCopied: mayCopy(video) && isLight && isPlainH264(video) },
+    video: { ...pictureOf(video), index: video.index, isCopied: mayCopy(video) && isPlainH264(video) },
     audio: audio && { index: audio.index, isCopied: mayCopy(audio) && isPlainAac(audio) },
   };
+}
+
+/**
+ * Lets each segment of a copied picture begin with a key frame, because players cannot seek to other segments. The
+ * picture is converted after all if the timestamps of its key frames are unknown or too far apart.
+ */
+export function alignToKeyFrames(plan: VideoPlan, keyFramesS: readonly number[], sizeBytes: number): VideoPlan {
+  const durationS = plan.boundariesS.at(-1) ?? 0;
+  const boundariesS = [0];
+  for (const keyFrameS of keyFramesS) {
+    // The margin covers the rounding of timestamps.
+    const timeS = keyFrameS - plan.startS - 0.002;
+    if (timeS >= (boundariesS.at(-1) ?? 0) + segmentS - 0.1 && timeS < durationS - 1) boundariesS.push(timeS);
+  }
+  const aligned = { ...plan, boundariesS: [...boundariesS, durationS] };
+  const fits = Math.max(...lengthsOf(aligned)) <= Math.min(30, (durationS * copiedBytesMax) / sizeBytes);
+  return fits ? aligned : { ...plan, video: { ...plan.video, isCopied: false } };
 }
 
 /** A transport stream cannot state a rotation or stretch the picture, and browsers do not deinterlace. */
@@ -125,26 +148,30 @@ function pictureOf(video: Stream): Omit<VideoPlan["video"], keyof Track> {
   };
 }
 
-/** Returns the number of segments. The last one takes the remainder, so that it is never very short. */
-export function segmentCountOf({ durationS }: Pick<VideoPlan, "durationS">): number {
-  return Math.min(segmentCountMax, Math.max(1, Math.round(durationS / segmentS)));
+/** Returns the number of segments. It applies the limit again, because a malicious file may control a worker's plan. */
+export function segmentCountOf({ boundariesS }: VideoPlan): number {
+  return Math.min(segmentCountMax, boundariesS.length - 1);
 }
 
 /** Returns where a segment begins and ends, in seconds since the start of the video. */
-export function spanOf(plan: Pick<VideoPlan, "durationS">, segment: number): readonly [number, number] {
-  const fromS = segment * segmentS;
-  const isLast = segment === segmentCountOf(plan) - 1;
-  return [fromS, isLast ? Math.min(plan.durationS, fromS + 1.5 * segmentS) : fromS + segmentS];
+export function spanOf({ boundariesS }: VideoPlan, segment: number): readonly [number, number] {
+  return [boundariesS[segment] ?? 0, boundariesS[segment + 1] ?? 0];
+}
+
+function lengthsOf(plan: VideoPlan): number[] {
+  const spans = Array.from({ length: segmentCountOf(plan) }, (_, segment) => spanOf(plan, segment));
+  return spans.map(([fromS, toS]) => toS - fromS);
 }
 
 /** Returns the HLS playlist. The URL of a segment is `urlPrefix` followed by its number. */
-export function playlistOf(plan: Pick<VideoPlan, "durationS">, urlPrefix: string): string {
-  const segments = Array.from({ length: segmentCountOf(plan) }, (_, segment) => {
-    const [fromS, toS] = spanOf(plan, segment);
-    return `#EXTINF:${(toS - fromS).toFixed(3)},\n${urlPrefix}${segment}\n`;
-  });
-  const head = `#EXTM3U\n#EXT-X-VERSION:3\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXT-X-TARGETDURATION:${1.5 * segmentS}\n`;
-  return `${head}${segments.join("")}#EXT-X-ENDLIST\n`;
+export function playlistOf(plan: VideoPlan, urlPrefix: string): string {
+  const lengthsS = lengthsOf(plan);
+  return [
+    "#EXTM3U\n#EXT-X-VERSION:3\n#EXT-X-PLAYLIST-TYPE:VOD",
+    `#EXT-X-TARGETDURATION:${Math.ceil(Math.max(...lengthsS))}`,
+    ...lengthsS.map((lengthS, segment) => `#EXTINF:${lengthS.toFixed(3)},\n${urlPrefix}${segment}`),
+    "#EXT-X-ENDLIST\n",
+  ].join("\n");
 }
 
 /**
@@ -154,14 +181,14 @@ export function playlistOf(plan: Pick<VideoPlan, "durationS">, urlPrefix: string
 export function segmentOptions(
   plan: VideoPlan,
   segment: number,
-  decodeFromS = segment * segmentS,
+  decodeFromS = spanOf(plan, segment)[0],
 ): Record<"input" | "output", readonly string[]> {
   const { startS, video, audio } = plan;
   const span = spanOf(plan, segment);
   const [fromS, toS] = [startS + span[0], startS + span[1]];
   const sound = audio && `-map 0:${audio.index} ${audio.isCopied ? "-c:a copy" : encodeAudio(fromS, toS)}`;
   const output = [
-    `-map 0:${video.index} ${video.isCopied ? "-c:v copy -copyinkf:v" : encodeVideo(video, fromS, toS)}`,
+    `-map 0:${video.index} ${video.isCopied ? "-c:v copy" : encodeVideo(video, fromS, toS)}`,
     ...(sound === undefined ? [] : [sound]),
     `-to ${toS + 1} -output_ts_offset ${firstTimestampS - startS} -map_metadata -1 -map_chapters -1`,
     // Without a delay, ffmpeg leaves the timestamps unchanged, and writes each audio frame separately.

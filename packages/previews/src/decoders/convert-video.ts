@@ -1,19 +1,47 @@
-import { parseObject } from "@holdfast/base";
+import { mebibyte, parseObject } from "@holdfast/base";
 import { cutTransportStream } from "../core/cut-transport-stream.ts";
-import { cutOf, planVideo, segmentOptions, spanOf, videoReportEntries, type VideoPlan } from "../core/video-plan.ts";
+import { readMatroskaKeyFrames } from "../core/matroska.ts";
+import {
+  alignToKeyFrames,
+  cutOf,
+  planVideo,
+  segmentOptions,
+  spanOf,
+  videoReportEntries,
+  type VideoPlan,
+} from "../core/video-plan.ts";
 import type { VideoAccess, VideoSegment } from "../jobs.ts";
 import { runThroughProxy } from "../node/ffmpeg.ts";
-import { DecodeFailure, type SourceFile } from "./source-file.ts";
+import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
 import { isEncrypted } from "./video.ts";
 
 /** How far before a segment its key frame is looked for. Cameras write one every second, and most encoders every ten. */
 const lookBacksS = [1.5, 12];
+const scannedBytesMax = 256 * mebibyte;
 
 /** Returns a `VideoPlan` as JSON, or undefined if the file is not a video of a known length. Throws `DecodeFailure`. */
 export async function readVideoPlan(file: SourceFile, access: VideoAccess): Promise<Uint8Array | undefined> {
   if (await isEncrypted(file)) throw new DecodeFailure("locked", "the video is encrypted");
   const plan = planVideo(await probe(access, ["-show_entries", videoReportEntries]));
-  return plan && new TextEncoder().encode(JSON.stringify(plan));
+  if (plan === undefined) return undefined;
+  const aligned = plan.video.isCopied
+    ? alignToKeyFrames(plan, await listKeyFramesS(file, plan, access), file.sizeBytes)
+    : plan;
+  return new TextEncoder().encode(JSON.stringify(aligned));
+}
+
+/** Returns the timestamps of the key frames, or none if a large file would have to be read to find them. */
+async function listKeyFramesS(file: SourceFile, plan: VideoPlan, access: VideoAccess): Promise<number[]> {
+  const indexed = await runPlan(file, readMatroskaKeyFrames(file.head, plan.video.index + 1));
+  return indexed.length > 0 || file.sizeBytes > scannedBytesMax ? indexed : scanKeyFramesS(plan, "%", access);
+}
+
+/** Reads the packets in an interval, which has ffprobe's form "START%END", and returns the key frames' timestamps. */
+async function scanKeyFramesS({ video }: VideoPlan, interval: string, access: VideoAccess): Promise<number[]> {
+  const options = `-select_streams ${video.index} -read_intervals ${interval} -show_entries packet=pts_time,flags`;
+  const report: { packets?: { pts_time?: string; flags: string }[] } = await probe(access, options.split(" "));
+  const keyFrames = report.packets?.filter(({ flags }) => flags.startsWith("K")) ?? [];
+  return keyFrames.map((packet) => Number(packet.pts_time)).filter(Number.isFinite);
 }
 
 /** Returns one segment as an MPEG transport stream. Throws `DecodeFailure`. */
@@ -31,13 +59,8 @@ export async function convertSegment({ plan, number }: VideoSegment, access: Vid
 async function findKeyFrameS(plan: VideoPlan, timeS: number, access: VideoAccess): Promise<number> {
   for (const lookBackS of lookBacksS) {
     const start = timeS > lookBackS ? plan.startS + timeS - lookBackS : "";
-    const options = `-select_streams ${plan.video.index} -read_intervals ${start}%${plan.startS + timeS} -show_entries packet=pts_time,flags`;
-    const { packets = [] }: { packets?: { pts_time?: string; flags: string }[] } = await probe(
-      access,
-      options.split(" "),
-    );
-    const keyFrame = packets.findLast((packet) => packet.flags.startsWith("K") && packet.pts_time !== undefined);
-    if (keyFrame !== undefined) return Number(keyFrame.pts_time) - plan.startS;
+    const keyFrameS = (await scanKeyFramesS(plan, `${start}%${plan.startS + timeS}`, access)).at(-1);
+    if (keyFrameS !== undefined) return keyFrameS - plan.startS;
   }
   // In DVD video, not every frame has a timestamp.
   return timeS - Math.max(...lookBacksS);

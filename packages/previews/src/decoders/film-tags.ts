@@ -1,5 +1,5 @@
 import { durationMsOfPackets, tagsOfReport, type FilmReport } from "../core/film-report.ts";
-import { matroskaTitle } from "../core/matroska-title.ts";
+import { matroskaTitle } from "../core/matroska.ts";
 import { numberOf, textsOf, type Tags } from "../core/tags.ts";
 import { probe } from "../node/ffmpeg.ts";
 import { fallBack } from "./decoder-fallback.ts";

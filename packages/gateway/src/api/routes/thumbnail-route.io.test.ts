@@ -11,7 +11,7 @@ const thumbnails: Thumbnails = {
   ...noThumbnails,
   async get(source, wanted, signal): Promise<Outcome> {
     if (source.name === "no ffmpeg.avi") return { kind: "failed", reason: "needsConverter" };
-    if (wanted === "video") return { kind: "made", bytes: Buffer.from('{"durationS":9}') };
+    if (wanted === "video") return { kind: "made", bytes: Buffer.from('{"boundariesS":[0,4,9]}') };
     let text = `${wanted} `;
     const range = { offsetBytes: 0, lengthBytes: source.sizeBytes };
     for await (const bytes of source.read(range, signal)) text += Buffer.from(bytes).toString();

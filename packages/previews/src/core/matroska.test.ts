@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { matroskaTitle } from "./matroska-title.ts";
+import { matroskaTitle } from "./matroska.ts";
 
 /** Encodes an element in hex, with a length of two bytes. */
 const element = (id: string, content: string): string => id + (0x4000 + content.length / 2).toString(16) + content;
