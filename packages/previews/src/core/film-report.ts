@@ -1,6 +1,4 @@
-import { dayMs } from "@holdfast/base";
 import type { Tags } from "./tags.ts";
-import { takenAt, type TakenAt } from "./taken-at.ts";
 
 /** ffprobe's report about a video, with its own field names. Times are in seconds. */
 export interface FilmReport {
@@ -32,23 +30,13 @@ export function tagsOfReport({ format, streams = [] }: FilmReport): Tags {
   const audio = streams.find((stream) => stream.codec_type === "audio");
   const texts = new Map(Object.entries(format?.tags ?? {}).map(([name, text]) => [name.toLowerCase(), text]));
   const [title, durationS] = [texts.get("title"), Number(format?.duration)];
-  // Prefer Apple's tag, because it holds the time of the recording, whereas `creation_time` changes when a video is
-  // exported.
-  const dates = ["com.apple.quicktime.creationdate", "creation_time", "date"].map((name) => dateOf(texts.get(name)));
   return {
     ...(title === undefined ? {} : { title }),
     ...(durationS > 0 ? { durationMs: Math.round(durationS * 1000) } : {}),
     ...(video === undefined ? {} : displayedSize(video)),
     ...(video?.codec_name === undefined ? {} : { videoCodec: video.codec_name.replace("h264", "avc") }),
     ...(audio?.codec_name === undefined ? {} : { audioCodec: audio.codec_name.replace(/^pcm_(.+?)(le)?$/, "pcm-$1") }),
-    // Cameras without a clock write the first day of 1904 or 1970.
-    ...dates.find(({ takenAtMs = 0 }) => takenAtMs > dayMs),
   };
-}
-
-function dateOf(text = ""): Partial<TakenAt> {
-  const [, hours, minutes] = /:\d\d(?:\.\d+)?([+-]\d\d):?(\d\d)$/.exec(text) ?? [];
-  return takenAt({ dateTime: text, offset: hours === undefined ? "" : `${hours}:${minutes}` });
 }
 
 function displayedSize(video: NonNullable<FilmReport["streams"]>[number]): Tags {

@@ -43,7 +43,8 @@ export function numbersOf(directory: TiffDirectory, tag: number): readonly numbe
   return value === undefined || typeof value === "string" ? [] : value;
 }
 
-function* readDirectory(
+/** Reads one directory. Its own offset and those in its fields count from `startBytes`. */
+export function* readDirectory(
   startBytes: number,
   offsetBytes: number,
   isLittleEndian: boolean,

@@ -1,10 +1,13 @@
+import type { Input } from "mediabunny";
+import { readMovieDate, recordingTags } from "../core/film-date.ts";
 import { durationMsOfPackets, tagsOfReport, type FilmReport } from "../core/film-report.ts";
 import { matroskaTitle } from "../core/matroska.ts";
 import { numberOf, textsOf, type Tags } from "../core/tags.ts";
 import { probe } from "../node/ffmpeg.ts";
 import { fallBack } from "./decoder-fallback.ts";
+import { readEnds, tagsInBlocks } from "./embedded-tags.ts";
 import { openIndexed, piecesOf, streamOf } from "./film-source.ts";
-import type { SourceFile } from "./source-file.ts";
+import { runPlan, type SourceFile } from "./source-file.ts";
 
 const reportEntries =
   "format=format_name,duration,bit_rate:format_tags:stream_disposition=attached_pic:stream_side_data=rotation:" +
@@ -17,26 +20,31 @@ const endBytes = 188 * 192 * 56;
  * neither can read the file.
  */
 export async function readFilmTags(file: SourceFile): Promise<Tags | undefined> {
-  const indexed = await indexedTags(file).catch(fallBack);
+  const input = openIndexed(file);
+  const indexed = await indexedTags(file, input).catch(fallBack);
   const report = (await probe(streamOf(file), reportEntries)) as FilmReport | undefined;
-  if (report?.format === undefined) return indexed;
-  const probed = tagsOfReport(report);
-  const tags = { ...probed, ...indexed, ...numberOf("takenAtMs", probed.takenAtMs) };
-  if (tags.durationMs !== undefined) return tags;
+  if ((report?.format ?? indexed) === undefined) return undefined;
+  const stated = Object.entries({ ...(indexed && (await input.getMetadataTags()).raw), ...report?.format?.tags });
+  const recording = recordingTags({
+    texts: new Map(stated.flatMap(([name, text]) => (typeof text === "string" ? [[name.toLowerCase(), text]] : []))),
+    embedded: await tagsInBlocks(await readEnds(file)),
+    head: file.head,
+    created: await runPlan(file, readMovieDate()),
+  });
+  const tags = { ...tagsOfReport(report ?? {}), ...indexed, ...recording };
+  if (tags.durationMs !== undefined || report?.format === undefined) return tags;
   return { ...tags, ...numberOf("durationMs", (await measureDurationMs(file, report.format)) || undefined) };
 }
 
-async function indexedTags(file: SourceFile): Promise<Tags> {
-  const input = openIndexed(file);
+async function indexedTags(file: SourceFile, input: Input): Promise<Tags> {
   const [video, audio] = [await input.getPrimaryVideoTrack(), await input.getPrimaryAudioTrack()];
-  const { date, ...texts } = await input.getMetadataTags();
+  const texts = await input.getMetadataTags();
   const [videoCodec, audioCodec] = [await video?.getCodec(), await audio?.getCodec()];
   return {
     ...textsOf({ ...texts, title: texts.title ?? new TextDecoder().decode(matroskaTitle(file.head)) }),
     ...numberOf("durationMs", Math.round((await input.computeDuration()) * 1000) || undefined),
     ...numberOf("widthPx", await video?.getDisplayWidth()),
     ...numberOf("heightPx", await video?.getDisplayHeight()),
-    ...numberOf("takenAtMs", date?.getTime()),
     ...(typeof videoCodec === "string" ? { videoCodec } : {}),
     ...(typeof audioCodec === "string" ? { audioCodec } : {}),
   };

@@ -4,13 +4,14 @@ import type { Metadata } from "sharp";
 import type { FileKind } from "../core/file-kind.ts";
 import { findRawPreview } from "../core/raw-preview.ts";
 import { numberOf, textsOf, type Tags } from "../core/tags.ts";
-import { takenAt } from "../core/taken-at.ts";
-import { readTiffDirectories, type TiffDirectory } from "../core/tiff-directories.ts";
+import { parseTakenAt } from "../core/taken-at.ts";
+import { readTiffDirectories } from "../core/tiff-directories.ts";
 import { asStillAvif } from "./avif.ts";
 import { fallBack } from "./decoder-fallback.ts";
+import { decompressBoxes, readEnds, tagsInBlocks } from "./embedded-tags.ts";
 import { readFilmTags } from "./film-tags.ts";
 import { readSoundTags } from "./music.ts";
-import { fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
+import { readWhole, runPlan, type SourceFile } from "./source-file.ts";
 import { openPicture } from "./webp.ts";
 
 /**
@@ -18,7 +19,6 @@ import { openPicture } from "./webp.ts";
  * typical bitrates.
  */
 const countedBytesMax = 256 * 1024 * 1024;
-const exifTag = { make: 271, model: 272, dateTimeOriginal: 36867, offsetTimeOriginal: 36881 } as const;
 
 /** Reads a file's tags. Returns undefined if files of this kind have none. */
 export async function readTags(file: SourceFile, kind: FileKind): Promise<Tags | undefined> {
@@ -29,8 +29,19 @@ export async function readTags(file: SourceFile, kind: FileKind): Promise<Tags |
       return readFilmTags(file);
     case "tiff":
       return tiffTags(file);
-    case "rarePicture":
-      return (await import("./rare-picture.ts")).readRarePictureTags(file);
+    case "rarePicture": {
+      const size = await (await import("./rare-picture.ts")).readRarePictureTags(file).catch(fallBack);
+      return { ...size, ...(await tagsInBlocks(await readEnds(file))) };
+    }
+    case "canonRaw":
+    case "fujifilmRaw":
+    case "photoshop":
+    case "svg":
+      return tagsInBlocks(await readEnds(file));
+    case "jpegXl": {
+      const ends = await readEnds(file);
+      return tagsInBlocks([...(await Promise.all(ends.map(decompressBoxes))).flat(), ...ends]);
+    }
     case "jpeg":
     case "picture":
     case "avif":
@@ -74,7 +85,7 @@ async function durationOf(
  * states only the dimensions of its previews.
  */
 async function tiffTags(file: SourceFile): Promise<Tags> {
-  const tags = exifTags(await runPlan(file, readTiffDirectories()));
+  const tags = await tagsInBlocks(await readEnds(file), await runPlan(file, readTiffDirectories()));
   if (file.sizeBytes > countedBytesMax || (await runPlan(file, findRawPreview(file.name))) !== "notRaw") return tags;
   const found = await metadataOf(await readWhole(file)).catch(fallBack);
   if (found === undefined) return tags;
@@ -88,24 +99,17 @@ function metadataOf(bytes: Uint8Array): Promise<Metadata> {
 async function pictureTags(file: SourceFile, kind: FileKind): Promise<Tags> {
   // A JPEG's metadata is at the start of the file, and is usually small.
   const atStart = kind === "jpeg" ? await metadataOf(file.head).catch(fallBack) : undefined;
-  const { autoOrient, exif } = atStart ?? (await metadataOf(asStillAvif(await readWhole(file))));
+  const found = atStart ?? (await metadataOf(asStillAvif(await readWhole(file))).catch(fallBack));
+  if (found === undefined) return tagsInBlocks(await readEnds(file));
+  const { autoOrient, exif, xmp, iptc, comments = [] } = found;
+  // ImageMagick and GIMP store the metadata of a PNG as hexadecimal text, after a name and a length.
+  const profiles = comments
+    .filter(({ keyword }) => keyword.startsWith("Raw profile type"))
+    .map(({ text }) => Buffer.from(text.trim().split(/\s+/).slice(2).join(""), "hex"));
+  // Sharp misses the XMP of a GIF, and metadata after the pixels of a PNG.
+  const ends = kind === "picture" ? await readEnds(file) : [];
+  const tags = await tagsInBlocks([exif, xmp, iptc, ...profiles, ...ends].filter((block) => block !== undefined));
+  const created = comments.find(({ keyword }) => keyword === "Creation Time")?.text;
   const size = { widthPx: autoOrient.width, heightPx: autoOrient.height };
-  if (exif === undefined) return size;
-  // Some EXIF blocks start with a six-byte "Exif" marker, which must be skipped.
-  const start = exif.toString("latin1", 0, 4) === "Exif" ? 6 : 0;
-  return { ...size, ...exifTags(await runPlan(fileInMemory("exif", exif), readTiffDirectories(start))) };
-}
-
-function exifTags(directories: readonly TiffDirectory[]): Tags {
-  const textOf = (tag: number): string => {
-    const values = directories.map((directory) => directory.get(tag));
-    return values.find((value) => typeof value === "string")?.trim() ?? "";
-  };
-  const [maker, model] = [textOf(exifTag.make), textOf(exifTag.model)];
-  // Many model names already start with the manufacturer's name.
-  const camera = model.toLowerCase().startsWith(maker.toLowerCase().split(" ")[0] ?? "") ? model : `${maker} ${model}`;
-  return {
-    ...(camera.trim() === "" ? {} : { camera: camera.trim() }),
-    ...takenAt({ dateTime: textOf(exifTag.dateTimeOriginal), offset: textOf(exifTag.offsetTimeOriginal) }),
-  };
+  return { ...size, ...tags, ...(tags.takenAtMs === undefined && parseTakenAt(created)) };
 }

@@ -17,7 +17,7 @@ import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } fro
  * The name of the cache's subfolder. Change it when thumbnails are created differently, so that old thumbnails are
  * discarded.
  */
-const recipe = "thumbnails-7";
+const recipe = "thumbnails-8";
 /** The cache may use this fraction of the disk's free space. The space that the cache already uses counts as free. */
 const shareOfFreeMax = 0.1;
 const touchIntervalMs = hourMs;
