@@ -104,6 +104,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "attributes",
     "content",
     "recent",
+    "photos",
     "saving",
     "stars",
     "copy",

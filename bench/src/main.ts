@@ -9,6 +9,7 @@ import { measureEncryption } from "./files/encryption.ts";
 import { measureExtract } from "./files/extract.ts";
 import { growthParts, measureGrowth } from "./growth/growth.ts";
 import { measureImport } from "./files/import.ts";
+import { measurePhotoTimeline } from "./files/photo-timeline.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
@@ -89,6 +90,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   "search-quality": ({ folder = searchFolder }) => measureSearchQuality(folder),
   "search-latency": ({ folder = searchFolder }) =>
     measureSearchLatency(folder, numberOf(values.documents, "documents")),
+  photos: () => withCluster(({ origin }) => measurePhotoTimeline(origin, Math.ceil(100_000 * numberOf(values.scale, "scale")))),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   rewind: () =>
     measureRewind({
@@ -189,7 +191,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" and "scale" use only the first
@@ -210,6 +212,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
                       "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 21 GB or more, multiplies its input
                       "extract", which needs zip, multiplies its 20,000 files, and also takes --loopback and --runs (at least 3)
                       "import", which needs .ci/install-s3-clients and also takes --runs and --loopback, multiplies its 20,000 objects
+                      "photos" multiplies the 100,000 photos that it compares with 1,000
   --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
@@ -366,6 +369,7 @@ const rare = [
   "search-inside",
   "search-quality",
   "search-latency",
+  "photos",
   "webdav",
   "offsite",
   "import",

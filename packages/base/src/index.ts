@@ -226,6 +226,7 @@ export {
   keptModifiedAtMs,
   modifiedTimeOf,
 } from "./modification-time.ts";
+export { photosAtOnceMax, shownPhotoTimeMs } from "./photos.ts";
 export {
   checkName,
   checkPath,

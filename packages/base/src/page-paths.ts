@@ -4,6 +4,7 @@ const pagePaths = [
   "/f/$folderId",
   "/history/$folderId",
   "/open/$entryId",
+  "/photos",
   "/recent",
   "/starred",
   "/teams",

@@ -6,6 +6,7 @@ import { gatewaysHeader, HoldfastError, ignoreSystemError, isHoldfastError } fro
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
@@ -41,6 +42,7 @@ export interface Session {
   readonly guests: Client<typeof GuestService>;
   readonly guestAdmin: Client<typeof GuestAdminService>;
   readonly locks: Client<typeof LockService>;
+  readonly photos: Client<typeof PhotoService>;
   readonly lifecycles: Client<typeof LifecycleService>;
   readonly comments: Client<typeof CommentService>;
   readonly changes: Client<typeof ChangeService>;
@@ -85,6 +87,7 @@ export async function openSession(): Promise<Session> {
     guests: edgeClient(GuestService, profile),
     guestAdmin: edgeClient(GuestAdminService, profile),
     locks: edgeClient(LockService, profile),
+    photos: edgeClient(PhotoService, profile),
     lifecycles: edgeClient(LifecycleService, profile),
     comments: edgeClient(CommentService, profile),
     changes: edgeClient(ChangeService, profile),

@@ -47,6 +47,7 @@ import { locksFeature } from "./files/locks/feature.ts";
 import { judgeLocks } from "./files/locks/judge.ts";
 import { notificationEmailsFeature, notificationsFeature } from "./activity/notifications/feature.ts";
 import { pastFeature } from "./history/past/feature.ts";
+import { photosFeature } from "./files/photos/feature.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { checkObjectLock, sparingProtected } from "./s3/objects/judge-object-lock.ts";
 import { multipartFeature } from "./s3/objects/multipart-feature.ts";
@@ -134,6 +135,7 @@ const features = [
   ...lifecycleFeature,
   ...starsFeature,
   ...recentFeature,
+  ...photosFeature,
   ...zipFeature,
   ...extractionsFeature,
   ...pastFeature,

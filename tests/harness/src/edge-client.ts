@@ -9,6 +9,7 @@ import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { WarningService } from "@holdfast/proto/rewind/v1/warnings";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
@@ -23,6 +24,7 @@ export interface EdgeClient {
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
   readonly fleet: Client<typeof FleetQueryService>;
+  readonly photos: Client<typeof PhotoService>;
   readonly share: Client<typeof ShareService>;
   readonly links: Client<typeof LinkService>;
   readonly teams: Client<typeof TeamAdminService>;
@@ -76,6 +78,7 @@ export async function signIn(
     drive: createClient(DriveService, transport),
     admin: createClient(AdminService, transport),
     fleet: createClient(FleetQueryService, transport),
+    photos: createClient(PhotoService, transport),
     share: createClient(ShareService, transport),
     links: createClient(LinkService, transport),
     teams: createClient(TeamAdminService, transport),

@@ -4,6 +4,7 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../output.ts";
 import { atOption, contentLabel, openSessionAt, pastField } from "../past-entries.ts";
+import { photosAt, type Taken } from "../photo-list.ts";
 import {
   childrenOf,
   entryAt,
@@ -59,6 +60,8 @@ interface Row {
   readonly entry: Entry;
   /** When and how the user last used the file. It is only set with `--recent`. */
   readonly recent?: { readonly atMs: number; readonly reason: string };
+  /** It is only set with `--photos`. */
+  readonly taken?: Taken;
 }
 
 /** Lists a folder, with paths that are relative to the folder. If `path` is a file, lists only that file. */
@@ -87,14 +90,26 @@ async function rowsOfList(session: Session, folder: string, list: "starred" | "r
   return rows.filter(({ path }) => path.startsWith(joinPath(folder, "")));
 }
 
+const modes = ["recursive", "starred", "recent", "photos"] as const;
+
+async function listingOf(
+  session: Session,
+  path: string,
+  mode: (typeof modes)[number] | undefined,
+): Promise<{ readonly rows: readonly Row[]; readonly warning?: string | undefined }> {
+  if (mode === "photos") return photosAt(session, path);
+  if (mode === "starred" || mode === "recent") return { rows: await rowsOfList(session, path, mode) };
+  return { rows: await rowsAt(session, path, mode === "recursive") };
+}
+
 function rowOf(found: { readonly entry?: Entry | undefined; readonly folderPath: string }): Row {
   const entry = must(found.entry, "a row has its entry");
   return { path: joinPath(found.folderPath, entry.name), entry };
 }
 
-function rowDocument({ entry, path, recent }: Row): Record<string, unknown> {
+function rowDocument({ entry, path, recent, taken }: Row): Record<string, unknown> {
   const when = recent && { recentAt: isoTime(recent.atMs), reason: recent.reason };
-  return { ...entryDocument(entry, path), ...when };
+  return { ...entryDocument(entry, path), ...when, ...taken?.fields };
 }
 
 /** Returns a name for the long format, followed by anything that is unusual about the entry. */
@@ -106,7 +121,7 @@ function longName(name: string, entry: Entry): string {
 
 export const ls = defineCommand({
   name: "ls",
-  summary: "list a folder, or your starred or recent items",
+  summary: "list a folder, your photos, or your starred or recent items",
   details: timeHelp,
   arguments: { path: { value: remoteEntry, default: "/", help: "a folder or a file" } },
   options: {
@@ -115,42 +130,49 @@ export const ls = defineCommand({
     recursive: { short: "R", help: "include the contents of subfolders" },
     starred: { help: "list your starred items inside PATH" },
     recent: { help: "list your recently used files inside PATH" },
+    photos: { help: "list the photos and videos inside PATH, most recently taken first" },
     at: atOption,
   },
   examples: ["holdfast ls -l Documents", "holdfast ls --recent", 'holdfast ls --at "yesterday 14:00" Documents'],
   async run({ path, at, ...given }, { output }) {
-    const [mode, other] = (["recursive", "starred", "recent"] as const).filter((name) => given[name]);
-    if (other !== undefined) throw new UsageError("Specify only one of -R, --starred and --recent.");
-    if (at !== undefined && (given.starred || given.recent || given.changedBy))
-      throw new UsageError("--at cannot be combined with --starred, --recent or --changed-by.");
-    const session = await openSessionAt(at);
-    const rows = await (mode === "starred" || mode === "recent"
-      ? rowsOfList(session, path, mode)
-      : rowsAt(session, path, mode === "recursive"));
-    output.document({ path, ...(at !== undefined && { at: isoTime(at) }), entries: rows.map(rowDocument) });
+    const [mode, other] = modes.filter((name) => given[name]);
+    if (other !== undefined) throw new UsageError("Specify only one of -R, --starred, --recent and --photos.");
+    if (at !== undefined && ((mode ?? "recursive") !== "recursive" || given.changedBy))
+      throw new UsageError("--at cannot be combined with --starred, --recent, --photos or --changed-by.");
+    const { rows, warning } = await listingOf(await openSessionAt(at), path, mode);
+    const state = mode === "photos" && { isIndexComplete: warning === undefined };
+    output.document({ path, ...(at !== undefined && { at: isoTime(at) }), entries: rows.map(rowDocument), ...state });
+    if (warning !== undefined && !output.isJson) output.note(warning);
     // A person who is reading the list gets the additional columns without asking. Scripts keep the columns they expect.
     const showsAuthors = given.changedBy || (process.stdout.isTTY && rows.some(({ entry }) => entry.changedBy));
     if ((given.long || given.changedBy) && rows.length > 0)
-      return output.line(longTable(rows, { isRecent: mode === "recent", showsAuthors }));
+      return output.line(longTable(rows, showsAuthors));
     // Standard output contains only the names, so that scripts can read it. Warnings go to standard error.
     for (const row of rows) output.line(markFolder(row.entry, row.path));
-    if (output.isJson) return;
-    for (const { path: name, entry } of rows) {
-      if (unreadableLabel(entry) !== undefined) output.note(`unreadable: ${withUnreadableLabel(name, entry)}`);
-      if (contentLabel(entry) !== undefined) output.note(`${contentLabel(entry)}: ${name}`);
-    }
+    if (!output.isJson) for (const note of rows.flatMap(notesOf)) output.note(note);
   },
 });
 
-function longTable(
-  rows: readonly Row[],
-  { isRecent, showsAuthors }: Readonly<Record<"isRecent" | "showsAuthors", boolean>>,
-): string {
+function notesOf({ path, entry }: Row): string[] {
+  return [
+    ...(unreadableLabel(entry) === undefined ? [] : [`unreadable: ${withUnreadableLabel(path, entry)}`]),
+    ...(contentLabel(entry) === undefined ? [] : [`${contentLabel(entry)}: ${path}`]),
+  ];
+}
+
+/** Returns the cells that depend on the kind of listing, by their headings. */
+function timeCells({ entry, recent, taken }: Omit<Row, "path">): Record<string, string> {
+  if (taken) return { TAKEN: formatTime(taken.shownMs), CAMERA: taken.fields.camera ?? "-" };
+  return recent ? { WHEN: formatTime(recent.atMs), WHY: recent.reason } : { MODIFIED: formatTime(modifiedTimeOf(entry)) };
+}
+
+function longTable(rows: readonly Row[], showsAuthors: boolean): string {
+  const timeHeadings = Object.keys(timeCells(must(rows[0], "a table has rows")));
   return formatTable(
-    ["SIZE", ...(isRecent ? ["WHEN", "WHY"] : ["MODIFIED"]), ...(showsAuthors ? ["CHANGED", "BY"] : []), "NAME"],
-    rows.map(({ path: name, entry, recent }) => [
+    ["SIZE", ...timeHeadings, ...(showsAuthors ? ["CHANGED", "BY"] : []), "NAME"],
+    rows.map(({ path: name, entry, ...times }) => [
       isFolder(entry) || entry.past?.isContentMissing === true ? "-" : formatBytes(Number(entry.sizeBytes)),
-      ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(modifiedTimeOf(entry))]),
+      ...Object.values(timeCells({ entry, ...times })),
       ...(showsAuthors ? [formatTime(entry.arrivedAtMs), entry.changedBy ? authorLabel(entry.changedBy) : "-"] : []),
       longName(name, entry),
     ]),

@@ -3,6 +3,7 @@ import { must } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
@@ -52,6 +53,7 @@ import { linkAdminHandlers, linkHandlers } from "./services/link-service.ts";
 import { lockHandlers } from "./services/lock-service.ts";
 import { objectImportHandlers } from "./services/object-import-service.ts";
 import { offsiteHandlers } from "./services/offsite-service.ts";
+import { photoHandlers } from "./services/photo-service.ts";
 import { rewindHandlers } from "./services/rewind-service.ts";
 import { securityHandlers } from "./services/security-service.ts";
 import { sessionHandlers } from "./services/session-service.ts";
@@ -101,6 +103,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(SecurityService, securityHandlers),
   ...methodsOf(DeviceService, deviceHandlers),
   ...methodsOf(DriveService, driveHandlers),
+  ...methodsOf(PhotoService, photoHandlers),
   ...methodsOf(ShareService, shareHandlers),
   ...methodsOf(GuestService, guestHandlers),
   ...methodsOf(GuestAdminService, guestAdminHandlers),

@@ -2,6 +2,7 @@ import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
@@ -54,6 +55,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "commitUpload",
     "abortUpload",
   ]),
+  ...methodsNamed(PhotoService, ["listPhotos", "listPhotoYears"]),
   ...methodsNamed(ShareService, ["listShares", "listSharedWithMe", "setShareHidden", "previewMove"]),
   ...methodsNamed(ActivityService, ["listNotifications", "markNotificationsRead", "setNotificationEmails"]),
   ...methodsNamed(ChangeService, ["countChanges"]),

@@ -1,6 +1,7 @@
 /** Serves everything below a link's URL, `/s/TOKEN`. Sessions and app passwords are ignored here (ADR 47). */
 import { HoldfastError, must, phrase } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import type { Visit } from "../auth/link-visits.ts";
 import type { Gateway } from "../gateway.ts";
@@ -38,6 +39,8 @@ const allowed: Allowed = {
     GetContent: "transfer",
     GetThumbnail: "transfer",
     GetTags: "transfer",
+    ListPhotos: "transfer",
+    ListPhotoYears: "transfer",
     GetText: "transfer",
     GetPages: "transfer",
     GetVideo: "transfer",
@@ -163,7 +166,7 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
     admit: ({ exchange, served }) => admit(exchange, served.method.name),
   });
   const isAllowed = ({ name }: { readonly name: string }) => name in allowed.viewer || name in allowed.uploader;
-  const methods = [...DriveService.methods, ...CommentService.methods]
+  const methods = [...DriveService.methods, ...PhotoService.methods, ...CommentService.methods]
     .filter(isAllowed)
     .map(({ name, parent }): LinkRoute => ({
       name,

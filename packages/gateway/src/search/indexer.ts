@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { extensionOf, type ClientId } from "@holdfast/base";
+import { decodeFileTime, extensionOf, type ClientId } from "@holdfast/base";
 import { ListFileVersionsRequestSchema, type FileVersion } from "@holdfast/proto/master/v1/search";
 import type { EntryChanged, WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
@@ -117,7 +117,7 @@ export class Indexer {
    * unavailable.
    */
   async *waiting(client: ClientId, ownerIds: ReadonlySet<number>, step: Step): AsyncGenerator<readonly Version[]> {
-    const changed = [...this.#changed.values()].filter((file) => file.step === step && ownerIds.has(file.ownerId));
+    const changed = step === "text" ? this.unrecorded(ownerIds) : [];
     if (changed.length > 0) yield changed;
     if (step === "scan" && !this.#hasOcr) return;
     for (const ownerId of ownerIds)
@@ -127,6 +127,11 @@ export class Indexer {
         if (files.length < limit) break;
         afterEntryId = files.at(-1)?.entryId ?? 0;
       }
+  }
+
+  /** Returns these owners' files whose latest change has not been recorded in the index yet. */
+  unrecorded(ownerIds: ReadonlySet<number>): readonly IndexedFile[] {
+    return [...this.#changed.values()].filter((file) => ownerIds.has(file.ownerId));
   }
 
   async stop(): Promise<void> {
@@ -194,8 +199,8 @@ export class Indexer {
 
   #changedFileOf(file: Omit<FileVersion, "$typeName">): ChangedFile | undefined {
     const step = firstStepOf(file.name, Number(file.sizeBytes));
-    if (step === undefined || (step === "scan" && !this.#hasOcr)) return undefined;
-    if (this.#checkFull(Number(file.ownerId))) return undefined;
+    if (step === undefined || this.#checkFull(Number(file.ownerId))) return undefined;
+    const photo = { parentId: Number(file.parentId), name: file.name, modifiedAtMs: decodeFileTime(file.modifiedAtMs) };
     return {
       entryId: Number(file.entryId),
       versionId: Number(file.versionId),
@@ -203,7 +208,7 @@ export class Indexer {
       extension: extensionOf(file.name),
       // The hash is copied, because a view would keep the whole message in memory.
       sha256: file.sha256.slice(),
-      step,
+      photo: step === "tags" ? photo : undefined,
     };
   }
 
@@ -312,8 +317,6 @@ export class Indexer {
     };
     await this.index.open(clusterId, { onBacklog, onLost });
     const { progress } = this.index;
-    if (this.#hasOcr && progress.hasOcr === false) this.#beginFullWalk();
-    progress.hasOcr = this.#hasOcr;
     for (const ownerId of progress.fullOwnerIds ?? []) this.#fullOwnerIds.add(ownerId);
     // An empty change reports the files that were still waiting to be read when the gateway stopped.
     for (const ownerId of this.index.ownerIds()) await this.index.change(ownerId, "remove", []);
@@ -325,7 +328,7 @@ export class Indexer {
   async #note(files: readonly ChangedFile[]): Promise<void> {
     for (const [ownerId, own] of Map.groupBy(files, (file) => file.ownerId))
       if (!this.#checkFull(ownerId)) await this.index.change(ownerId, "note", own);
-    if (files.some(({ step }) => step === "text")) this.#notedCount++;
+    if (files.length > 0) this.#notedCount++;
   }
 
   /** Reads one batch for the first of these steps that is due. Returns the time until more work is due. */

@@ -2,6 +2,7 @@ import type { ClientId } from "@holdfast/base";
 import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
 import type { Term } from "./core/terms.ts";
+import type { PhotoFile, PhotoTags } from "./photos/photo.ts";
 
 /** A full index accepts files again once it has shrunk below this fraction of the size limit. */
 export const resumeShare = 0.9;
@@ -9,19 +10,19 @@ export const resumeShare = 0.9;
 /** A version of a file. */
 export type Version = Pick<Hit, "entryId" | "versionId">;
 
-/** A file that may have text. */
+/** A photo, a video, or a file that may have text. */
 export interface IndexedFile extends Version {
   /** The extension of the file's name, which can decide how the file is read. */
   readonly extension: string;
   /** The hash of the content, or empty if it is unknown. */
   readonly sha256: Uint8Array;
-  /** The first step for this file. */
-  readonly step: Step;
+  /** Set for a photo or a video. */
+  readonly photo?: PhotoFile | undefined;
 }
 
 /**
  * The next thing to do with a file.
- * - `text`: extract its text.
+ * - `text`: extract its text, or the tags of a photo or video. Every file begins with this step.
  * - `slow`: extract its text in a separate job, because it held up other files.
  * - `scan`: recognise the text in its images (OCR).
  * - `retry`: extract its text once more after a failure.
@@ -32,12 +33,16 @@ export type Step = "text" | "slow" | "scan" | "retry";
 export interface DueFile extends Version {
   /** Whether another file with the same owner and content (a twin) has already been read. */
   readonly hasTwin: boolean;
+  readonly isPhoto: boolean;
+  readonly extension: string;
 }
 
 /** The result of a step. */
 export interface Reading extends Version {
   /** The extracted text. If it is undefined, the stored text is kept. */
   readonly text?: string | undefined;
+  /** The tags of a photo or video, which put it on the timeline. */
+  readonly tags?: PhotoTags;
   /** Whether the text is appended to the stored text instead of replacing it. */
   readonly isAdded?: boolean;
   /** Whether the file is removed from the index, because it was deleted or is hidden by a delete marker. */
@@ -80,7 +85,6 @@ export interface IndexProgress {
   /** All changes up to this position are in the index. Without it, a walk reads all files. */
   noted?: ChangePosition | undefined;
   walk?: Walk | undefined;
-  hasOcr?: boolean;
   /** The owners whose files were skipped for lack of disk space. */
   fullOwnerIds?: readonly number[];
   /** For each owner, the position up to which deleted files have been removed. */
@@ -91,9 +95,37 @@ export interface IndexProgress {
   scrub?: { readonly ownerIds: number[]; position?: ScrubPosition | undefined; tookMs: number } | undefined;
 }
 
+/** A place in a timeline. See `holdfast.drive.v1.Photo`. */
+export interface PhotoPosition {
+  readonly timeMs: number;
+  readonly entryId: number;
+}
+
+/** The time at which the index lists the photos whose tags have not been read yet. It is before all real times. */
+export const unreadTimeMs = -(2 ** 50);
+
+/** A request for the photos between two positions, which are both excluded. `end` can be before or after `start`. */
+export interface PhotoRange {
+  readonly start: PhotoPosition;
+  readonly end: PhotoPosition;
+  readonly limit: number;
+  /** Limits the photos to the children of these folders, and to these files. */
+  readonly within?: { readonly folderIds: readonly number[]; readonly fileIds: readonly number[] } | undefined;
+}
+
+/** A photo or video in the index. */
+export interface IndexedPhoto extends Version, PhotoPosition {
+  readonly isUtc: boolean;
+  readonly tags: PhotoTags | undefined;
+  /** The first few files with the same folder and pair key, which usually include this one. */
+  readonly group: readonly Version[];
+}
+
 /** The queries on one owner's index. */
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
+  /** Lists photos, beginning with the one nearest to `start`. */
+  photos(request: PhotoRange): IndexedPhoto[];
   /**
    * Returns an excerpt for each file. An excerpt is empty unless the given version is indexed and contains all terms.
    * Pass the `score` of a file that is a hit, to skip the check for the terms.

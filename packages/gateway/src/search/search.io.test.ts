@@ -53,7 +53,7 @@ test("names come first, then texts by rank; pages, filters and orders cover both
 
 test("each content is read once, scans last, and only current versions outside the trash are found", async () => {
   edge.jobs.length = 0;
-  edge.heldNames.add("scan.pdf").add("photo.jpg");
+  edge.heldNames.add("scan.pdf").add("ocr photo.jpg");
   await edge.write("scan.pdf", `heron ${scanMark} stork`);
   await edge.write("photo.jpg", `${scanMark} crane`);
   await edge.search({ text: "heron" }, undefined, IndexState.FILLING);
@@ -71,6 +71,8 @@ test("each content is read once, scans last, and only current versions outside t
   expect(edge.jobs.toSorted()).toEqual([
     "ocr photo.jpg",
     "ocr scan.pdf",
+    "tags film.mkv",
+    "tags photo.jpg",
     "text damaged.docx",
     "text note.txt",
     "text scan.pdf",
@@ -148,7 +150,7 @@ test("the words of a deleted version are erased from the disk", async () => {
 test("a file that its owner cannot open, such as one below a delete marker, is not retried forever", async () => {
   const { index } = must(edge.gateway.indexer, "it is on");
   const [ownerId, entryId] = [Number(edge.caller.userId), 1e9];
-  const late = { entryId, versionId: 1, extension: "txt", sha256: new Uint8Array(), step: "text" } as const;
+  const late = { entryId, versionId: 1, extension: "txt", sha256: new Uint8Array() };
   await index.change(ownerId, "note", [late]);
   await expect
     .poll(() => index.ask(systemClient, ownerId, "files", { afterEntryId: entryId - 1, limit: 1 }), patiently)

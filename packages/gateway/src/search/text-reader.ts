@@ -3,6 +3,7 @@ import {
   ignoringKinds,
   isHoldfastError,
   minuteMs,
+  parseObject,
   systemClient,
   toHex,
   type HoldfastError,
@@ -21,6 +22,8 @@ import { openFile } from "../fs/read-file.ts";
 import { Requester } from "../fs/requester.ts";
 import { thumbnailSourceOf } from "../http/answer-thumbnail.ts";
 import type { WorkDeps } from "./background-work.ts";
+import { isScannable } from "./core/first-step.ts";
+import { photoTagsOf } from "./photos/photo.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
 /**
@@ -156,7 +159,8 @@ async function readInTurn(
 async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Result> {
   const { index, thumbnails, clock, random, signal } = deps;
   const { ownerId, entryId, versionId, step } = job;
-  const text = job.hasTwin ? await index.ask(systemClient, ownerId, "twinText", entryId) : undefined;
+  const wantsTags = job.isPhoto && step !== "scan";
+  const text = job.hasTwin && !wantsTags ? await index.ask(systemClient, ownerId, "twinText", entryId) : undefined;
   if (text !== undefined) return { text };
   const requestId = toHex(random.bytes(16));
   const requester = new Requester(deps.masters, ownerAsCaller(ownerId), { requestId, signal });
@@ -165,6 +169,11 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
     const file = await openFile(deps, requester, which).catch(ignoringKinds("notFound"));
     if (file === undefined) return { isGone: true };
     const whole = thumbnailSourceOf(file, requestId);
+    if (wantsTags) {
+      // Without an origin, the tags are not cached, so a large library does not push the thumbnails out of the cache.
+      const outcome = await thumbnails.get({ ...whole, origin: undefined }, "tags", signal, priority);
+      return resultOfTags(outcome, job, clock.wallMs());
+    }
     const source = step === "text" ? await screenForText(whole, signal) : whole;
     if (source === undefined) return {};
     const outcome = await thumbnails.get(source, step === "scan" ? "ocr" : "text", signal, priority);
@@ -178,9 +187,18 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
         step: isLost ? "retry" : step,
         dueAtMs: clock.wallMs() + (isLost ? refetchMs.lost : refetchMs.unavailable),
       },
+      ...(wantsTags && isLost && { tags: photoTagsOf({}, clock.wallMs()) }),
       error,
     };
   }
+}
+
+/** A photo whose tags cannot be read gets empty tags, so that it still appears on the timeline. */
+function resultOfTags(outcome: Outcome, { step, extension }: Job, nowMs: number): Result {
+  const answer = outcome.kind === "made" ? parseObject(new TextDecoder().decode(outcome.bytes)) : undefined;
+  const retry = outcome.kind === "failed" ? resultOf(outcome, step, nowMs).next : undefined;
+  const scan = isScannable(extension) ? ({ step: "scan", dueAtMs: 0 } as const) : undefined;
+  return { tags: photoTagsOf(answer ?? {}, nowMs), next: retry ?? scan };
 }
 
 function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {

@@ -2,6 +2,7 @@ import { create, type DescService, type MessageInitShape, type MessageShape } fr
 import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
@@ -29,6 +30,7 @@ type ClientOf<S extends DescService> = {
 
 export type Api = Omit<
   ClientOf<typeof DriveService> &
+    ClientOf<typeof PhotoService> &
     ClientOf<typeof ShareService> &
     ClientOf<typeof LifecycleService> &
     ClientOf<typeof AdminService> &
@@ -47,6 +49,7 @@ const methods = servedMethods.filter(({ method }) =>
   [
     DriveService,
     LifecycleService,
+    PhotoService,
     ShareService,
     AdminService,
     ActivityService,

@@ -19,13 +19,13 @@ const timers = createNodeTimers();
 
 type Question = MessageInitShape<typeof SearchRequestSchema>;
 
-/** A gateway with a real search index, whose workers read every file as UTF-8 text. */
+/** A gateway with a real search index, whose workers read every file as UTF-8 text, or as the JSON of its tags. */
 export interface SearchingGateway extends HttpGateway {
   /** The cache folder. */
   readonly directory: string;
   /** A line such as "text a.txt" for each job of the workers. */
   readonly jobs: string[];
-  /** The workers do not start a file while its name is in this set. */
+  /** The workers do not start a file while its name, or the line of its job, is in this set. */
   readonly heldNames: Set<string>;
   /** The workers start a file whose name is in this set, but do not finish it until the name is removed. */
   readonly slowNames: Set<string>;
@@ -117,8 +117,8 @@ function bytesAsText({
 }: Pick<SearchingGateway, "jobs" | "heldNames" | "slowNames">): Thumbnails {
   return {
     async get({ name, sizeBytes, read }, wanted, signal, priority) {
-      if (wanted !== "text" && wanted !== "ocr") return { kind: "none" };
-      while (heldNames.has(name)) await timers.sleep(10, signal);
+      if (wanted !== "text" && wanted !== "ocr" && wanted !== "tags") return { kind: "none" };
+      while (heldNames.has(name) || heldNames.has(`${wanted} ${name}`)) await timers.sleep(10, signal);
       jobs.push(`${wanted} ${name}`);
       if (typeof priority === "object") priority.onStart();
       while (slowNames.has(name)) await timers.sleep(10, signal);
@@ -126,6 +126,7 @@ function bytesAsText({
       const pieces: Uint8Array[] = [];
       for await (const piece of read({ offsetBytes: 0, lengthBytes: sizeBytes }, signal)) pieces.push(piece.slice());
       const [own = "", scanned] = Buffer.concat(pieces).toString().split(scanMark);
+      if (wanted === "tags") return { kind: "made", bytes: Buffer.from(own) };
       const document: DocumentText = {
         sections: [{ kind: "body", title: "", text: wanted === "text" ? own : (scanned ?? "") }],
         hiddenWords: "",

@@ -26,6 +26,8 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
     "listFolder",
     "getFileLayout",
     "getTree",
+    "getPhotoScope",
+    "judgePhotos",
     "keepChecksums",
     "keepArchive",
     "getArchive",

@@ -23,7 +23,7 @@ afterEach(() => {
 /** The texts get the ids 1, 2 and so on. */
 function fill(texts: readonly string[], versionId = 1): void {
   const files = texts.map((text, at) => ({ entryId: at + 1, versionId, text }));
-  index.note(files.map((file) => ({ ...file, extension: "txt", sha256: new Uint8Array(), step: "text" })));
+  index.note(files.map((file) => ({ ...file, extension: "txt", sha256: new Uint8Array() })));
   index.store(files);
 }
 

@@ -1,10 +1,12 @@
-import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlite";
+import { DatabaseSync, type SQLInputValue } from "node:sqlite";
 import { deflateSync, inflateSync } from "node:zlib";
 import { excerptOf } from "../core/excerpt.ts";
 import { bestRanks, loosenessOf, termsIn, tierOf, type Matcher, type WeightedTexts } from "../core/ranking.ts";
 import type { Term } from "../core/terms.ts";
 import { tokensOf } from "../core/tokens.ts";
 import type { Backlog, DueFile, IndexChanges, IndexQueries, ScrubPosition, Version } from "../search-index.ts";
+import { photoSchema, PhotoTable } from "./photo-table.ts";
+import { Statements } from "./statements.ts";
 
 /**
  * No query needs this SQL index. It stores a second copy of each version id, which lets the integrity check detect a
@@ -22,6 +24,7 @@ const schema = `
   );
   CREATE INDEX IF NOT EXISTS unfinished ON files (step, version_id, due_at_ms) WHERE step IS NOT NULL;
   CREATE INDEX IF NOT EXISTS waiting ON files (step, entry_id) WHERE step IS NOT NULL;
+  CREATE INDEX IF NOT EXISTS deadlines ON files (step, due_at_ms) WHERE step IS NOT NULL;
   CREATE INDEX IF NOT EXISTS twins ON files (sha256) WHERE step IS NULL;
   ${versionsIndex}
   CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
@@ -42,6 +45,9 @@ const weightsQuery = `
     FROM occurrences WHERE term >= ? AND term <= ? GROUP BY term
   )`;
 
+/** In the stored text of a photo, this separates the caption from the recognised text. */
+const captionEnd = "\f\f";
+
 /** The number of 4 KiB pages to write in one erase step. A step of this size takes tens of milliseconds. */
 const erasePages = 250;
 /** The number of tokens to look up in one scrub step. Searches wait for a step, which takes about 10 milliseconds. */
@@ -54,7 +60,8 @@ type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQ
 /** One owner's index in an SQLite file. Every call blocks, and throws if the file is damaged or the disk is full. */
 export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   readonly #database: DatabaseSync;
-  readonly #statements = new Map<string, StatementSync>();
+  readonly #sql: Statements;
+  readonly #photos: PhotoTable;
   /** The tokens of the text that is being scrubbed. They are cached because a long text takes many steps. */
   #scrubbed: { readonly entryId: number; readonly tokens: readonly string[] } | undefined;
   /** The matcher of the latest search. It caches its results, because a search asks for its hits in several batches. */
@@ -62,10 +69,12 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
 
   constructor(path: string, { isNew }: { readonly isNew: boolean }) {
     this.#database = new DatabaseSync(path);
+    this.#sql = new Statements(this.#database);
+    this.#photos = new PhotoTable(this.#sql);
     try {
       // The default journal is deleted after each transaction. A write-ahead log would keep deleted words.
       this.#database.exec("PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA synchronous = NORMAL");
-      if (isNew) this.#database.exec(`PRAGMA auto_vacuum = FULL; BEGIN; ${schema} COMMIT`);
+      if (isNew) this.#database.exec(`PRAGMA auto_vacuum = FULL; BEGIN; ${schema} ${photoSchema} COMMIT`);
     } catch (error) {
       this.#database.close();
       throw error;
@@ -77,15 +86,19 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   hits(request: Request<"hits">): ReturnType<IndexQueries["hits"]> {
-    return this.#atomically(() => {
+    return this.#sql.atomically(() => {
       const ranks = bestRanks(this.#matcherFor(request.terms), request);
       const versionIds = this.#versionsOf(ranks);
       return ranks.map((rank, at) => ({ ...rank, versionId: versionIds[at] ?? 0 }));
     });
   }
 
+  photos(request: Request<"photos">): ReturnType<IndexQueries["photos"]> {
+    return this.#sql.atomically(() => this.#photos.list(request));
+  }
+
   excerpts({ terms, files }: Request<"excerpts">): ReturnType<IndexQueries["excerpts"]> {
-    return this.#atomically(() => {
+    return this.#sql.atomically(() => {
       const matcher = this.#matcherFor(terms);
       const versionIds = this.#versionsOf(files);
       const isIndexed = (at: number) => versionIds[at] === files[at]?.versionId;
@@ -101,7 +114,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   files({ afterEntryId, limit, step }: Request<"files">): Version[] {
-    return this.#rows<Version>(
+    return this.#sql.rows<Version>(
       `SELECT entry_id entryId, version_id versionId FROM files
        WHERE entry_id > ? ${step === undefined ? "" : "AND step = ?"} ORDER BY entry_id LIMIT ?`,
       afterEntryId,
@@ -111,18 +124,20 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   due({ step, nowMs, limit }: Request<"due">): DueFile[] {
-    return this.#rows<Omit<DueFile, "hasTwin"> & { readonly twins: number }>(
-      `SELECT entry_id entryId, version_id versionId, EXISTS (${twinOfFile}) twins FROM files
+    return this.#sql.rows<Omit<DueFile, "hasTwin" | "isPhoto"> & { readonly twins: number }>(
+      `SELECT entry_id entryId, version_id versionId, extension, EXISTS (${twinOfFile}) twins
+       FROM files INDEXED BY unfinished
        WHERE step = ? AND due_at_ms <= ? ORDER BY version_id DESC LIMIT ?`,
       step,
       nowMs,
       limit,
-    ).map(({ twins, ...file }) => ({ ...file, hasTwin: twins > 0 }));
+    ).map(({ twins, ...file }) => ({ ...file, hasTwin: twins > 0, isPhoto: this.#photos.has(file.entryId) }));
   }
 
   twinText(entryId: number): string | undefined {
-    const twinId = this.#value<number | null>(`SELECT (${twinOfFile}) FROM files WHERE entry_id = ?`, entryId);
-    return typeof twinId === "number" ? this.#textOf(twinId) : undefined;
+    const twinId = this.#sql.value<number | null>(`SELECT (${twinOfFile}) FROM files WHERE entry_id = ?`, entryId);
+    if (typeof twinId !== "number") return undefined;
+    return this.#photos.has(twinId) ? this.#photoTextOf(twinId).recognised : this.#textOf(twinId);
   }
 
   /**
@@ -134,10 +149,10 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
       this.#checkTables();
       return { entryId: 0, tokenOffset: 0 };
     }
-    return this.#atomically(() => {
+    return this.#sql.atomically(() => {
       let { entryId, tokenOffset } = position;
       for (let leftCount = scrubStepTokens; leftCount > 0;) {
-        const nextId = this.#value<number>(
+        const nextId = this.#sql.value<number>(
           "SELECT entry_id FROM texts WHERE entry_id >= ? ORDER BY entry_id LIMIT 1",
           entryId,
         );
@@ -159,36 +174,36 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
 
   note(files: Request<"note">): void {
     const isKnown = "SELECT 1 FROM files WHERE entry_id = ? AND version_id = ? AND extension = ?";
-    this.#atomically(() => {
-      for (const { entryId, versionId, extension, sha256, step } of files) {
-        if (this.#value(isKnown, entryId, versionId, extension) !== undefined) continue;
-        this.#removeText(entryId);
-        const row = [entryId, versionId, extension, sha256.length === 0 ? null : sha256, step];
-        this.#run("INSERT OR REPLACE INTO files VALUES (?, ?, ?, ?, ?, 0)", ...row);
+    this.#sql.atomically(() => {
+      for (const { entryId, versionId, extension, sha256, photo } of files) {
+        const isSameKind = this.#photos.has(entryId) === (photo !== undefined);
+        if (!isSameKind || this.#sql.value(isKnown, entryId, versionId, extension) === undefined) {
+          this.#remove(entryId);
+          const row = [entryId, versionId, extension, sha256.length === 0 ? null : sha256];
+          this.#sql.run("INSERT INTO files VALUES (?, ?, ?, ?, 'text', 0)", ...row);
+        }
+        if (photo !== undefined) this.#setPhotoText(entryId, this.#photos.note(entryId, photo));
       }
     });
   }
 
   store(readings: Request<"store">): void {
     const update = "UPDATE files SET step = ?, due_at_ms = ? WHERE entry_id = ? AND version_id = ?";
-    this.#atomically(() => {
+    this.#sql.atomically(() => {
       // Sort the rows by entry id, because FTS5 begins a new segment whenever a rowid is lower than the previous rowid.
       const sorted = readings.toSorted((one, other) => one.entryId - other.entryId);
-      for (const { entryId, versionId, text, isAdded, isGone, next } of sorted) {
-        const isWanted = this.#run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;
-        if (isWanted && isGone === true) this.#remove(entryId);
-        if (!isWanted || text === undefined) continue;
-        const composed = `${isAdded === true ? this.#textOf(entryId) : ""}\f${text}`.trim().normalize("NFC");
-        this.#removeText(entryId);
-        if (composed === "") continue;
-        this.#run("INSERT INTO texts VALUES (?, ?)", entryId, deflateSync(composed));
-        this.#run("INSERT INTO words (rowid, tokens) VALUES (?, ?)", entryId, tokensOf(composed));
+      for (const { entryId, versionId, text, tags, isAdded, isGone, next } of sorted) {
+        const isWanted = this.#sql.run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;
+        if (!isWanted) continue;
+        if (isGone === true) this.#remove(entryId);
+        else if (this.#photos.has(entryId)) this.#setPhotoText(entryId, tags && this.#photos.store(entryId, tags), text);
+        else if (text !== undefined) this.#setText(entryId, `${isAdded === true ? this.#textOf(entryId) : ""}\f${text}`);
       }
     });
   }
 
   remove(entryIds: Request<"remove">): void {
-    this.#atomically(() => {
+    this.#sql.atomically(() => {
       for (const entryId of entryIds) this.#remove(entryId);
     });
   }
@@ -199,22 +214,24 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
    * erase. Do not make other changes between the calls.
    */
   eraseSome(): void {
-    const changeCount = () => this.#value<number>("SELECT total_changes()") ?? 0;
+    const changeCount = () => this.#sql.value<number>("SELECT total_changes()") ?? 0;
     const before = changeCount();
-    this.#run("INSERT INTO words (words, rank) VALUES ('merge', ?)", -erasePages);
+    this.#sql.run("INSERT INTO words (words, rank) VALUES ('merge', ?)", -erasePages);
     // The merge had nothing left to do if it made fewer than two changes. See
     // https://sqlite.org/fts5.html#the_merge_command
     this.#database.exec(`PRAGMA user_version = ${changeCount() - before < 2 ? 0 : 1}`);
   }
 
   backlog(): Backlog & { readonly isEmpty: boolean } {
-    const steps = this.#rows<{ readonly step: string; readonly dueAtMs: number }>(
-      "SELECT step, min(due_at_ms) dueAtMs FROM files WHERE step IS NOT NULL GROUP BY step",
+    const steps = this.#sql.rows<{ readonly step: string; readonly dueAtMs: number }>(
+      // Without text recognition, every photo waits for its scan forever, so this must not read all waiting files.
+      `SELECT column1 step, (SELECT min(due_at_ms) FROM files WHERE step = column1) dueAtMs
+       FROM (VALUES ('text'), ('slow'), ('scan'), ('retry')) WHERE dueAtMs IS NOT NULL`,
     );
     return {
       dueAtMs: Object.fromEntries(steps.map(({ step, dueAtMs }) => [step, dueAtMs])),
-      needsErasing: this.#value("PRAGMA user_version") === 1,
-      isEmpty: this.#value("SELECT 1 FROM files LIMIT 1") === undefined,
+      needsErasing: this.#sql.value("PRAGMA user_version") === 1,
+      isEmpty: this.#sql.value("SELECT 1 FROM files LIMIT 1") === undefined,
     };
   }
 
@@ -225,9 +242,9 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     const matcher: Matcher = {
       all: cached((match) => this.#numbers(`${select} ORDER BY rowid`, match)),
       last: (...values) => this.#numbers(`${select} AND rowid < ? ORDER BY rowid DESC LIMIT ?`, ...values),
-      has: cached((match) => this.#value(`${select} LIMIT 1`, match) !== undefined),
+      has: cached((match) => this.#sql.value(`${select} LIMIT 1`, match) !== undefined),
       weights: cached(
-        (...range) => JSON.parse(`[${this.#value<string | null>(weightsQuery, ...range) ?? ""}]`) as WeightedTexts[],
+        (...range) => JSON.parse(`[${this.#sql.value<string | null>(weightsQuery, ...range) ?? ""}]`) as WeightedTexts[],
       ),
     };
     this.#latest = { key, matcher };
@@ -237,11 +254,11 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   #checkTables(): void {
     // Files of release 0.1.0 do not have this index.
     this.#database.exec(versionsIndex);
-    for (const table of ["files", "texts"]) {
-      const verdict = this.#value<string>(`PRAGMA integrity_check(${table})`);
+    for (const table of ["files", "texts", "photos"]) {
+      const verdict = this.#sql.value<string>(`PRAGMA integrity_check(${table})`);
       if (verdict !== "ok") throw new Error(`the table ${table} is damaged: ${verdict}`);
     }
-    if (this.#value("SELECT (SELECT count(*) FROM texts) = (SELECT count(*) FROM words_docsize)") !== 1)
+    if (this.#sql.value("SELECT (SELECT count(*) FROM texts) = (SELECT count(*) FROM words_docsize)") !== 1)
       throw new Error("the texts and their words do not match");
   }
 
@@ -250,7 +267,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
       const phrase = tokens.slice(start, start + scrubPhraseTokens).join(" ");
       // A text can consist of punctuation alone.
       if (phrase.trim() === "") continue;
-      if (this.#value("SELECT 1 FROM words WHERE words MATCH ? AND rowid = ?", `"${phrase}"`, entryId) === undefined)
+      if (this.#sql.value("SELECT 1 FROM words WHERE words MATCH ? AND rowid = ?", `"${phrase}"`, entryId) === undefined)
         throw new Error(`words of the file with id ${entryId} are missing`);
     }
   }
@@ -258,7 +275,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   /** Returns the column `value` of a query. It is fetched as one JSON array, which is much faster than row by row. */
   #numbers(sql: string, ...values: SQLInputValue[]): number[] {
     return JSON.parse(
-      this.#value<string>(`SELECT json_group_array(value) FROM (${sql})`, ...values) ?? "[]",
+      this.#sql.value<string>(`SELECT json_group_array(value) FROM (${sql})`, ...values) ?? "[]",
     ) as number[];
   }
 
@@ -271,56 +288,43 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   #textOf(entryId: number): string {
-    const deflated = this.#value<Uint8Array>("SELECT deflated FROM texts WHERE entry_id = ?", entryId);
+    const deflated = this.#sql.value<Uint8Array>("SELECT deflated FROM texts WHERE entry_id = ?", entryId);
     return deflated === undefined ? "" : inflateSync(deflated).toString();
   }
 
-  #remove(entryId: number): void {
+  #setText(entryId: number, text: string): void {
+    const composed = text.trim().normalize("NFC");
+    if (composed === this.#textOf(entryId)) return;
     this.#removeText(entryId);
-    this.#run("DELETE FROM files WHERE entry_id = ?", entryId);
+    if (composed === "") return;
+    this.#sql.run("INSERT INTO texts VALUES (?, ?)", entryId, deflateSync(composed));
+    this.#sql.run("INSERT INTO words (rowid, tokens) VALUES (?, ?)", entryId, tokensOf(composed));
+  }
+
+  #photoTextOf(entryId: number): { readonly caption: string; readonly recognised: string } {
+    const [caption = "", ...rest] = this.#textOf(entryId).split(captionEnd);
+    return { caption, recognised: rest.join(captionEnd) };
+  }
+
+  /** Replaces those parts of a photo's text that are given. */
+  #setPhotoText(entryId: number, caption: string | undefined, recognised?: string): void {
+    if ((caption ?? recognised) === undefined) return;
+    const stored = this.#photoTextOf(entryId);
+    this.#setText(entryId, (caption ?? stored.caption) + captionEnd + (recognised ?? stored.recognised));
+  }
+
+  #remove(entryId: number): void {
+    this.#photos.remove(entryId);
+    this.#removeText(entryId);
+    this.#sql.run("DELETE FROM files WHERE entry_id = ?", entryId);
   }
 
   #removeText(entryId: number): void {
     this.#scrubbed = undefined;
     this.#latest = undefined;
-    if (this.#run("DELETE FROM texts WHERE entry_id = ?", entryId) === 0) return;
-    this.#run("DELETE FROM words WHERE rowid = ?", entryId);
+    if (this.#sql.run("DELETE FROM texts WHERE entry_id = ?", entryId) === 0) return;
+    this.#sql.run("DELETE FROM words WHERE rowid = ?", entryId);
     this.#database.exec("PRAGMA user_version = 1");
-  }
-
-  /**
-   * Runs `work` in a transaction. This also speeds up reads, because otherwise each statement locks the file and looks
-   * for a journal. After an error the caller closes the file, which rolls the transaction back.
-   */
-  #atomically<R>(work: () => R): R {
-    this.#database.exec("BEGIN");
-    const result = work();
-    this.#database.exec("COMMIT");
-    return result;
-  }
-
-  /** Returns the number of rows that were changed. */
-  #run(sql: string, ...values: SQLInputValue[]): number {
-    const statement = this.#statement(sql);
-    // Read integers as bigints, because repeated deletions in FTS5 can leave the last rowid above 2^53. `run` would
-    // throw if it had to return that rowid as a number.
-    statement.setReadBigInts(true);
-    return Number(statement.run(...values.map(bound)).changes);
-  }
-
-  #rows<R>(sql: string, ...values: SQLInputValue[]): R[] {
-    return this.#statement(sql).all(...values.map(bound)) as R[];
-  }
-
-  /** Returns the first column of the first row, or undefined if there are no rows. */
-  #value<V>(sql: string, ...values: SQLInputValue[]): V | undefined {
-    return Object.values(this.#statement(sql).get(...values.map(bound)) ?? {})[0] as V | undefined;
-  }
-
-  #statement(sql: string): StatementSync {
-    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
-    this.#statements.set(sql, statement);
-    return statement;
   }
 }
 
@@ -333,7 +337,3 @@ function cached<R>(query: (...values: string[]) => R): (...values: string[]) => 
   };
 }
 
-/** Binds numbers as integers. `node:sqlite` would bind them as reals, and FTS5 can ignore a rowid that is a real. */
-function bound(value: SQLInputValue): SQLInputValue {
-  return typeof value === "number" ? BigInt(Math.floor(value)) : value;
-}

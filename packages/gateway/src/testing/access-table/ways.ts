@@ -7,6 +7,7 @@ import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
 
 const services = {
   drive: "holdfast.drive.v1.DriveService",
+  photo: "holdfast.drive.v1.PhotoService",
   share: "holdfast.sharing.v1.ShareService",
   accessRequest: "holdfast.sharing.v1.AccessRequestService",
   link: "holdfast.sharing.v1.LinkService",
@@ -113,6 +114,7 @@ const bystander = ({ scene }: Attempt) => ({ granteeIds: [scene.bystander.caller
 export const ways: readonly Way[] = [
   way("r", "details", all, about("GetEntry")),
   way("r", "listing", folders, ({ asker, entryId }) => asker.call("ListFolder", { folderId: entryId })),
+  way("r", "photos", folders, ({ asker, entryId }) => asker.call("ListPhotos", { folderId: entryId }, "photo")),
   way(
     "r",
     "bytes",

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import { clusterTable, requestInteger } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
-import { entryTable, locate, type EntryRecord } from "@holdfast/domain/tree";
+import { arrivalOf, entryTable, locate, modificationTime, type EntryRecord } from "@holdfast/domain/tree";
 import type { FileVersion, ListFileVersionsRequest, ListFileVersionsResponse } from "@holdfast/proto/master/v1/search";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../indexes/table-range.ts";
@@ -56,6 +56,8 @@ export async function listFileVersions(
       name: entry.name,
       sizeBytes: BigInt(entry.sizeBytes),
       sha256: entry.sha256,
+      parentId: BigInt(entry.parentId),
+      modifiedAtMs: BigInt(modificationTime(entry, arrivalOf(tables, entry))),
     };
   });
   return {

@@ -122,6 +122,7 @@ function specialFields({ fileIds, partCount }: FullAccount): Readonly<Record<str
     SetObjectLock: ofObject,
     GetObjectRequest: ofObject,
     GetMultipartUploadRequest: { limit: 1000 },
+    GetPhotoScopeRequest: { isThorough: true },
     JudgeHitsRequest: { versionIds: fileIds.slice(0, 1000) },
     ListFolderRequest: { limit: 16_000 },
     ListObjectsRequest: { limit: 1000 },
