@@ -79,6 +79,7 @@ export default defineConfig(({ command }) => {
           "holdfast.drive.v1.SecurityService",
           "holdfast.drive.v1.DriveService",
           "holdfast.drive.v1.LifecycleService",
+          "holdfast.drive.v1.PhotoService",
           "holdfast.devices.v1.DeviceService",
           "holdfast.sharing.v1.ShareService",
           "holdfast.sharing.v1.AccessRequestService",
@@ -107,7 +108,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Link|Lock|Drive|Change|Rewind|Warning|Extraction)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Photo|Link|Lock|Drive|Change|Rewind|Warning|Extraction)Service$/,
       }),
       translations(),
       withoutJson(),

@@ -135,6 +135,8 @@ interface VisitorOptions {
   readonly isTouch?: boolean;
   /** The browser's language. The default is "en-GB". */
   readonly locale?: string;
+  /** The browser's time zone, such as "Asia/Tokyo". The default is that of this machine. */
+  readonly timezoneId?: string;
   /** Enables animations. By default, the visitor prefers reduced motion, so that the browser renders fewer frames. */
   readonly hasMotion?: boolean;
 }
@@ -166,6 +168,7 @@ function settingsOf(options: VisitorOptions) {
     baseURL: url,
     viewport: { width, height },
     locale,
+    ...(options.timezoneId !== undefined && { timezoneId: options.timezoneId }),
     colorScheme: theme,
     reducedMotion: hasMotion === true ? "no-preference" : "reduce",
     hasTouch: isTouch,

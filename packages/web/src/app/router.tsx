@@ -26,6 +26,7 @@ import { StartFailure } from "./start-failure.tsx";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
 
 const loadShared = () => import("../features/sharing/shared-pages.tsx");
+const PhotosPage = lazyRouteComponent(() => import("../features/photos/photos-page.tsx"), "PhotosPage");
 const RecentPage = lazyRouteComponent(() => import("../features/files/recent-page.tsx"), "RecentPage");
 const StarredPage = lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage");
 const SharedWithMePage = lazyRouteComponent(loadShared, "SharedWithMePage");
@@ -153,6 +154,7 @@ export const router = createRouter({
       page("/f/$folderId", FolderView),
       page("/history/$folderId", HistoryPage),
       page("/open/$entryId", OpenPage),
+      page("/photos", PhotosPage),
       page("/recent", RecentPage),
       page("/starred", StarredPage),
       page("/teams", MyTeamFoldersPage),

@@ -1,6 +1,6 @@
 import { sharedWithMeId } from "@holdfast/base";
 import { Link, Outlet, useNavigate, useParams, useRouterState } from "@tanstack/react-router";
-import { Activity, Clock, Plus, Share2, Star, Trash2, Users } from "lucide-react";
+import { Activity, Clock, Image, Plus, Share2, Star, Trash2, Users } from "lucide-react";
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { appliesToAccount, isGuest, useSession } from "../features/auth/session.ts";
 import { useDrive } from "../features/files/drive-store.ts";
@@ -113,6 +113,7 @@ function loadAndFollowChanges(account: string): () => void {
 const places = [
   { to: "/shared", label: t("Shared with me"), icon: Users },
   { to: "/shared-by-me", label: t("Shared by me"), icon: Share2 },
+  { to: "/photos", label: t("Photos"), icon: Image },
   { to: "/recent", label: t("Recent"), icon: Clock },
   { to: "/starred", label: t("Starred"), icon: Star },
   { to: "/trash", label: t("Trash"), icon: Trash2 },

@@ -31,7 +31,7 @@ export function isGuest(): boolean {
 
 /** Whether the page at a path applies to the signed-in account. Guests have only a few pages. */
 export function appliesToAccount(path: string): boolean {
-  return !isGuest() || /^\/(f|history|open|shared|recent|starred|search|profile)(\/|$)/.test(path);
+  return !isGuest() || /^\/(f|history|open|shared|photos|recent|starred|search|profile)(\/|$)/.test(path);
 }
 
 let loading: Promise<SignedIn> | undefined;

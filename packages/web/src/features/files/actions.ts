@@ -82,6 +82,7 @@ export const openActions: readonly EntryAction[] = [
 
 export const downloadAction: EntryAction = {
   label: t("Download"),
+isForPairs: true,
   icon: Download,
   barWord: t("Download"),
   isForVisitors: true,
@@ -127,6 +128,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Move to…"),
+isForPairs: true,
     icon: FolderInput,
     barWord: t("Move to…"),
     isSecondary: true,
@@ -171,6 +173,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Copy to…"),
+isForPairs: true,
     isRare: true,
     icon: FolderOutput,
     appliesTo: mayCopy,
@@ -178,6 +181,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Duplicate"),
+isForPairs: true,
     isRare: true,
     icon: FolderOutput,
     shortcut: "Ctrl+D",
@@ -241,6 +245,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Hide for me"),
+isForPairs: true,
     icon: EyeOff,
     shortcut: "Del",
     barWord: t("Hide"),
@@ -250,6 +255,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Move to trash"),
+isForPairs: true,
     needs: "change",
     icon: Trash2,
     shortcut: "Del",
@@ -260,6 +266,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Cut"),
+isForPairs: true,
     isKeyboardOnly: true,
     icon: FolderInput,
     shortcut: "Ctrl+X",
@@ -269,6 +276,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Copy"),
+isForPairs: true,
     isKeyboardOnly: true,
     icon: FolderOutput,
     shortcut: "Ctrl+C",

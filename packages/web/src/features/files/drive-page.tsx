@@ -8,7 +8,7 @@ import { IconButton } from "../../ui/button.tsx";
 import { Sheet } from "../../ui/sheet.tsx";
 import { Breadcrumbs } from "./navigation/breadcrumbs.tsx";
 import { useDrive } from "./drive-store.ts";
-import { FileList, ViewButtons } from "./list/file-list.tsx";
+import { FileList, useIsTimeline, ViewButtons } from "./list/file-list.tsx";
 import styles from "./list/file-list.module.css";
 import { useOpenHistory } from "./folder-menu.ts";
 import { useFolderSource } from "./list/folder-source.tsx";
@@ -19,6 +19,7 @@ import { isTrashed } from "./model/entry.ts";
 const ShareButton = lazy(() =>
   import("../sharing/access-summary.tsx").then((module) => ({ default: module.ShareButton })),
 );
+const Timeline = lazy(() => import("../photos/photos-page.tsx").then((module) => ({ default: module.Timeline })));
 
 const firstScreenRows = 60;
 
@@ -55,7 +56,7 @@ export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): React
           >
             <History size={18} />
           </IconButton>
-          <ViewButtons viewKey={folderId} />
+          <ViewButtons viewKey={folderId} hasTimeline />
         </>
       }
     >
@@ -72,7 +73,8 @@ export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
     if (id === rootId) void navigate({ to: "/" });
     else if (id !== undefined) void navigate({ to: "/f/$folderId", params: { folderId: String(id) } });
   };
-  return <FileList source={{ ...useFolderSource(folderId), onUp }} />;
+  const source = { ...useFolderSource(folderId), onUp };
+  return useIsTimeline() ? <Suspense><Timeline folderId={folderId} /></Suspense> : <FileList source={source} />;
 }
 
 /**

@@ -23,7 +23,7 @@ export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
         {folder === undefined ? <h1>{link.name}</h1> : <Breadcrumbs folderId={folderId} rootId={rootId} />}
       </LinkHeading>
       <div className={styles["view"]}>
-        <ViewButtons viewKey={folderId} />
+        <ViewButtons viewKey={folderId} hasTimeline />
       </div>
       {folder !== undefined && folder.childCount > 0 && (
         <DownloadButton id={folderId} label={folderId === rootId ? t("Download all") : t("Download this folder")} />

@@ -25,7 +25,7 @@ import { formatPlayingTime } from "../model/playing-time.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { useMayAlter } from "../permissions.ts";
 import { Picture } from "../picture.tsx";
-import { useTags, type Tags } from "../preview/media/use-tags.ts";
+import { shownTakenAtMs, useTags, type Tags } from "../preview/media/use-tags.ts";
 import { Checksum } from "./checksum.tsx";
 import { FolderSettings } from "./folder-settings.tsx";
 import { LifecycleNote } from "./lifecycle-note.tsx";
@@ -223,11 +223,12 @@ function folderSummary(folder: DriveEntry): string[] {
 
 function Facts({ entry, place, tags }: EntryDetailsProps & { readonly tags: Tags }): ReactNode {
   const nowMs = useNow();
+  const takenAtMs = shownTakenAtMs(tags);
   const when = (atMs: number) => <span title={formatMoment(atMs)}>{formatDayAndTime(atMs, nowMs)}</span>;
   const facts: readonly (readonly [term: string, detail: ReactNode])[] = [
     [t("Location"), place ?? (entry.parentId !== noParentId && folderName(entry.parentId, entry.past?.atMs))],
     [t("Deleted"), isTrashed(entry) && when(entry.trashedAtMs)],
-    [t("Taken"), tags.takenAtMs !== undefined && when(tags.takenAtMs)],
+    [t("Taken"), takenAtMs !== undefined && when(takenAtMs)],
     [t("Camera"), tags.camera ?? false],
     [t("Artist"), tags.artist ?? false],
     [t("Album"), tags.album ?? false],

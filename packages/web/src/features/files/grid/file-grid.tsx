@@ -159,7 +159,7 @@ function gridClassesOf({ infoOf, showsAuthors, dateTitle, actions }: RowSource):
 }
 
 /** Deselects entries that are no longer in the list, and moves the focus to the entry that took their place. */
-function useVanishedRows(source: RowSource, focusRow: number | undefined): void {
+export function useVanishedRows(source: RowSource, focusRow: number | undefined): void {
   const lastRow = useRef(0);
   if (focusRow !== undefined) lastRow.current = focusRow;
   const tick = useDrive((state) => state.tick);
@@ -181,7 +181,7 @@ function nextKnownId({ rows, has }: RowSource, row: number): number | undefined 
 }
 
 /** Scrolls to and focuses the entry that was passed to `revealEntry`, as soon as its row is loaded. */
-function useRevealedRow(source: RowSource, goToRow: (row: number) => void): void {
+export function useRevealedRow(source: RowSource, goToRow: (row: number) => void): void {
   const id = useSelection((state) => state.revealedId);
   const row = id === undefined ? undefined : source.rows.rowOf(id);
   useEffect(() => {

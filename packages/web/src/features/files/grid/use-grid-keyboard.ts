@@ -28,6 +28,10 @@ interface GridKeyboard {
   readonly focusRow: number | undefined;
   /** The number of entries per line, which is 1 in the list view. */
   readonly columns: number;
+  /** The rows to which keys lead, if the lines differ in length. */
+  readonly moves?: Readonly<Record<string, number>>;
+  /** The row that has the browser's focus until the user chooses one. The default is the first row. */
+  readonly tabRow?: number;
   /** The number of rows that fit on the screen. */
   readonly pageRows: number;
   readonly goToRow: (row: number) => void;
@@ -46,7 +50,7 @@ export function useGridKeyboard(grid: GridKeyboard): void {
     if (event.defaultPrevented || isButtonKey || isWithin(event, `${fields}, ${popups}`)) return;
     if (grid.isViewing || isListCovered()) return;
     // Until the user chooses an entry, the browser's focus is on the first row, so these keys apply to that row.
-    const firstId = grid.list.source.rows.idAt(0);
+    const firstId = grid.list.source.rows.idAt(grid.tabRow ?? 0);
     const isEntryKey = ["Enter", " ", "F2"].includes(event.key) && isWithin(event, "[data-row]");
     if (grid.focusRow === undefined && firstId !== undefined && isEntryKey)
       changeSelection((selection) => focusOn(selection, selection.focusId ?? firstId));
@@ -66,7 +70,7 @@ export function useGridKeyboard(grid: GridKeyboard): void {
 function handleMoveKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   if (event.altKey || grid.count === 0) return false;
   const last = grid.count - 1;
-  const from = grid.focusRow ?? 0;
+  const from = grid.focusRow ?? grid.tabRow ?? 0;
   const step = grid.focusRow === undefined ? 0 : grid.columns;
   const isInLastLine = Math.floor(from / grid.columns) === Math.floor(last / grid.columns);
   const targets: Readonly<Record<string, number>> = {
@@ -77,6 +81,7 @@ function handleMoveKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
     End: last,
     PageDown: Math.min(last, from + grid.pageRows),
     PageUp: Math.max(0, from - grid.pageRows),
+    ...grid.moves,
   };
   const row = targets[event.key];
   if (row === undefined) return false;

@@ -92,7 +92,8 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
   };
 }
 
-function hitOf(list: List, event: PointerAt): Hit | undefined {
+/** Returns the loaded row under the pointer, if there is one. */
+export function hitOf(list: List, event: PointerAt): Hit | undefined {
   if (!(event.target instanceof Element)) return undefined;
   const element = event.target.closest<HTMLElement>("[data-row]");
   if (element === null) return undefined;
@@ -133,7 +134,8 @@ function endMenuSelection(): void {
   if (!useSelection.getState().isDetailsOpen) changeSelection(clear);
 }
 
-function openMenuAt(list: List, hit: Hit, event: PointerAt, onClosed?: () => void): void {
+/** Opens the menu for a row, or for the selection that the row belongs to. */
+export function openMenuAt(list: List, hit: Hit, event: PointerAt, onClosed?: () => void): void {
   changeSelection((selection) => selectForMenu(selection, hit.id));
   const button = hit.part === "more" && event.target instanceof Element ? event.target.closest("button") : null;
   const anchor = button ?? { x: event.clientX, y: event.clientY };

@@ -35,7 +35,7 @@ export function ActionRow({ list }: { readonly list: List }): ReactNode {
           {source.filters}
           <p className={styles["count"]}>{source.summary}</p>
           {source.folderId !== undefined && <PasteButtons folderId={source.folderId} />}
-          {total > 1 && <OrderButton source={source} />}
+          {total > 1 && !source.drawTimeline && <OrderButton source={source} />}
         </div>
       )}
     </>

@@ -1,5 +1,5 @@
-import { useNavigate } from "@tanstack/react-router";
-import { Info, LayoutGrid, List as ListIcon } from "lucide-react";
+import { useNavigate, useSearch } from "@tanstack/react-router";
+import { Image, Info, LayoutGrid, List as ListIcon } from "lucide-react";
 import { lazy, Suspense, useLayoutEffect, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
@@ -51,7 +51,7 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
       <div className={styles["content"]}>
         <div className={styles["list"]}>
           {source.rows.count !== undefined ? (
-            <FileGrid list={list} isViewing={isViewing} />
+            (source.drawTimeline?.(list, isViewing) ?? <FileGrid list={list} isViewing={isViewing} />)
           ) : source.failure !== undefined ? (
             <ListFailure failure={source.failure} onRetry={source.retry} entryId={source.folderId} />
           ) : (
@@ -74,20 +74,35 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
   );
 }
 
-/** Switches between list and grid, and shows or hides the details. */
-export function ViewButtons({ viewKey, isEmbedded }: Pick<RowSource, "viewKey" | "isEmbedded">): ReactNode {
+/** Whether the URL asks for a folder's timeline of photos. */
+export function useIsTimeline(): boolean {
+  const search: Readonly<Record<string, unknown>> = useSearch({ strict: false });
+  return search["view"] === "photos";
+}
+
+type ViewButtonsProps = Pick<RowSource, "viewKey" | "isEmbedded"> & { readonly hasTimeline?: boolean };
+
+/** Switches between list, grid and timeline, and shows or hides the details. */
+export function ViewButtons({ viewKey, isEmbedded, hasTimeline = false }: ViewButtonsProps): ReactNode {
+  const navigate = useNavigate();
+  const isTimeline = useIsTimeline();
   const { layout } = useView(viewKey);
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
   return (
     <>
       <Switch
         label={t("View")}
-        value={layout}
+        value={isTimeline ? "photos" : layout}
         options={[
           { value: "list", label: t("List"), icon: ListIcon },
           { value: "grid", label: t("Grid"), icon: LayoutGrid },
+...(hasTimeline ? [{ value: "photos", label: t("Photos"), icon: Image } as const] : []),
         ]}
-        onChange={(chosen) => changeView(viewKey, { layout: chosen })}
+        onChange={(chosen) => {
+if (chosen !== "photos") changeView(viewKey, { layout: chosen });
+const search: object = chosen === "photos" ? { view: chosen } : {};
+if (isTimeline || chosen === "photos") void navigate({ to: ".", search, replace: true });
+}}
       />
       {isEmbedded !== true && (
         <IconButton

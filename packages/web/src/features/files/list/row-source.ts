@@ -61,6 +61,8 @@ export interface RowSource {
   readonly isEmbedded?: boolean;
   /** Set in History: the time at which the entries are shown. The rows are then ids of past entries. */
   readonly atMs?: number | undefined;
+  /** Set for a timeline of photos, which has a fixed order and replaces the list or grid view. */
+  readonly drawTimeline?: (list: List, isViewing: boolean) => ReactNode;
   /** Opens a folder, if that should not lead to the folder's own page. */
   readonly openFolder?: (id: number) => void;
   /** Called for Alt+↑, which goes to the parent folder. */
@@ -90,6 +92,10 @@ export interface RowInfo {
   readonly atMs?: number;
   /** Replaces the entry's size for display and sorting. */
   readonly sizeBytes?: number;
+  /** The time under which a timeline lists the photo. */
+  readonly takenAtMs?: number;
+  /** In a timeline, the video of a Live Photo or the raw file of a JPEG. */
+  readonly pairedId?: number | undefined;
   /** The length of a bar below the size, from 0 to 1. */
   readonly share?: number;
 }
@@ -132,6 +138,8 @@ export interface EntryAction {
   readonly toggle?: string;
   /** Whether visitors of a public link can use the action too. */
   readonly isForVisitors?: boolean;
+  /** Whether a timeline applies the action to both files of a pair. */
+  readonly isForPairs?: boolean;
   /** Whether the action is hidden in the file viewer. */
   readonly isListOnly?: boolean;
   /** Returns the accessible name of a button in each row. If this is set, the button replaces the row's menu button. */

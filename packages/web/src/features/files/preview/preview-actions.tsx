@@ -1,4 +1,4 @@
-import { Download, Ellipsis, Info, Maximize } from "lucide-react";
+import { Download, Ellipsis, Info, Maximize, Play } from "lucide-react";
 import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
@@ -12,6 +12,7 @@ import type { EntryAction, List } from "../list/row-source.ts";
 import { actionsFor } from "../selected-entries.ts";
 import styles from "./preview.module.css";
 import { toggleFullScreen } from "./full-screen.ts";
+import { startSlideshow } from "./media/slideshow.tsx";
 import type { SidePanels } from "./use-side-panels.ts";
 
 /** The file in the viewer. */
@@ -33,7 +34,7 @@ export function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { rea
 export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode {
   const isNarrow = useIsNarrow();
   const { isOpen: isDetailsOpen, toggle: toggleDetails } = file.details;
-  const { atMs } = file.list.source;
+  const { atMs, drawTimeline } = file.list.source;
   const entry = useLoadedEntry(file.id, atMs);
   // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
@@ -43,7 +44,8 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
   const fullScreen = { label: t("Full screen"), icon: Maximize, onSelect: toggleFullScreen };
   const canUseFullScreen = file.isPicture && document.fullscreenEnabled;
   const views = canUseFullScreen ? [fullScreen, details] : [details];
-  const items = [...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
+  const slideshow = drawTimeline ? [{ label: t("Slideshow"), icon: Play, onSelect: startSlideshow }] : [];
+  const items = [...slideshow, ...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
   return (
     <>
       {buttons.map(({ label, toggle, shortcut, icon: Icon, onSelect }) => (
@@ -76,10 +78,18 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
           <Ellipsis size={18} />
         </IconButton>
       )}
-      <Button look="primary" aria-label={t("Download")} onClick={() => void downloadEntries([file.id], atMs)}>
-        <Download size={18} strokeWidth={1.75} />
-        <span className={styles["wide"]}>{t("Download")}</span>
-      </Button>
+      <DownloadButton file={file} />
     </>
+  );
+}
+
+function DownloadButton({ file: { id, list } }: { readonly file: OpenFile }): ReactNode {
+  const pairedId = list.source.infoOf?.(id)?.pairedId;
+  const [label, ids] = pairedId === undefined ? [t("Download"), [id]] : [t("Download both files"), [id, pairedId]];
+  return (
+    <Button look="primary" aria-label={label} onClick={() => void downloadEntries(ids, list.source.atMs)}>
+      <Download size={18} strokeWidth={1.75} />
+      <span className={styles["wide"]}>{label}</span>
+    </Button>
   );
 }

@@ -8,14 +8,14 @@ import { useOverlays } from "../../../ui/overlay-store.ts";
 import { CommentedFile } from "../../comments/commented-file.tsx";
 import { commentsPanel } from "../../comments/focus.ts";
 import { recordOpening } from "../start-download.ts";
-import { loadedEntries } from "../drive-store.ts";
+import { loadedEntries, useLoadedEntry } from "../drive-store.ts";
 import { PastLabel } from "../history/past-marks.tsx";
 import { ListFailure } from "../list/list-states.tsx";
 import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { missingContentText } from "../model/past-entry.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
-import type { List, RowSource } from "../list/row-source.ts";
+import type { List, RowInfo, RowSource } from "../list/row-source.ts";
 import { revealEntry, useSelection } from "../selection-store.ts";
 import { focusTarget } from "../grid/use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
@@ -32,7 +32,9 @@ import { useEntry } from "./use-entry.ts";
 import { useSidePanels } from "./use-side-panels.ts";
 import { useSignature } from "./use-signature.ts";
 import { useSwipe } from "./use-swipe.ts";
-import { useTags } from "./media/use-tags.ts";
+import { LivePhoto } from "./media/live-photo.tsx";
+import { Slideshow, useSlideshow } from "./media/slideshow.tsx";
+import { shownTakenAtMs, useTags } from "./media/use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 
@@ -74,7 +76,9 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const popup = useRef<HTMLDivElement>(null);
   const swipe = useSwipe(neighbours, onOpen);
   const panels = useSidePanels(entry);
-  const isFullScreen = useFullScreen();
+  const isSlideshow = useSlideshow();
+  const isFullScreen = useFullScreen() || isSlideshow;
+  const info = source.infoOf?.(openId);
   const isListed = source.has(openId);
   // The list selects each file that the viewer shows, but only if the details panel is open or the viewer was opened on
   // a selected file. On a touch screen, a tap opens a file without selecting it.
@@ -82,10 +86,7 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const isSelecting = wasSelected || panels.details.isOpen;
   useEffect(() => void (isListed && revealEntry(openId, isSelecting)), [openId, isListed, isSelecting]);
   useSuccessor({ id: openId, isListed, neighbours }, (id) => (id === undefined ? onClose() : onOpen(id)));
-  const isLiveFile = entry?.kind === "file" && !isTrashed(entry) && entry.past === undefined;
-  useEffect(() => {
-    if (isLiveFile) recordOpening(openId);
-  }, [isLiveFile, openId]);
+  useRecordedOpening(entry);
   const viewer = entry === undefined ? "none" : viewerOf(entry);
   const file = { list, id: openId, ...panels, isPicture: viewer === "picture" || viewer === "converted" };
   usePreviewKeys(file, { ...neighbours, onOpen, onClose });
@@ -105,18 +106,16 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
             <IconButton label={t("Back to the list")} shortcut="Esc" onClick={onClose}>
               <ArrowLeft size={20} />
             </IconButton>
-            <div className={styles["words"]}>
-              <Dialog.Title className={styles["title"] ?? ""}>{entry?.name ?? t("File")}</Dialog.Title>
-              {entry !== undefined && <Summary entry={entry} />}
-            </div>
+            <Heading entry={entry} info={info} />
             {entry !== undefined && <PreviewActions file={file} />}
           </header>
           <div className={styles["middle"]}>
             <CommentedFile
               entry={entry}
-              renderContent={(shown) => <Content entry={shown} sought={source.infoOf?.(openId)?.sought} />}
+              renderContent={(shown) => <Content entry={shown} sought={info?.sought} />}
             >
               {failure !== undefined && <ListFailure failure={failure} onRetry={retry} entryId={openId} />}
+{isSlideshow ? <Slideshow nextId={neighbours.nextId} onOpen={onOpen} /> : <PairedVideo info={info} />}
               <SideButton side="previous" id={neighbours.previousId} onOpen={onOpen} />
               <SideButton side="next" id={neighbours.nextId} onOpen={onOpen} />
             </CommentedFile>
@@ -144,9 +143,36 @@ function releaseClickedButton({ detail, currentTarget }: MouseEvent<HTMLElement>
     (active.closest<HTMLElement>(commentsPanel) ?? currentTarget).focus();
 }
 
-function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const { widthPx, heightPx, takenAtMs, durationMs } = useTags(entry);
-  const info = [formatSize(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
+/** Adds the open file to Recent, unless it is part of a slideshow. */
+function useRecordedOpening(entry: DriveEntry | undefined): void {
+  const id = entry?.kind === "file" && !isTrashed(entry) && entry.past === undefined ? entry.id : undefined;
+  useEffect(() => {
+    if (id !== undefined && !useSlideshow.getState()) recordOpening(id);
+  }, [id]);
+}
+
+function PairedVideo({ info }: { readonly info: RowInfo | undefined }): ReactNode {
+  const paired = useLoadedEntry(info?.pairedId, undefined);
+  return paired && <LivePhoto key={paired.id} paired={paired} />;
+}
+
+function Heading({ entry, info }: { readonly entry: DriveEntry | undefined; readonly info: RowInfo | undefined }): ReactNode {
+  const paired = useLoadedEntry(info?.pairedId, undefined);
+  return (
+    <div className={styles["words"]}>
+      <Dialog.Title className={styles["title"] ?? ""}>
+        {entry?.name ?? t("File")}
+        {paired && ` + ${paired.name}`}
+      </Dialog.Title>
+      {entry !== undefined && <Summary entry={entry} takenAtMs={info?.takenAtMs} />}
+    </div>
+  );
+}
+
+function Summary({ entry, takenAtMs }: { readonly entry: DriveEntry; readonly takenAtMs: number | undefined }): ReactNode {
+  const tags = useTags(entry);
+  const { widthPx, heightPx, durationMs } = tags;
+  const info = [formatSize(entry.sizeBytes), formatDate(takenAtMs ?? shownTakenAtMs(tags) ?? entry.modifiedAtMs)];
   if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
   if (durationMs !== undefined) info.push(formatPlayingTime(durationMs));
   return (

@@ -1,4 +1,4 @@
-import { mayBeTransportStream } from "@holdfast/base";
+import { isFileTime, mayBeTransportStream, minuteMs, shownPhotoTimeMs } from "@holdfast/base";
 import { tagsUrl } from "../../../../lib/addresses.ts";
 import { useQuery } from "../../../../lib/query.ts";
 import { isMedia, viewerOf } from "../viewer.ts";
@@ -12,6 +12,8 @@ export interface Tags {
   readonly widthPx?: number;
   readonly heightPx?: number;
   readonly takenAtMs?: number;
+  readonly takenAtOffsetMinutes?: number;
+  readonly isTakenAtUtc?: boolean;
   readonly camera?: string;
   readonly durationMs?: number;
   readonly pageCount?: number;
@@ -35,4 +37,10 @@ export function useTags(entry: DriveEntry): Tags {
     staleTime: Infinity,
   });
   return data;
+}
+
+/** Returns the time for the date formatters at which a photo was taken. It reads as it did on the camera's clock. */
+export function shownTakenAtMs({ takenAtMs = Number.NaN, takenAtOffsetMinutes = 0, isTakenAtUtc = false }: Tags): number | undefined {
+  const timeMs = takenAtMs + takenAtOffsetMinutes * minuteMs;
+  return isFileTime(timeMs) ? shownPhotoTimeMs(timeMs, isTakenAtUtc) : undefined;
 }

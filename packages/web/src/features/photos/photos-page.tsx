@@ -1,0 +1,175 @@
+import { IndexState } from "@holdfast/proto/drive/v1/drive";
+import { Play } from "lucide-react";
+import { useCallback, useEffect, useMemo, useState, type ReactNode } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
+import { formatFolderPath } from "../../lib/format.ts";
+import { t } from "../../lib/i18n.ts";
+import { pageTitle } from "../../ui/brand.tsx";
+import { EmptyNote } from "../../ui/empty-note.tsx";
+import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
+import { entriesOf, useDrive } from "../files/drive-store.ts";
+import { FileList } from "../files/list/file-list.tsx";
+import type { RowInfo, RowSource } from "../files/list/row-source.ts";
+import { isTrashed } from "../files/model/entry.ts";
+import { idsInRange, rowsOfIds } from "../files/model/rows.ts";
+import { startSlideshow } from "../files/preview/media/slideshow.tsx";
+import { useSelection } from "../files/selection-store.ts";
+import { usePreviewAddress } from "../files/use-preview-address.ts";
+import type { Photo } from "./loaded-photos.ts";
+import { photoActions } from "./photo-actions.ts";
+import { PhotoGrid } from "./photo-grid.tsx";
+import styles from "./photos.module.css";
+import { loadPage, usePhotos } from "./use-photos.ts";
+
+/** This many photos before and after the visible ones are kept loaded. */
+const nearRows = 60;
+
+const indexGaps: Partial<Record<IndexState, string>> = {
+  [IndexState.FILLING]: t("Still indexing photos…"),
+  [IndexState.FULL]: t("The search index is full"),
+};
+
+/** The page at `/photos`. It shows the user's own photos and videos, and those that are shared with the user. */
+export function PhotosPage(): ReactNode {
+  return (
+    <Sheet title={pageTitle(t("Photos"))} lead={<SheetTitle>{t("Photos")}</SheetTitle>}>
+      <Timeline folderId={0} />
+    </Sheet>
+  );
+}
+
+/** Shows the photos and videos below a folder by date. Pass the folder's id as the `key`. */
+export function Timeline({ folderId }: { readonly folderId: number }): ReactNode {
+  const { loaded, indexState = IndexState.UNSPECIFIED, years, failure, load, retry, jumpTo } = usePhotos(folderId);
+  const tick = useDrive((state) => state.tick);
+  // The server does not know the viewer's time zone, so its order can differ slightly.
+  const photos = useMemo(
+    () => loaded?.photos.filter(({ id }) => exists(id)).sort((one, other) => other.shownMs - one.shownMs) ?? [],
+    [loaded, tick],
+  );
+  const rows = useMemo(() => rowsOfIds(photos.map(({ id }) => id)), [photos]);
+  const [[firstRow, lastRow], setVisible] = useState<readonly [number, number]>([0, 0]);
+  useEffect(() => void load(new Set(idsInRange(rows, firstRow - nearRows, lastRow + nearRows))));
+  // Selected photos that have no row, after a jump or "Select all".
+  const [offscreen] = useState(() => new Map<number, Photo>());
+  const photoOf = (id: number) => photos[rows.rowOf(id) ?? -1] ?? offscreen.get(id);
+  const onJump = (year: number) => {
+    const { ids } = useSelection.getState().selection;
+    for (const photo of photos) if (ids.has(photo.id)) offscreen.set(photo.id, photo);
+    jumpTo(year);
+  };
+  const first = photos[firstRow];
+  const jump = { years, year: first && new Date(first.shownMs).getFullYear(), onJump };
+  const isPartial = loaded !== undefined && (loaded.hasNewer || loaded.hasOlder);
+  const source: RowSource = {
+    viewKey: "photos",
+    label: t("Photos"),
+    rows: loaded === undefined && failure !== undefined ? { ...rows, count: undefined } : rows,
+    has: (id) => photoOf(id) !== undefined && exists(id),
+    loadIds: async (from, to) => idsInRange(rows, from, to),
+    whole: isPartial ? { count: undefined, loadIds: () => loadAll(folderId, offscreen) } : undefined,
+    onVisible: useCallback((from, to) => setVisible([from, to]), []),
+    order: undefined,
+    sortBy: () => undefined,
+    actions: photoActions,
+    infoOf: (id) => infoOf(photoOf(id)),
+    filters: <Controls {...jump} firstId={first?.id} />,
+    summary: <span role="status">{indexGaps[indexState]}</span>,
+    empty: loaded !== undefined && !isPartial && <NoPhotos indexState={indexState} />,
+    failure,
+    retry,
+    drawTimeline: (list, isViewing) => (
+      <>
+        <PhotoGrid list={list} isViewing={isViewing} photos={photos} hasNewer={loaded?.hasNewer === true} />
+        <YearRail {...jump} />
+      </>
+    ),
+  };
+  return <FileList source={source} />;
+}
+
+function exists(id: number): boolean {
+  const entry = useDrive.getState().entries.get(id);
+  return entry !== undefined && !isTrashed(entry);
+}
+
+function infoOf(photo: Photo | undefined): RowInfo | undefined {
+  if (photo === undefined) return undefined;
+  const [entry, other] = entriesOf([photo.id, photo.pairedId ?? 0]);
+  // One half may have been moved since the pair was loaded.
+  const paired = other?.parentId === entry?.parentId ? other : undefined;
+  return {
+    note: isLinkPage ? photo.folderPath : formatFolderPath(photo.folderPath),
+    takenAtMs: photo.shownMs,
+    pairedId: paired?.id,
+    sizeBytes: (entry?.sizeBytes ?? 0) + (paired?.sizeBytes ?? 0),
+  };
+}
+
+/** Fills a map with the whole timeline, and returns the ids. */
+async function loadAll(folderId: number, all: Map<number, Photo>): Promise<number[]> {
+  const photos: Photo[] = [];
+  for (let hasMore = true; hasMore; ) {
+    const page = await loadPage(folderId, { after: photos.at(-1) });
+    photos.push(...page.photos);
+    ({ hasMore } = page);
+  }
+  for (const photo of photos) all.set(photo.id, photo);
+  return photos.map(({ id }) => id);
+}
+
+interface JumpProps {
+  readonly years: readonly number[];
+  /** The year at the top of the screen. */
+  readonly year: number | undefined;
+  readonly onJump: (year: number) => void;
+}
+
+/** The slideshow begins with `firstId`. On a phone, a list of years replaces the rail. */
+function Controls({ years, year, onJump, firstId }: JumpProps & { readonly firstId: number | undefined }): ReactNode {
+  const { openPreview } = usePreviewAddress();
+  const play = (id: number) => {
+    startSlideshow();
+    openPreview(id);
+  };
+  return (
+    <div className={styles["controls"]}>
+      {years.length > 1 && (
+        <select aria-label={t("Go to a year")} value={year ?? ""} onChange={({ target }) => onJump(Number(target.value))}>
+          {years.map((one) => (
+            <option key={one}>{one}</option>
+          ))}
+        </select>
+      )}
+      {firstId !== undefined && (
+        <button type="button" onClick={() => play(firstId)}>
+          <Play size={14} aria-hidden />
+          {t("Slideshow")}
+        </button>
+      )}
+    </div>
+  );
+}
+
+function YearRail({ years, year, onJump }: JumpProps): ReactNode {
+  return (
+    <div className={styles["rail"]} role="group" aria-label={t("Go to a year")}>
+      {years.map((one) => (
+        <button key={one} type="button" aria-current={one === year} onClick={() => onJump(one)}>
+          {one}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function NoPhotos({ indexState }: { readonly indexState: IndexState }): ReactNode {
+  return indexState === IndexState.OFF ? (
+    <EmptyNote
+      title={t("Photos can’t be shown by date")}
+      text={t("This view needs the search index, which an administrator has turned off.")}
+    />
+  ) : (
+    <EmptyNote title={t("No photos yet")} text={t("Photos and videos appear here, sorted by when they were taken.")} />
+  );
+}

@@ -1,0 +1,99 @@
+import { createClient } from "@connectrpc/connect";
+import { must, shownPhotoTimeMs } from "@holdfast/base";
+import { IndexState } from "@holdfast/proto/drive/v1/drive";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
+import { useEffect, useState } from "react";
+import { isLinkPage } from "../../lib/base-path.ts";
+import { explainFailure, isRetryable } from "../../lib/failure.ts";
+import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
+import { translated, transport } from "../../lib/rpc.ts";
+import { every } from "../../lib/time.ts";
+import { useThrottled } from "../../ui/hooks/use-throttled.ts";
+import { storeEntries, useDrive } from "../files/drive-store.ts";
+import { entryFromWire } from "../files/model/entry.ts";
+import { nextRequest, withPage, type LoadedPhotos, type PageRequest, type Photo } from "./loaded-photos.ts";
+
+const client = translated(createClient(PhotoService, transport));
+
+const reloadEveryMs = { photos: 500, years: 3000 };
+/** The change feed does not report the progress of the index, and the visitors of a link have no feed. */
+const pollEveryMs = { incomplete: 1500, link: 20_000 };
+
+/** Loads a page, and puts its entries into the drive store. The server's errors are passed on. */
+export async function loadPage(folderId: number, { after, isAscending = false }: PageRequest, generation = 0) {
+  const position = after && { afterTimeMs: BigInt(after.timeMs), afterId: BigInt(after.id) };
+  const page = await client.listPhotos({ folderId: BigInt(folderId), isAscending, ...position });
+  storeEntries(page.photos.flatMap(({ entry, pairedEntry }) => [entry ?? [], pairedEntry ?? []].flat().map(entryFromWire)));
+  const photos = page.photos.map(
+    ({ entry, pairedEntry, timeMs, isUtc, widthPx = 3, heightPx = 2, durationMs, folderPath }): Photo => ({
+      id: Number(must(entry, "a photo has its entry").entryId),
+      pairedId: pairedEntry && Number(pairedEntry.entryId),
+      timeMs: Number(timeMs),
+      shownMs: shownPhotoTimeMs(Number(timeMs), isUtc),
+      aspect: widthPx / heightPx,
+      durationMs,
+      folderPath,
+      generation,
+    }),
+  );
+  return { ...page, photos, generation };
+}
+
+interface State {
+  /** The request for the first page. Each jump has a new one. */
+  readonly start: PageRequest;
+  readonly loaded?: LoadedPhotos | undefined;
+  readonly indexState?: IndexState;
+  readonly isLoading?: boolean;
+  /** The last request's error. The request is repeated in the next generation. */
+  readonly failed?: { readonly thrown: unknown; readonly generation: number };
+}
+
+/**
+ * Loads the timeline of a folder, or of all files if `folderId` is 0, and follows changes. Call `load` in an effect
+ * after each render, with the ids of the photos on or near the screen.
+ */
+export function usePhotos(folderId: number) {
+  const [{ start, loaded, indexState, isLoading = false, failed }, setState] = useState<State>({ start: {} });
+  const [pollCount, setPollCount] = useState(0);
+  const poll = () => setPollCount((count) => count + 1);
+  const changeCount = useDrive((state) => state.changeCount);
+  const generation = useThrottled(changeCount, reloadEveryMs.photos) + pollCount;
+  const isIncomplete = failed === undefined ? indexState === IndexState.FILLING : isRetryable(failed.thrown);
+  useEffect(() => {
+    if (!isIncomplete && !isLinkPage) return undefined;
+    const stop = every(pollEveryMs[isIncomplete ? "incomplete" : "link"], () => void (document.hidden || poll()));
+    return () => {
+      stop();
+      // The photos that were loaded while the index was filling are now outdated.
+      poll();
+    };
+  }, [isIncomplete]);
+  const years = useQuery({
+    queryKey: ["photoYears", folderId],
+    queryFn: ({ signal }) => client.listPhotoYears({ folderId: BigInt(folderId) }, { signal }),
+  });
+  useRefetchOnChange(years, useThrottled(generation, reloadEveryMs.years));
+
+  const load = async (nearIds: ReadonlySet<number>): Promise<void> => {
+    const request = loaded === undefined ? start : nextRequest(loaded, nearIds, generation);
+    if (request === undefined || isLoading || failed?.generation === generation) return;
+    const finish = (state: Omit<State, "start">) => setState((now) => (now.start === start ? { start, ...state } : now));
+    setState((now) => (now.start === start ? { ...now, isLoading: true } : now));
+    try {
+      const page = await loadPage(folderId, request, generation);
+      finish({ loaded: withPage(loaded, request, page), indexState: page.indexState });
+    } catch (thrown) {
+      finish({ loaded: isRetryable(thrown) ? loaded : undefined, failed: { thrown, generation } });
+    }
+  };
+  return {
+    loaded,
+    indexState,
+    years: failed === undefined ? (years.data?.years ?? []) : [],
+    failure: failed && explainFailure(failed.thrown),
+    load,
+    retry: async () => poll(),
+    jumpTo: (year: number) => setState({ start: { after: { timeMs: new Date(0).setUTCFullYear(year + 1), id: 0 } } }),
+  };
+}
