@@ -90,7 +90,8 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   "search-quality": ({ folder = searchFolder }) => measureSearchQuality(folder),
   "search-latency": ({ folder = searchFolder }) =>
     measureSearchLatency(folder, numberOf(values.documents, "documents")),
-  photos: () => withCluster(({ origin }) => measurePhotoTimeline(origin, Math.ceil(100_000 * numberOf(values.scale, "scale")))),
+  photos: () =>
+    withCluster(({ origin }) => measurePhotoTimeline(origin, Math.ceil(100_000 * numberOf(values.scale, "scale")))),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   rewind: () =>
     measureRewind({

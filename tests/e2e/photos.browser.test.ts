@@ -12,21 +12,29 @@ import { mustSkipBrowser } from "./src/browser.ts";
 import { collaborator, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 const tile = (page: Page, name: string) => page.locator(`[role=gridcell][data-name="${name}"]`);
-const file = (name: string, date: string, tags = {}) => ({ name, content: Buffer.from(JSON.stringify({ takenAtMs: Date.parse(date), ...tags })) });
+const file = (name: string, date: string, tags = {}) => ({
+  name,
+  content: Buffer.from(JSON.stringify({ takenAtMs: Date.parse(date), ...tags })),
+});
 
 describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
   let shown: ClusterPage;
   let search: Awaited<ReturnType<typeof prepareSearch>>;
   let folderId: bigint;
   const api = () => apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
-  const store = (...files: ReturnType<typeof file>[]) => api().putFiles({ files: files.map((one) => ({ ...one, parentId: folderId })) });
+  const store = (...files: ReturnType<typeof file>[]) =>
+    api().putFiles({ files: files.map((one) => ({ ...one, parentId: folderId })) });
 
   beforeAll(async () => {
     search = await prepareSearch();
     shown = await startClusterPage(search.deps);
     folderId = await shown.makeFolder("Family");
     for (let year = 2010; year < 2020; year++)
-      await store(...Array.from({ length: 45 }, (_, at) => file(`${year}-${at}.gif`, `${year}-06-${28 - (at >> 3)}T12:${59 - at}Z`)));
+      await store(
+        ...Array.from({ length: 45 }, (_, at) =>
+          file(`${year}-${at}.gif`, `${year}-06-${28 - (at >> 3)}T12:${59 - at}Z`),
+        ),
+      );
     await store(
       ...["pair.jpg", "pair.nef"].map((name) => file(name, "2024-05-01T23:30Z", { camera: "X" })),
       file("clip.mp4", "2024-04-01T03:00Z", { isTakenAtUtc: true }),
@@ -41,7 +49,11 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
 
   test("a link's visitor in Los Angeles selects by touch, jumps to a year and watches a slideshow", async () => {
     const links = clientOf(shown.cluster, LinkService, shown.cluster.bearer.Authorization.slice("Bearer ".length));
-    const { page, context, problems } = await shown.visit({ width: 390, isTouch: true, timezoneId: "America/Los_Angeles" });
+    const { page, context, problems } = await shown.visit({
+      width: 390,
+      isTouch: true,
+      timezoneId: "America/Los_Angeles",
+    });
     await page.clock.install();
     await page.goto(must((await links.createLink({ entryId: folderId })).link, "made").address);
     await page.getByRole("button", { name: "Photos" }).tap();

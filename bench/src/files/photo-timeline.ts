@@ -52,8 +52,14 @@ async function fullPage({ photos }: EdgeClient, request: Parameters<typeof photo
 /** Stores copies of one tiny GIF, which is never scanned for text, with dates in their names. Waits for the index. */
 async function fill(admin: EdgeClient, count: number) {
   const startedAtMs = performance.now();
-  const [owner, partner, friend] = [await signInAsNewUser(admin), await signInAsNewUser(admin), await signInAsNewUser(admin)];
-  const content = await sharp({ create: { width: 4, height: 3, channels: 3, background: "teal" } }).gif().toBuffer();
+  const [owner, partner, friend] = [
+    await signInAsNewUser(admin),
+    await signInAsNewUser(admin),
+    await signInAsNewUser(admin),
+  ];
+  const content = await sharp({ create: { width: 4, height: 3, channels: 3, background: "teal" } })
+    .gif()
+    .toBuffer();
   const makeFolder = async (name: string, parentId: bigint, viewer?: string) => {
     const { entryId } = must((await owner.drive.createFolder({ name, parentId })).entry, "it was created");
     if (viewer !== undefined) await owner.share.setShares({ entryId, granteeNames: [viewer], role: Role.VIEWER });

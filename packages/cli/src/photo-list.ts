@@ -11,7 +11,11 @@ export interface Taken {
   /** The time for `formatTime`. */
   readonly shownMs: number;
   /** The fields for `--json`. `takenAt` ends in "Z" only if the camera's local time is unknown. */
-  readonly fields: { readonly takenAt: string; readonly camera: string | undefined; readonly pairedWith: string | undefined };
+  readonly fields: {
+    readonly takenAt: string;
+    readonly camera: string | undefined;
+    readonly pairedWith: string | undefined;
+  };
 }
 
 /**
@@ -22,7 +26,7 @@ export async function photosAt(session: Session, path: string) {
   const folderId = path === "/" ? 0n : (await entryAt(session, path)).entryId;
   const photos: Photo[] = [];
   const states = new Set<IndexState>();
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const last = photos.at(-1);
     const request = { folderId, limit: 500, afterTimeMs: last?.timeMs, afterId: last?.entry?.entryId ?? 0n };
     const page = await withRetries(() => session.photos.listPhotos(request));
@@ -47,7 +51,10 @@ function rowsOf({ entry, pairedEntry, folderPath, timeMs, isUtc, camera }: Photo
   const takenAt = new Date(Number(timeMs)).toISOString().slice(0, 19) + (isUtc ? "Z" : "");
   const shownMs = shownPhotoTimeMs(Number(timeMs), isUtc);
   const rowOf = (half: Entry, other: Entry | undefined) => {
-    const taken: Taken = { shownMs, fields: { takenAt, camera, pairedWith: other && joinPath(folderPath, other.name) } };
+    const taken: Taken = {
+      shownMs,
+      fields: { takenAt, camera, pairedWith: other && joinPath(folderPath, other.name) },
+    };
     return { path: joinPath(folderPath, half.name), entry: half, taken };
   };
   const first = rowOf(must(entry, "a photo has its entry"), pairedEntry);

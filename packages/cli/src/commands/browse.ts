@@ -145,8 +145,7 @@ export const ls = defineCommand({
     if (warning !== undefined && !output.isJson) output.note(warning);
     // A person who is reading the list gets the additional columns without asking. Scripts keep the columns they expect.
     const showsAuthors = given.changedBy || (process.stdout.isTTY && rows.some(({ entry }) => entry.changedBy));
-    if ((given.long || given.changedBy) && rows.length > 0)
-      return output.line(longTable(rows, showsAuthors));
+    if ((given.long || given.changedBy) && rows.length > 0) return output.line(longTable(rows, showsAuthors));
     // Standard output contains only the names, so that scripts can read it. Warnings go to standard error.
     for (const row of rows) output.line(markFolder(row.entry, row.path));
     if (!output.isJson) for (const note of rows.flatMap(notesOf)) output.note(note);
@@ -163,7 +162,9 @@ function notesOf({ path, entry }: Row): string[] {
 /** Returns the cells that depend on the kind of listing, by their headings. */
 function timeCells({ entry, recent, taken }: Omit<Row, "path">): Record<string, string> {
   if (taken) return { TAKEN: formatTime(taken.shownMs), CAMERA: taken.fields.camera ?? "-" };
-  return recent ? { WHEN: formatTime(recent.atMs), WHY: recent.reason } : { MODIFIED: formatTime(modifiedTimeOf(entry)) };
+  return recent
+    ? { WHEN: formatTime(recent.atMs), WHY: recent.reason }
+    : { MODIFIED: formatTime(modifiedTimeOf(entry)) };
 }
 
 function longTable(rows: readonly Row[], showsAuthors: boolean): string {

@@ -12,26 +12,37 @@ import { fileInMemory } from "./source-file.ts";
 import { readTags } from "./tags.ts";
 
 const noon = Date.UTC(2024, 4, 1, 12);
-const join = (...parts: (string | Buffer)[]) => Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part, "latin1") : part)));
-const tagsOf = (bytes: Buffer) => readTags(fileInMemory("a", bytes), must(recognise(bytes, "a"), "the format is known"));
+const join = (...parts: (string | Buffer)[]) =>
+  Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part, "latin1") : part)));
+const tagsOf = (bytes: Buffer) =>
+  readTags(fileInMemory("a", bytes), must(recognise(bytes, "a"), "the format is known"));
 /** A big-endian directory with one text field, for the given offset. */
 const directory = (tag: string, text: string, at: number) =>
   `\0\x01${tag}\0\x02\0\0\0${String.fromCharCode(text.length)}\0\0\0${String.fromCharCode(at + 18)}\0\0\0\0${text}`;
 const exif = `MM\0*\0\0\0\x08${directory("\x90\x03", "2024:05:01 12:00:00\0", 8)}`;
 const sample = (name: string) =>
-  name.includes(".") ? readFile(path.join(import.meta.dirname, "../../testdata", name)) : quadrants(16, 16).toFormat(name as "png").toBuffer();
+  name.includes(".")
+    ? readFile(path.join(import.meta.dirname, "../../testdata", name))
+    : quadrants(16, 16)
+        .toFormat(name as "png")
+        .toBuffer();
 
 test.each([
   ["CR3", join("\0\0\0\x10ftypcrx \0\0\0\0\0\0\0\0CMT2", exif)],
   ["RAF", join("FUJIFILMCCD-RAW \xff\xd8\xff\xe1\0\0Exif\0\0", exif)],
-  ["compressed JPEG XL", join("\0\0\0\x0cJXL \r\n\x87\n\0\0\0\xffbrobExif", brotliCompressSync(join("\0\0\0\0", exif)))],
+  [
+    "compressed JPEG XL",
+    join("\0\0\0\x0cJXL \r\n\x87\n\0\0\0\xffbrobExif", brotliCompressSync(join("\0\0\0\0", exif))),
+  ],
 ])("a %s file has its EXIF date", async (_format, bytes) => {
   expect(await tagsOf(bytes)).toEqual({ takenAtMs: noon });
 });
 
 test("a scan has the date of its content from XMP, and not the date of the scan", async () => {
   const xmp = '<rdf:Description xmp:CreateDate="2020-01-01" photoshop:DateCreated="1965-07-14"/>';
-  expect(await tagsOf(await quadrants(16, 16).withXmp(xmp).png().toBuffer())).toMatchObject({ takenAtMs: Date.UTC(1965, 6, 14) });
+  expect(await tagsOf(await quadrants(16, 16).withXmp(xmp).png().toBuffer())).toMatchObject({
+    takenAtMs: Date.UTC(1965, 6, 14),
+  });
 });
 
 test("the image of a Live Photo has its identifier", async () => {
@@ -51,13 +62,22 @@ const withZone = { takenAtMs: Date.UTC(2024, 4, 1, 3), takenAtOffsetMinutes: 540
 const images = ["jpeg", "png", "webp", "tiff", "photo.heic", "photo.avif", "drawing.jxl", "layers.psd"];
 const written: readonly (readonly [string, string, object])[] = [
   ...images.map((name) => [name, "EXIF:DateTimeOriginal=2024:05:01T12:00:00", { takenAtMs: noon }] as const),
-  ...["jpeg", "gif", "tiff", "photo.heic"].map((name) => [name, "XMP:DateCreated=2024:05:01T12:00:00+09:00", withZone] as const),
+  ...["jpeg", "gif", "tiff", "photo.heic"].map(
+    (name) => [name, "XMP:DateCreated=2024:05:01T12:00:00+09:00", withZone] as const,
+  ),
   ["jpeg", "IPTC:DateCreated=2024:05:01 IPTC:TimeCreated=12:00:00+09:00", withZone],
   ["film.mp4", "QuickTime:CreateDate=2024:05:01T12:00:00", { takenAtMs: noon, isTakenAtUtc: true }],
-  ["film.mp4", "Keys:CreationDate=2024:05:01T12:00:00+09:00 Keys:ContentIdentifier=A1", { ...withZone, livePhotoId: "A1" }],
+  [
+    "film.mp4",
+    "Keys:CreationDate=2024:05:01T12:00:00+09:00 Keys:ContentIdentifier=A1",
+    { ...withZone, livePhotoId: "A1" },
+  ],
 ];
 
-test.skipIf(spawnSync("exiftool", ["-ver"]).status !== 0).each(written)("%s has what ExifTool wrote as %s", async (name, tags, expected) => {
-  const options = ["-m", "-q", "-q", ...tags.split(" ").map((tag) => `-${tag}`), "-"];
-  expect(await tagsOf(execFileSync("exiftool", options, { input: await sample(name) }))).toMatchObject(expected);
-});
+test.skipIf(spawnSync("exiftool", ["-ver"]).status !== 0).each(written)(
+  "%s has what ExifTool wrote as %s",
+  async (name, tags, expected) => {
+    const options = ["-m", "-q", "-q", ...tags.split(" ").map((tag) => `-${tag}`), "-"];
+    expect(await tagsOf(execFileSync("exiftool", options, { input: await sample(name) }))).toMatchObject(expected);
+  },
+);

@@ -99,7 +99,9 @@ export const photosFeature = [
       const entries = yield* mapInSlices(entryIds, (id) => {
         const found = view.find(requestInteger(id, "entry_ids"));
         if (found === undefined || isAppData(found)) return undefined;
-        return [found.entryId, ...found.ancestorIds].some((one) => topIds.has(one)) ? describe(found.entryId) : undefined;
+        return [found.entryId, ...found.ancestorIds].some((one) => topIds.has(one))
+          ? describe(found.entryId)
+          : undefined;
       });
       return create(JudgePhotosResponseSchema, { entries });
     },

@@ -6,7 +6,8 @@ import type { Handlers } from "../call.ts";
 export const photoHandlers: Handlers<typeof PhotoService> = {
   listPhotos: {
     requires: "read",
-    handle: (request, { gateway, requester }) => new Timeline(gateway.indexer, requester, request.folderId).page(request),
+    handle: (request, { gateway, requester }) =>
+      new Timeline(gateway.indexer, requester, request.folderId).page(request),
   },
   listPhotoYears: {
     requires: "read",

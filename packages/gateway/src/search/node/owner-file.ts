@@ -124,14 +124,16 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   due({ step, nowMs, limit }: Request<"due">): DueFile[] {
-    return this.#sql.rows<Omit<DueFile, "hasTwin" | "isPhoto"> & { readonly twins: number }>(
-      `SELECT entry_id entryId, version_id versionId, extension, EXISTS (${twinOfFile}) twins
+    return this.#sql
+      .rows<Omit<DueFile, "hasTwin" | "isPhoto"> & { readonly twins: number }>(
+        `SELECT entry_id entryId, version_id versionId, extension, EXISTS (${twinOfFile}) twins
        FROM files INDEXED BY unfinished
        WHERE step = ? AND due_at_ms <= ? ORDER BY version_id DESC LIMIT ?`,
-      step,
-      nowMs,
-      limit,
-    ).map(({ twins, ...file }) => ({ ...file, hasTwin: twins > 0, isPhoto: this.#photos.has(file.entryId) }));
+        step,
+        nowMs,
+        limit,
+      )
+      .map(({ twins, ...file }) => ({ ...file, hasTwin: twins > 0, isPhoto: this.#photos.has(file.entryId) }));
   }
 
   twinText(entryId: number): string | undefined {
@@ -196,8 +198,10 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
         const isWanted = this.#sql.run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;
         if (!isWanted) continue;
         if (isGone === true) this.#remove(entryId);
-        else if (this.#photos.has(entryId)) this.#setPhotoText(entryId, tags && this.#photos.store(entryId, tags), text);
-        else if (text !== undefined) this.#setText(entryId, `${isAdded === true ? this.#textOf(entryId) : ""}\f${text}`);
+        else if (this.#photos.has(entryId))
+          this.#setPhotoText(entryId, tags && this.#photos.store(entryId, tags), text);
+        else if (text !== undefined)
+          this.#setText(entryId, `${isAdded === true ? this.#textOf(entryId) : ""}\f${text}`);
       }
     });
   }
@@ -244,7 +248,8 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
       last: (...values) => this.#numbers(`${select} AND rowid < ? ORDER BY rowid DESC LIMIT ?`, ...values),
       has: cached((match) => this.#sql.value(`${select} LIMIT 1`, match) !== undefined),
       weights: cached(
-        (...range) => JSON.parse(`[${this.#sql.value<string | null>(weightsQuery, ...range) ?? ""}]`) as WeightedTexts[],
+        (...range) =>
+          JSON.parse(`[${this.#sql.value<string | null>(weightsQuery, ...range) ?? ""}]`) as WeightedTexts[],
       ),
     };
     this.#latest = { key, matcher };
@@ -267,7 +272,9 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
       const phrase = tokens.slice(start, start + scrubPhraseTokens).join(" ");
       // A text can consist of punctuation alone.
       if (phrase.trim() === "") continue;
-      if (this.#sql.value("SELECT 1 FROM words WHERE words MATCH ? AND rowid = ?", `"${phrase}"`, entryId) === undefined)
+      if (
+        this.#sql.value("SELECT 1 FROM words WHERE words MATCH ? AND rowid = ?", `"${phrase}"`, entryId) === undefined
+      )
         throw new Error(`words of the file with id ${entryId} are missing`);
     }
   }
@@ -336,4 +343,3 @@ function cached<R>(query: (...values: string[]) => R): (...values: string[]) => 
     return results.get(key) as R;
   };
 }
-

@@ -38,7 +38,8 @@ const dateInName =
 
 /** Picks the tags for the index from a worker's answer. A hostile file can control that answer, so each is checked. */
 export function photoTagsOf(answer: Readonly<Record<string, unknown>>, nowMs: number): PhotoTags {
-  const amount = (value: unknown) => (typeof value === "number" && value >= 1 && value < 2 ** 32 ? Math.floor(value) : undefined);
+  const amount = (value: unknown) =>
+    typeof value === "number" && value >= 1 && value < 2 ** 32 ? Math.floor(value) : undefined;
   const text = (value: unknown) =>
     typeof value === "string" ? value.slice(0, textLengthMax).replace(/\p{C}/gu, "").trim() || undefined : undefined;
   const { takenAtMs, takenAtOffsetMinutes: offset, isTakenAtUtc } = answer;

@@ -21,8 +21,10 @@ afterAll(() => edge.stop());
 type Request = MessageInitShape<typeof ListPhotosRequestSchema>;
 const patiently = { timeout: 20_000, interval: 20 };
 const taken = (date: string, more = {}) => JSON.stringify({ takenAtMs: Date.parse(date), ...more });
-const share = (entryId: bigint, { email }: Caller) => edge.api().setShares({ entryId, granteeNames: [email], role: Role.VIEWER });
-const subfolder = async (parentId: bigint, name: string) => must((await edge.api().createFolder({ parentId, name })).entry, "made").entryId;
+const share = (entryId: bigint, { email }: Caller) =>
+  edge.api().setShares({ entryId, granteeNames: [email], role: Role.VIEWER });
+const subfolder = async (parentId: bigint, name: string) =>
+  must((await edge.api().createFolder({ parentId, name })).entry, "made").entryId;
 
 function page(request: Request, caller?: Caller) {
   return vi.waitFor(async () => {
@@ -49,7 +51,8 @@ test("a timeline and the search follow dates, names, moves and the trash", async
   const id = await edge.write("damaged.jpg", "x", folderId);
   for (const name of ["logo.svg", "notes.txt"]) await edge.write(name, "{}", folderId);
   expect(await tiles(folderId)).toEqual(["damaged.jpg", "IMG-20210501-WA0001.jpg", "b.mp4", "a.jpg"]);
-  for (const text of ["canon", "july 2019 eos", "Juli r5", "2019-07 canon"]) expect(await edge.names(text)).toEqual(["a.jpg"]);
+  for (const text of ["canon", "july 2019 eos", "Juli r5", "2019-07 canon"])
+    expect(await edge.names(text)).toEqual(["a.jpg"]);
   expect([await edge.names("2019"), await edge.names("june 2019")]).toEqual([["b.mp4", "a.jpg"], []]);
 
   edge.jobs.length = 0;
@@ -61,7 +64,11 @@ test("a timeline and the search follow dates, names, moves and the trash", async
   expect([await edge.names("march receipt"), await edge.names("2021"), edge.jobs]).toEqual([["20010301.jpg"], [], []]);
   const afterTimeMs = BigInt(Date.UTC(2000, 0));
   expect(await tiles(folderId, undefined, { afterTimeMs })).toEqual(["damaged.jpg"]);
-  expect(await tiles(folderId, undefined, { afterTimeMs, isAscending: true })).toEqual(["20010301.jpg", "a.jpg", "b.mp4"]);
+  expect(await tiles(folderId, undefined, { afterTimeMs, isAscending: true })).toEqual([
+    "20010301.jpg",
+    "a.jpg",
+    "b.mp4",
+  ]);
 
   await edge.api().trashEntry({ entryId: canonId });
   expect(await tiles(innerId)).toEqual(["20010301.jpg"]);
@@ -112,7 +119,11 @@ test("a timeline is closed to limited links and app passwords, and omits the fol
   await edge.write("closed.jpg", taken("1950"), folderId);
   expect(await tiles(0n)).toContain("closed.jpg");
   const links = clientOf(edge, LinkService, edge.bearer.Authorization.slice("Bearer ".length));
-  for (const [settings, status] of [[{}, 200], [{ isUploadOnly: true }, 403], [{ password: "sesame" }, 401]] as const) {
+  for (const [settings, status] of [
+    [{}, 200],
+    [{ isUploadOnly: true }, 403],
+    [{ password: "sesame" }, 401],
+  ] as const) {
     const visitor = visitorOf(must((await links.createLink({ entryId, ...settings })).link, "made"));
     for (const { name } of PhotoService.methods)
       expect((await visitor.post(`/${PhotoService.typeName}/${name}`, {})).status).toBe(status);
@@ -138,7 +149,10 @@ test("50,000 private photos change no answer to others, and are not examined for
   const visit = (method: string, body = {}) => visitor.post(`/${PhotoService.typeName}/${method}`, body);
   const answers = () =>
     Promise.all([
-      ...[cleo, app].flatMap((caller) => [edge.api(caller).listPhotos({ limit: 1 }), edge.api(caller).listPhotoYears({})]),
+      ...[cleo, app].flatMap((caller) => [
+        edge.api(caller).listPhotos({ limit: 1 }),
+        edge.api(caller).listPhotoYears({}),
+      ]),
       ...["ListPhotos", "ListPhotoYears"].map(async (method) => (await visit(method)).json),
     ]);
   await edge.names("shared");
@@ -156,10 +170,15 @@ test("50,000 private photos change no answer to others, and are not examined for
   const row = { versionId: 1, extension: "gif", sha256: new Uint8Array(), photo, tags: photoTagsOf({}, 0) };
   const rows = Array.from({ length: 50_000 }, (_, at) => ({ ...row, entryId: 1e9 + at }));
   await Promise.all((["note", "store"] as const).map((name) => index.change(Number(edge.caller.userId), name, rows)));
-  expect((await edge.api().listPhotos({ folderId: privateId, limit: 1, afterTimeMs: 0n })).indexState).toBe(IndexState.FILLING);
+  expect((await edge.api().listPhotos({ folderId: privateId, limit: 1, afterTimeMs: 0n })).indexState).toBe(
+    IndexState.FILLING,
+  );
   edge.jobs.length = 0;
   const ask = vi.spyOn(index, "ask");
-  const proposedCount = () => ask.mock.settledResults.flatMap(({ value }, at) => (ask.mock.calls[at]?.[2] === "photos" ? (value as unknown[]) : [])).length;
+  const proposedCount = () =>
+    ask.mock.settledResults.flatMap(({ value }, at) =>
+      ask.mock.calls[at]?.[2] === "photos" ? (value as unknown[]) : [],
+    ).length;
   expect(await answers()).toEqual(before);
   expect([proposedCount(), edge.jobs]).toEqual([6, []]);
   // With many subfolders, the gateway first tries the owner's whole timeline.

@@ -43,7 +43,10 @@ export class Timeline {
   async page({ afterTimeMs, afterId, isAscending, ...request }: ListPhotosRequest) {
     const limit = request.limit || pagePhotos.usual;
     if (limit > pagePhotos.max)
-      throw new HoldfastError("invalidArgument", `A page can have at most ${pagePhotos.max} photos. Use a lower limit.`);
+      throw new HoldfastError(
+        "invalidArgument",
+        `A page can have at most ${pagePhotos.max} photos. Use a lower limit.`,
+      );
     const after = { timeMs: Number(afterTimeMs ?? 0), entryId: Number(afterId) };
     if (Math.abs(after.timeMs) >= newest.timeMs || !Number.isSafeInteger(after.entryId))
       throw new HoldfastError("invalidArgument", "The position in the timeline is out of range.");
@@ -59,7 +62,7 @@ export class Timeline {
   async years(): Promise<number[]> {
     await this.#loadScopes();
     const years: number[] = [];
-    for (let start = newest; years.length < yearsMax; ) {
+    for (let start = newest; years.length < yearsMax;) {
       const [photo] = await this.#find({ start, end: oldest, limit: 1 });
       if (photo === undefined) break;
       const year = new Date(Number(photo.timeMs)).getUTCFullYear();
@@ -124,7 +127,7 @@ export class Timeline {
   async #judge(files: readonly Version[]): Promise<ReadonlyMap<number, FoundEntry>> {
     const versionIds = new Map(files.map(({ entryId, versionId }) => [entryId, versionId]));
     const readable = new Map<number, FoundEntry>();
-    for (const ids = [...versionIds.keys()]; ids.length > 0; ) {
+    for (const ids = [...versionIds.keys()]; ids.length > 0;) {
       const entryIds = ids.splice(0, photosAtOnceMax).map(BigInt);
       const { entries } = await this.#requester.query("judgePhotos", { folderId: this.#folderId, entryIds });
       for (const found of entries) {

@@ -74,7 +74,13 @@ export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
     else if (id !== undefined) void navigate({ to: "/f/$folderId", params: { folderId: String(id) } });
   };
   const source = { ...useFolderSource(folderId), onUp };
-  return useIsTimeline() ? <Suspense><Timeline folderId={folderId} /></Suspense> : <FileList source={source} />;
+  return useIsTimeline() ? (
+    <Suspense>
+      <Timeline folderId={folderId} />
+    </Suspense>
+  ) : (
+    <FileList source={source} />
+  );
 }
 
 /**

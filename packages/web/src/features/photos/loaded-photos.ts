@@ -63,7 +63,11 @@ export function withPage(loaded: LoadedPhotos | undefined, request: PageRequest,
 }
 
 /** Returns the page that is needed to show the photos with `nearIds` in their current state, if any. */
-export function nextRequest(loaded: LoadedPhotos, nearIds: ReadonlySet<number>, generation: number): PageRequest | undefined {
+export function nextRequest(
+  loaded: LoadedPhotos,
+  nearIds: ReadonlySet<number>,
+  generation: number,
+): PageRequest | undefined {
   const { photos, hasNewer, hasOlder } = loaded;
   const [first, last] = [photos[0], photos.at(-1)];
   if (first === undefined || last === undefined) return hasNewer || loaded.generation < generation ? {} : undefined;

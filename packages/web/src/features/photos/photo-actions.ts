@@ -28,5 +28,7 @@ const rename = (entryId: number) => openDialog({ kind: "rename", entryId });
 export const photoActions = entryActions
   .filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage)
   .flatMap((action): EntryAction[] =>
-    action.isForPairs === true ? withPairs(action) : [{ ...action, run: (ids, list) => action.run(ids, { ...list, rename }) }],
+    action.isForPairs === true
+      ? withPairs(action)
+      : [{ ...action, run: (ids, list) => action.run(ids, { ...list, rename }) }],
   );

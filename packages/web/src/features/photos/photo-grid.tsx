@@ -51,13 +51,34 @@ export function PhotoGrid({ list, isViewing, photos, hasNewer }: PhotoGridProps)
   const beside = (step: 1 | -1) => (focusRow === undefined ? tabRow : rowBeside(lines, tabRow, step));
   const moves = { ArrowUp: beside(-1), ArrowDown: beside(1) };
   const count = photos.length;
-  useGridKeyboard({ list, count, focusRow, tabRow, columns: count, moves, goToRow, pageRows: visible.length, isViewing });
+  useGridKeyboard({
+    list,
+    count,
+    focusRow,
+    tabRow,
+    columns: count,
+    moves,
+    goToRow,
+    pageRows: visible.length,
+    isViewing,
+  });
   const handlers = usePhotoPointer(list, grid);
   const drawLine = ({ topPx: top, heightPx: height, tiles }: Line, number: number) => (
-    <div key={tiles[0]?.photo.id} role="row" aria-rowindex={number + 1} className={styles["line"]} style={{ top, height }}>
+    <div
+      key={tiles[0]?.photo.id}
+      role="row"
+      aria-rowindex={number + 1}
+      className={styles["line"]}
+      style={{ top, height }}
+    >
       {tiles.flatMap(({ day, ...tile }) => [
         day && <DayHeading key={-tile.photo.id} day={day} leftPx={tile.leftPx} />,
-        <PhotoTile key={tile.photo.id} {...tile} isSelected={isSelected(selection, tile.photo.id)} isTabStop={tile.row === tabRow} />,
+        <PhotoTile
+          key={tile.photo.id}
+          {...tile}
+          isSelected={isSelected(selection, tile.photo.id)}
+          isTabStop={tile.row === tabRow}
+        />,
       ])}
     </div>
   );
@@ -79,8 +100,14 @@ export function PhotoGrid({ list, isViewing, photos, hasNewer }: PhotoGridProps)
           <div role="gridcell">{empty}</div>
         </div>
       ) : (
-        <div role="rowgroup" className={styles["canvas"]} style={{ height: `calc(100% + ${(lines.at(-1)?.topPx ?? 0) - headingPx}px)` }}>
-          {lines.flatMap((line, number) => (isShown(line, sparePx) || number === tabLine ? drawLine(line, number) : []))}
+        <div
+          role="rowgroup"
+          className={styles["canvas"]}
+          style={{ height: `calc(100% + ${(lines.at(-1)?.topPx ?? 0) - headingPx}px)` }}
+        >
+          {lines.flatMap((line, number) =>
+            isShown(line, sparePx) || number === tabLine ? drawLine(line, number) : [],
+          )}
         </div>
       )}
     </div>

@@ -14,7 +14,12 @@ import type { Photo } from "./loaded-photos.ts";
 import styles from "./photos.module.css";
 import { headingPx, type Tile } from "./timeline-layout.ts";
 
-const dayFormat = new Intl.DateTimeFormat(locale, { weekday: "short", day: "numeric", month: "short", year: "numeric" });
+const dayFormat = new Intl.DateTimeFormat(locale, {
+  weekday: "short",
+  day: "numeric",
+  month: "short",
+  year: "numeric",
+});
 
 type PhotoTileProps = Omit<Tile, "day"> & { readonly isSelected: boolean; readonly isTabStop: boolean };
 

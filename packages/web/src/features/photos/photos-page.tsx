@@ -109,7 +109,7 @@ function infoOf(photo: Photo | undefined): RowInfo | undefined {
 /** Fills a map with the whole timeline, and returns the ids. */
 async function loadAll(folderId: number, all: Map<number, Photo>): Promise<number[]> {
   const photos: Photo[] = [];
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const page = await loadPage(folderId, { after: photos.at(-1) });
     photos.push(...page.photos);
     ({ hasMore } = page);
@@ -135,7 +135,11 @@ function Controls({ years, year, onJump, firstId }: JumpProps & { readonly first
   return (
     <div className={styles["controls"]}>
       {years.length > 1 && (
-        <select aria-label={t("Go to a year")} value={year ?? ""} onChange={({ target }) => onJump(Number(target.value))}>
+        <select
+          aria-label={t("Go to a year")}
+          value={year ?? ""}
+          onChange={({ target }) => onJump(Number(target.value))}
+        >
           {years.map((one) => (
             <option key={one}>{one}</option>
           ))}

@@ -3,7 +3,14 @@ import { expect, test } from "vitest";
 import { nextRequest, withPage, type LoadedPhotos, type PageRequest, type Photo } from "./loaded-photos.ts";
 import { bottomOf, layOut, rowBeside } from "./timeline-layout.ts";
 
-const photo = (id: number, shownMs = 0): Photo => ({ id, timeMs: id, shownMs, aspect: 0.6 + (id % 4) / 3, folderPath: "/", generation: 0 });
+const photo = (id: number, shownMs = 0): Photo => ({
+  id,
+  timeMs: id,
+  shownMs,
+  aspect: 0.6 + (id % 4) / 3,
+  folderPath: "/",
+  generation: 0,
+});
 
 /** Loads pages of three photos from `ids`, which are descending, until all loaded photos are current. */
 function settle(ids: number[], generation: number, known?: LoadedPhotos, start?: PageRequest) {

@@ -23,7 +23,9 @@ const pollEveryMs = { incomplete: 1500, link: 20_000 };
 export async function loadPage(folderId: number, { after, isAscending = false }: PageRequest, generation = 0) {
   const position = after && { afterTimeMs: BigInt(after.timeMs), afterId: BigInt(after.id) };
   const page = await client.listPhotos({ folderId: BigInt(folderId), isAscending, ...position });
-  storeEntries(page.photos.flatMap(({ entry, pairedEntry }) => [entry ?? [], pairedEntry ?? []].flat().map(entryFromWire)));
+  storeEntries(
+    page.photos.flatMap(({ entry, pairedEntry }) => [entry ?? [], pairedEntry ?? []].flat().map(entryFromWire)),
+  );
   const photos = page.photos.map(
     ({ entry, pairedEntry, timeMs, isUtc, widthPx = 3, heightPx = 2, durationMs, folderPath }): Photo => ({
       id: Number(must(entry, "a photo has its entry").entryId),
@@ -78,7 +80,8 @@ export function usePhotos(folderId: number) {
   const load = async (nearIds: ReadonlySet<number>): Promise<void> => {
     const request = loaded === undefined ? start : nextRequest(loaded, nearIds, generation);
     if (request === undefined || isLoading || failed?.generation === generation) return;
-    const finish = (state: Omit<State, "start">) => setState((now) => (now.start === start ? { start, ...state } : now));
+    const finish = (state: Omit<State, "start">) =>
+      setState((now) => (now.start === start ? { start, ...state } : now));
     setState((now) => (now.start === start ? { ...now, isLoading: true } : now));
     try {
       const page = await loadPage(folderId, request, generation);

@@ -96,13 +96,13 @@ export function ViewButtons({ viewKey, isEmbedded, hasTimeline = false }: ViewBu
         options={[
           { value: "list", label: t("List"), icon: ListIcon },
           { value: "grid", label: t("Grid"), icon: LayoutGrid },
-...(hasTimeline ? [{ value: "photos", label: t("Photos"), icon: Image } as const] : []),
+          ...(hasTimeline ? [{ value: "photos", label: t("Photos"), icon: Image } as const] : []),
         ]}
         onChange={(chosen) => {
-if (chosen !== "photos") changeView(viewKey, { layout: chosen });
-const search: object = chosen === "photos" ? { view: chosen } : {};
-if (isTimeline || chosen === "photos") void navigate({ to: ".", search, replace: true });
-}}
+          if (chosen !== "photos") changeView(viewKey, { layout: chosen });
+          const search: object = chosen === "photos" ? { view: chosen } : {};
+          if (isTimeline || chosen === "photos") void navigate({ to: ".", search, replace: true });
+        }}
       />
       {isEmbedded !== true && (
         <IconButton

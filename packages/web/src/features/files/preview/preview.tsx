@@ -110,12 +110,9 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
             {entry !== undefined && <PreviewActions file={file} />}
           </header>
           <div className={styles["middle"]}>
-            <CommentedFile
-              entry={entry}
-              renderContent={(shown) => <Content entry={shown} sought={info?.sought} />}
-            >
+            <CommentedFile entry={entry} renderContent={(shown) => <Content entry={shown} sought={info?.sought} />}>
               {failure !== undefined && <ListFailure failure={failure} onRetry={retry} entryId={openId} />}
-{isSlideshow ? <Slideshow nextId={neighbours.nextId} onOpen={onOpen} /> : <PairedVideo info={info} />}
+              {isSlideshow ? <Slideshow nextId={neighbours.nextId} onOpen={onOpen} /> : <PairedVideo info={info} />}
               <SideButton side="previous" id={neighbours.previousId} onOpen={onOpen} />
               <SideButton side="next" id={neighbours.nextId} onOpen={onOpen} />
             </CommentedFile>
@@ -156,7 +153,13 @@ function PairedVideo({ info }: { readonly info: RowInfo | undefined }): ReactNod
   return paired && <LivePhoto key={paired.id} paired={paired} />;
 }
 
-function Heading({ entry, info }: { readonly entry: DriveEntry | undefined; readonly info: RowInfo | undefined }): ReactNode {
+function Heading({
+  entry,
+  info,
+}: {
+  readonly entry: DriveEntry | undefined;
+  readonly info: RowInfo | undefined;
+}): ReactNode {
   const paired = useLoadedEntry(info?.pairedId, undefined);
   return (
     <div className={styles["words"]}>
@@ -169,7 +172,13 @@ function Heading({ entry, info }: { readonly entry: DriveEntry | undefined; read
   );
 }
 
-function Summary({ entry, takenAtMs }: { readonly entry: DriveEntry; readonly takenAtMs: number | undefined }): ReactNode {
+function Summary({
+  entry,
+  takenAtMs,
+}: {
+  readonly entry: DriveEntry;
+  readonly takenAtMs: number | undefined;
+}): ReactNode {
   const tags = useTags(entry);
   const { widthPx, heightPx, durationMs } = tags;
   const info = [formatSize(entry.sizeBytes), formatDate(takenAtMs ?? shownTakenAtMs(tags) ?? entry.modifiedAtMs)];

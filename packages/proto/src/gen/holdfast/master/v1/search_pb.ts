@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/search.proto.
  */
 export const file_holdfast_master_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2VhcmNoLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiowMKDVNlYXJjaFJlcXVlc3QSDAoEdGV4dBgBIAEoCRINCgVsaW1pdBgCIAEoDRIOCgZjdXJzb3IYAyABKAQSDwoHdXNlcl9pZBgEIAEoBBIYChB3aXRoaW5fZm9sZGVyX2lkGAUgASgEEhYKDmF0X2xlYXN0X2luZGV4GAYgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwSLQoFb3JkZXIY3gIgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPcmRlchIVCgxvcmRlcl9jdXJzb3IY3wIgASgMEjEKBmZpbHRlchjgAiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhcmNoRmlsdGVyEhUKDGFsbG93c190eXBvcxjhAiABKAgSLwoGbmV3ZXN0GLAEIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5OZXdlc3RQYWdlEi8KBWxvb3NlGIgOIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb29zZVNlYXJjaCJZCgtMb29zZVNlYXJjaBIvCgV0ZXJtcxgBIAMoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5UZXJtVmFyaWFudHMSGQoRd2FudHNfbmFtZWRfdGVybXMYAiABKAgiLQoMVGVybVZhcmlhbnRzEg0KBWZvcm1zGAEgAygJEg4KBm51bWJlchgCIAEoCSJqCgpOZXdlc3RQYWdlEg0KBWxpbWl0GAEgASgNEhcKD2JlbG93X2ZvbGRlcl9pZBgCIAEoBBIcChRhZnRlcl9tb2RpZmllZF9hdF9tcxgDIAEoBBIWCg5hZnRlcl9lbnRyeV9pZBgEIAEoBCLLAgoMU2VhcmNoRmlsdGVyEg0KBWtpbmRzGAEgAygJEh0KEG1vZGlmaWVkX2Zyb21fbXMYAiABKARIAIgBARIfChJtb2RpZmllZF9iZWZvcmVfbXMYAyABKARIAYgBARIcCg9zaXplX2Zyb21fYnl0ZXMYBCABKARIAogBARIdChBzaXplX2JlbG93X2J5dGVzGAUgASgESAOIAQESFwoJZm9sZGVyX2lkGKAVIAEoBEgEiAEBEh4KEGNoYW5nZWRfYnlfZW1haWwYoRUgASgJSAWIAQFCEwoRX21vZGlmaWVkX2Zyb21fbXNCFQoTX21vZGlmaWVkX2JlZm9yZV9tc0ISChBfc2l6ZV9mcm9tX2J5dGVzQhMKEV9zaXplX2JlbG93X2J5dGVzQgwKCl9mb2xkZXJfaWRCEwoRX2NoYW5nZWRfYnlfZW1haWwiogIKDlNlYXJjaFJlc3BvbnNlEi8KB2VudHJpZXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRm91bmRFbnRyeRIOCgZjdXJzb3IYAiABKAQSFQoNaXNfaW5jb21wbGV0ZRgDIAEoCBIVCgxvcmRlcl9jdXJzb3IY3gIgASgMEhkKC3RvdGFsX2NvdW50GN8CIAEoDUgAiAEBEhYKDWtub3dzX2ZpbHRlcnMY4AIgASgIEhUKDGtub3dzX25ld2VzdBiwBCABKAgSEgoJc29ydF9rZXlzGOQFIAMoDBIzCgtuYW1lZF90ZXJtcxiIDiADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuTmFtZWRUZXJtQg4KDF90b3RhbF9jb3VudCJFCglOYW1lZFRlcm0SEAoIcG9zaXRpb24YASABKA0SEQoJZW50cnlfaWRzGAIgAygEEhMKC2lzX2ZyZXF1ZW50GAMgASgIIuICChBKdWRnZUhpdHNSZXF1ZXN0EhEKCWVudHJ5X2lkcxgBIAMoBBITCgt2ZXJzaW9uX2lkcxgCIAMoBBITCgtleGNlcHRfdGV4dBgDIAEoCRIRCgluYW1lX3RleHQYBCABKAkSMAoGZmlsdGVyGAUgASgLMiAuaG9sZGZhc3QubWFzdGVyLnYxLlNlYXJjaEZpbHRlchIsCgVvcmRlchgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0T3JkZXISFAoMb3JkZXJfY3Vyc29yGAcgASgMEg0KBWxpbWl0GAggASgNEi8KBWxvb3NlGIgOIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb29zZVNlYXJjaBIWCg1taXNzaW5nX3Rlcm1zGIkOIAMoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIpgBChFKdWRnZUhpdHNSZXNwb25zZRIvCgdlbnRyaWVzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSEQoJc29ydF9rZXlzGAIgAygMEhgKC3RvdGFsX2NvdW50GAMgASgNSACIAQESFQoNaXNfaW5jb21wbGV0ZRgEIAEoCEIOCgxfdG90YWxfY291bnQiRAoXTGlzdEZpbGVWZXJzaW9uc1JlcXVlc3QSFgoOYWZ0ZXJfZW50cnlfaWQYASABKAQSEQoJZW50cnlfaWRzGAIgAygEInYKGExpc3RGaWxlVmVyc2lvbnNSZXNwb25zZRIuCgVmaWxlcxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5GaWxlVmVyc2lvbhIWCg5hZnRlcl9lbnRyeV9pZBgCIAEoBBISCgpjbHVzdGVyX2lkGAMgASgJIncKC0ZpbGVWZXJzaW9uEhAKCGVudHJ5X2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEhIKCnZlcnNpb25faWQYAyABKAQSDAoEbmFtZRgEIAEoCRISCgpzaXplX2J5dGVzGAUgASgEEg4KBnNoYTI1NhgGIAEoDCJRChlGaW5kQ2hhbmdlZEVudHJpZXNSZXF1ZXN0Eg0KBWVwb2NoGAEgASgJEg0KBWluZGV4GAIgASgEEhYKDmFmdGVyX2VudHJ5X2lkGAMgASgEIn4KGkZpbmRDaGFuZ2VkRW50cmllc1Jlc3BvbnNlEg0KBWVwb2NoGAEgASgJEg0KBWluZGV4GAIgASgEEhsKDmFmdGVyX2VudHJ5X2lkGAMgASgESACIAQESEgoKaXNfcHVyZ2luZxgEIAEoCEIRCg9fYWZ0ZXJfZW50cnlfaWRiBnByb3RvMw", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal]);
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2VhcmNoLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiowMKDVNlYXJjaFJlcXVlc3QSDAoEdGV4dBgBIAEoCRINCgVsaW1pdBgCIAEoDRIOCgZjdXJzb3IYAyABKAQSDwoHdXNlcl9pZBgEIAEoBBIYChB3aXRoaW5fZm9sZGVyX2lkGAUgASgEEhYKDmF0X2xlYXN0X2luZGV4GAYgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwSLQoFb3JkZXIY3gIgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPcmRlchIVCgxvcmRlcl9jdXJzb3IY3wIgASgMEjEKBmZpbHRlchjgAiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhcmNoRmlsdGVyEhUKDGFsbG93c190eXBvcxjhAiABKAgSLwoGbmV3ZXN0GLAEIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5OZXdlc3RQYWdlEi8KBWxvb3NlGIgOIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb29zZVNlYXJjaCJZCgtMb29zZVNlYXJjaBIvCgV0ZXJtcxgBIAMoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5UZXJtVmFyaWFudHMSGQoRd2FudHNfbmFtZWRfdGVybXMYAiABKAgiLQoMVGVybVZhcmlhbnRzEg0KBWZvcm1zGAEgAygJEg4KBm51bWJlchgCIAEoCSJqCgpOZXdlc3RQYWdlEg0KBWxpbWl0GAEgASgNEhcKD2JlbG93X2ZvbGRlcl9pZBgCIAEoBBIcChRhZnRlcl9tb2RpZmllZF9hdF9tcxgDIAEoBBIWCg5hZnRlcl9lbnRyeV9pZBgEIAEoBCLLAgoMU2VhcmNoRmlsdGVyEg0KBWtpbmRzGAEgAygJEh0KEG1vZGlmaWVkX2Zyb21fbXMYAiABKARIAIgBARIfChJtb2RpZmllZF9iZWZvcmVfbXMYAyABKARIAYgBARIcCg9zaXplX2Zyb21fYnl0ZXMYBCABKARIAogBARIdChBzaXplX2JlbG93X2J5dGVzGAUgASgESAOIAQESFwoJZm9sZGVyX2lkGKAVIAEoBEgEiAEBEh4KEGNoYW5nZWRfYnlfZW1haWwYoRUgASgJSAWIAQFCEwoRX21vZGlmaWVkX2Zyb21fbXNCFQoTX21vZGlmaWVkX2JlZm9yZV9tc0ISChBfc2l6ZV9mcm9tX2J5dGVzQhMKEV9zaXplX2JlbG93X2J5dGVzQgwKCl9mb2xkZXJfaWRCEwoRX2NoYW5nZWRfYnlfZW1haWwiogIKDlNlYXJjaFJlc3BvbnNlEi8KB2VudHJpZXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRm91bmRFbnRyeRIOCgZjdXJzb3IYAiABKAQSFQoNaXNfaW5jb21wbGV0ZRgDIAEoCBIVCgxvcmRlcl9jdXJzb3IY3gIgASgMEhkKC3RvdGFsX2NvdW50GN8CIAEoDUgAiAEBEhYKDWtub3dzX2ZpbHRlcnMY4AIgASgIEhUKDGtub3dzX25ld2VzdBiwBCABKAgSEgoJc29ydF9rZXlzGOQFIAMoDBIzCgtuYW1lZF90ZXJtcxiIDiADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuTmFtZWRUZXJtQg4KDF90b3RhbF9jb3VudCJFCglOYW1lZFRlcm0SEAoIcG9zaXRpb24YASABKA0SEQoJZW50cnlfaWRzGAIgAygEEhMKC2lzX2ZyZXF1ZW50GAMgASgIIuICChBKdWRnZUhpdHNSZXF1ZXN0EhEKCWVudHJ5X2lkcxgBIAMoBBITCgt2ZXJzaW9uX2lkcxgCIAMoBBITCgtleGNlcHRfdGV4dBgDIAEoCRIRCgluYW1lX3RleHQYBCABKAkSMAoGZmlsdGVyGAUgASgLMiAuaG9sZGZhc3QubWFzdGVyLnYxLlNlYXJjaEZpbHRlchIsCgVvcmRlchgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5MaXN0T3JkZXISFAoMb3JkZXJfY3Vyc29yGAcgASgMEg0KBWxpbWl0GAggASgNEi8KBWxvb3NlGIgOIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb29zZVNlYXJjaBIWCg1taXNzaW5nX3Rlcm1zGIkOIAMoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIpgBChFKdWRnZUhpdHNSZXNwb25zZRIvCgdlbnRyaWVzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSEQoJc29ydF9rZXlzGAIgAygMEhgKC3RvdGFsX2NvdW50GAMgASgNSACIAQESFQoNaXNfaW5jb21wbGV0ZRgEIAEoCEIOCgxfdG90YWxfY291bnQiRAoXTGlzdEZpbGVWZXJzaW9uc1JlcXVlc3QSFgoOYWZ0ZXJfZW50cnlfaWQYASABKAQSEQoJZW50cnlfaWRzGAIgAygEInYKGExpc3RGaWxlVmVyc2lvbnNSZXNwb25zZRIuCgVmaWxlcxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5GaWxlVmVyc2lvbhIWCg5hZnRlcl9lbnRyeV9pZBgCIAEoBBISCgpjbHVzdGVyX2lkGAMgASgJIqQBCgtGaWxlVmVyc2lvbhIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEEgwKBG5hbWUYBCABKAkSEgoKc2l6ZV9ieXRlcxgFIAEoBBIOCgZzaGEyNTYYBiABKAwSEgoJcGFyZW50X2lkGOAXIAEoBBIXCg5tb2RpZmllZF9hdF9tcxjhFyABKAQiUQoZRmluZENoYW5nZWRFbnRyaWVzUmVxdWVzdBINCgVlcG9jaBgBIAEoCRINCgVpbmRleBgCIAEoBBIWCg5hZnRlcl9lbnRyeV9pZBgDIAEoBCJ+ChpGaW5kQ2hhbmdlZEVudHJpZXNSZXNwb25zZRINCgVlcG9jaBgBIAEoCRINCgVpbmRleBgCIAEoBBIbCg5hZnRlcl9lbnRyeV9pZBgDIAEoBEgAiAEBEhIKCmlzX3B1cmdpbmcYBCABKAhCEQoPX2FmdGVyX2VudHJ5X2lkInAKFEdldFBob3RvU2NvcGVSZXF1ZXN0EhEKCWZvbGRlcl9pZBgBIAEoBBITCgtpc190aG9yb3VnaBgCIAEoCBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkcKFUdldFBob3RvU2NvcGVSZXNwb25zZRIuCgZvd25lcnMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuT3duZXJTY29wZSJWCgpPd25lclNjb3BlEhAKCG93bmVyX2lkGAEgASgEEhAKCGlzX3dob2xlGAIgASgIEhIKCmZvbGRlcl9pZHMYAyADKAQSEAoIZmlsZV9pZHMYBCADKAQibAoSSnVkZ2VQaG90b3NSZXF1ZXN0EhEKCWZvbGRlcl9pZBgBIAEoBBIRCgllbnRyeV9pZHMYAiADKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJGChNKdWRnZVBob3Rvc1Jlc3BvbnNlEi8KB2VudHJpZXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRm91bmRFbnRyeWIGcHJvdG8z", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal]);
 
 /**
  * See holdfast.drive.v1.SearchRequest.
@@ -585,6 +585,16 @@ export type FileVersion = Message<"holdfast.master.v1.FileVersion"> & {
    * @generated from field: bytes sha256 = 6;
    */
   sha256: Uint8Array;
+
+  /**
+   * @generated from field: uint64 parent_id = 3040;
+   */
+  parentId: bigint;
+
+  /**
+   * @generated from field: uint64 modified_at_ms = 3041;
+   */
+  modifiedAtMs: bigint;
 };
 
 /**
@@ -664,4 +674,145 @@ export type FindChangedEntriesResponse = Message<"holdfast.master.v1.FindChanged
  */
 export const FindChangedEntriesResponseSchema: GenMessage<FindChangedEntriesResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_search, 13);
+
+/**
+ * @generated from message holdfast.master.v1.GetPhotoScopeRequest
+ */
+export type GetPhotoScopeRequest = Message<"holdfast.master.v1.GetPhotoScopeRequest"> & {
+  /**
+   * See holdfast.drive.v1.ListPhotosRequest.
+   *
+   * @generated from field: uint64 folder_id = 1;
+   */
+  folderId: bigint;
+
+  /**
+   * Whether to list the folders of large trees too, which takes longer.
+   *
+   * @generated from field: bool is_thorough = 2;
+   */
+  isThorough: boolean;
+
+  /**
+   * The sender of the request.
+   *
+   * @generated from field: holdfast.master.v1.Principal principal = 100;
+   */
+  principal?: Principal | undefined;
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetPhotoScopeRequest.
+ * Use `create(GetPhotoScopeRequestSchema)` to create a new message.
+ */
+export const GetPhotoScopeRequestSchema: GenMessage<GetPhotoScopeRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 14);
+
+/**
+ * @generated from message holdfast.master.v1.GetPhotoScopeResponse
+ */
+export type GetPhotoScopeResponse = Message<"holdfast.master.v1.GetPhotoScopeResponse"> & {
+  /**
+   * @generated from field: repeated holdfast.master.v1.OwnerScope owners = 1;
+   */
+  owners: OwnerScope[];
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetPhotoScopeResponse.
+ * Use `create(GetPhotoScopeResponseSchema)` to create a new message.
+ */
+export const GetPhotoScopeResponseSchema: GenMessage<GetPhotoScopeResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 15);
+
+/**
+ * The part of an owner's files that contains a timeline. It can include files that the caller may not read, so it must
+ * not be passed on to the caller.
+ *
+ * @generated from message holdfast.master.v1.OwnerScope
+ */
+export type OwnerScope = Message<"holdfast.master.v1.OwnerScope"> & {
+  /**
+   * @generated from field: uint64 owner_id = 1;
+   */
+  ownerId: bigint;
+
+  /**
+   * If set, any of the owner's files can be in the timeline, and the lists do not apply.
+   *
+   * @generated from field: bool is_whole = 2;
+   */
+  isWhole: boolean;
+
+  /**
+   * The folders whose direct children can be in the timeline.
+   *
+   * @generated from field: repeated uint64 folder_ids = 3;
+   */
+  folderIds: bigint[];
+
+  /**
+   * Additional files, which are shared individually.
+   *
+   * @generated from field: repeated uint64 file_ids = 4;
+   */
+  fileIds: bigint[];
+};
+
+/**
+ * Describes the message holdfast.master.v1.OwnerScope.
+ * Use `create(OwnerScopeSchema)` to create a new message.
+ */
+export const OwnerScopeSchema: GenMessage<OwnerScope> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 16);
+
+/**
+ * @generated from message holdfast.master.v1.JudgePhotosRequest
+ */
+export type JudgePhotosRequest = Message<"holdfast.master.v1.JudgePhotosRequest"> & {
+  /**
+   * See holdfast.drive.v1.ListPhotosRequest.
+   *
+   * @generated from field: uint64 folder_id = 1;
+   */
+  folderId: bigint;
+
+  /**
+   * At most 1,000 files.
+   *
+   * @generated from field: repeated uint64 entry_ids = 2;
+   */
+  entryIds: bigint[];
+
+  /**
+   * The sender of the request.
+   *
+   * @generated from field: holdfast.master.v1.Principal principal = 100;
+   */
+  principal?: Principal | undefined;
+};
+
+/**
+ * Describes the message holdfast.master.v1.JudgePhotosRequest.
+ * Use `create(JudgePhotosRequestSchema)` to create a new message.
+ */
+export const JudgePhotosRequestSchema: GenMessage<JudgePhotosRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 17);
+
+/**
+ * @generated from message holdfast.master.v1.JudgePhotosResponse
+ */
+export type JudgePhotosResponse = Message<"holdfast.master.v1.JudgePhotosResponse"> & {
+  /**
+   * @generated from field: repeated holdfast.master.v1.FoundEntry entries = 1;
+   */
+  entries: FoundEntry[];
+};
+
+/**
+ * Describes the message holdfast.master.v1.JudgePhotosResponse.
+ * Use `create(JudgePhotosResponseSchema)` to create a new message.
+ */
+export const JudgePhotosResponseSchema: GenMessage<JudgePhotosResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 18);
 

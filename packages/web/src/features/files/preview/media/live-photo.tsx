@@ -11,7 +11,8 @@ export function LivePhoto({ paired }: { readonly paired: DriveEntry }): ReactNod
   const [state, setState] = useState<"still" | "playing" | "unplayable">("still");
   const { videoCodec } = useTags(paired);
   // Without a decoder, a browser plays only the sound and reports no error.
-  const lacksCodec = videoCodec === "hevc" && document.createElement("video").canPlayType('video/mp4; codecs="hvc1.1.6.L93.B0"') === "";
+  const lacksCodec =
+    videoCodec === "hevc" && document.createElement("video").canPlayType('video/mp4; codecs="hvc1.1.6.L93.B0"') === "";
   if (videoCodec === undefined || lacksCodec || state === "unplayable") return null;
   return (
     <>

@@ -32,9 +32,12 @@ interface SlideshowProps {
 export function Slideshow({ nextId, onOpen }: SlideshowProps): ReactNode {
   const advance = useEffectEvent(() => {
     const video = document.querySelector<HTMLVideoElement>("[role=dialog] video");
-    const isLoading = [...document.querySelectorAll<HTMLImageElement>("[role=dialog] img")].some(({ complete }) => !complete);
+    const isLoading = [...document.querySelectorAll<HTMLImageElement>("[role=dialog] img")].some(
+      ({ complete }) => !complete,
+    );
     // A video counts as paused while it is loading or being converted.
-    const isPlaying = video?.ended === false && video.error === null && (!video.paused || video.readyState < video.HAVE_FUTURE_DATA);
+    const isPlaying =
+      video?.ended === false && video.error === null && (!video.paused || video.readyState < video.HAVE_FUTURE_DATA);
     if (isLoading || isPlaying) return;
     if (nextId === undefined) stopSlideshow();
     else onOpen(nextId);

@@ -40,7 +40,11 @@ export function useTags(entry: DriveEntry): Tags {
 }
 
 /** Returns the time for the date formatters at which a photo was taken. It reads as it did on the camera's clock. */
-export function shownTakenAtMs({ takenAtMs = Number.NaN, takenAtOffsetMinutes = 0, isTakenAtUtc = false }: Tags): number | undefined {
+export function shownTakenAtMs({
+  takenAtMs = Number.NaN,
+  takenAtOffsetMinutes = 0,
+  isTakenAtUtc = false,
+}: Tags): number | undefined {
   const timeMs = takenAtMs + takenAtOffsetMinutes * minuteMs;
   return isFileTime(timeMs) ? shownPhotoTimeMs(timeMs, isTakenAtUtc) : undefined;
 }
