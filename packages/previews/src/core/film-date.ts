@@ -31,7 +31,7 @@ export function recordingTags({ texts, embedded, head, created }: FilmMetadata):
     (embedded.takenAtMs === undefined ? undefined : embeddedDate) ??
     firstTakenAt([camcorderDate(head), stated.includes(":") ? stated : "", texts.get("creation_time")]) ??
     created ??
-    parseTakenAt(stated);
+    firstTakenAt([windowsMediaDate(head), texts.get("modification_date"), stated]);
   const takenAtOffsetMinutes = parseOffsetMinutes(texts.get("com.samsung.android.utc_offset"));
   const utcMs = date?.isTakenAtUtc && date.takenAtMs;
   return {
@@ -58,6 +58,16 @@ export function* readMovieDate(): BytePlan<TakenAt | undefined> {
   // Some programs count from 1970 instead of 1904.
   const date = new Date(1000 * (seconds < secondsFrom1904To1970 ? seconds : seconds - secondsFrom1904To1970));
   return Number.isNaN(date.getTime()) ? undefined : parseTakenAt(date.toISOString());
+}
+
+/** The start of the id of ASF's File Properties Object. */
+const filePropertiesId = [0xa1, 0xdc, 0xab, 0x8c, 0x47, 0xa9, 0xcf, 0x11];
+
+/** Reads the creation date of a WMV file, which counts 100 ns since 1601. ffprobe does not report it. */
+function windowsMediaDate(head: Uint8Array): string | undefined {
+  const at = indexOfBytes(head, filePropertiesId);
+  if (at < 0 || at + 56 > head.length) return undefined;
+  return new Date(Date.UTC(1601, 0) + Number(viewOf(head).getBigUint64(at + 48, true) / 10_000n)).toISOString();
 }
 
 /** Reads the local time that AVCHD and DV camcorders write into their frames, as binary-coded decimal numbers. */

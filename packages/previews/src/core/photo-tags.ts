@@ -27,14 +27,16 @@ export function photoTags({ exif, text }: PhotoMetadata): Tags {
       ?.trim() ?? "";
   // An XMP property is either an attribute or an element.
   const property = (name: string) => new RegExp(`[<\\s]${name}(?:=["']|>)([^"'<]{1,100})`).exec(text)?.[1];
+  const [created = "", iptc] = [property("photoshop:DateCreated"), iptcDate(text)];
   return {
     ...cameraOf(property("tiff:Make"), property("tiff:Model")),
     ...cameraOf(field(exifTag.make), field(exifTag.model)),
     ...firstTakenAt([
       field(exifTag.original) + field(exifTag.originalOffset),
       property("exif:DateTimeOriginal"),
-      property("photoshop:DateCreated"),
-      iptcDate(text),
+      // Some programs copy only the day from IPTC to XMP.
+      iptc.startsWith(created) ? iptc : created,
+      iptc,
       field(exifTag.digitized) + field(exifTag.digitizedOffset),
       property("x[am]p:CreateDate"),
     ]),

@@ -45,9 +45,11 @@ test("a scan has the date of its content from XMP, and not the date of the scan"
   });
 });
 
-test("the image of a Live Photo has its identifier", async () => {
+test("both halves of a Live Photo have their identifier", async () => {
   const note = join(exif, "Apple iOS\0\0\x01MM", directory("\0\x11", "A1-B2\0", 14));
   expect(await tagsInBlocks([note])).toEqual({ takenAtMs: noon, livePhotoId: "A1-B2" });
+  const texts = new Map([["com.apple.quicktime.content.identifier", "A1-B2"]]);
+  expect(recordingTags({ head: join(), texts, embedded: {}, created: undefined })).toEqual({ livePhotoId: "A1-B2" });
 });
 
 test.each([
@@ -56,6 +58,15 @@ test.each([
 ])("a video from a %s camcorder has its local time", (_format, hex) => {
   const head = Buffer.from(hex, "hex");
   expect(recordingTags({ head, texts: new Map(), embedded: {}, created: undefined })).toEqual({ takenAtMs: noon });
+});
+
+test("a WMV file has its creation date", () => {
+  const head = Buffer.from("a1dcab8c47a9cf11".padEnd(112, "0"), "hex");
+  head.writeBigUInt64LE(133_590_384_000_000_000n, 48);
+  expect(recordingTags({ head, texts: new Map(), embedded: {}, created: undefined })).toEqual({
+    takenAtMs: noon,
+    isTakenAtUtc: true,
+  });
 });
 
 const withZone = { takenAtMs: Date.UTC(2024, 4, 1, 3), takenAtOffsetMinutes: 540 };
@@ -67,11 +78,7 @@ const written: readonly (readonly [string, string, object])[] = [
   ),
   ["jpeg", "IPTC:DateCreated=2024:05:01 IPTC:TimeCreated=12:00:00+09:00", withZone],
   ["film.mp4", "QuickTime:CreateDate=2024:05:01T12:00:00", { takenAtMs: noon, isTakenAtUtc: true }],
-  [
-    "film.mp4",
-    "Keys:CreationDate=2024:05:01T12:00:00+09:00 Keys:ContentIdentifier=A1",
-    { ...withZone, livePhotoId: "A1" },
-  ],
+  ["film.mp4", "Keys:CreationDate=2024:05:01T12:00:00+09:00", withZone],
 ];
 
 test.skipIf(spawnSync("exiftool", ["-ver"]).status !== 0).each(written)(

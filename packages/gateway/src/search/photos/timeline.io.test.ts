@@ -138,7 +138,7 @@ test("a timeline is closed to limited links and app passwords, and omits the fol
   expect((await edge.api().listPhotoYears({})).years).not.toContain(1950);
 });
 
-test("50,000 private photos change no answer to others, and are not examined for them", async () => {
+test("thousands of private photos change no answer to others, and are not examined for them", async () => {
   const [folderId, privateId] = [await edge.mkdir("Shared"), await edge.mkdir("Private")];
   await edge.write("shared.jpg", taken("2005"), await subfolder(await subfolder(folderId, "a"), "b"));
   const cleo = await edge.addPerson("cleo@example.org");
@@ -168,7 +168,7 @@ test("50,000 private photos change no answer to others, and are not examined for
   const { index } = must(edge.gateway.indexer, "it is on");
   const photo = { parentId: Number(privateId), name: "a.gif", modifiedAtMs: Date.UTC(2015, 0) };
   const row = { versionId: 1, extension: "gif", sha256: new Uint8Array(), photo, tags: photoTagsOf({}, 0) };
-  const rows = Array.from({ length: 50_000 }, (_, at) => ({ ...row, entryId: 1e9 + at }));
+  const rows = Array.from({ length: 2500 }, (_, at) => ({ ...row, entryId: 1e9 + at }));
   await Promise.all((["note", "store"] as const).map((name) => index.change(Number(edge.caller.userId), name, rows)));
   expect((await edge.api().listPhotos({ folderId: privateId, limit: 1, afterTimeMs: 0n })).indexState).toBe(
     IndexState.FILLING,

@@ -50,7 +50,7 @@ export const PhotoTile = memo(function PhotoTile({ photo, row, leftPx, widthPx, 
           </>
         )}
         <span className={styles["badge"]}>
-          {paired && (kindOf(paired) === "video" ? "LIVE" : "RAW")}
+          {paired && (kindOf(paired) === "video" ? t("LIVE") : t("RAW"))}
           {photo.durationMs !== undefined && formatPlayingTime(photo.durationMs)}
           {kindOf(entry) === "video" && <Play size={10} fill="currentColor" />}
         </span>
