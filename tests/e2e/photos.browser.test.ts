@@ -3,7 +3,7 @@ import { must } from "@holdfast/base";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { clientOf } from "../../packages/gateway/src/testing/connect-clients.ts";
 import { prepareSearch } from "../../packages/gateway/src/testing/searching-gateway.ts";
@@ -29,7 +29,7 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     search = await prepareSearch();
     shown = await startClusterPage(search.deps);
     folderId = await shown.makeFolder("Family");
-    for (let year = 2010; year < 2020; year++)
+    for (let year = 2011; year < 2020; year++)
       await store(
         ...Array.from({ length: 45 }, (_, at) =>
           file(`${year}-${at}.gif`, `${year}-06-${28 - (at >> 3)}T12:${59 - at}Z`),
@@ -39,8 +39,8 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
       ...["pair.jpg", "pair.nef"].map((name) => file(name, "2024-05-01T23:30Z", { camera: "X" })),
       file("clip.mp4", "2024-04-01T03:00Z", { isTakenAtUtc: true }),
     );
-    const oldest = async () => (await api().listPhotos({ folderId, isAscending: true, limit: 500 })).photos.length;
-    await expect.poll(oldest, { timeout: 60_000, interval: 500 }).toBe(452);
+    const tileCount = async () => (await api().listPhotos({ folderId, limit: 500 })).photos.length;
+    await vi.waitUntil(async () => (await tileCount()) === 407, { timeout: 60_000, interval: 500 });
   });
   afterAll(async () => {
     await shown.stop();

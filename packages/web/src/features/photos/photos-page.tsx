@@ -19,6 +19,7 @@ import type { Photo } from "./loaded-photos.ts";
 import { photoActions } from "./photo-actions.ts";
 import { PhotoGrid } from "./photo-grid.tsx";
 import styles from "./photos.module.css";
+import { yearOf } from "./timeline-layout.ts";
 import { loadPage, usePhotos } from "./use-photos.ts";
 
 /** This many photos before and after the visible ones are kept loaded. */
@@ -59,7 +60,7 @@ export function Timeline({ folderId }: { readonly folderId: number }): ReactNode
     jumpTo(year);
   };
   const first = photos[firstRow];
-  const jump = { years, year: first && new Date(first.shownMs).getFullYear(), onJump };
+  const jump = { years, year: yearOf(first), onJump };
   const isPartial = loaded !== undefined && (loaded.hasNewer || loaded.hasOlder);
   const source: RowSource = {
     viewKey: "photos",

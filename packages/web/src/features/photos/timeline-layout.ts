@@ -52,7 +52,9 @@ export function layOut(photos: readonly Photo[], widthPx: number): readonly Line
   let freeAtPx = Infinity;
   for (const day of Map.groupBy(photos, ({ shownMs }) => new Date(shownMs).setHours(12, 0, 0, 0)).values()) {
     const dayWidthPx = Math.max(widthOf(day), dayWidthMinPx);
-    const shared = freeAtPx + dayWidthPx < widthPx + 1 ? lines.at(-1) : undefined;
+    // Each year begins a new line, which is where a jump leads.
+    const isSameYear = yearOf(day[0]) === yearOf(photos[row - 1]);
+    const shared = isSameYear && freeAtPx + dayWidthPx < widthPx + 1 ? lines.at(-1) : undefined;
     if (shared !== undefined) place(day, day, shared, freeAtPx);
     else
       for (const run of runsOf(day, (some) => widthOf(some) > widthPx - 1)) {
@@ -67,6 +69,11 @@ export function layOut(photos: readonly Photo[], widthPx: number): readonly Line
     freeAtPx = (shared === undefined ? 0 : freeAtPx) + dayWidthPx + dayGapPx;
   }
   return lines;
+}
+
+/** Returns the year under which a photo is shown. */
+export function yearOf(photo: Photo | undefined): number | undefined {
+  return photo && new Date(photo.shownMs).getFullYear();
 }
 
 function* runsOf(photos: readonly Photo[], isFull: (run: readonly Photo[]) => boolean): Generator<readonly Photo[]> {

@@ -1,19 +1,15 @@
-import { createClient } from "@connectrpc/connect";
 import { must, shownPhotoTimeMs } from "@holdfast/base";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
-import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { useEffect, useState } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure, isRetryable } from "../../lib/failure.ts";
 import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
-import { translated, transport } from "../../lib/rpc.ts";
 import { every } from "../../lib/time.ts";
 import { useThrottled } from "../../ui/hooks/use-throttled.ts";
 import { storeEntries, useDrive } from "../files/drive-store.ts";
 import { entryFromWire } from "../files/model/entry.ts";
 import { nextRequest, withPage, type LoadedPhotos, type PageRequest, type Photo } from "./loaded-photos.ts";
-
-const client = translated(createClient(PhotoService, transport));
+import { photoClient } from "./photo-client.ts";
 
 const reloadEveryMs = { photos: 500, years: 3000 };
 /** The change feed does not report the progress of the index, and the visitors of a link have no feed. */
@@ -22,7 +18,7 @@ const pollEveryMs = { incomplete: 1500, link: 20_000 };
 /** Loads a page, and puts its entries into the drive store. The server's errors are passed on. */
 export async function loadPage(folderId: number, { after, isAscending = false }: PageRequest, generation = 0) {
   const position = after && { afterTimeMs: BigInt(after.timeMs), afterId: BigInt(after.id) };
-  const page = await client.listPhotos({ folderId: BigInt(folderId), isAscending, ...position });
+  const page = await photoClient.listPhotos({ folderId: BigInt(folderId), isAscending, ...position });
   storeEntries(
     page.photos.flatMap(({ entry, pairedEntry }) => [entry ?? [], pairedEntry ?? []].flat().map(entryFromWire)),
   );
@@ -73,7 +69,7 @@ export function usePhotos(folderId: number) {
   }, [isIncomplete]);
   const years = useQuery({
     queryKey: ["photoYears", folderId],
-    queryFn: ({ signal }) => client.listPhotoYears({ folderId: BigInt(folderId) }, { signal }),
+    queryFn: ({ signal }) => photoClient.listPhotoYears({ folderId: BigInt(folderId) }, { signal }),
   });
   useRefetchOnChange(years, useThrottled(generation, reloadEveryMs.years));
 

@@ -33,7 +33,7 @@ import { useSidePanels } from "./use-side-panels.ts";
 import { useSignature } from "./use-signature.ts";
 import { useSwipe } from "./use-swipe.ts";
 import { LivePhoto } from "./media/live-photo.tsx";
-import { Slideshow, useSlideshow } from "./media/slideshow.tsx";
+import { Slideshow, useSlideshow, useSlideshowOfViewer } from "./media/slideshow.tsx";
 import { shownTakenAtMs, useTags } from "./media/use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
@@ -76,7 +76,7 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const popup = useRef<HTMLDivElement>(null);
   const swipe = useSwipe(neighbours, onOpen);
   const panels = useSidePanels(entry);
-  const isSlideshow = useSlideshow();
+  const isSlideshow = useSlideshowOfViewer();
   const isFullScreen = useFullScreen() || isSlideshow;
   const info = source.infoOf?.(openId);
   const isListed = source.has(openId);

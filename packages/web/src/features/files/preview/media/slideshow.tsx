@@ -12,6 +12,12 @@ const slideMs = 4000;
 /** Whether a slideshow is running. */
 export const useSlideshow = create(() => false);
 
+/** Returns whether a slideshow is running, and ends it when the viewer closes. */
+export function useSlideshowOfViewer(): boolean {
+  useEffect(() => () => useSlideshow.setState(false), []);
+  return useSlideshow();
+}
+
 /** Starts a slideshow in the viewer, in full screen mode if the browser has one. */
 export function startSlideshow(): void {
   useSlideshow.setState(true);
@@ -43,10 +49,6 @@ export function Slideshow({ nextId, onOpen }: SlideshowProps): ReactNode {
     else onOpen(nextId);
   });
   useEffect(() => every(slideMs, () => advance()), [nextId]);
-  useEffect(() => {
-    useSlideshow.setState(true);
-    return () => useSlideshow.setState(false);
-  }, []);
   useWindowEvent("fullscreenchange" as keyof WindowEventMap, () => void (isFullScreen() || stopSlideshow()));
   return (
     <button type="button" className={styles["floating"]} onClick={stopSlideshow}>
