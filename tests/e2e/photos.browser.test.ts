@@ -92,15 +92,15 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await tile(page, "pair.jpg").click();
     await page.getByRole("button", { name: "Show details" }).click();
     await page.getByRole("complementary").getByText("1 May 2024, 23:30").waitFor();
-    await page.getByRole("button", { name: "Close details" }).click();
+    await page.getByRole("button", { name: "Hide details" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Move to trash (with paired files)" }).click();
     await page.getByText("Moved 2 items to the trash").waitFor();
     expect(await shown.find("/Family/pair.nef")).toBeUndefined();
     await page.getByRole("button", { name: "Back to the list" }).click();
     await page.getByRole("button", { name: "2011", exact: true }).click();
     await tile(page, "2012-44.gif").waitFor();
-    expect(await page.locator("main [aria-current=true]").innerText()).toBe("2011");
-    expect(await page.getByRole("gridcell").count()).toBeLessThan(80);
+    await expect.poll(() => page.locator("main [aria-current=true]").innerText()).toBe("2011");
+    await expect.poll(() => page.getByRole("gridcell").count()).toBeLessThan(80);
     await store(file("new.gif", "2011-06-28T12:58:30Z"));
     await tile(page, "new.gif").waitFor();
     expect(problems).toEqual([]);
@@ -113,7 +113,7 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await tile(page, "clip.mp4").waitFor();
     await api().removeShare({ entryId: folderId, granteeName: collaborator.email });
     await page.getByRole("alert").getByText("you don’t have access").waitFor();
-    expect(await page.getByRole("gridcell").count()).toBe(0);
+    await expect.poll(() => page.getByRole("gridcell").count()).toBe(0);
     await leave();
   });
 });

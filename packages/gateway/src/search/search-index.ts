@@ -2,7 +2,7 @@ import type { ClientId } from "@holdfast/base";
 import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
 import type { Term } from "./core/terms.ts";
-import type { PhotoFile, PhotoTags } from "./photos/photo.ts";
+import type { PhotoFile, PhotoTags } from "./photo.ts";
 
 /** A full index accepts files again once it has shrunk below this fraction of the size limit. */
 export const resumeShare = 0.9;

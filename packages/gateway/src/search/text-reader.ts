@@ -23,7 +23,7 @@ import { Requester } from "../fs/requester.ts";
 import { thumbnailSourceOf } from "../http/answer-thumbnail.ts";
 import type { WorkDeps } from "./background-work.ts";
 import { isScannable } from "./core/first-step.ts";
-import { photoTagsOf } from "./photos/photo.ts";
+import { photoTagsOf } from "./photo.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
 /**

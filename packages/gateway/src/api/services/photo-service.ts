@@ -1,5 +1,5 @@
 import type { PhotoService } from "@holdfast/proto/drive/v1/photos";
-import { Timeline } from "../../search/photos/timeline.ts";
+import { Timeline } from "../../search/timeline.ts";
 import type { Handlers } from "../call.ts";
 
 /** Handles the timelines of photos. */

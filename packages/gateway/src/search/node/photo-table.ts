@@ -1,4 +1,4 @@
-import { captionOf, pairKeyOf, timeOf, type PhotoFile, type PhotoTags } from "../photos/photo.ts";
+import { captionOf, pairKeyOf, timeOf, type PhotoFile, type PhotoTags } from "../photo.ts";
 import { unreadTimeMs, type IndexedPhoto, type PhotoRange, type Version } from "../search-index.ts";
 import type { Statements } from "./statements.ts";
 

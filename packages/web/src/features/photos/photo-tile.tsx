@@ -36,17 +36,17 @@ export const PhotoTile = memo(function PhotoTile({ photo, row, leftPx, widthPx, 
       className={styles["tile"]}
       style={{ left: leftPx, width: widthPx }}
       tabIndex={state.isTabStop ? 0 : -1}
-      aria-label={`${entry.name}${paired ? ` + ${paired.name}` : ""}, ${formatDate(photo.shownMs)}`}
       aria-selected={state.isSelected}
       data-row={row}
       data-name={entry.name}
     >
+      <span className="visually-hidden">{`${entry.name}${paired ? ` + ${paired.name}` : ""}, ${formatDate(photo.shownMs)}`}</span>
       <div className={styles["picture"]}>
         {thumbnail === "ready" && <img src={url} alt="" draggable={false} />}
         {thumbnail === "none" && (
           <>
             <TypeTile entry={entry} />
-            <small>{entry.name}</small>
+            <small aria-hidden>{entry.name}</small>
           </>
         )}
         <span className={styles["badge"]}>

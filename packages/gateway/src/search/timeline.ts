@@ -7,10 +7,10 @@ import { HoldfastError, must, photosAtOnceMax } from "@holdfast/base";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
 import { PhotoSchema, type ListPhotosRequest, type Photo } from "@holdfast/proto/drive/v1/photos";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
-import { clientOf } from "../../fs/caller.ts";
-import type { Requester } from "../../fs/requester.ts";
-import type { Indexer } from "../indexer.ts";
-import { unreadTimeMs, type IndexedPhoto, type PhotoPosition, type PhotoRange, type Version } from "../search-index.ts";
+import { clientOf } from "../fs/caller.ts";
+import type { Requester } from "../fs/requester.ts";
+import type { Indexer } from "./indexer.ts";
+import { unreadTimeMs, type IndexedPhoto, type PhotoPosition, type PhotoRange, type Version } from "./search-index.ts";
 import { pairsAmong } from "./photo.ts";
 
 const pagePhotos = { usual: 200, max: 500 };

@@ -5,11 +5,11 @@ import { PhotoService, type ListPhotosRequestSchema } from "@holdfast/proto/driv
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import type { Caller } from "../../fs/caller.ts";
-import { Requester } from "../../fs/requester.ts";
-import { clientOf } from "../../testing/connect-clients.ts";
-import { visitorOf } from "../../testing/link-visitor.ts";
-import { scanMark, startSearchingGateway, type SearchingGateway } from "../../testing/searching-gateway.ts";
+import type { Caller } from "../fs/caller.ts";
+import { Requester } from "../fs/requester.ts";
+import { clientOf } from "../testing/connect-clients.ts";
+import { visitorOf } from "../testing/link-visitor.ts";
+import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
 import { photoTagsOf } from "./photo.ts";
 
 let edge: SearchingGateway;
