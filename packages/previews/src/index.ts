@@ -5,7 +5,7 @@ export type { FailureReason } from "./core/failure.ts";
 export { heapMebibytesFor } from "./core/memory-budget.ts";
 export { playlistOf } from "./core/video-plan.ts";
 export { isVideoJob, parseDocumentText, parseVideoPlan } from "./jobs.ts";
-export { parseTakenAt } from "./core/taken-at.ts";
+export { parseTakenAt } from "./core/dates/taken-at.ts";
 export { screenForText } from "./text-screening.ts";
 export { noThumbnails } from "./thumbnails.ts";
 export type { Capabilities, Wanted } from "./jobs.ts";

@@ -1,4 +1,4 @@
-import type { TakenAt } from "./taken-at.ts";
+import type { TakenAt } from "./dates/taken-at.ts";
 
 /** Metadata of music, images, videos and PDFs. Any field can be missing. */
 export interface Tags extends Partial<TakenAt> {

@@ -4,7 +4,7 @@
  */
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
-import { photoTags, type PhotoMetadata } from "../core/photo-tags.ts";
+import { photoTags, type PhotoMetadata } from "../core/dates/photo-tags.ts";
 import type { Tags } from "../core/tags.ts";
 import { readDirectory, readTiffDirectories } from "../core/tiff-directories.ts";
 import { fallBack } from "./decoder-fallback.ts";

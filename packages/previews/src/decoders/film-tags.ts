@@ -1,5 +1,5 @@
 import type { Input } from "mediabunny";
-import { readMovieDate, recordingTags } from "../core/film-date.ts";
+import { readMovieDate, recordingTags } from "../core/dates/film-date.ts";
 import { durationMsOfPackets, tagsOfReport, type FilmReport } from "../core/film-report.ts";
 import { matroskaTitle } from "../core/matroska.ts";
 import { numberOf, textsOf, type Tags } from "../core/tags.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { brotliCompressSync } from "node:zlib";
 import { must } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { recordingTags } from "../core/film-date.ts";
+import { recordingTags } from "../core/dates/film-date.ts";
 import { recognise } from "../core/file-kind.ts";
 import { quadrants } from "../testing/quadrants.ts";
 import { tagsInBlocks } from "./embedded-tags.ts";

@@ -4,7 +4,7 @@ import type { Metadata } from "sharp";
 import type { FileKind } from "../core/file-kind.ts";
 import { findRawPreview } from "../core/raw-preview.ts";
 import { numberOf, textsOf, type Tags } from "../core/tags.ts";
-import { parseTakenAt } from "../core/taken-at.ts";
+import { parseTakenAt } from "../core/dates/taken-at.ts";
 import { readTiffDirectories } from "../core/tiff-directories.ts";
 import { asStillAvif } from "./avif.ts";
 import { fallBack } from "./decoder-fallback.ts";

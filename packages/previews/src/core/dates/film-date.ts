@@ -1,8 +1,8 @@
 import { toHex } from "@holdfast/base";
-import type { BytePlan } from "./byte-plan.ts";
-import { indexOfBytes, viewOf } from "./bytes.ts";
-import { findMovieIndex } from "./movie-index.ts";
-import { cameraOf, type Tags } from "./tags.ts";
+import type { BytePlan } from "../byte-plan.ts";
+import { indexOfBytes, viewOf } from "../bytes.ts";
+import { findMovieIndex } from "../movie-index.ts";
+import { cameraOf, type Tags } from "../tags.ts";
 import { firstTakenAt, parseOffsetMinutes, parseTakenAt, type TakenAt } from "./taken-at.ts";
 
 /** The places in which a video can state when and how it was recorded. */
