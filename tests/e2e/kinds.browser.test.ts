@@ -155,7 +155,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
       await expect.poll(() => film.evaluate(isHeard), limits).toBe(true);
       await film.evaluate((video: HTMLVideoElement) => (video.currentTime = 19.5));
       await expect.poll(() => film.evaluate((video: HTMLVideoElement) => video.ended), limits).toBe(true);
-      expect(await film.evaluate(wrongQuarters, quarters)).toEqual([]);
+      await expect.poll(() => film.evaluate(wrongQuarters, quarters)).toEqual([]);
       await page.unroute(/segment=1$/);
     },
   );

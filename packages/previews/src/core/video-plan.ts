@@ -237,7 +237,8 @@ function encodeAudio(fromS: number, toS: number): string {
   const [first, end] = [(frameAt(fromS) - 4) * aacFrameSamples, (frameAt(toS) + 4) * aacFrameSamples];
   const filters = [
     `asetpts=PTS-(${first / samplesPerSecond})/TB`,
-    `aresample=${samplesPerSecond}:async=1:first_pts=0`,
+    // With `first_pts`, the filter drops earlier samples and fills gaps with silence.
+    `aresample=${samplesPerSecond}:first_pts=0`,
     `apad,atrim=end_sample=${end - first},asetpts=N+${first}`,
   ];
   return `-af ${filters.join()} -c:a aac -aac_coder fast -ac 2 -b:a 160k`;

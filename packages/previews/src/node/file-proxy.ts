@@ -7,6 +7,7 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { handledElsewhere, mebibyte } from "@holdfast/base";
 import type { ThumbnailSource } from "../thumbnails.ts";
@@ -26,8 +27,8 @@ export async function withFileProxy<T>(source: ThumbnailSource, work: (proxyUrl:
   async function* readFrom(startBytes: number, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     for (let offsetBytes = startBytes; offsetBytes < sizeBytes; offsetBytes += mebibyte) {
       const range = { offsetBytes, lengthBytes: Math.min(mebibyte, sizeBytes - offsetBytes) };
-      const read = async () => Array.fromAsync(source.read(range, signal), (piece) => Buffer.from(piece));
-      yield* await read().catch((error: unknown) => {
+      const read = async () => buffer(source.read(range, signal));
+      yield await read().catch((error: unknown) => {
         if (!signal.aborted) failures.push(error);
         throw error;
       });
