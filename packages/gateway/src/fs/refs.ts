@@ -1,4 +1,4 @@
-import { ByteReader, checkName, checkPath, HoldfastError, invalidNameMessage, normaliseName } from "@holdfast/base";
+import { ByteReader, checkName, checkPath, crc32OfSmall, HoldfastError, invalidNameMessage, normaliseName } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { AccessConsent } from "@holdfast/proto/model/v1/model";
 import type { Caller } from "./caller.ts";
@@ -40,6 +40,11 @@ export interface WriteRules extends TargetRules {
    * any existing version. This rule overrides `onConflict`.
    */
   readonly ifVersionId?: bigint | undefined;
+  /**
+   * Any text that is the same for all saves of one editing session. It protects the version from before the session
+   * (ADR 144), and applies only to `FileSystem.write`.
+   */
+  readonly editSession?: string | undefined;
 }
 
 export interface TransferRules extends WriteRules {
@@ -94,7 +99,9 @@ export function targetFields(caller: Caller, to: Target, rules: TargetRules) {
 
 /** Returns the fields of a command that stores a file. Errors: invalidArgument. */
 export function writeFields(caller: Caller, to: Target, rules: WriteRules) {
-  return { ...targetFields(caller, to, rules), ...conflictFields(rules) };
+  const editSession =
+    rules.editSession === undefined ? undefined : crc32OfSmall(new TextEncoder().encode(rules.editSession));
+  return { ...targetFields(caller, to, rules), ...conflictFields(rules), editSession };
 }
 
 /**

@@ -54,6 +54,8 @@ export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget,
   readonly needsOwnVersion?: boolean;
   /** Set if the content comes from an off-site snapshot. */
   readonly restored?: RestoredAttributes | undefined;
+  /** See `VersionRecord.editSession`. */
+  readonly editSession?: number | undefined;
 }
 
 /** The context that `decideContent` needs. */
@@ -194,10 +196,10 @@ function decideNewVersion(
   content: Content,
   context: ContentContext,
 ): DecideResult {
-  const { parent, sizeBytes, restoredVersionId, clientId, isFromS3 } = content;
+  const { parent, sizeBytes, restoredVersionId, clientId, isFromS3, editSession } = content;
   const isRestored = restoredVersionId !== undefined;
   const needsSpace = !isRestored && content.isMoved !== true;
-  const added = { ownerId: parent.ownerId, entry, sizeBytes, needsSpace, isFromS3, isRestored };
+  const added = { ownerId: parent.ownerId, entry, sizeBytes, needsSpace, isFromS3, isRestored, editSession };
   const purges = decideSpaceForVersion(tables, added, context);
   if (!purges.ok) return purges;
   const isReplacedPurged = purges.value.some(
@@ -209,7 +211,7 @@ function decideNewVersion(
   return ok({
     // The new version comes first, because it may share chunks with a version that is deleted.
     events: [
-      restoredVersionId === undefined ? committed : { ...committed, restoredVersionId },
+      { ...committed, ...(isRestored && { restoredVersionId }), ...(editSession !== undefined && { editSession }) },
       ...purges.value,
       ...dropped,
     ],

@@ -117,6 +117,7 @@ function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number
     storedAtMs: event.originalAtMs ?? event.storedAtMs ?? (event.isFromS3 === true ? createdAtMs : undefined),
     isFromS3: event.isFromS3,
     publicLinkId: event.publicLinkId,
+    editSession: event.editSession,
   };
 }
 

@@ -37,6 +37,7 @@ interface NewVersion {
   readonly isFromS3?: boolean | undefined;
   /** Set if the content comes from an older version of the same file. */
   readonly isRestored?: boolean;
+  readonly editSession?: number | undefined;
 }
 
 /** Returns a refusal unless a new file fits without deleting older versions. */
@@ -89,12 +90,12 @@ export function decideSpaceForVersion(
 /** Returns a file's versions followed by a stand-in for the new version, which has no id yet. */
 function versionsAfterSave(
   tables: TableReader,
-  { entry, sizeBytes, isFromS3 }: NewVersion,
+  { entry, sizeBytes, isFromS3, editSession }: NewVersion,
   context: SaveContext,
 ): readonly Version[] {
   const [createdAtMs, { appPasswordId }] = [dateOf(context), context.writer];
   const stored = [...versionsOf(tables, entry)];
   const current = must(stored.at(-1), "a file has a version");
   const unset = { versionId: 0, contentId: undefined, listedAs: undefined };
-  return [...stored, { ...current, ...unset, sizeBytes, createdAtMs, appPasswordId, isFromS3 }];
+  return [...stored, { ...current, ...unset, sizeBytes, createdAtMs, appPasswordId, isFromS3, editSession }];
 }

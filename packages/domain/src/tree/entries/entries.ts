@@ -68,6 +68,7 @@ export const versionTable = defineTable({
     gapFromId: later(optionalUint),
     publicLinkId: later(optionalUint),
     actionTag: later(optionalUint),
+    editSession: later(optionalUint),
   }),
 });
 

@@ -52,6 +52,8 @@ export interface VersionRecord extends ObjectFields, ObjectLock {
   readonly actionTag?: number | undefined;
   /** The first deleted version that followed this one. From that id on, the file's past content is not known exactly. */
   readonly gapFromId?: number | undefined;
+  /** Set if an editor saved the version. All saves of one editing session have the same number. */
+  readonly editSession?: number | undefined;
 }
 
 /**

@@ -6,7 +6,7 @@ import { decideContinueEviction } from "../../changes/deletion/eviction.ts";
 import { usedBytes } from "../../changes/checks/quota.ts";
 import { decideThinVersions } from "../../files/versions/thinning.ts";
 import { childNamed } from "../places/children.ts";
-import { pushedOut, recentVersionsMax, type DatedVersion, type Writer } from "./version-retention.ts";
+import { pushedOut, recentVersionsMax, sessionBoundariesMax, type DatedVersion, type Writer } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 import fc from "fast-check";
 
@@ -59,6 +59,36 @@ class Account extends DomainWorld {
 const lastOfEach = <V extends DatedVersion>(periodMs: number, versions: readonly V[]): V[] => [
   ...new Map(versions.map((one) => [Math.floor(one.createdAtMs / periodMs), one])).values(),
 ];
+
+describe("editing sessions", () => {
+  function edit(account: Account, editSession: number, sizes: readonly number[]): void {
+    for (const sizeBytes of sizes) account.must({ ...account.saving("letter", sizeBytes), editSession });
+  }
+  const manySaves = Array.from({ length: 2 * recentVersionsMax }, () => 10);
+
+  test.each([0, 60])("keep the versions before and after them, with a quota of %i bytes", (quotaBytes) => {
+    const account = new Account(quotaBytes);
+    account.save("letter", [11]);
+    edit(account, 1, [...manySaves, 12]);
+    edit(account, 2, [...manySaves, 13]);
+    account.save("letter", manySaves);
+    expect(account.sizes("letter").slice(0, 4)).toEqual([11, 12, 13, 10]);
+    expect(account.sizes("letter").length).toBeLessThanOrEqual(3 + recentVersionsMax);
+    checkAgreement(account);
+  });
+
+  test("cannot make room by deleting the version from before them", () => {
+    const account = new Account(15);
+    account.save("letter", [11]);
+    expect(account.run({ ...account.saving("letter", 10), editSession: 1 })).toBe("quotaExceeded");
+  });
+
+  test("keep a bounded number of versions, even if every save begins a session", () => {
+    const account = new Account();
+    for (let session = 0; session < 150; session++) edit(account, session, [10]);
+    expect(account.sizes("letter")).toHaveLength(sessionBoundariesMax + recentVersionsMax);
+  });
+});
 
 describe("saves", () => {
   test("never delete the last version of an hour or another writer's version, and keep a bounded number", () => {

@@ -3,7 +3,7 @@ import { writerIdOf } from "../../kernel/writer-ids.ts";
 import type { Version } from "./versions.ts";
 
 /** The fields of a version that the retention rules depend on. */
-export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "appPasswordId" | "listedAs">;
+export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "appPasswordId" | "listedAs" | "editSession">;
 
 /**
  * Returns whether a version may be deleted automatically. Pinned versions and versions listed in a versioned bucket are
@@ -24,6 +24,14 @@ export const protectedMs = 30 * dayMs;
  */
 export const recentVersionsMax = 32;
 
+/** The maximum number of session boundaries that each writer of a file keeps in addition to `recentVersionsMax`. */
+export const sessionBoundariesMax = 100;
+
+/** Returns whether a version is the last one before an editing session, or the last one of a session (ADR 144). */
+function isSessionBoundary(version: DatedVersion, next: DatedVersion): boolean {
+  return version.editSession !== next.editSession;
+}
+
 /** Ranks older versions from least to most valuable. The numbers are stored in keys, so they must not change. */
 export const versionRank = { withinHour: 0, lastOfHour: 1, lastOfDay: 2 } as const;
 export type VersionRank = (typeof versionRank)[keyof typeof versionRank];
@@ -31,11 +39,12 @@ export type VersionRank = (typeof versionRank)[keyof typeof versionRank];
 /**
  * Returns the rank of a version, given its successor. If a restricted app password overwrote another writer's version,
  * the overwritten version gets the same rank as the last version of a day. Otherwise, the app could fill the quota and
- * cause the owner's next upload to delete that version.
+ * cause the owner's next upload to delete that version. The boundaries of editing sessions have that rank too.
  */
 export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
   const isOverwrittenByApp = next.appPasswordId !== undefined && next.appPasswordId !== version.appPasswordId;
-  if (isOverwrittenByApp || isLastOf(dayMs, version, next)) return versionRank.lastOfDay;
+  if (isOverwrittenByApp || isSessionBoundary(version, next) || isLastOf(dayMs, version, next))
+    return versionRank.lastOfDay;
   return isLastOf(hourMs, version, next) ? versionRank.lastOfHour : versionRank.withinHour;
 }
 
@@ -43,7 +52,7 @@ export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
  * Returns the versions that a save deletes because the file has more than `recentVersionsMax`. Pass all versions of the
  * file, oldest first, including the new version. Each restricted app password has its own limit, so a save with such a
  * password deletes only versions written with the same password. Pinned versions and the last version of each hour are
- * kept, and so are the versions that an app password for a snapshot shows.
+ * kept, and so are the boundaries of editing sessions and the versions that an app password for a snapshot shows.
  */
 export function pushedOut<V extends DatedVersion>(
   versions: readonly V[],
@@ -51,11 +60,17 @@ export function pushedOut<V extends DatedVersion>(
 ): V[] {
   if (versions.length <= recentVersionsMax) return [];
   const writerId = versions.at(-1)?.appPasswordId;
+  const boundaries = versions.filter(
+    (version, position) =>
+      version.appPasswordId === writerId && isSessionBoundary(version, versions[position + 1] ?? version),
+  );
+  const keptBoundaries = new Set(boundaries.slice(-sessionBoundariesMax));
   const counted = versions.filter((version, position) => {
     const next = versions[position + 1];
     return (
       version.listedAs === undefined &&
       version.appPasswordId === writerId &&
+      !keptBoundaries.has(version) &&
       (next === undefined || !(isLastOf(hourMs, version, next) || isInSnapshot(version, next)))
     );
   });

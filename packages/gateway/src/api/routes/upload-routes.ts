@@ -42,7 +42,8 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
   const requestId = parseRequestId(header(request, "idempotency-key") ?? "");
   const condition = writeConditionOf(header(request, "if-match"), header(request, "if-none-match"));
   const to = { parent: { id: idOf(queryText(url, "parent") ?? "0") }, name };
-  const rules = { onConflict: conflictOf(queryText(url, "conflict") ?? "fail"), ...condition };
+  const editSession = header(request, "holdfast-edit-session");
+  const rules = { onConflict: conflictOf(queryText(url, "conflict") ?? "fail"), ...condition, editSession };
   const body = {
     lengthBytes: contentLengthOf(request),
     sha256: announcedSha256(exchange),
