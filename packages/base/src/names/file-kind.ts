@@ -12,6 +12,7 @@ export const fileKinds = [
   "text",
   "code",
   "font",
+  "drawing",
   "other",
 ] as const;
 export type FileKind = (typeof fileKinds)[number];
@@ -26,6 +27,7 @@ const extensions: Readonly<Partial<Record<FileKind, string>>> = {
   sheet: "xls xlsx xlsm xlsb xltx ods csv tsv numbers",
   slides: "ppt pptx pptm pps ppsx potx odp key",
   archive: "zip gz tar tgz xz zst tzst 7z rar bz2 iso dmg deb rpm jar",
+  drawing: "dwg dwt dws dxf dwf dgn rvt rfa rte rft skp ifc step stp",
   font: "ttf otf woff woff2",
   text: "txt md markdown log tex bib srt vtt",
   code:

@@ -15,6 +15,9 @@ export type FileKind =
   | "photoshop"
   | "pdf"
   | "zip"
+  | "dwg"
+  | "dxf"
+  | "revit"
   | "lockedOffice"
   | "video"
   | "music";
@@ -33,6 +36,9 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
   const text = latin1(head.subarray(0, recognisedBytes));
   if (isSvg(text)) return "svg";
   if (isNamedText(head, name)) return undefined;
+  if (/^AC10\d\d\0/.test(text)) return "dwg";
+  if (extensionOf(name) === "dxf") return "dxf";
+  if (text.startsWith("\xd0\xcf\x11\xe0") && kindOf({ kind: "file", name }) === "drawing") return "revit";
   if (magickFormatOf(head, name) !== undefined) return "rarePicture";
   // Any other file that is named like a video is passed to ffmpeg, which knows many more formats. The file must contain
   // a zero byte, which excludes text files such as playlists and TypeScript modules (.mts).

@@ -14,6 +14,7 @@ const kindLabels: Readonly<Record<FileKind, string>> = {
   text: t("Text"),
   code: t("Source code"),
   font: t("Font"),
+  drawing: t("Drawing"),
   other: t("File"),
 };
 

@@ -13,6 +13,7 @@ const kindsWithThumbnails: ReadonlySet<FileKind> = new Set([
   "document",
   "sheet",
   "slides",
+  "drawing",
 ]);
 
 /** The fields of an entry that determine its thumbnail. */

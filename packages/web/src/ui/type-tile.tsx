@@ -26,6 +26,7 @@ const icons: Readonly<Record<Exclude<FileKind, "folder" | "pdf">, LucideIcon>> =
   text: TextAlignStart,
   code: CodeXml,
   font: Type,
+  drawing: Image,
   other: File,
 };
 
@@ -52,7 +53,7 @@ export function TypeTile({ entry, className = "" }: TypeTileProps): ReactNode {
 
 /** Sets the CSS variable `--kind` to the colour of a file type. */
 export function kindColour(kind: FileKind): CSSProperties {
-  const token = kind === "font" || kind === "code" ? "text" : kind;
+  const token = /font|code|drawing/.test(kind) ? "text" : kind;
   return { "--kind": token === "other" ? "var(--muted)" : `var(--t-${token})` } as CSSProperties;
 }
 

@@ -75,6 +75,7 @@ export const filters: readonly Filter[] = [
       type("archive", t("Archives")),
       type("text", t("Text files")),
       type("code", t("Code")),
+      type("drawing", t("Drawings")),
       type("font", t("Fonts")),
       type("other", t("Other files")),
     ],
