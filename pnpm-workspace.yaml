@@ -18,6 +18,8 @@ overrides:
   "tar-stream>bare-fs": "-"
   # pdf.js draws with it in Node.js. Here it only runs in browsers.
   "pdfjs-dist>@napi-rs/canvas": "-"
+  # These type declarations would install a physics engine and several other libraries.
+  "dxf-viewer>@types/three": "-"
 # docs/internals/dependencies.md gives the reason for each patch.
 patchedDependencies:
   tar-stream@3.2.2: patches/tar-stream@3.2.2.patch
@@ -36,6 +38,9 @@ catalog:
   "@connectrpc/connect": 2.2.0
   "@connectrpc/connect-node": 2.2.0
   "@connectrpc/connect-web": 2.2.0
+  "@docx-editor.dev/core": 2.35.0
+  "@docx-editor.dev/i18n": 2.35.0
+  "@docx-editor.dev/react": 2.35.0
   "@fastify/busboy": 3.2.7
   "@e965/xlsx": 0.20.3
   "@firecrawl/anydoc-wasm": 0.2.4
@@ -72,7 +77,9 @@ catalog:
   aws4fetch: 1.0.20
   diff: 10.0.1
   dompurify: 3.5.1
+  dxf-viewer: 1.0.49
   fast-check: 4.10.2
+  fflate: 0.8.2
   github-slugger: 2.0.0
   hash-wasm: 4.13.0
   highlight.js: 11.12.0
@@ -94,6 +101,7 @@ catalog:
   mime: 4.1.2
   minisearch: 7.2.0
   music-metadata: 12.1.0
+  node-diff3: 4.0.0
   nodemailer: 10.6.7
   oidc-provider: 9.16.1
   openid-client: 6.9.1

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { build, type Plugin as RolldownPlugin } from "rolldown";
 import type { Plugin } from "vite";
 
@@ -65,12 +66,25 @@ async function buildFrameFiles(): Promise<FrameFiles> {
       if (!/quickjs|nowasm/i.test(name)) copied.set(`${folder}/${name}`, join(pdfjs, folder, name));
   const files = new Map<string, string | Buffer>();
   for (const [name, path] of copied) files.set(name, await readFile(path));
-  for (const format of ["docx", "xlsx", "pptx", "pdf"])
+  for (const format of ["docx", "xlsx", "pptx", "pdf", "dxf"])
     files.set(`${format}.js`, await bundle(join(sources, `${format}.ts`)));
+  files.set("docx-editor.js", await bundle(join(sources, "docx-editor.tsx")));
+  files.set("blank-a4.docx", await blankDocument(11_906, 16_838));
+  files.set("blank-letter.docx", await blankDocument(12_240, 15_840));
   files.set("pdf-worker.js", await bundle(join(pdfjs, "legacy/build/pdf.worker.min.mjs")));
   const hash = createHash("sha256");
   for (const [name, content] of files) hash.update(name).update(content);
   return { folder: `frame-${hash.digest("hex").slice(0, 10)}`, files };
+}
+
+/** Returns an empty Word document with the standard styles. A twip is a twentieth of a point. */
+async function blankDocument(widthTwips: number, heightTwips: number): Promise<Buffer> {
+  const { blankDocumentBytes } = await import("@docx-editor.dev/core");
+  const parts = unzipSync(blankDocumentBytes());
+  const xml = strFromU8(parts["word/document.xml"] ?? new Uint8Array());
+  const resized = xml.replace(/<w:pgSz [^>]*>/, `<w:pgSz w:w="${widthTwips}" w:h="${heightTwips}"/>`);
+  // The date is fixed, so that every build has the same hash.
+  return Buffer.from(zipSync({ ...parts, "word/document.xml": strToU8(resized) }, { mtime: "2000-01-01T00:00" }));
 }
 
 /** Bundles a module into one self-contained classic script, because the frame cannot load additional scripts. */

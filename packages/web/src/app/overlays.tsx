@@ -9,6 +9,7 @@ import {
 import { ShortcutsDialog } from "../features/files/dialogs/shortcuts-dialog.tsx";
 import { draftOf } from "../features/files/editor/draft.ts";
 import { NewFileDialog } from "../features/files/editor/new-file-dialog.tsx";
+import { findWordDraft } from "../features/files/editor/word/word-draft.ts";
 import { useWatchedExtractions } from "../features/files/extract/watched-extractions.ts";
 import { MoveDialog } from "../features/files/dialogs/move-dialog.tsx";
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
@@ -28,6 +29,10 @@ const VersionViewer = lazy(() =>
 );
 
 const Editor = lazy(() => import("../features/files/editor/editor.tsx").then((module) => ({ default: module.Editor })));
+
+const WordEditor = lazy(() =>
+  import("../features/files/editor/word/word-editor.tsx").then((module) => ({ default: module.WordEditor })),
+);
 
 const ShareDialog = lazy(() =>
   import("../features/sharing/share-dialog.tsx").then((module) => ({ default: module.ShareDialog })),
@@ -93,6 +98,8 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
       return <MoveDialog ids={dialog.ids} rootId={rootId} />;
     case "editor":
       return account !== undefined && <Editor account={account} entryId={dialog.entryId} encoding={dialog.encoding} />;
+    case "wordEditor":
+      return account !== undefined && <WordEditor account={account} entryId={dialog.entryId} />;
     case "share":
       return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />;
     case "transfer":
@@ -117,12 +124,19 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
   }
 }
 
-/** Reopens the editor if this tab has an unsaved draft, for example after a reload or after the user signs in again. */
+/** Reopens the editor if there is an unsaved draft, for example after a reload or after the user signs in again. */
 function useUnsavedDraft(account: string | undefined, isDialogOpen: boolean): void {
   useEffect(() => {
     const draft = account === undefined || isDialogOpen ? undefined : draftOf(account);
     if (draft !== undefined) openDialog({ kind: "editor", entryId: draft.entryId, encoding: draft.format.encoding });
   }, [account, isDialogOpen]);
+  useEffect(() => {
+    if (account === undefined) return;
+    void findWordDraft(account).then((draft) => {
+      const isFree = useOverlays.getState().dialog === undefined;
+      if (draft !== undefined && isFree) openDialog({ kind: "wordEditor", entryId: draft.file.entryId });
+    });
+  }, [account]);
 }
 
 function closeDialogIfSignedOut(): void {

@@ -10,7 +10,7 @@ import styles from "./comment-form.module.css";
 import { CommentForm } from "./comment-form.tsx";
 import { changeDraft, useDraft, type Draft } from "./drafts.ts";
 import { focusDraftPin, focusNewComment } from "./focus.ts";
-import { describePin, pinToWire, type Pin } from "./model/pins.ts";
+import { describePin, pinToWire } from "./model/pins.ts";
 import { StageContext, useStage } from "./stage.ts";
 
 interface NewCommentProps {
@@ -27,10 +27,10 @@ export function NewComment({ entry, onAdded }: NewCommentProps): ReactNode {
   // The comment is about what the user saw when they began to type, even if they scroll or a new version arrives.
   const onStart = () => {
     const { place, player } = stage.getState();
+    if (typeof draft?.pin === "object" && draft.pin.kind === "point") return;
     if (draft?.pin === "none" || place === undefined) return setPin(draft?.pin);
     player?.pause();
-    if (place.kind !== "point") setPin(place);
-    else if (draft?.pin === undefined) setPin(undefined);
+    setPin(place);
   };
   const isOutdated = draft !== undefined && draft.text !== "" && (draft.versionId ?? shownVersionId) !== shownVersionId;
   const adoptVersion = () => {
@@ -62,7 +62,8 @@ export function NewComment({ entry, onAdded }: NewCommentProps): ReactNode {
         onStart={onStart}
         onSent={({ commentId }) => onAdded(safeInteger(commentId))}
       >
-        <PinControls draft={draft} onChange={setPin} />
+        <PlaceControls draft={draft} onChange={setPin} />
+        <PointControls draft={draft} onChange={setPin} />
       </CommentForm>
     </div>
   );
@@ -73,12 +74,11 @@ interface PinControlsProps {
   readonly onChange: (pin: Draft["pin"]) => void;
 }
 
-function PinControls({ draft, onChange }: PinControlsProps): ReactNode {
+function PlaceControls({ draft, onChange }: PinControlsProps): ReactNode {
   const place = useStage((state) => state.place);
   const pin = typeof draft?.pin === "object" ? draft.pin : undefined;
   const known = place ?? pin;
-  if (known === undefined) return null;
-  if (known.kind === "point") return <PointControls pin={pin} centre={known} onChange={onChange} />;
+  if (known === undefined || pin?.kind === "point") return null;
   // Until the user types, the pin follows the viewer.
   const hasText = (draft?.text ?? "") !== "";
   const shown = hasText ? (pin ?? known) : known;
@@ -106,13 +106,11 @@ function PinControls({ draft, onChange }: PinControlsProps): ReactNode {
   );
 }
 
-interface PointControlsProps extends Pick<PinControlsProps, "onChange"> {
-  readonly pin: Pin | undefined;
-  /** The centre of the visible part of the image, where a new pin starts. */
-  readonly centre: Pin;
-}
-
-function PointControls({ pin, centre, onChange }: PointControlsProps): ReactNode {
+function PointControls({ draft, onChange }: PinControlsProps): ReactNode {
+  const centre = useStage((state) => state.centre);
+  const pin = typeof draft?.pin === "object" && draft.pin.kind === "point" ? draft.pin : undefined;
+  if (centre === undefined && pin === undefined) return null;
+  const tip = centre?.page === undefined ? t("You can also click the image") : t("You can also click the page");
   const place = () => {
     if (pin === undefined) flushSync(() => onChange(centre));
     focusDraftPin();
@@ -123,7 +121,7 @@ function PointControls({ pin, centre, onChange }: PointControlsProps): ReactNode
   };
   return (
     <div className={styles["pin"]}>
-      <Button look="quiet" data-tip={t("You can also click the image")} onClick={place}>
+      <Button look="quiet" data-tip={tip} onClick={place}>
         <MapPin size={16} aria-hidden />
         {pin === undefined ? t("Add a pin") : t("Move the pin")}
       </Button>

@@ -1,36 +1,24 @@
-import { Plus } from "lucide-react";
 import {
   useEffect,
   useEffectEvent,
-  useId,
   useLayoutEffect,
   useRef,
   useState,
-  type KeyboardEvent,
   type ReactNode,
   type RefObject,
 } from "react";
 import { t } from "../../lib/i18n.ts";
 import { isWithin } from "../../ui/hooks/use-window-event.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
-import { useMayAlter } from "../files/permissions.ts";
-import { changeDraft, useDraft, type Draft } from "./drafts.ts";
+import type { Draft } from "./drafts.ts";
 import { focusNewComment } from "./focus.ts";
 import styles from "./marks.module.css";
-import { describePin, pointPin, type PointPin } from "./model/pins.ts";
-import { usePlace, useStage } from "./stage.ts";
+import { pointPin, type PointPin } from "./model/pins.ts";
+import { Pins, useDraftPin } from "./pins.tsx";
+import { useDestination, useReport } from "./stage.ts";
 
-/** The distance that an arrow key moves the pin on the screen, without and with Shift. */
-const stepPx = 8;
-const largeStepPx = 48;
 /** If the pointer moves further than this while it is pressed, the user is panning rather than clicking. */
 const clickDistanceMaxPx = 6;
-const directions: Readonly<Record<string, readonly [x: number, y: number]>> = {
-  ArrowLeft: [-1, 0],
-  ArrowRight: [1, 0],
-  ArrowUp: [0, -1],
-  ArrowDown: [0, 1],
-};
 
 interface PicturePinsProps {
   /** The version that is shown. */
@@ -49,40 +37,19 @@ interface PicturePinsProps {
  * transform, so the pins follow zooming and panning.
  */
 export function PicturePins({ entry, picture, stage, centre, reveal }: PicturePinsProps): ReactNode {
-  // This layer reports the place, so that the panel does not offer to add a pin before the layer has loaded.
-  usePlace(centre && { kind: "point", ...centre }, reveal);
-  const marks = useStage((state) => state.marks);
-  const canPlace = useMayAlter("comment", entry);
-  const draftPin = useDraft(entry.id, "new")?.pin;
+  // This layer reports the centre, so that the panel does not offer to add a pin before the layer has loaded.
+  useReport("centre", centre && { kind: "point", ...centre });
+  useDestination(centre !== undefined, (pin) => pin.kind === "point" && reveal(pin));
+  const [draftPin, setPin] = useDraftPin(entry);
   const size = useLayoutSize(picture);
-  const setPin = (pin: Draft["pin"]) => canPlace && changeDraft(entry.id, "new", { pin, versionId: entry.versionId });
+  const move = (pin: PointPin, rightPx: number, downPx: number) => {
+    const box = picture.current?.getBoundingClientRect();
+    return box === undefined ? pin : pointPin(pin.x + rightPx / box.width, pin.y + downPx / box.height);
+  };
   useClicks({ picture, stage }, draftPin, setPin);
   return (
     <div className={styles["layer"]} style={size} role="group" aria-label={t("Pins")}>
-      {marks?.all.map(
-        ({ threadId, pin, number, label, isActive, isForeign }) =>
-          pin.kind === "point" && (
-            <button
-              key={threadId}
-              type="button"
-              className={styles["pin"]}
-              style={positionOf(pin)}
-              aria-label={label}
-              aria-current={isActive}
-              data-tip={label}
-              data-foreign={isForeign}
-              onFocus={() => reveal(pin)}
-              // The image would otherwise capture the pointer in order to pan, and the button would get no click.
-              onPointerDown={(event) => event.stopPropagation()}
-              onClick={() => marks.onChoose(threadId)}
-            >
-              {number}
-            </button>
-          ),
-      )}
-      {typeof draftPin === "object" && draftPin.kind === "point" && (
-        <DraftPin pin={draftPin} picture={picture} reveal={reveal} onChange={setPin} />
-      )}
+<Pins entry={entry} placeOf={positionOf} move={move} reveal={reveal} />
     </div>
   );
 }
@@ -135,51 +102,3 @@ function useClicks(
   }, [stage]);
 }
 
-interface DraftPinProps extends Pick<PicturePinsProps, "picture" | "reveal"> {
-  readonly pin: PointPin;
-  readonly onChange: (pin: PointPin | undefined) => void;
-}
-
-/** The pin of the comment that is being written. The arrow keys move it. */
-function DraftPin({ pin, picture, reveal, onChange }: DraftPinProps): ReactNode {
-  const helpId = useId();
-  const onKeyDown = (event: KeyboardEvent) => {
-    const direction = directions[event.key];
-    const box = picture.current?.getBoundingClientRect();
-    if (direction !== undefined && box !== undefined) {
-      const distancePx = event.shiftKey ? largeStepPx : stepPx;
-      const moved = pointPin(
-        pin.x + (direction[0] * distancePx) / box.width,
-        pin.y + (direction[1] * distancePx) / box.height,
-      );
-      onChange(moved);
-      reveal(moved);
-    } else if (["Enter", " ", "Escape", "Delete", "Backspace"].includes(event.key)) {
-      focusNewComment();
-      if (event.key !== "Enter" && event.key !== " ") onChange(undefined);
-    } else return;
-    event.preventDefault();
-  };
-  return (
-    // The role tells screen readers to pass the arrow keys on to the page.
-    <div
-      role="application"
-      tabIndex={0}
-      className={`${styles["pin"]} ${styles["draft"]}`}
-      style={positionOf(pin)}
-      aria-label={t("New pin")}
-      aria-describedby={helpId}
-      data-draft-pin
-      onFocus={() => reveal(pin)}
-      onKeyDown={onKeyDown}
-    >
-      <Plus size={16} aria-hidden />
-      <span role="status" className="visually-hidden">
-        {describePin(pin)}
-      </span>
-      <span id={helpId} className={styles["help"]} data-side={pin.x > 0.5 ? "left" : "right"}>
-        {t("Move the pin with the arrow keys, then press Enter.")}
-      </span>
-    </div>
-  );
-}

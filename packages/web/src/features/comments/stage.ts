@@ -5,7 +5,7 @@
 import { createContext, use, useEffect, useEffectEvent, type RefObject } from "react";
 import { createStore, useStore, type StoreApi } from "zustand";
 import type { DriveEntry } from "../files/model/entry.ts";
-import type { Pin } from "./model/pins.ts";
+import type { Pin, PointPin } from "./model/pins.ts";
 
 /** A thread's pin, as a viewer draws it. */
 export interface Mark {
@@ -20,8 +20,10 @@ export interface Mark {
 }
 
 interface StageState {
-  /** The page or time that the viewer shows, or the centre of the visible part of an image. */
-  readonly place?: Pin | undefined;
+  /** The page or time that the viewer shows. */
+  readonly place?: Exclude<Pin, PointPin> | undefined;
+  /** The centre of the visible part of an image or a PDF, where a new pin starts. */
+  readonly centre?: PointPin | undefined;
   /** The element that plays a video or an audio file. */
   readonly player?: HTMLMediaElement | undefined;
   /** The place that the viewer should go to as soon as it is ready. */
@@ -45,22 +47,24 @@ export function useStage<Part>(select: (state: StageState) => Part): Part {
   return useStore(use(StageContext), select);
 }
 
-/**
- * Reports a viewer's place, which is undefined until the viewer is ready. Calls `goTo` when the user chooses a comment
- * that has a pin of the same kind.
- */
-export function usePlace<Place extends Pin>(place: Place | undefined, goTo: (destination: Place) => void): void {
+/** Reports a viewer's place or centre, which is undefined until the viewer is ready. */
+export function useReport<Key extends "place" | "centre">(key: Key, pin: StageState[Key]): void {
   const stage = use(StageContext);
-  const report = useEffectEvent(() => stage.setState({ place }));
-  const placeKey = JSON.stringify(place);
-  useEffect(() => report(), [placeKey]);
-  useEffect(() => () => stage.setState({ place: undefined }), [stage]);
+  const report = useEffectEvent(() => stage.setState({ [key]: pin }));
+  const pinKey = JSON.stringify(pin);
+  useEffect(() => report(), [pinKey]);
+  useEffect(() => () => stage.setState({ [key]: undefined }), [stage, key]);
+}
+
+/** Calls `goTo` with the pin of the comment that the user has chosen, as soon as the viewer is ready. */
+export function useDestination(isReady: boolean, goTo: (destination: Pin) => void): void {
+  const stage = use(StageContext);
   const go = useEffectEvent(goTo);
-  const destination = useStage((state) => (state.destination?.kind === place?.kind ? state.destination : undefined));
+  const destination = useStage((state) => (isReady ? state.destination : undefined));
   useEffect(() => {
     if (destination === undefined) return;
     stage.setState({ destination: undefined });
-    go(destination as Place);
+    go(destination);
   }, [stage, destination]);
 }
 

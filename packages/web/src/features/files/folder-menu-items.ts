@@ -2,6 +2,7 @@ import {
   ClipboardPaste,
   Download,
   FilePlus2,
+  FileText,
   FolderInput,
   FolderPlus,
   FolderUp,
@@ -31,12 +32,13 @@ import { copyItemLink } from "../sharing/copy-link.tsx";
 /** Returns the menu items that add something to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
-  const newFile = (extension: "txt" | "md") => () => openDialog({ kind: "newFile", parentId, extension });
+  const newFile = (extension: "txt" | "md" | "docx") => () => openDialog({ kind: "newFile", parentId, extension });
   return [
     { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
     { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
     { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
-    { label: t("New text file"), icon: TextAlignStart, startsGroup: true, isRare: true, onSelect: newFile("txt") },
+    { label: t("New Word document"), icon: FileText, startsGroup: true, isRare: true, onSelect: newFile("docx") },
+    { label: t("New text file"), icon: TextAlignStart, isRare: true, onSelect: newFile("txt") },
     { label: t("New Markdown file"), icon: TextAlignStart, isRare: true, onSelect: newFile("md") },
   ];
 }

@@ -2,11 +2,12 @@ import type { CommentPin } from "@holdfast/proto/model/v1/comment";
 import { t } from "../../../lib/i18n.ts";
 import { formatPlayingTime } from "../../files/model/playing-time.ts";
 
-/** A point in an image, as fractions of its width and height. It refers to the upright image, as viewers show it. */
+/** A point in an image or on a page, as fractions of its width and height in the orientation in which it opens. */
 export interface PointPin {
   readonly kind: "point";
   readonly x: number;
   readonly y: number;
+  readonly page?: number;
 }
 
 /** The place in a file that a comment is about. */
@@ -17,11 +18,11 @@ export type Pin =
 
 type WirePin = Partial<Pick<CommentPin, "x" | "y" | "page" | "timeMs">>;
 
-/** Converts a pin from the protocol. A point on a page counts as the page, because the viewer can only go to pages. */
+/** Converts a pin from the protocol. */
 export function pinFromWire({ x, y, page, timeMs }: WirePin = {}): Pin | undefined {
   if (timeMs !== undefined) return { kind: "time", timeMs };
-  if (page !== undefined) return { kind: "page", page };
-  return x === undefined || y === undefined ? undefined : { kind: "point", x, y };
+  if (x !== undefined && y !== undefined) return { kind: "point", x, y, ...(page !== undefined && { page }) };
+  return page === undefined ? undefined : { kind: "page", page };
 }
 
 /** Converts a pin to the fields of `CommentPin`. */

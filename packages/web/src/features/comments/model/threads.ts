@@ -8,7 +8,7 @@ import { pinFromWire, type Pin } from "./pins.ts";
 export interface Thread extends Omit<CommentThread, "pin"> {
   readonly id: number;
   readonly pin: Pin | undefined;
-  /** The number that identifies the thread's pin in an image. It does not change when other threads are resolved. */
+  /** The number that identifies the thread's pin in the viewer. It does not change when other threads are resolved. */
   readonly pinNumber: number;
   readonly isResolved: boolean;
 }
@@ -18,7 +18,7 @@ export function threadsFromWire(threads: readonly CommentThread[]): Thread[] {
   let pinCount = 0;
   return threads.map((thread) => {
     const pin = pinFromWire(thread.pin);
-    if (pin !== undefined) pinCount++;
+    if (pin !== undefined && pin.kind !== "page") pinCount++;
     return {
       ...thread,
       id: safeInteger(thread.threadId),

@@ -5,22 +5,13 @@
 import { parseObject } from "@holdfast/base";
 import { tryStorage } from "../../../lib/browser-storage.ts";
 import { after } from "../../../lib/time.ts";
+import type { EditedFile } from "./edited-file.ts";
 import type { TextFormat } from "./text-format.ts";
 
 /** The editor's text, plus all the information needed to save the text even if the file has been deleted. */
-export interface Draft {
-  readonly entryId: number;
-  readonly parentId: number;
-  readonly name: string;
-  /** The version on which the draft is based. */
-  readonly versionId: number;
+export interface Draft extends EditedFile {
   readonly format: TextFormat;
   readonly text: string;
-  /**
-   * If the response to a save was lost, this field holds the SHA-256 (in hex) of the content that was sent. A server
-   * version with the same hash is not treated as a conflict.
-   */
-  readonly sentSha256?: string | undefined;
 }
 
 interface StoredDraft {

@@ -1,23 +1,16 @@
-import { Dialog } from "@base-ui/react/dialog";
 import { encodingNames, type Encoding } from "@holdfast/text";
-import { useRouter } from "@tanstack/react-router";
-import { ArrowLeft } from "lucide-react";
-import { lazy, memo, Suspense, useDeferredValue, useEffect, useEffectEvent, useRef, useState } from "react";
+import { lazy, memo, Suspense, useDeferredValue, useImperativeHandle, useRef, useState } from "react";
 import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
-import { Button, IconButton } from "../../../ui/button.tsx";
+import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
-import { closeDialog } from "../../../ui/overlay-store.ts";
 import { Switch } from "../../../ui/switch.tsx";
 import { useMedia } from "../../../ui/hooks/use-media.ts";
-import { useCapturedKeys } from "../../../ui/hooks/use-window-event.ts";
 import articleStyles from "../preview/markdown-view.module.css";
-import frameStyles from "../preview/preview.module.css";
 import { viewerOf } from "../preview/viewer.ts";
-import { shortcutOf } from "../grid/use-grid-keyboard.ts";
-import { focusTarget } from "../grid/use-list-focus.ts";
 import { draftOf, type Draft } from "./draft.ts";
+import { EditorWindow, NotOpened } from "./editor-window.tsx";
 import styles from "./editor.module.css";
 import { openDraft } from "./text-file.ts";
 import { lineEndNames } from "./text-format.ts";
@@ -46,12 +39,7 @@ export function Editor({ account, entryId, encoding }: EditorProps): ReactNode {
     staleTime: Infinity,
   });
   if (opened !== undefined) return <OpenEditor account={account} opened={opened} isResumed={resumed !== undefined} />;
-  const failure = failureOf(error);
-  if (failure === undefined) return <div className={frameStyles["preview"]} aria-busy />;
-  const footer = <Button onClick={closeDialog}>{t("Close")}</Button>;
-  return (
-    <Modal title={t("This file can’t be edited here")} text={failure.title} onClose={closeDialog} footer={footer} />
-  );
+  return <NotOpened reason={failureOf(error)?.title} />;
 }
 
 type Layout = "write" | "both" | "preview";
@@ -68,42 +56,13 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
   const { account, opened, isResumed } = props;
   const editing = useEditing(account, opened, isResumed);
   const { draft, isChanged, isSaving } = editing;
-  const popup = useRef<HTMLDivElement>(null);
-  const leaving = useLeaving(editing);
+  const [isLeaving, setLeaving] = useState(false);
   const isMarkdown = viewerOf({ kind: "file", name: draft.name }) === "markdown";
   const isWide = useMedia("(min-width: 900px)");
   const [chosen, setLayout] = useState<Layout>(opened.text.length > shortCharactersMax ? "write" : "both");
   const layout = !isMarkdown || (chosen === "both" && !isWide) ? "write" : chosen;
-  const save = () => isChanged && editing.save();
-  useCapturedKeys((event) => {
-    if (shortcutOf(event) !== "Ctrl+S") return;
-    event.preventDefault();
-    if (!leaving.isAsked) save();
-  });
-  return (
-    <Dialog.Root
-      open
-      disablePointerDismissal
-      onOpenChange={(_, { reason }) => reason === "escape-key" && leaving.ask()}
-    >
-      <Dialog.Portal>
-        <Dialog.Popup
-          ref={popup}
-          className={`${frameStyles["preview"]} ${styles["editor"]}`}
-          initialFocus={() => popup.current?.querySelector<HTMLElement>(textFieldSelector) ?? true}
-          finalFocus={() => focusTarget() ?? true}
-        >
-          <header className={`${frameStyles["head"]} ${styles["head"]}`}>
-            <IconButton label={t("Close the editor")} shortcut="Esc" onClick={leaving.ask}>
-              <ArrowLeft size={20} />
-            </IconButton>
-            <div className={frameStyles["words"]}>
-              <Dialog.Title className={frameStyles["title"] ?? ""}>{draft.name}</Dialog.Title>
-              <p className={frameStyles["info"]}>
-                <span role="status">{saveStatusOf(editing)}</span>
-                {` · ${describeFormat(draft.format)}`}
-              </p>
-            </div>
+  const save = () => isChanged && !isLeaving && editing.save();
+  const buttons = (<>
             {isMarkdown && (
               <Switch
                 label={t("View")}
@@ -115,16 +74,16 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
             <Button look="primary" aria-keyshortcuts="Control+S" aria-disabled={!isChanged || isSaving} onClick={save}>
               {t("Save")}
             </Button>
-          </header>
+</>);
+  return (
+    <EditorWindow name={draft.name} status={saveStatusOf(editing)} detail={describeFormat(draft.format)} buttons={buttons} fieldSelector={textFieldSelector} onSave={save} onLeave={() => (isChanged ? setLeaving(true) : editing.discard())}>
           <TroubleNote editing={editing} isResumed={isResumed && draft.versionId === opened.versionId} />
           <div className={styles["panes"]} data-layout={layout}>
-            <Field text={opened.text} isProse={isMarkdown || /\.txt$/i.test(draft.name)} onChange={editing.setText} />
+            <Field ref={editing.field} text={opened.text} isProse={isMarkdown || /\.txt$/i.test(draft.name)} onChange={editing.setText} />
             {layout !== "write" && <Rendered draft={draft} />}
           </div>
-          {leaving.isAsked && <LeaveDialog editing={editing} onClose={leaving.stay} />}
-        </Dialog.Popup>
-      </Dialog.Portal>
-    </Dialog.Root>
+          {isLeaving && <LeaveDialog editing={editing} onClose={() => setLeaving(false)} />}
+</EditorWindow>
   );
 }
 
@@ -139,21 +98,25 @@ function describeFormat({ encoding, hasBom, lineEnd }: Draft["format"]): string 
 }
 
 interface FieldProps {
+  readonly ref: Editing["field"];
   /** The initial text. The field is uncontrolled, so that the browser's undo works. */
   readonly text: string;
   readonly isProse: boolean;
   readonly onChange: (text: string) => void;
 }
 
-const Field = memo(function Field({ text, isProse, onChange }: FieldProps): ReactNode {
-  if (text.length > shortCharactersMax)
-    return (
-      <Suspense>
-        <LongField text={text} onChange={onChange} />
-      </Suspense>
-    );
+const Field = memo(function Field(props: FieldProps): ReactNode {
+  return <Suspense>{props.text.length > shortCharactersMax ? <LongField {...props} /> : <ShortField {...props} />}</Suspense>;
+});
+
+function ShortField({ ref, text, isProse, onChange }: FieldProps): ReactNode {
+  const area = useRef<HTMLTextAreaElement>(null);
+  useImperativeHandle(ref, () => (edits) => {
+    for (const { from, to, insert } of edits.toReversed()) area.current?.setRangeText(insert, from, to);
+  });
   return (
     <textarea
+      ref={area}
       className={styles["field"]}
       aria-label={t("Text")}
       dir="auto"
@@ -162,10 +125,10 @@ const Field = memo(function Field({ text, isProse, onChange }: FieldProps): Reac
       autoCapitalize={isProse ? "sentences" : "off"}
       autoCorrect={isProse ? "on" : "off"}
       autoComplete="off"
-      onChange={({ target }) => onChange(target.value)}
+      onInput={({ currentTarget }) => onChange(currentTarget.value)}
     />
   );
-});
+}
 
 function Rendered({ draft }: { readonly draft: Draft }): ReactNode {
   const source = useDeferredValue(draft.text);
@@ -178,19 +141,6 @@ function Rendered({ draft }: { readonly draft: Draft }): ReactNode {
       </div>
     </div>
   );
-}
-
-/**
- * Handles requests to close the editor, including the browser's Back button. If there are changes, the user is asked
- * first.
- */
-function useLeaving({ isChanged, discard }: Editing) {
-  const [isAsked, setAsked] = useState(false);
-  const ask = () => (isChanged ? setAsked(true) : discard());
-  const onBack = useEffectEvent(ask);
-  const { history } = useRouter();
-  useEffect(() => history.subscribe(({ action }) => action.type !== "REPLACE" && onBack()), [history]);
-  return { isAsked, ask, stay: () => setAsked(false) };
 }
 
 function LeaveDialog({ editing, onClose }: { readonly editing: Editing; readonly onClose: () => void }): ReactNode {

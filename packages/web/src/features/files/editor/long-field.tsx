@@ -1,10 +1,11 @@
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { search, searchKeymap } from "@codemirror/search";
 import { EditorView, keymap, lineNumbers } from "@codemirror/view";
-import { useEffect, useRef, type ReactNode } from "react";
+import { useEffect, useImperativeHandle, useRef, type ReactNode, type Ref } from "react";
 import { t } from "../../../lib/i18n.ts";
 import styles from "./editor.module.css";
 import { searchPhrases } from "./search-phrases.ts";
+import type { ApplyEdits } from "./use-editing.ts";
 
 const theme = EditorView.theme({
   "&": { height: "100%" },
@@ -17,6 +18,7 @@ const theme = EditorView.theme({
 });
 
 interface LongFieldProps {
+  readonly ref: Ref<ApplyEdits>;
   readonly text: string;
   readonly onChange: (text: string) => void;
 }
@@ -26,8 +28,9 @@ interface LongFieldProps {
  * `<textarea>` takes seconds to lay out every line. The browser's search cannot find lines that are not rendered, so
  * the field has its own search panel.
  */
-export function LongField({ text, onChange }: LongFieldProps): ReactNode {
+export function LongField({ ref, text, onChange }: LongFieldProps): ReactNode {
   const place = useRef<HTMLDivElement>(null);
+  useImperativeHandle(ref, () => (changes) => place.current && EditorView.findFromDOM(place.current)?.dispatch({ changes }));
   useEffect(() => {
     if (place.current === null) return undefined;
     const view = new EditorView({

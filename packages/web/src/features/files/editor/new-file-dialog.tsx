@@ -5,22 +5,28 @@ import { openDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
 import { folderName } from "../drive-store.ts";
 import { NameDialog } from "../dialogs/drive-overlays.tsx";
 import { revealEntry } from "../selection-store.ts";
+import { editDialogOf } from "./editor-choice.ts";
 import { putFile } from "./put-file.ts";
+
+const titles = { txt: t("New text file"), md: t("New Markdown file"), docx: t("New Word document") };
 
 /** Asks for a name, creates an empty file and opens it in the editor. */
 export function NewFileDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "newFile" }> }): ReactNode {
   const { parentId, extension } = dialog;
   return (
     <NameDialog
-      title={extension === "md" ? t("New Markdown file") : t("New text file")}
+      title={titles[extension]}
       text={t("In {folder}", { folder: folderName(parentId) })}
       verb={t("Create file")}
       entry={{ name: `${t("Untitled")}.${extension}`, kind: "file" }}
       save={async (typed) => {
-        const name = extensionOf(typed) === "" && !typed.startsWith(".") ? `${typed}.${extension}` : typed;
-        const { entryId } = await putFile({ parentId, name, ifTaken: "fail" }, new Blob());
+        const isText = extension === "txt" || extension === "md";
+        const isComplete = isText ? extensionOf(typed) !== "" || typed.startsWith(".") : extensionOf(typed) === extension;
+        const name = isComplete ? typed : `${typed}.${extension}`;
+        const content = isText ? new Blob() : await (await import("./word/blank-document.ts")).fetchBlankDocument();
+        const { entryId } = await putFile({ parentId, name, ifTaken: "fail" }, content);
         revealEntry(entryId, true);
-        openDialog({ kind: "editor", entryId, encoding: "utf-8" });
+        openDialog(editDialogOf({ id: entryId, name }) ?? { kind: "editor", entryId, encoding: "utf-8" });
       }}
     />
   );

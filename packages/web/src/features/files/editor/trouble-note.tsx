@@ -1,13 +1,13 @@
 import { encodingNames } from "@holdfast/text";
-import { TriangleAlert } from "lucide-react";
 import { lazy, Suspense, useState, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { saveFile } from "../../../lib/save-file.ts";
 import { Button } from "../../../ui/button.tsx";
 import type { Draft } from "./draft.ts";
+import { explainSaveProblem, ProblemBanner } from "./editor-window.tsx";
 import styles from "./editor.module.css";
 import { formatText, lineEndNames } from "./text-format.ts";
-import { textFieldSelector, type Editing, type Trouble } from "./use-editing.ts";
+import { textFieldSelector, type Editing } from "./use-editing.ts";
 
 const Comparison = lazy(() => import("./comparison.tsx").then((module) => ({ default: module.Comparison })));
 
@@ -39,16 +39,19 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
   const overwrite = trouble.kind === "conflict" && (
     <Button onClick={choose({ overVersionId: trouble.theirs.versionId })}>{t("Overwrite")}</Button>
   );
+  const text =
+    trouble.kind === "encoding"
+      ? t("Your changes were not saved, because the text contains characters that {encoding} doesn’t support.", {
+          encoding: encodingNames[draft.format.encoding],
+        })
+      : explainSaveProblem(trouble);
   return (
-    <div className={styles["trouble"]}>
-      <TriangleAlert size={20} aria-hidden />
-      <p role="alert">{explanationOf(trouble, draft)}</p>
-      <div>
+    <ProblemBanner text={text}>
         {trouble.kind === "conflict" && <Button onClick={() => setComparing(true)}>{t("Compare")}</Button>}
         {trouble.kind === "failure" && <Button onClick={choose({})}>{t("Try again")}</Button>}
         {trouble.kind === "encoding" ? <Button onClick={choose({ isUtf8: true })}>{t("Save as UTF-8")}</Button> : copy}
-        {overwrite || <Button onClick={() => download(draft)}>{t("Download")}</Button>}
-      </div>
+        {overwrite}
+<Button onClick={() => download(draft)}>{t("Download your work")}</Button>
       {isComparing && trouble.kind === "conflict" && (
         <Suspense>
           <Comparison draft={draft} theirs={trouble.theirs} onClose={() => setComparing(false)}>
@@ -57,29 +60,8 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
           </Comparison>
         </Suspense>
       )}
-    </div>
+    </ProblemBanner>
   );
-}
-
-function explanationOf(trouble: Trouble, { format }: Draft): string {
-  switch (trouble.kind) {
-    case "conflict":
-      return t(
-        "Your changes were not saved, because someone else has saved this file since you opened it. If you overwrite it, their version stays in the version history.",
-      );
-    case "gone":
-      return t(
-        "Your changes were not saved, because the file was deleted or you no longer have access to it. You can save your text as a copy or download it.",
-      );
-    case "encoding":
-      return t("Your changes were not saved, because the text contains characters that {encoding} doesn’t support.", {
-        encoding: encodingNames[format.encoding],
-      });
-    case "failure":
-      return t("Your changes were not saved, but they are still in the editor. {reason}.", {
-        reason: trouble.failure.title.replace(/\.$/, ""),
-      });
-  }
 }
 
 /** Saves the draft to the user's device, which works without the server. */

@@ -1,20 +1,24 @@
-import { useCallback, useLayoutEffect, useRef, useState } from "react";
-import { explainFailure, type Failure } from "../../../lib/failure.ts";
+import { useCallback, useLayoutEffect, useRef, useState, type Ref } from "react";
+import { explainFailure } from "../../../lib/failure.ts";
 import { t } from "../../../lib/i18n.ts";
 import { closeDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
+import type { DriveEntry } from "../model/entry.ts";
 import { keepDraft, type Draft } from "./draft.ts";
-import { saveCopy, saveDraft, type Obstacle } from "./text-file.ts";
+import { saveCopy, saveVersion, type SaveChoice, type SaveProblem } from "./edited-file.ts";
+import { mergeText, type TextEdit } from "./merge-text.ts";
+import { readMergeInputs } from "./text-file.ts";
+import { formatText } from "./text-format.ts";
 
 /** Matches the editor's text field, which is either a `<textarea>` or a CodeMirror view. */
 export const textFieldSelector = "textarea, .cm-content";
 
-export type Trouble = Obstacle | { readonly kind: "failure"; readonly failure: Failure };
+type Trouble = SaveProblem | { readonly kind: "encoding" };
 
-interface SaveOptions {
-  readonly isCopy?: boolean;
-  /** The version that the user has chosen to overwrite. */
-  readonly overVersionId?: number;
+/** Changes the text in the editor's field, and keeps the caret in its place. */
+export type ApplyEdits = (edits: readonly TextEdit[]) => void;
+
+interface SaveOptions extends SaveChoice {
   /** Whether to convert the file to UTF-8. */
   readonly isUtf8?: boolean;
   readonly closes?: boolean;
@@ -27,6 +31,7 @@ export interface Editing {
   readonly isSaving: boolean;
   /** Why the last save failed. */
   readonly trouble: Trouble | undefined;
+  readonly field: Ref<ApplyEdits>;
   readonly setText: (text: string) => void;
   /** Saves the text, unless a save is already running. The user can keep typing meanwhile. */
   readonly save: (options?: SaveOptions) => void;
@@ -46,6 +51,7 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
   const isChanged = draft.text !== savedText || draft.sentSha256 !== undefined;
   useLayoutEffect(() => keepDraft(account, isChanged ? draft : undefined), [account, draft, isChanged]);
   const typed = useRef(opened.text);
+  const field = useRef<ApplyEdits>(null);
   const setText = useCallback((text: string) => {
     typed.current = text;
     setDraft((known) => ({ ...known, text }));
@@ -55,28 +61,39 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
     closeDialog();
   };
   const adopt = (next: Draft) => setDraft({ ...next, text: typed.current });
-  const store = async ({ isCopy = false, overVersionId, isUtf8 = false, closes = false }: SaveOptions) => {
-    const format = isUtf8 ? { ...draft.format, encoding: "utf-8" as const } : draft.format;
-    const wanted = { ...draft, format, versionId: overVersionId ?? draft.versionId };
+  /** Adds somebody else's changes to the text, including what the user has typed during the save. */
+  const merge = async (mine: Draft, theirs: DriveEntry): Promise<Draft | undefined> => {
+    const inputs = await readMergeInputs(mine, theirs);
+    const merged = inputs && mergeText(inputs.baseText, typed.current, inputs.theirText);
+    if (inputs === undefined || merged === undefined || field.current === null) return undefined;
+    field.current(merged.edits);
+    typed.current = merged.text;
+    setSavedText(inputs.theirText);
+    showToast(t("Someone else also changed this file. Their changes were merged with yours."));
+    return { ...mine, text: merged.text, format: inputs.format, versionId: theirs.versionId, sentSha256: undefined };
+  };
+  const store = async (wanted: Draft, { isCopy = false, closes = false }: SaveOptions): Promise<void> => {
+    const { text, format } = wanted;
     adopt(wanted);
-    const outcome = await (isCopy ? saveCopy(wanted) : saveDraft(wanted, adopt));
+    const bytes = formatText(text, format);
+    if (bytes === undefined) return setTrouble({ kind: "encoding" });
+    const body = new Blob([bytes]);
+    const outcome = await (isCopy ? saveCopy(wanted, body) : saveVersion(wanted, body, (file) => adopt({ ...wanted, ...file })));
+    const merged = outcome.kind === "conflict" ? await merge(wanted, outcome.theirs) : undefined;
+    if (merged !== undefined) return store(merged, { closes });
     if (outcome.kind !== "saved") return setTrouble(outcome);
-    const { name, parentId, text } = outcome.draft;
-    if (isCopy)
-      showToast(
-        parentId === draft.parentId ? t("Saved as {name}", { name }) : t("Saved as {name} in My files", { name }),
-      );
     if (closes && typed.current === text) return discard();
-    adopt(outcome.draft);
+    adopt({ ...outcome.file, text, format: { ...format, hasMixedLineEnds: false } });
     setSavedText(text);
   };
   const save = (options: SaveOptions = {}) => {
     if (isSaving) return;
     setSaving(true);
     setTrouble(undefined);
-    void store(options)
+    const format = options.isUtf8 === true ? { ...draft.format, encoding: "utf-8" as const } : draft.format;
+    void store({ ...draft, format, versionId: options.overVersionId ?? draft.versionId }, options)
       .catch((thrown: unknown) => setTrouble({ kind: "failure", failure: explainFailure(thrown) }))
       .finally(() => setSaving(false));
   };
-  return { draft, isChanged, isSaving, trouble, setText, save, discard };
+  return { draft, isChanged, isSaving, trouble, field, setText, save, discard };
 }

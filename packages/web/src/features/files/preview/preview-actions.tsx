@@ -8,6 +8,8 @@ import { CommentsButton } from "../../comments/comments-button.tsx";
 import { downloadAction } from "../actions.ts";
 import { downloadEntries } from "../download.ts";
 import { useDrive, useLoadedEntry } from "../drive-store.ts";
+import { EditButton } from "../editor/edit-button.tsx";
+import { editDialogOf } from "../editor/editor-choice.ts";
 import type { EntryAction, List } from "../list/row-source.ts";
 import { actionsFor } from "../selected-entries.ts";
 import styles from "./preview.module.css";
@@ -44,10 +46,11 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
   const fullScreen = { label: t("Full screen"), icon: Maximize, onSelect: toggleFullScreen };
   const canUseFullScreen = file.isPicture && document.fullscreenEnabled;
   const views = canUseFullScreen ? [fullScreen, details] : [details];
-  const slideshow = drawTimeline ? [{ label: t("Slideshow"), icon: Play, onSelect: startSlideshow }] : [];
-  const items = [...slideshow, ...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
+  const items = [...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
+  const editor = entry && editDialogOf(entry);
   return (
     <>
+      {entry && editor && <EditButton entry={entry} editor={editor} isCompact={isNarrow} />}
       {buttons.map(({ label, toggle, shortcut, icon: Icon, onSelect }) => (
         <IconButton
           key={toggle ?? label}

@@ -11,6 +11,7 @@ import { recordOpening } from "../start-download.ts";
 import { loadedEntries, useLoadedEntry } from "../drive-store.ts";
 import { PastLabel } from "../history/past-marks.tsx";
 import { ListFailure } from "../list/list-states.tsx";
+import { describeLock } from "../locks/describe-lock.ts";
 import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { missingContentText } from "../model/past-entry.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
@@ -41,6 +42,7 @@ import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 const DocumentView = lazy(() =>
   import("./documents/document-view.tsx").then((module) => ({ default: module.DocumentView })),
 );
+const DrawingView = lazy(() => import("./documents/document-view.tsx").then((module) => ({ default: module.DrawingView })));
 const ZipView = lazy(() => import("./documents/zip-view.tsx").then((module) => ({ default: module.ZipView })));
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
@@ -65,7 +67,7 @@ interface PreviewProps {
  */
 export function Preview(props: PreviewProps): ReactNode {
   // The viewer is unmounted while the editor is open, so that it does not compete for keys and the focus.
-  const isEditing = useOverlays(({ dialog }) => dialog?.kind === "editor");
+  const isEditing = useOverlays(({ dialog }) => dialog?.kind === "editor" || dialog?.kind === "wordEditor");
   return isEditing ? null : <OpenPreview {...props} />;
 }
 
@@ -140,48 +142,9 @@ function releaseClickedButton({ detail, currentTarget }: MouseEvent<HTMLElement>
     (active.closest<HTMLElement>(commentsPanel) ?? currentTarget).focus();
 }
 
-/** Adds the open file to Recent, unless it is part of a slideshow. */
-function useRecordedOpening(entry: DriveEntry | undefined): void {
-  const id = entry?.kind === "file" && !isTrashed(entry) && entry.past === undefined ? entry.id : undefined;
-  useEffect(() => {
-    if (id !== undefined && !useSlideshow.getState()) recordOpening(id);
-  }, [id]);
-}
-
-function PairedVideo({ info }: { readonly info: RowInfo | undefined }): ReactNode {
-  const paired = useLoadedEntry(info?.pairedId, undefined);
-  return paired && <LivePhoto key={paired.id} paired={paired} />;
-}
-
-function Heading({
-  entry,
-  info,
-}: {
-  readonly entry: DriveEntry | undefined;
-  readonly info: RowInfo | undefined;
-}): ReactNode {
-  const paired = useLoadedEntry(info?.pairedId, undefined);
-  return (
-    <div className={styles["words"]}>
-      <Dialog.Title className={styles["title"] ?? ""}>
-        {entry?.name ?? t("File")}
-        {paired && ` + ${paired.name}`}
-      </Dialog.Title>
-      {entry !== undefined && <Summary entry={entry} takenAtMs={info?.takenAtMs} />}
-    </div>
-  );
-}
-
-function Summary({
-  entry,
-  takenAtMs,
-}: {
-  readonly entry: DriveEntry;
-  readonly takenAtMs: number | undefined;
-}): ReactNode {
-  const tags = useTags(entry);
-  const { widthPx, heightPx, durationMs } = tags;
-  const info = [formatSize(entry.sizeBytes), formatDate(takenAtMs ?? shownTakenAtMs(tags) ?? entry.modifiedAtMs)];
+function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const { widthPx, heightPx, takenAtMs, durationMs } = useTags(entry);
+  const info = [...(entry.locks ?? []).slice(0, 1).map(describeLock), formatSize(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
   if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
   if (durationMs !== undefined) info.push(formatPlayingTime(durationMs));
   return (
@@ -222,6 +185,8 @@ export function Content({ entry, sought }: ContentProps): ReactNode {
     case "pdf":
     case "document":
       return <DocumentView key={entry.versionId} entry={entry} sought={sought} />;
+    case "drawing":
+      return <DrawingView key={entry.versionId} entry={entry} />;
     case "zip":
       return <ZipView entry={entry} />;
     case "text":

@@ -7,7 +7,7 @@ export async function readBytes(
   file: FileVersion,
   { offsetBytes = 0, lengthBytes }: { readonly offsetBytes?: number; readonly lengthBytes: number },
   signal: AbortSignal | null = null,
-): Promise<Uint8Array> {
+): Promise<Uint8Array<ArrayBuffer>> {
   const headers = { Range: `bytes=${offsetBytes}-${offsetBytes + lengthBytes - 1}` };
   const broken = (): never => {
     throw new HoldfastError("unavailable", t("The connection was interrupted."));

@@ -1,14 +1,8 @@
 import { encodingNames, encodings, type Encoding } from "@holdfast/text";
-import { SquarePen } from "lucide-react";
 import type { ReactNode } from "react";
-import { isLinkPage } from "../../../lib/base-path.ts";
 import { t } from "../../../lib/i18n.ts";
-import { Button } from "../../../ui/button.tsx";
-import { openDialog, useOverlays } from "../../../ui/overlay-store.ts";
-import { fields, isWithin, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
-import { isTrashed, type DriveEntry } from "../model/entry.ts";
-import { useMayAlter } from "../permissions.ts";
-import { shortcutOf } from "../grid/use-grid-keyboard.ts";
+import { EditButton } from "../editor/edit-button.tsx";
+import type { DriveEntry } from "../model/entry.ts";
 import { NotShown } from "./not-shown.tsx";
 import styles from "./text-frame.module.css";
 import type { LoadedText } from "./use-text.ts";
@@ -46,30 +40,11 @@ export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): R
               </select>
             </label>
             <p role="status">{entry.sizeBytes === 0 ? t("This file is empty.") : failure?.title}</p>
-            <EditButton entry={entry} encoding={encoding} />
+            <EditButton entry={entry} editor={{ kind: "editor", entryId: entry.id, encoding }} />
           </>
         )}
       </div>
       {children}
     </div>
-  );
-}
-
-function EditButton({ entry, encoding }: { readonly entry: DriveEntry; readonly encoding: Encoding }): ReactNode {
-  const isVersionShown = useOverlays(({ dialog }) => dialog?.kind === "version");
-  const mayEdit = useMayAlter("edit", entry) && !isLinkPage && !isVersionShown && !isTrashed(entry);
-  const edit = () => openDialog({ kind: "editor", entryId: entry.id, encoding });
-  useWindowEvent("keydown", (event) => {
-    const { menu, dialog } = useOverlays.getState();
-    const isFree = menu === undefined && dialog === undefined && !isWithin(event, `${fields}, aside`);
-    if (mayEdit && isFree && shortcutOf(event).toLowerCase() === "e") edit();
-  });
-  return (
-    mayEdit && (
-      <Button aria-keyshortcuts="E" onClick={edit}>
-        <SquarePen size={18} strokeWidth={1.75} />
-        {t("Edit")}
-      </Button>
-    )
   );
 }

@@ -14,6 +14,7 @@ test.each([
     `paper.${ending}`,
     "document",
   ]),
+  ...["dxf", "dwg", "rvt", "ifc"].map((ending) => [`plan.${ending}`, "drawing"]),
   ["photos.zip", "zip"],
   ["song.flac", "audio"],
   ["backup.tar.gz", "zip"],

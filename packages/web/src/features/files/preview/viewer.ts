@@ -9,6 +9,7 @@ export type Viewer =
   | "audio"
   | "pdf"
   | "document"
+  | "drawing"
   | "zip"
   | "text"
   | "markdown"
@@ -42,6 +43,8 @@ export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly nam
       return "text";
     case "sheet":
       return extension === "csv" || extension === "tsv" ? "table" : "document";
+    case "drawing":
+      return "drawing";
     case "font":
       return "font";
     case "archive":

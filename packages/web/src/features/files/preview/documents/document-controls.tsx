@@ -1,7 +1,7 @@
 /**
  * The controls that are shown over a document. They are outside the frame, so that a document cannot tamper with them.
  */
-import { ChevronDown, ChevronUp, Minus, Plus, Search, TextAlignStart, X } from "lucide-react";
+import { ChevronDown, ChevronUp, Minus, Plus, Printer, RotateCw, Search, TextAlignStart, X } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formText, submitHandler } from "../../../../lib/form-text.ts";
 import { t } from "../../../../lib/i18n.ts";
@@ -16,11 +16,12 @@ interface ControlsProps {
   readonly format: Format;
   readonly send: (message: PageMessage) => void;
   readonly onFind: () => void;
+  readonly onPrint: (() => void) | undefined;
   readonly onText: (() => void) | undefined;
 }
 
-/** The toolbar with the page number, the zoom and the search button. */
-export function Controls({ position, format, send, onFind, onText }: ControlsProps): ReactNode {
+/** The toolbar with the page number, the zoom and the commands for the document. */
+export function Controls({ position, format, send, onFind, onPrint, onText }: ControlsProps): ReactNode {
   const { page, pageCount, scale } = position;
   const [typed, setTyped] = useState<string>();
   const labels =
@@ -70,9 +71,9 @@ export function Controls({ position, format, send, onFind, onText }: ControlsPro
       <IconButton label={t("Zoom in")} shortcut="+" onClick={() => send({ kind: "zoom", step: "in" })}>
         <Plus size={18} />
       </IconButton>
-      <IconButton label={t("Find in document")} shortcut="Ctrl+F" onClick={onFind}>
-        <Search size={18} />
-      </IconButton>
+      {format === "pdf" && (<IconButton label={t("Rotate")} onClick={() => send({ kind: "rotate" })}><RotateCw size={18} /></IconButton>)}
+      {format !== "dxf" && (<IconButton label={t("Find in document")} shortcut="Ctrl+F" onClick={onFind}><Search size={18} /></IconButton>)}
+      {onPrint !== undefined && (<IconButton label={t("Print")} shortcut="Ctrl+P" onClick={onPrint}><Printer size={18} /></IconButton>)}
       {onText !== undefined && (
         <IconButton label={t("Show text only")} onClick={onText}>
           <TextAlignStart size={18} />
@@ -83,7 +84,7 @@ export function Controls({ position, format, send, onFind, onText }: ControlsPro
 }
 
 interface OpeningProps {
-  readonly entry: DriveEntry;
+  readonly entry: Pick<DriveEntry, "kind" | "name">;
   /** The fraction that has been downloaded. It is undefined if no download is in progress. */
   readonly fraction?: number | undefined;
   readonly onText?: (() => void) | undefined;

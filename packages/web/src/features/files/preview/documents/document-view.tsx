@@ -2,7 +2,7 @@
  * Chooses how to show a document. The browser renders it if possible. The fallbacks are a PDF that LibreOffice creates
  * on the gateway, and finally the extracted text.
  */
-import { isConvertedFormat } from "@holdfast/base";
+import { extensionOf, isConvertedFormat } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { contentUrl } from "../../../../lib/addresses.ts";
 import { explainFailure } from "../../../../lib/failure.ts";
@@ -65,6 +65,14 @@ export function DocumentView({ entry, sought, signature }: Props & { readonly si
   // Converting the file with LibreOffice would not be any faster.
   if (problem === "tooLarge" || problem === "tookTooLong") return <OnlyText entry={entry} problem={problem} />;
   return <ConvertedPages entry={entry} sought={sought} problem={problem ?? "unknown"} onText={onText} />;
+}
+
+/** Draws a DXF file. Other CAD formats, and DXF files that cannot be drawn, show their embedded preview image. */
+export function DrawingView({ entry }: Pick<Props, "entry">): ReactNode {
+  const [problem, setProblem] = useState<Problem | undefined>(extensionOf(entry.name) === "dxf" ? undefined : "unknown");
+  if (problem !== undefined) return <StoredPreview entry={entry} otherwise={<NotShown entry={entry} reason={reasons[problem]} />} />;
+  const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
+  return <FramedDocument entry={entry} format="dxf" source={source} sought={undefined} onProblem={setProblem} />;
 }
 
 interface FallbackProps {

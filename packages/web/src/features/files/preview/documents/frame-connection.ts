@@ -4,7 +4,7 @@
  */
 import { errorFromHttp } from "@holdfast/base";
 import frameFolder from "virtual:frame-folder";
-import { t } from "../../../../lib/i18n.ts";
+import { locale, t } from "../../../../lib/i18n.ts";
 import { after } from "../../../../lib/time.ts";
 import { isFrameMessage, type Format, type FrameMessage, type PageMessage, type Start } from "./messages.ts";
 import { fetchFromGateway } from "./fetch-from-gateway.ts";
@@ -64,7 +64,7 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
       if (data.endByte - data.startByte > readBytesMax) return onEvent({ kind: "failed", problem: "tooLarge" });
       return void answer(data.id, readRange(source, data, signal)).catch(onError);
     }
-    isShown ||= data.kind === "shown";
+    isShown ||= data.kind === "shown" || data.kind === "editable";
     if (isShown || data.kind === "needsPassword") stopTimer();
     onEvent(data);
   });
@@ -83,7 +83,7 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
     // placeholders intact.
     const cellTemplate = t("{text}, row {row}, column {column}", { text: "{text}", row: "{row}", column: "{column}" });
     // The target must be "*", because the frame has an opaque origin, which cannot be named.
-    frame.contentWindow?.postMessage({ script, sizeBytes, cellTemplate } satisfies Start, "*", [framePort]);
+    frame.contentWindow?.postMessage({ script, sizeBytes, cellTemplate, locale } satisfies Start, "*", [framePort]);
     restartTimer();
   };
   start().catch(onError);
@@ -117,7 +117,8 @@ async function readRange(
   return (await fetchOk(source.url, { signal, headers: { Range: `bytes=${startByte}-${endByte - 1}` } })).blob();
 }
 
-async function fetchAsset(name: string, signal: AbortSignal): Promise<Blob> {
+/** Loads a file from the frame's asset folder. Errors: unavailable, notFound. */
+export async function fetchAsset(name: string, signal: AbortSignal | null): Promise<Blob> {
   const answer = await fetchOk(folderUrl + name, { signal });
   return answer.blob();
 }

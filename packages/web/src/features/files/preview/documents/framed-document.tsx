@@ -1,17 +1,15 @@
-import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type ReactNode, type RefObject } from "react";
+import { useRef, useState, type ReactNode, type RefObject } from "react";
 import { explainFailure, type Failure } from "../../../../lib/failure.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
-import { useTheme } from "../../../../ui/theme.ts";
 import { fields, isWithin, useCapturedKeys } from "../../../../ui/hooks/use-window-event.ts";
-import { usePlace } from "../../../comments/stage.ts";
 import { ListFailure } from "../../list/list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
 import styles from "./documents.module.css";
 import { FindBar } from "./find-bar.tsx";
-import { connectFrame, frameUrl, type DocumentSource, type FrameEvent } from "./frame-connection.ts";
+import { frameUrl, type DocumentSource } from "./frame-connection.ts";
 import {
-  isFindKey,
+  commandKeyOf,
   zoomKeys,
   type Format,
   type Found,
@@ -21,6 +19,9 @@ import {
   type Sought,
 } from "./messages.ts";
 import { OmissionNote } from "./omission-note.tsx";
+import { usePageOverlay } from "./page-overlay.tsx";
+import { usePrinting } from "./printing.tsx";
+import { useFrame } from "./use-frame.ts";
 
 interface Props {
   readonly entry: DriveEntry;
@@ -53,7 +54,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const [link, setLink] = useState<string>();
   const [omission, setOmission] = useState<"incomplete" | "simplified">();
   const find = useFind(frame, props.sought);
-  const send = useFrame(frame, props, (event) => {
+  const send = useFrame(frame, props, (event): void => {
     switch (event.kind) {
       case "progress":
         return setFraction(event.fraction < 1 ? event.fraction : undefined);
@@ -76,13 +77,14 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
         return props.onProblem(event.problem);
       case "error":
         return props.onFailure(explainFailure(event.thrown));
+      default:
+        pages.onEvent(event);
+        return printing.onEvent(event);
     }
   });
-  useDocumentKeys(send, find.open);
-  const pageCount = position?.pageCount ?? 0;
-  usePlace(position !== undefined && pageCount > 1 ? { kind: "page", page: position.page } : undefined, ({ page }) =>
-    send({ kind: "goTo", page: Math.min(page, pageCount) }),
-  );
+  const pages = usePageOverlay(entry, position, send);
+  const printing = usePrinting(send, position && format);
+  useDocumentKeys(send, { Find: format === "dxf" ? undefined : find.open, Print: printing.start });
   const tryPassword = (typed: string) => {
     focusViewer(frame.current);
     setPassword(({ tryCount }) => ({ isAsked: false, tryCount: tryCount + 1 }));
@@ -91,10 +93,14 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const isOpen = position !== undefined;
   return (
     <div className={styles["view"]} data-format={format} aria-busy={!isOpen && !password.isAsked}>
-      {isOpen && omission !== undefined && <OmissionNote omission={omission} onPages={props.onPages} />}
+      {isOpen && omission !== undefined && <OmissionNote omission={omission} format={format} onPages={props.onPages} />}
       {isOpen && find.bar !== undefined && <FindBar {...find.bar} pageCount={position.pageCount} send={send} />}
-      <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
-      {isOpen && <Controls position={position} format={format} send={send} onFind={find.open} onText={onText} />}
+      <div className={styles["frame"]}>
+        <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
+        {pages.overlay}
+      </div>
+      {isOpen && <Controls {...{ position, format, send, onText }} onFind={find.open} onPrint={printing.start} />}
+      {printing.progress}
       {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} onText={onText} />}
       {!isOpen && password.isAsked && (
         <PasswordForm entry={entry} wasWrong={password.tryCount > 0} onSubmit={tryPassword} />
@@ -118,35 +124,16 @@ function useFind(frame: RefObject<HTMLIFrameElement | null>, first: Sought | und
   return { open, onFound, bar: opened && { ...opened, found, onClose } };
 }
 
-/** Connects to the frame while it is mounted. Returns a function that sends messages to the frame. */
-function useFrame(
-  frame: RefObject<HTMLIFrameElement | null>,
-  { format, source }: Props,
-  onEvent: (event: FrameEvent) => void,
-): (message: PageMessage) => void {
-  const send = useRef<(message: PageMessage) => void>(undefined);
-  const latest = useEffectEvent(onEvent);
-  const [first] = useState({ format, source });
-  useLayoutEffect(() => {
-    if (frame.current === null) return undefined;
-    const stop = new AbortController();
-    send.current = connectFrame(frame.current, { ...first, signal: stop.signal, onEvent: (event) => latest(event) });
-    return () => stop.abort();
-  }, [frame, first]);
-  const theme = useTheme((state) => state.theme);
-  useEffect(() => send.current?.({ kind: "theme", theme }), [theme]);
-  return (message) => send.current?.(message);
-}
-
-/** Handles Ctrl+F, and forwards the scroll and zoom keys to the frame while the focus is outside it. */
-function useDocumentKeys(send: (message: PageMessage) => void, onFind: () => void): void {
+/** Handles Ctrl+F and Ctrl+P, and forwards the scroll and zoom keys to the frame while the focus is outside it. */
+function useDocumentKeys(send: (message: PageMessage) => void, commands: Readonly<Record<string, (() => void) | undefined>>): void {
   useCapturedKeys((event) => {
     const { key, ctrlKey, metaKey, altKey } = event;
     const { menu, dialog } = useOverlays.getState();
     const isCovered = menu !== undefined || (dialog !== undefined && dialog.kind !== "version");
-    if (!isCovered && isFindKey(event)) {
+    const command = commands[commandKeyOf(event) ?? ""];
+    if (!isCovered && command !== undefined) {
       event.preventDefault();
-      return onFind();
+      return command();
     }
     if (isCovered || ctrlKey || metaKey || altKey || isWithin(event, `${fields}, aside`)) return;
     const step = zoomKeys[key];

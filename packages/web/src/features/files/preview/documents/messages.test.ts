@@ -11,6 +11,12 @@ test.each([
 test.each([
   null,
   { kind: "error" },
+  { kind: "toString" },
+  { kind: "content", bytes: "text", isStale: false },
+  { kind: "editable", warnings: ["toString"] },
+  { kind: "layout", boxes: [null], turnCount: 0 },
+  { kind: "layout", boxes: [], turnCount: 1e9 },
+  { kind: "printed", page: 1, pageCount: 1, widthPt: "1pt } * { color: red", heightPt: 1, bytes: new ArrayBuffer(1) },
   ...["../../api/v1/a.b", "/a.js", "a.js?b", "%2e%2e/a.js", "//example.org"].map((name) => ({
     kind: "asset",
     id: 1,

@@ -1,7 +1,8 @@
 /** The frame's script for Word files. */
-import { DocxScrollViewer } from "@silurus/ooxml/docx";
+import { DocxDocument, DocxScrollViewer } from "@silurus/ooxml/docx";
 import { pageLayout, finderOf, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
+import { withoutTrailingBytes } from "./zip-end.ts";
 
 /**
  * The maximum scale when a page is fitted to the window. Without this limit, a page that fills a wide screen would show
@@ -11,7 +12,7 @@ const fittedScaleMax = 1.1;
 
 onStart(async (page, container) => {
   let report = (): void => undefined;
-  const viewer = await loadOffice(page, "docx", async (file, options) => {
+  const { viewer, loadOptions } = await loadOffice(page, "docx", async (file, options) => {
     container.replaceChildren();
     const loading = new DocxScrollViewer(container, {
       ...options,
@@ -25,7 +26,7 @@ onStart(async (page, container) => {
     // The library would draw its own error page for a part that failed. Throwing lets the web app use a fallback
     // instead.
     if (loading.partFailures.length > 0) throw new Error(loading.partFailures[0]?.message);
-    return loading;
+    return { viewer: loading, loadOptions: options };
   });
   const fit = () => {
     viewer.fitWidth();
@@ -38,10 +39,17 @@ onStart(async (page, container) => {
     page.send({ kind: "shown", page: topVisiblePage + 1, pageCount, scale: viewer.getScale() });
   };
   report();
+  let printed: DocxDocument | undefined;
   return {
     scroller: scrollerIn(container),
     finder: finderOf(viewer, page),
     zoom: zoomOf(viewer, fit),
     goTo: (to) => viewer.scrollToPage(to - 1),
+    async printablePage(number) {
+      // The viewer does not expose its document, so the file is loaded a second time.
+      const loaded = (printed ??= await DocxDocument.load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), loadOptions));
+      const draw = (canvas: HTMLCanvasElement) => loaded.renderPage(canvas, number - 1, { width: canvas.width, dpr: 1 });
+      return { ...loaded.pageSize(number - 1), pageCount: loaded.pageCount, draw };
+    },
   };
 }, officeProblemOf);

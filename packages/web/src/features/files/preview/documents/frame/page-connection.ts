@@ -2,16 +2,18 @@
 import { must } from "@holdfast/base";
 import tokens from "../../../../../ui/tokens.css?raw";
 import {
-  isFindKey,
+  commandKeyOf,
   passedKeys,
   zoomKeys,
   type FrameMessage,
   type PageMessage,
+  type PagePoint,
   type Problem,
   type Sought,
   type Start,
   type ZoomStep,
 } from "../messages.ts";
+import { sendPrintedPage, type PrintablePage } from "./print-page.ts";
 import styles from "./frame.css?raw";
 
 /**
@@ -21,6 +23,7 @@ import styles from "./frame.css?raw";
 export interface Page {
   readonly sizeBytes: number;
   readonly cellTemplate: Start["cellTemplate"];
+  readonly locale: Start["locale"];
   send(message: FrameMessage): void;
   /** Reads a range of the document. `endByte` is exclusive. */
   read(startByte: number, endByte: number): Promise<ArrayBuffer>;
@@ -38,10 +41,13 @@ export interface Finder {
 
 /** A rendered document. */
 export interface Drawn {
-  readonly scroller: HTMLElement;
-  readonly finder: Finder;
-  zoom(step: ZoomStep): void;
-  goTo?(page: number): void;
+  readonly scroller?: HTMLElement;
+  readonly finder?: Finder;
+  zoom?(step: ZoomStep): void;
+  /** Scrolls to a page, or just far enough to show a point on it. */
+  goTo?(page: number, point?: PagePoint): void;
+  rotate?(): void;
+  printablePage?(page: number): Promise<PrintablePage>;
 }
 
 const linePx = 48;
@@ -63,7 +69,7 @@ export function onStart(
     draw(page, must(document.querySelector<HTMLDivElement>("#document"), "frame.html has it")).then(
       (result) => {
         drawn = result;
-        drawn.scroller.tabIndex = 0;
+        drawn.scroller?.setAttribute("tabindex", "0");
         onDrawn?.(drawn);
       },
       (thrown: unknown) => {
@@ -85,7 +91,7 @@ export async function scriptUrl(page: Page, name: string): Promise<string> {
   return URL.createObjectURL(new Blob([await page.asset(name)], { type: "text/javascript" }));
 }
 
-function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: Promise<Drawn>): Page {
+function connect(port: MessagePort, { sizeBytes, cellTemplate, locale }: Start, drawn: Promise<Drawn>): Page {
   const waiting = new Map<number, (bytes: ArrayBuffer) => void>();
   let lastId = 0;
   let onPassword: ((password: string) => void) | undefined;
@@ -106,21 +112,26 @@ function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: P
       case "theme":
         return document.documentElement.setAttribute("data-theme", data.theme);
       case "zoom":
-        return void drawn.then((ready) => ready.zoom(data.step));
+        return void drawn.then((ready) => ready.zoom?.(data.step));
       case "goTo":
-        return void drawn.then((ready) => ready.goTo?.(data.page));
+        return void drawn.then((ready) => ready.goTo?.(data.page, data.point));
+      case "rotate":
+        return void drawn.then((ready) => ready.rotate?.());
+      case "print":
+        return void drawn.then((ready) => sendPrintedPage(send, data.page, ready.printablePage?.(data.page)));
       case "scroll":
-        return void drawn.then(({ scroller }) => scroll(scroller, data.key));
+        return void drawn.then(({ scroller }) => scroller && scroll(scroller, data.key));
       case "find":
-        return void drawn.then(({ finder }) => finder.find(data));
+        return void drawn.then(({ finder }) => finder?.find(data));
       case "findNext":
-        return void drawn.then(({ finder }) => finder.step(data.direction));
+        return void drawn.then(({ finder }) => finder?.step(data.direction));
     }
   });
   port.start();
   return {
     sizeBytes,
     cellTemplate,
+    locale,
     send,
     read: (startByte, endByte) => ask((id) => ({ kind: "read", id, startByte, endByte })),
     asset: (name) => ask((id) => ({ kind: "asset", id, name })),
@@ -147,14 +158,15 @@ function scroll(scroller: HTMLElement, key: string): void {
 }
 
 function onKey(event: KeyboardEvent, page: Page, drawn: Drawn | undefined): void {
-  if (isFindKey(event)) {
+  const command = commandKeyOf(event);
+  if (command !== undefined) {
     event.preventDefault();
-    return page.send({ kind: "key", key: "Find" });
+    return page.send({ kind: "key", key: command });
   }
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
   const step = zoomKeys[event.key];
-  if (step !== undefined) return drawn?.zoom(step);
-  const isWide = drawn !== undefined && drawn.scroller.scrollWidth > drawn.scroller.clientWidth + 1;
+  if (step !== undefined) return drawn?.zoom?.(step);
+  const isWide = drawn?.scroller !== undefined && drawn.scroller.scrollWidth > drawn.scroller.clientWidth + 1;
   const isNeededHere = event.key !== "Escape" && (isWide || event.shiftKey);
   if (passedKeys.includes(event.key) && !isNeededHere) page.send({ kind: "key", key: event.key });
 }

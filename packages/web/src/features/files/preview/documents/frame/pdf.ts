@@ -15,12 +15,10 @@ import { EventBus, PDFLinkService, PDFViewer } from "pdfjs-dist/legacy/web/pdf_v
 import type { ZoomStep } from "../messages.ts";
 import { addStyles, onStart, scriptUrl, type Page } from "./page-connection.ts";
 import { PdfFinder } from "./pdf-finder.ts";
+import { printablePdfPage, reportClicks, reportLayout, revealPoint } from "./pdf-pages.ts";
+import { canvasPixelsMax } from "./print-page.ts";
 
 const rangeBytes = 256 * 1024;
-/**
- * The maximum canvas size, which limits a rendered page to 64 MiB. Safari on phones draws nothing on larger canvases.
- */
-const canvasPixelsMax = 2 ** 24;
 /**
  * The icon for annotations. pdf.js appends an icon name to this URL, so the URL ends with "#" to make the browser
  * ignore the appended name.
@@ -65,9 +63,18 @@ onStart(
     });
     addEventListener("resize", () => void (viewer.currentScaleValue === "auto" && zoom("fit")));
     zoomByWheel(viewer);
+    reportLayout(viewer, page);
+    reportClicks(container, page);
     viewer.setDocument(pdf);
     await viewer.firstPagePromise;
-    return { scroller: container, finder, zoom, goTo: (to) => linkService.goToPage(to) };
+    return { scroller: container, finder, zoom, 
+goTo: (to, point) => (point === undefined ? linkService.goToPage(to) : revealPoint(viewer, to, point)),
+rotate() {
+  const { currentPageNumber } = viewer;
+  viewer.pagesRotation += 90;
+  viewer.currentPageNumber = currentPageNumber;
+},
+printablePage: (number) => printablePdfPage(pdf, number, viewer.pagesRotation) };
   },
   (thrown) => {
     if (!(thrown instanceof Error)) return "unknown";

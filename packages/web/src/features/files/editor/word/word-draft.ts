@@ -1,0 +1,45 @@
+/**
+ * Stores the unsaved content of Word documents in IndexedDB, so that it survives a reload, a new sign-in and a crash of
+ * the browser. Each draft's key is its editing session, and an open editor holds that name with `holdName`.
+ */
+import { ignoringInstancesOf } from "@holdfast/base";
+import { createStore, del, set, values } from "idb-keyval";
+import { heldNames } from "../../../../lib/tab-lock.ts";
+import type { EditedFile } from "../edited-file.ts";
+
+export interface WordDraft {
+  readonly account: string;
+  readonly file: EditedFile;
+  readonly content: Blob;
+}
+
+const store = createStore("holdfast-drafts", "documents");
+/** If IndexedDB is blocked or full, this copy of the tab's drafts still survives a new sign-in. */
+const inMemory = new Map<string, WordDraft>();
+
+/** Ignores the errors of an IndexedDB that is blocked or full. */
+function tryDatabase<Result>(operation: () => Promise<Result>): Promise<Result | undefined> {
+  return Promise.resolve().then(operation).catch(ignoringInstancesOf(DOMException));
+}
+
+/** Stores a draft in place of the previous draft of its session. */
+export function keepWordDraft(draft: WordDraft): void {
+  inMemory.set(draft.file.editSession, draft);
+  void tryDatabase(() => set(draft.file.editSession, draft, store));
+}
+
+/** Deletes the draft of a session, if it has one. */
+export function eraseWordDraft({ editSession }: EditedFile): void {
+  inMemory.delete(editSession);
+  void tryDatabase(() => del(editSession, store));
+}
+
+/** Returns one of an account's drafts that is not open in any tab, either for one file or for any file. */
+export async function findWordDraft(account: string, entryId?: number): Promise<WordDraft | undefined> {
+  const stored = await tryDatabase(() => values<WordDraft>(store));
+  const all = [...inMemory.values(), ...(stored ?? [])];
+  const own = all.filter((draft) => draft.account === account && (entryId === undefined || draft.file.entryId === entryId));
+  if (own.length === 0) return undefined;
+  const openSessions = await heldNames();
+  return own.find(({ file }) => !openSessions.has(file.editSession));
+}
