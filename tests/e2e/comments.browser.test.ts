@@ -8,7 +8,7 @@ import { goWithin, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { commentsOf, logoSvg, pinPlace } from "./src/comments.ts";
 import { allowAnyone, openLinks } from "./src/links.ts";
-import { longPdf } from "./src/sample-documents.ts";
+import { longPdf, textPdf } from "./src/sample-documents.ts";
 import { chooseFromMore } from "./src/choose-action.ts";
 
 const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
@@ -133,6 +133,31 @@ describe.skipIf(mustSkipBrowser("comments"))("comments in the web app", () => {
     await expect.poll(() => commentsOf(page).getByRole("article").count()).toBe(0);
     expect(visitors.flatMap(({ problems }) => problems)).toEqual([]);
     for (const { leave } of visitors) await leave();
+  });
+
+  test("a pin stays on its point in a PDF that is rotated", async () => {
+    const { path } = await addFile("Plan.pdf", textPdf([["Door"]]));
+    const { page, problems, leave } = await shown.enter({ path });
+    const sheet = page.frameLocator("iframe").locator(".page");
+    await button(page, "Add a pin").waitFor();
+    const { width, height } = must(await sheet.boundingBox(), "the page is visible");
+    await sheet.click({ position: { x: 0.1 * width, y: 0.2 * height } });
+    await page.getByRole("application", { name: "New pin" }).waitFor();
+    await comment(page, "Wider door");
+    const placeOf = (name: RegExp) => expect.poll(() => pinPlace(page, button(page, name), sheet));
+    await placeOf(/^Pin 1:/).toEqual([10, 20]);
+    await button(page, "Rotate").click();
+    await placeOf(/^Pin 1:/).toEqual([80, 10]);
+    const rotated = must(await sheet.boundingBox(), "the page is visible");
+    await sheet.click({ position: { x: 0.05 * rotated.width, y: 0.3 * rotated.height } });
+    await page.getByRole("application", { name: "New pin" }).waitFor();
+    await comment(page, "Window");
+    // After a reload, the page is upright and scrolls to the selected pin near its bottom.
+    await page.reload();
+    await placeOf(/^Pin 2:/).toEqual([30, 95]);
+    await button(page, /^Pin 2:/).click();
+    expect(problems).toEqual([]);
+    await leave();
   });
 
   test("a notification and a search result open a document at the page of the comment", async () => {

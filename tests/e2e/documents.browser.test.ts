@@ -33,8 +33,11 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
       "locked.pdf": lockedPdf("sesame"),
       "long.pdf": longPdf(),
       "not-a.pdf": Buffer.from("Something else"),
+      "plan.dxf": Buffer.from("0 SECTION 2 ENTITIES 0 CIRCLE 8 0 10 0 20 0 40 5 0 ENDSEC 0 EOF ".replaceAll(" ", "\n")),
       "prices.xlsx": pricesXlsx,
       "talk.pptx": talkPptx,
+      // The first page of this file needs a CMap, which a test can delay.
+      "z-slow.pdf": Buffer.from(longPdf().toString().replace("[3 0 R 4 0 R 5 0 R]", "[5 0 R 4 0 R 3 0 R]")),
       "trip.eml": Buffer.from("From: ada@example.org\r\nSubject: Trip\r\n\r\nThe ferry leaves at nine."),
       "trip.zip": zipOf({ "Day 1/harbour.txt": "Boats", "plan.txt": "" }),
     };
@@ -61,6 +64,41 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     await visitor.page.keyboard.press("Escape");
     await visitor.page.getByRole("dialog").waitFor({ state: "detached" });
   }
+
+  test.each([
+    ["long.pdf", 3],
+    ["letter.docx", 1],
+  ])("%s is printed on %i sheets", async (name, count) => {
+    const { page } = visitor;
+    await open(name);
+    const printed = page.evaluate(() => new Promise<void>((resolve) => (window.print = resolve)));
+    await page.getByRole("button", { name: "Print", exact: true }).click();
+    await printed;
+    expect((await page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/g)).toHaveLength(count);
+    await close();
+  });
+
+  test("a PDF shows its thumbnail until the first page has been drawn", async () => {
+    const { page } = visitor;
+    const font = Promise.withResolvers<void>();
+    await page.route(/\/cmaps\//, (route) => font.promise.then(() => route.continue()));
+    await open("z-slow.pdf");
+    const placeholder = page.locator("img:has(+ progress)");
+    await placeholder.waitFor();
+    font.resolve();
+    await placeholder.waitFor({ state: "detached" });
+    await page.unrouteAll({ behavior: "wait" });
+    await close();
+  });
+
+  test("a DXF file is drawn, and cannot be edited as text", async () => {
+    const { page } = visitor;
+    await (await open("plan.dxf")).locator("canvas").waitFor();
+    await page.getByRole("button", { name: "Zoom in" }).click();
+    await page.getByRole("button", { name: "150%" }).waitFor();
+    expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await close();
+  });
 
   test("a Word file is rendered without access to the session or the network, and an encrypted PDF asks for its password", async () => {
     const { page, problems } = visitor;

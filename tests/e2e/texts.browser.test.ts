@@ -118,6 +118,20 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
     await close();
   });
 
+  test.each([1, 20_000])("changes that are %i lines apart are merged, and the caret stays", async (count) => {
+    const [name, middle] = [`merged-${count}.txt`, "a line\r\n".repeat(count)];
+    await view(name, `first\r\n${middle}last`);
+    await press("Edit");
+    await untilFocused(field);
+    await put(name, `their\r\nlines\r\n${middle}last`);
+    for (const key of ["Control+End", "ArrowLeft", "1", "Control+s"]) await page.keyboard.press(key);
+    await stored(name).toBe(`their\r\nlines\r\n${middle}las1t`);
+    await saved();
+    for (const key of ["2", "Control+s"]) await page.keyboard.press(key);
+    await stored(name).toBe(`their\r\nlines\r\n${middle}las12t`);
+    await close();
+  });
+
   test("the encoding is detected or chosen, saving keeps it and the line endings, and invalid text cannot be edited", async () => {
     await view("LIST", cyrillic(`${russian}\r\n`));
     await page.getByRole("region", { name: "LIST" }).getByText(russian).waitFor();

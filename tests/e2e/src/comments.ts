@@ -14,10 +14,10 @@ export function commentsOf(page: Page): Locator {
   return page.getByRole("complementary", { name: "Comments" });
 }
 
-/** Measures where a pin is drawn, in whole percent of the width and the height of the image in the viewer. */
-export async function pinPlace(page: Page, pin: Locator): Promise<[x: number, y: number]> {
+/** Measures where a pin is drawn, in whole percent of the width and the height of the image or another surface. */
+export async function pinPlace(page: Page, pin: Locator, surface = page.getByRole("img", { name: /\.svg$/ })): Promise<[x: number, y: number]> {
   const mark = must(await pin.boundingBox(), "the pin is visible");
-  const image = must(await page.getByRole("img", { name: /\.svg$/ }).boundingBox(), "the image is visible");
+  const image = must(await surface.boundingBox(), "the image is visible");
   return [
     Math.round((100 * (mark.x + mark.width / 2 - image.x)) / image.width),
     Math.round((100 * (mark.y + mark.height / 2 - image.y)) / image.height),

@@ -1,0 +1,113 @@
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { must, roles } from "@holdfast/base";
+import { signIn, type EdgeClient } from "@holdfast/tests-harness";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Requester } from "../../packages/gateway/src/fs/requester.ts";
+import { recentVersionsMax } from "../../packages/domain/src/tree/versions/version-retention.ts";
+import { mustSkipBrowser } from "./src/browser.ts";
+import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { focusedPages, typeAndSave, untilStatus, wordDocument, wordText } from "./src/word-documents.ts";
+
+const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+const told = (page: Page, words: string) => page.getByRole("alert").getByText(words).waitFor();
+
+async function downloadedText(page: Page): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download your work")]);
+  return wordText(await readFile(await download.path()));
+}
+
+describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
+  let site: ClusterPage;
+  let edge: EdgeClient;
+  beforeAll(async () => {
+    site = await startClusterPage();
+    edge = await signIn(site.cluster.origin, seedAccount);
+  });
+  afterAll(() => site.stop());
+
+  const entryAt = async (path: string) => must(await site.find(path), "the file exists");
+  const stored = (path: string) => expect.poll(async () => wordText(await site.read(path)));
+  const requester = () => new Requester(site.cluster.masters, site.cluster.caller, site.cluster.scope());
+
+  test("a new document is saved automatically, and its draft survives an outage and a reload", async () => {
+    const { page, problems, leave } = await site.enter();
+    page.on("dialog", (question) => void question.accept());
+    await press(page, "New");
+    await page.getByRole("menuitem", { name: "New Word document" }).click();
+    await page.getByLabel("File name").fill("Offer 1.2");
+    await page.keyboard.press("Enter");
+    const path = "/Offer 1.2.docx";
+    await focusedPages(page).waitFor();
+    await page.keyboard.type("Dear");
+    await stored(path).toBe("Dear");
+    await untilStatus(page, "Saved");
+
+    await page.route(/\/api\/v1\/files\?/, (route) => route.abort());
+    await typeAndSave(page, " Ada");
+    await told(page, "cannot be reached");
+    await expect.poll(() => downloadedText(page)).toBe("Dear Ada");
+    await page.reload();
+    await focusedPages(page).getByText("Ada").waitFor();
+    await told(page, "cannot be reached");
+    await page.unrouteAll();
+    await page.keyboard.press("Control+s");
+    await stored(path).toBe("Dear Ada");
+    await untilStatus(page, "Saved");
+
+    await page.keyboard.type("1");
+    await press(page, "Close the editor");
+    await page.locator("iframe").waitFor({ state: "detached" });
+    expect(wordText(await site.read(path))).toBe("1Dear Ada");
+    await expect.poll(async () => (await entryAt(path)).locks).toEqual([]);
+
+    const { entryId } = await entryAt(path);
+    for (let count = 0; count < recentVersionsMax + 2; count++) await edge.put(path.slice(1), Buffer.of(count), { conflict: "replace" });
+    // A file's first version has the id of the file.
+    await edge.drive.restoreVersion({ requestId: randomUUID(), entryId, versionId: entryId });
+    const { lines } = await requester().query("listActivity", { entryId, limit: 50 });
+    expect(lines).toHaveLength(2);
+    expect(problems).toEqual([]);
+    await leave();
+  });
+
+  test("a colleague is warned, holds the lock, and loses nothing to a conflict, a full quota or a lost share", async () => {
+    await edge.put("Terms.docx", wordDocument("", { settings: "<w:trackRevisions/>" }));
+    const { entryId, ownerId: userId } = await entryAt("/Terms.docx");
+    await requester().execute("setShares", { entryId, granteeNames: [collaborator.email], role: roles.editor });
+    const { page, problems } = await site.enter({ account: collaborator, path: `/shared?preview=${entryId}` });
+    await press(page, "Edit");
+    await page.getByText("does not track your changes").waitFor();
+    const owner = await site.enter({ path: `/?preview=${entryId}` });
+    await owner.page.getByRole("dialog").getByText("Being edited by").waitFor();
+    await press(owner.page, "Edit");
+    await owner.page.getByRole("dialog", { name: "can’t be edited" }).getByText("is being edited by").waitFor();
+    await owner.leave();
+    await press(page, "Edit anyway");
+
+    await requester().execute("breakLocks", { entryId });
+    expect((await edge.put("Terms.docx", wordDocument(), { conflict: "replace" })).status).toBe(201);
+    await typeAndSave(page, "A");
+    await told(page, "someone else has saved");
+    await edge.admin.changeUser({ userId, quotaBytes: 1n });
+    await press(page, "Overwrite");
+    await told(page, "There is not enough space");
+    await stored("/Terms.docx").toBe("Original");
+    await edge.admin.changeUser({ userId, quotaBytes: 0n });
+    await page.keyboard.press("Control+s");
+    await stored("/Terms.docx").toBe("AOriginal");
+    await untilStatus(page, "Saved");
+
+    await requester().execute("removeShare", { entryId, granteeName: collaborator.email });
+    await typeAndSave(page, "B");
+    await told(page, "no longer have access");
+    expect(await downloadedText(page)).toBe("ABOriginal");
+    await press(page, "Close the editor");
+    await press(page, "Keep editing");
+    await press(page, "Save as a copy");
+    await page.getByText("Saved as Terms.docx in My files").waitFor();
+    await untilStatus(page, "Saved");
+    expect(problems).toEqual([]);
+  });
+});
