@@ -47,8 +47,10 @@ export interface AccountPrincipal {
   readonly mayLockObjects?: boolean | undefined;
   /** Whether the client is shown team folders in "Team folders" rather than in "Shared with me" (ADR 104). */
   readonly seesTeamFolders?: boolean | undefined;
-  /** The WebDAV lock tokens that the client sent. */
+  /** The lock tokens that the client sent. */
   readonly lockTokens?: readonly string[];
+  /** Set if a rule acts with the user's rights. The user's own manual locks then apply too. */
+  readonly isAutomatic?: boolean;
 }
 
 /**

@@ -91,7 +91,7 @@ describe("every Connect method", () => {
         "ReviewAccess",
       ],
       ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListWarnings", "ListLocks", "BreakLocks"],
-      ...["GetLifecycle", "SetLifecycle"],
+      ...["LockFile", "UnlockFile", "GetLifecycle", "SetLifecycle"],
       ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],
       "WatchComments",
       ...["StartExtraction", "GetExtraction", "ListExtractions", "CancelExtraction"],

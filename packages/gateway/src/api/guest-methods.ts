@@ -69,6 +69,6 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "watchComments",
   ]),
   ...methodsNamed(LinkService, ["makeFilePrivate"]),
-  ...methodsNamed(LockService, ["listLocks"]),
+  ...methodsNamed(LockService, ["listLocks", "lockFile", "unlockFile", "breakLocks"]),
   ...methodsNamed(LifecycleService, ["getLifecycle"]),
 ]);

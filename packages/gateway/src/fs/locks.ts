@@ -1,9 +1,9 @@
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { activeLocks, HoldfastError, ignoringKinds, must, secondMs } from "@holdfast/base";
+import { activeLocks, HoldfastError, ignoringKinds, ignoringPrecondition, must, secondMs } from "@holdfast/base";
 import type { ListLockedResponse } from "@holdfast/proto/master/v1/locks";
-import { LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
-import { readOnlyMessage } from "./caller.ts";
+import { LockKind, LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
+import { readOnlyMessage, type Caller } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import { clientIdOf, entryFields, folderFields, type Ref } from "./refs.ts";
@@ -25,6 +25,13 @@ export interface GrantedLock {
   readonly timeoutSeconds: number;
   /** Whether the name was unused, so that an empty file was created. */
   readonly isCreated: boolean;
+}
+
+/** The lock of an editor in the browser. See `holdfast.master.v1.LockFile`. */
+interface EditingLock {
+  readonly lockKind: typeof LockKind.EDITOR | typeof LockKind.OFFICE;
+  readonly token: string;
+  readonly previousToken?: string | undefined;
 }
 
 type Stat = (at: Ref) => Promise<{ readonly entry: Entry; readonly ancestors: readonly Entry[] }>;
@@ -67,7 +74,7 @@ export class Locks {
       isShared,
       isDeep,
       ownerXml,
-      appPasswordSha256: caller.access.isApp ? caller.tokenSha256 : new Uint8Array(0),
+      appPasswordSha256: appPasswordOf(caller),
       // Only mounted drives use locks, so this request may be one of the steps in which an application saves a file.
       clientId: clientIdOf(caller, { isSaving: true }),
     };
@@ -98,6 +105,23 @@ export class Locks {
     if (isNominalToken(token)) return;
     this.#requireWriter();
     await this.#requester.execute("unlockEntry", { ...entryFields(at), token });
+  }
+
+  /**
+   * Takes or renews an editor's lock on a file. By default, it locks the file by hand. Errors: locked, denied,
+   * invalidArgument (a folder), tooBusy, precondition (no lock has the previous token).
+   */
+  async lockFile(entryId: bigint, editing?: EditingLock): Promise<Entry> {
+    this.#requireWriter();
+    const { caller, execute } = this.#requester;
+    const lock = editing ?? { lockKind: LockKind.MANUAL, token: manualTokenOf(caller) };
+    return entryAfter(await execute("lockFile", { ...lock, entryId, appPasswordSha256: appPasswordOf(caller) }));
+  }
+
+  /** Releases a lock if it exists, and returns the file. The default is the caller's manual lock. Errors: denied. */
+  async unlockFile(entryId: bigint, token = manualTokenOf(this.#requester.caller)): Promise<Entry> {
+    await this.unlock({ id: entryId }, token).catch(ignoringPrecondition("NoSuchLock"));
+    return (await this.#stat({ id: entryId })).entry;
   }
 
   /**
@@ -151,6 +175,25 @@ export class Locks {
  */
 export function isNominalToken(token: string): boolean {
   return token.startsWith(nominalPrefix);
+}
+
+/** Returns the lock that a user has put on a file by hand, if there is one. */
+export function manualLockOf({ locks }: Entry): Lock | undefined {
+  return locks.find(({ kind, isLapsed }) => kind === LockKind.MANUAL && !isLapsed);
+}
+
+/** Returns the locks on an entry that can block a caller. These are all active locks except the caller's manual lock. */
+export function locksAgainst({ userId }: Caller, { entry, ancestors }: Awaited<ReturnType<Stat>>): Lock[] {
+  return activeLocks(entry, ancestors).filter(({ kind, holderId }) => kind !== LockKind.MANUAL || holderId !== userId);
+}
+
+/** All of a user's devices use the same token, so that each of them can release the lock. */
+function manualTokenOf({ userId }: Caller): string {
+  return `manual:${userId}`;
+}
+
+function appPasswordOf({ access, tokenSha256 }: Caller): Uint8Array {
+  return access.isApp ? tokenSha256 : new Uint8Array(0);
 }
 
 /** Returns a version 8 UUID (RFC 9562). It is derived from the request id, so a retry asks for the same lock. */

@@ -1,6 +1,6 @@
 /** Formats locks as XML. Source: RFC 4918 sections 14.1, 15.8 and 15.10. */
-import { activeLocks } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
+import { locksAgainst } from "../fs/locks.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "./dialect.ts";
 
@@ -29,15 +29,15 @@ export function lockRootOf({ href, ancestors }: Resource, { token }: Lock): stri
   return `${names.slice(0, -levelsUp).join("/")}/`;
 }
 
-/** The property `lockdiscovery`. */
+/** The property `lockdiscovery`. It omits the caller's manual lock, so that their apps do not open the file read-only. */
 export const lockDiscovery: LiveProperty<Resource> = {
   name: "d:lockdiscovery",
   isInAllprop: true,
   prepare:
-    async ({ nowMs }) =>
+    async ({ nowMs, caller }) =>
     (resource) => {
       let xml = "";
-      for (const lock of activeLocks(resource.entry, resource.ancestors)) {
+      for (const lock of locksAgainst(caller, resource)) {
         const leftSeconds = Math.ceil((Number(lock.expiresAtMs) - nowMs) / 1000);
         if (leftSeconds > 0) xml += activeLockXml(lock, lockRootOf(resource, lock), leftSeconds);
       }

@@ -9,11 +9,12 @@ import {
   secondMs,
   utf8Length,
   type AccountPrincipal,
+  type Result,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { MayDraft, Resource } from "../../kernel/feature.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -24,8 +25,8 @@ import { checkPlannedQuota } from "../../changes/saving/upload-quota.ts";
 import { aliveEntry, destination, idOrPath } from "../../tree/access/access.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
-import { deepLocks, lockCountsOf, ownLocks, shownLock, type PlacedLock } from "../../tree/access/locks.ts";
-import { checkAllSeen, endEvents, hasAccess, isActive, isPresented, lockedBelow, locksCovering } from "./judge.ts";
+import { deepLocks, isManual, lockCountsOf, ownLocks, shownLock, userIdsOf, webDavKind, type PlacedLock } from "../../tree/access/locks.ts";
+import { checkAllSeen, endEvents, hasAccess, isActive, isPresented, lockedBelow, locksCovering, mayEdit, mayUse, setEvent } from "./judge.ts";
 import { lockedRefusal, mayBreak, type Asker } from "./refusal.ts";
 
 /**
@@ -48,7 +49,7 @@ const beforeAnyExpiryMs = 0;
 const sha256OfNothing = must(fromHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"), "it is hex");
 
 /** The account that makes a request, and the entry that the request is about. */
-interface Request extends DecideContext {
+export interface Request extends DecideContext {
   readonly account: AccountPrincipal;
   readonly found: LocatedEntry;
 }
@@ -75,13 +76,12 @@ export function decideLockEntry(
   context: Request & MayDraft & { readonly found: { readonly missingName?: string } },
 ): DecideResult {
   const { account, found, atMs } = context;
-  if (!/^[\x21-\x7e]{1,100}$/.test(token)) return invalid("A lock token must be a URI of at most 100 characters");
+  const malformed = checkLockToken(token);
+  if (malformed !== undefined) return malformed;
   if (utf8Length(ownerXml) > lockOwnerBytesMax)
     return invalid(`The description of a lock's owner can have at most ${lockOwnerBytesMax} bytes`);
-  if (appPasswordSha256.length !== 0 && appPasswordSha256.length !== sha256Bytes) return malformedSha256;
-  const password = appPasswordSha256.length === 0 ? undefined : tables.get(appPasswordTable, [appPasswordSha256]);
-  if (appPasswordSha256.length > 0 && password?.userId !== account.userId)
-    return refuse("unauthenticated", "This app password has been revoked.");
+  const deviceName = deviceNameOf(tables, account, appPasswordSha256);
+  if (!deviceName.ok) return deviceName;
   const created =
     found.missingName === undefined
       ? undefined
@@ -95,10 +95,11 @@ export function decideLockEntry(
     ownerXml,
     holderId: account.userId,
     appPasswordSha256,
-    deviceName: password?.name ?? "",
+    deviceName: deviceName.value,
     createdAtMs: atMs,
     expiresAtMs: expiryOf(timeoutSeconds, atMs),
     isLapsed: false,
+    ...webDavKind,
   };
   const aboveIds = created === undefined ? found.ancestorIds : [found.entryId, ...found.ancestorIds];
   const set = decideSet(tables, lock, aboveIds, { principal: account, atMs });
@@ -107,6 +108,20 @@ export function decideLockEntry(
     events: [...created.value.events, ...set.value.events],
     outcome: { ...created.value.outcome, ...set.value.outcome },
   });
+}
+
+/** Returns a refusal unless a token is a URI of at most this length. */
+export function checkLockToken(token: string, lengthMax = 100): Refused | undefined {
+  if (token.length <= lengthMax && /^[\x21-\x7e]+$/.test(token)) return undefined;
+  return invalid(`A lock token must be a URI of at most ${lengthMax} characters`);
+}
+
+/** Returns the name of the app password that takes a lock, or an empty string for a session. Errors: `unauthenticated`. */
+export function deviceNameOf(tables: TableReader, { userId }: AccountPrincipal, appPasswordSha256: Uint8Array): Result<string, Refusal> {
+  if (appPasswordSha256.length === 0) return ok("");
+  if (appPasswordSha256.length !== sha256Bytes) return malformedSha256;
+  const password = tables.get(appPasswordTable, [appPasswordSha256]);
+  return password?.userId === userId ? ok(password.name) : refuse("unauthenticated", "This app password has been revoked.");
 }
 
 /**
@@ -134,14 +149,15 @@ export function decideRefreshLock(
   { timeoutSeconds }: CommandOf<"refreshLock">,
   { account, found, atMs }: Request,
 ): DecideResult {
-  const lock = locksCovering(tables, found).find((one) => isPresented(one, account) && hasAccess(tables, one, atMs));
+  const lock = locksCovering(tables, found).find((one) => one.lockKind === webDavKind.lockKind && isPresented(one, account) && hasAccess(tables, one, atMs));
   if (lock === undefined) return noSuchLock;
   const { ancestorIds } = must(locate(tables, lock.entryId), "a lock that covers an entry is on it or above it");
   const refreshed = { ...lock, expiresAtMs: expiryOf(timeoutSeconds, atMs) };
   return decideSet(tables, refreshed, ancestorIds, { principal: account, atMs });
 }
 
-const noSuchLock = refuse(
+/** The refusal for a token that belongs to no lock. */
+export const noSuchLock = refuse(
   "precondition",
   "No lock with this token covers the file or folder. The lock may have expired or been released.",
   "NoSuchLock",
@@ -153,7 +169,7 @@ function expiryOf(askedSeconds: number, atMs: number): number {
 }
 
 /** Stores a lock unless another lock conflicts with it. Inactive locks that cover the same entry are removed. */
-function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly number[], asker: Asker): DecideResult {
+export function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly number[], asker: Asker): DecideResult {
   const { entryId, holderId } = lock;
   const stored = [...ownLocks(tables, entryId), ...deepLocks(tables, aboveIds)];
   const others = stored.filter(({ token }) => token !== lock.token);
@@ -166,9 +182,8 @@ function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly num
   const ownCount = active.filter((other) => other.entryId === entryId).length;
   const tooMany = isCounted ? undefined : (checkAllSeen(belowIds) ?? checkLimits(tables, holderId, ownCount));
   if (tooMany !== undefined) return tooMany;
-  const { isLapsed: _was, ...fields } = lock;
   return ok({
-    events: [...endEvents(others.filter((other) => !active.includes(other))), { kind: "lockSet", ...fields }],
+    events: [...endEvents(others.filter((other) => !active.includes(other))), setEvent(lock)],
     outcome: { entryId, lock: shownLock(tables, { ...lock, isLapsed: false }) },
   });
 }
@@ -189,7 +204,7 @@ function checkConflicts(
   { active, aboveIds, belowIds }: Surroundings,
   asker: Asker,
 ): Refused | undefined {
-  const conflicts = (other: PlacedLock) => !lock.isShared || !other.isShared;
+  const conflicts = (other: PlacedLock) => !mayCoexist(lock, other);
   const conflicting =
     active.find(conflicts) ??
     belowIds.flatMap((id) => ownLocks(tables, id)).find((one) => conflicts(one) && isActive(tables, one, asker.atMs));
@@ -198,6 +213,12 @@ function checkConflicts(
   // If the file does not exist yet, the refusal names its folder.
   const seenId = locate(tables, coveredId) === undefined ? (aboveIds[0] ?? 0) : coveredId;
   return lockedRefusal(tables, conflicting, { ...asker, entryId: seenId });
+}
+
+/** Shared locks can cover the same entry. A user who has locked a file by hand can also still open it in any app. */
+function mayCoexist(one: PlacedLock, other: PlacedLock): boolean {
+  if (!isManual(one) && !isManual(other)) return one.isShared && other.isShared;
+  return new Set([...userIdsOf(one), ...userIdsOf(other)]).size === 1;
 }
 
 function checkLimits(tables: TableReader, holderId: number, ownCount: number): Refused | undefined {
@@ -210,7 +231,7 @@ function checkLimits(tables: TableReader, holderId: number, ownCount: number): R
   return refuse("tooBusy", `An account can hold at most ${locksOfAccountMax} locks. Close some files first.`);
 }
 
-/** Releases a lock on behalf of its holder. */
+/** Releases a lock on behalf of its holder. Anybody who may edit a file can release its office lock. */
 export function decideUnlockEntry(
   tables: TableReader,
   { token }: CommandOf<"unlockEntry">,
@@ -218,7 +239,7 @@ export function decideUnlockEntry(
 ): DecideResult {
   const lock = locksCovering(tables, found).find((one) => one.token === token && hasAccess(tables, one, atMs));
   if (lock === undefined) return noSuchLock;
-  if (lock.holderId !== account.userId) return refuse("denied", "This lock belongs to another user.");
+  if (!mayUse(lock, account.userId) || !mayEdit(tables, account.userId, found.entryId)) return refuse("denied", "This lock belongs to another user.");
   return ok({ events: endEvents([lock]), outcome: {} });
 }
 

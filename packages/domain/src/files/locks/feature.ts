@@ -17,7 +17,7 @@ import { actionOn } from "../../activity/log/actions.ts";
 import { mapInSlices } from "../../kernel/sequences.ts";
 import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
-import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "../../tree/access/locks.ts";
+import { lockedBelowSet, lockExpirySet, ownLocks } from "../../tree/access/locks.ts";
 import { entryDescriber } from "../../tree/listings/shown.ts";
 import {
   breakableLocks,
@@ -27,14 +27,15 @@ import {
   decideUnlockEntry,
   lockTarget,
 } from "./decide.ts";
+import { evolveLocks } from "./evolve.ts";
+import { decideJoinOfficeLock, decideLockFile } from "./file-locks.ts";
 import { lockedBelow } from "./judge.ts";
 import { decideExpireLocks, decideReviewLocks, evolveLockReviewAdvanced } from "./upkeep.ts";
 const listedLockedMax = 200;
 
-/** A lock changes neither the ETag of its entry nor its revision. */
 const aboutLocks = { ...aboutEntry, since: "first", passesLocks: true } as const;
 
-/** WebDAV write locks (ADR 58). */
+/** Write locks (ADR 58 and ADR 145). */
 export const locksFeature = [
   defineCommand("lockEntry", {
     since: "first",
@@ -50,6 +51,21 @@ export const locksFeature = [
     identify: ({ entryId, path }) => [entryId, path],
     access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("edit", idOrPath(entryId, path)) }),
     decide: decideRefreshLock,
+  }),
+  // Collabora Online treats a refused renewal as lost access.
+  defineCommand("lockFile", {
+    since: "first",
+    onFullDisk: ({ entryId }, tables) => (ownLocks(tables, entryId).length > 0 ? "allow" : "refuse"),
+    identify: ({ entryId, lockKind, token }) => [entryId, lockKind, token],
+    access: ({ entryId }) => ({ account: ownAccount, found: aliveEntry("edit", entryId) }),
+    decide: decideLockFile,
+  }),
+  defineCommand("joinOfficeLock", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ account: ownAccount, found: aliveEntry("edit", entryId) }),
+    decide: (tables, _command, context) => decideJoinOfficeLock(tables, context),
   }),
   defineCommand("unlockEntry", {
     since: "first",
@@ -68,31 +84,31 @@ export const locksFeature = [
 
   defineEvent("lockSet", {
     ...aboutLocks,
-    evolve: (tables, lock) => {
+    evolve: (tables, lock, context) => {
       const locks = ownLocks(tables, lock.entryId);
       const position = locks.findIndex(({ token }) => token === lock.token);
       const set = { ...lock, isLapsed: false };
-      writeLocks(tables, lock.entryId, position < 0 ? [...locks, set] : locks.with(position, set));
+      evolveLocks(tables, lock.entryId, position < 0 ? [...locks, set] : locks.with(position, set), context);
     },
     describe: ({ entryId, holderId }, tables) => `${userName(tables, holderId)} locked ${entryName(tables, entryId)}`,
     activity: [],
   }),
   defineEvent("locksLapsed", {
     ...aboutLocks,
-    evolve: (tables, { entryId, tokens }) => {
+    evolve: (tables, { entryId, tokens }, context) => {
       const locks = ownLocks(tables, entryId).map((one) =>
         tokens.includes(one.token) ? { ...one, isLapsed: true } : one,
       );
-      writeLocks(tables, entryId, locks);
+      evolveLocks(tables, entryId, locks, context);
     },
     describe: ({ entryId }, tables) => `Lock on ${entryName(tables, entryId)} expired`,
     activity: [],
   }),
   defineEvent("locksEnded", {
     ...aboutLocks,
-    evolve: (tables, { entryId, tokens }) => {
+    evolve: (tables, { entryId, tokens }, context) => {
       const locks = ownLocks(tables, entryId).filter(({ token }) => !tokens.includes(token));
-      writeLocks(tables, entryId, locks);
+      evolveLocks(tables, entryId, locks, context);
     },
     describe: ({ entryId, brokenHolderId }, tables) =>
       `Lock on ${entryName(tables, entryId)} ${brokenHolderId === undefined ? "released" : "broken"}`,

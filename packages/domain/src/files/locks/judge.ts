@@ -1,9 +1,10 @@
 /**
- * Enforces WebDAV locks. The dispatcher passes the events of every command through this module, so no decision can
+ * Enforces locks. The dispatcher passes the events of every command through this module, so no decision can
  * bypass a lock. A lock protects an entry's content. A lock on a folder also protects the names of the items in the
  * folder (RFC 4918, section 7).
  */
 import { asAccount, ok, phrase, type Principal } from "@holdfast/base";
+import { LockKind } from "@holdfast/proto/model/v1/model";
 import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
@@ -23,9 +24,11 @@ import { chargePath, locate, type LocatedEntry } from "../../tree/places/locate.
 import {
   aboveAllFoldersId,
   deepLocks,
+  isManual,
   lockedBelowSet,
   ownLocks,
   reviewCounter,
+  userIdsOf,
   type PlacedLock,
 } from "../../tree/access/locks.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
@@ -47,12 +50,20 @@ const endsAccess: ReadonlySet<EventKind> = new Set(["userDisabled", "userChanged
 interface Touch {
   readonly entryId: number;
   readonly isLeaving?: true;
+  /** Set if the leaving entry is moved or renamed, rather than deleted. */
+  readonly isMoved?: boolean;
+}
+
+/** The locks that a decision removes, and the manual locks that move with their files. */
+interface Effects {
+  readonly ended: PlacedLock[];
+  readonly moved: PlacedLock[];
 }
 
 /**
  * Refuses any decision that would change a locked entry, unless the request presents the lock's token. If the decision
- * is accepted, events are added to remove the locks on moved or deleted entries. An expired lock is also removed if the
- * entry is changed by someone other than the lock's holder.
+ * is accepted, events are added to remove the locks on moved or deleted entries. Only a manual lock moves with its file.
+ * An expired lock is also removed if the entry is changed by someone other than the lock's holder.
  */
 export function judgeLocks(tables: TableReader, decision: Decision, context: Asker & ReadsDeclarations): DecideResult {
   const touches: Touch[] = [];
@@ -66,18 +77,19 @@ export function judgeLocks(tables: TableReader, decision: Decision, context: Ask
   // If a lock's holder has lost access to the entry, the lock is removed now. Otherwise, the lock would take effect
   // again if this decision restored the holder's access.
   const ended = needsReview ? [...(reviewStep(tables, context.atMs)?.lost ?? [])] : [];
+  const moved: PlacedLock[] = [];
   for (const touch of touches) {
-    const refusal = judgeTouch(tables, touch, context, ended);
+    const refusal = judgeTouch(tables, touch, context, { ended, moved });
     if (refusal !== undefined) return refusal;
   }
   const review = needsReview ? [{ kind: "lockReviewAdvanced", nextEntryId: 1 } as const] : [];
   // The added events come last, because the change feed finds an entry's former folder in the entry's first event.
-  return ok({ ...decision, events: [...decision.events, ...endEvents(ended), ...review] });
+  return ok({ ...decision, events: [...decision.events, ...moved.map(setEvent), ...endEvents(ended), ...review] });
 }
 
 /** Returns the refusal that locks would cause if this file were stored now. */
 export function checkPlannedFile(tables: TableReader, file: WriteTarget, asker: Asker): Refused | undefined {
-  return judgeTouch(tables, touchOfFile(tables, file), asker, []);
+  return judgeTouch(tables, touchOfFile(tables, file), asker, { ended: [], moved: [] });
 }
 
 function touchOfFile(tables: TableReader, file: WriteTarget): Touch {
@@ -95,7 +107,7 @@ function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly Fe
     if (change.kind !== "entry") return [];
     const { entryId, sourceParentId } = change;
     if (sourceParentId === undefined) return [{ entryId }];
-    const source = sourceParentId === 0 ? [] : leaving(tables, entryId);
+    const source = sourceParentId === 0 ? [] : leaving(tables, entryId, "targetParentId" in event);
     if ("targetParentId" in event) return [...source, { entryId: event.targetParentId }];
     return "parentId" in event ? [...source, { entryId: event.parentId }] : source;
   });
@@ -109,18 +121,15 @@ function isProtected({ propertyChanges, propertiesSourceId, clientChecksums }: E
   return (propertiesSourceId ?? clientChecksums) !== undefined || propertyChanges.some(isProtectedProperty);
 }
 
-function leaving(tables: TableReader, entryId: number): readonly Touch[] {
-  return [{ entryId, isLeaving: true }, { entryId: locate(tables, entryId)?.entry.parentId ?? 0 }];
+function leaving(tables: TableReader, entryId: number, isMoved = false): readonly Touch[] {
+  return [{ entryId, isLeaving: true, isMoved }, { entryId: locate(tables, entryId)?.entry.parentId ?? 0 }];
 }
 
-/** Returns a refusal if a lock forbids a change. Otherwise it appends the locks that the change removes to `ended`. */
-function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: PlacedLock[]): Refused | undefined {
+/** Returns a refusal if a lock forbids a change. Otherwise it appends the affected locks to `effects`. */
+function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, effects: Effects): Refused | undefined {
   const belowIds = touch.isLeaving === true ? lockedBelow(tables, touch.entryId) : [];
   const examinedIds = new Set([touch.entryId, ...belowIds]);
   const examinedByParent = Map.groupBy(examinedIds, (entryId) => tables.get(entryTable, [entryId])?.parentId);
-  // If there are several shared locks, the token of any one of them is enough.
-  const firstUnlessPresented = (locks: readonly PlacedLock[]) =>
-    locks.some((lock) => isPresented(lock, asker.principal)) ? undefined : locks[0];
   for (const entryId of examinedIds) {
     const found = locate(tables, entryId);
     // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
@@ -131,12 +140,26 @@ function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: Plac
     // Children without locks of their own leave with the folder, and only its deep locks cover them.
     const takesOthers = touch.isLeaving === true && entry.childCount > (examinedByParent.get(entryId)?.length ?? 0);
     const onOthers = takesOthers ? active.filter(({ isDeep }) => isDeep) : [];
-    const obstacle = firstUnlessPresented(active) ?? firstUnlessPresented(onOthers);
+    const obstacle = blockingLock(active, asker.principal) ?? blockingLock(onOthers, asker.principal);
     if (obstacle !== undefined) return lockedRefusal(tables, obstacle, { ...asker, entryId });
     const isOver = (lock: PlacedLock) => !active.includes(lock) && !isPresented(lock, asker.principal);
-    ended.push(...locks.filter((lock) => isOver(lock) || (touch.isLeaving === true && lock.entryId === entryId)));
+    for (const lock of locks.filter((one) => isOver(one) || (touch.isLeaving === true && one.entryId === entryId))) {
+      const isKept = touch.isMoved === true && isManual(lock) && active.includes(lock);
+      effects[isKept ? "moved" : "ended"].push(lock);
+    }
   }
   return checkAllSeen(belowIds);
+}
+
+/**
+ * Returns one of an entry's active locks that forbids a change. A manual lock allows every request of its holder. The
+ * other locks require a token, and if there are several shared locks, the token of any one of them is enough.
+ */
+export function blockingLock(active: readonly PlacedLock[], principal: Principal): PlacedLock | undefined {
+  const userId = principal.kind === "account" && principal.isAutomatic !== true ? principal.userId : undefined;
+  const manual = active.find((lock) => isManual(lock) && lock.holderId !== userId);
+  const others = active.filter((lock) => !isManual(lock));
+  return manual ?? (others.some((lock) => isPresented(lock, principal)) ? undefined : others[0]);
 }
 
 /**
@@ -169,12 +192,19 @@ export function isActive(tables: TableReader, lock: PlacedLock, atMs: number): b
   return !lock.isLapsed && lock.expiresAtMs > atMs && hasAccess(tables, lock, atMs);
 }
 
-/** Returns whether a lock's holder may still edit the entry, with an account and app password that are still valid. */
+/**
+ * Returns whether a lock's holder may still edit the entry, with an account and app password that are still valid. An
+ * office lock lasts while any of its editors may do so.
+ */
 export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): boolean {
-  const { holderId: userId, appPasswordSha256 } = lock;
-  if (!isEnabledPerson(tables, userId)) return false;
+  const { appPasswordSha256 } = lock;
   if (appPasswordSha256.length > 0 && !isAppPasswordValid(tables, appPasswordSha256, atMs)) return false;
-  return findFor(tables, asAccount(userId), "edit", lock.entryId)?.isInTrash === false;
+  return userIdsOf(lock).some((userId) => mayEdit(tables, userId, lock.entryId));
+}
+
+/** Returns whether an account is enabled, and may edit an entry that is not in the trash. */
+export function mayEdit(tables: TableReader, userId: number, entryId: number): boolean {
+  return isEnabledPerson(tables, userId) && findFor(tables, asAccount(userId), "edit", entryId)?.isInTrash === false;
 }
 
 /**
@@ -198,11 +228,21 @@ export function reviewStep(
   return { lost, nextEntryId: 0 };
 }
 
-/** Returns whether a request comes from a lock's holder and includes its token. */
-export function isPresented({ holderId, token }: PlacedLock, principal: Principal): boolean {
+/** Returns whether a user who may edit an entry may also use the token of this lock on it. */
+export function mayUse({ holderId, lockKind }: PlacedLock, userId: number): boolean {
+  return holderId === userId || lockKind === LockKind.OFFICE;
+}
+
+/** Returns whether a request includes a lock's token, and comes from a user who may use it. */
+export function isPresented(lock: PlacedLock, principal: Principal): boolean {
   return (
-    principal.kind === "account" && principal.userId === holderId && principal.lockTokens?.includes(token) === true
+    principal.kind === "account" && mayUse(lock, principal.userId) && principal.lockTokens?.includes(lock.token) === true
   );
+}
+
+/** Returns the event that stores a lock, and lists it in the folders that are then above its entry. */
+export function setEvent({ isLapsed: _was, ...fields }: PlacedLock): EventOf<"lockSet"> {
+  return { ...fields, kind: "lockSet" };
 }
 
 /** Returns the events that remove locks, one event per entry. */

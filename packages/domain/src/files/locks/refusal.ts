@@ -1,10 +1,11 @@
 /** Builds the message that tells a user which lock is blocking a change, and whether the user may break that lock. */
 import { dayMs, hourMs, joinSentences, minuteMs, phrase, type Phrase, type Principal } from "@holdfast/base";
+import { LockKind } from "@holdfast/proto/model/v1/model";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry } from "../../tree/access/access.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { shownLock, type PlacedLock } from "../../tree/access/locks.ts";
+import { isManual, shownLock, type PlacedLock } from "../../tree/access/locks.ts";
 
 /** The principal that makes a request, and the leader time of the request. */
 export interface Asker {
@@ -34,15 +35,25 @@ export function lockedRefusal(
   if (!mayRead(entryId))
     return refuse("locked", phrase("Somebody is working on this item and has locked it. Try again later."));
   const name = tables.get(entryTable, [mayRead(lock.entryId) ? lock.entryId : entryId])?.name || "/";
-  const advice = mayBreak(tables, lock, principal)
+  const facts = joinSentences(describeHolder(tables, lock, principal, name), describeAge(atMs - lock.createdAtMs));
+  return refuse("locked", joinSentences(facts, adviceFor(lock, mayBreak(tables, lock, principal))));
+}
+
+function adviceFor(lock: PlacedLock, isBreakable: boolean): Phrase {
+  if (isManual(lock))
+    return isBreakable
+      ? phrase("Ask them to unlock it, or break the lock.")
+      : phrase("Ask them, the owner or a manager to unlock it.");
+  return isBreakable
     ? phrase("Wait until it is closed, or break the lock.")
     : phrase("Wait until it is closed, or ask the owner to break the lock.");
-  const facts = joinSentences(describeHolder(tables, lock, principal, name), describeAge(atMs - lock.createdAtMs));
-  return refuse("locked", joinSentences(facts, advice));
 }
 
 function describeHolder(tables: TableReader, lock: PlacedLock, principal: Principal, name: string): Phrase {
-  const values = { name, device: lock.deviceName, holder: shownLock(tables, lock).holderName };
+  const { holderName, coeditorNames } = shownLock(tables, lock);
+  if (lock.lockKind === LockKind.EDITOR || lock.lockKind === LockKind.OFFICE)
+    return phrase('"{name}" is being edited by {people}.', { name, people: [holderName, ...coeditorNames].join(", ") });
+  const values = { name, device: lock.deviceName, holder: holderName };
   const isOwn = principal.kind === "account" && principal.userId === lock.holderId;
   if (lock.deviceName === "")
     return isOwn ? phrase('"{name}" was locked by you.', values) : phrase('"{name}" was locked by {holder}.', values);

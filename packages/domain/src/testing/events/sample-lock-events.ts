@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../../kernel/events.ts";
+import { webDavKind } from "../../tree/access/locks.ts";
 
 const token = "opaquelocktoken:6f1c2d0e-53b7-8a41-9c05-7d2e8b1f4a36";
 
@@ -16,6 +17,7 @@ export const lockSampleEvents: readonly DomainEvent[] = [
     deviceName: "Laptop",
     createdAtMs: 1_800_000_000_000,
     expiresAtMs: 1_800_000_270_000,
+    ...webDavKind,
   },
   { kind: "lockReviewAdvanced", nextEntryId: 1 },
   { kind: "locksLapsed", entryId: 1, tokens: [token] },

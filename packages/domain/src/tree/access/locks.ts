@@ -1,6 +1,6 @@
-/** The tables of WebDAV locks (ADR 58). */
+/** The tables of locks (ADR 58 and ADR 145). */
 import { dayMs } from "@holdfast/base";
-import { LockSchema, type Lock } from "@holdfast/proto/model/v1/model";
+import { LockKind, LockSchema, type Lock } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -14,7 +14,7 @@ import {
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { blob, flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { blob, enumeration, flag, later, listOf, nested, optionalListOf, record, text, uint } from "../../store/value-codec.ts";
 import { entryTable } from "../entries/entries.ts";
 import { locate } from "../places/locate.ts";
 
@@ -23,8 +23,8 @@ import { locate } from "../places/locate.ts";
  */
 export const lapsedKeptMs = dayMs;
 
-/** See `holdfast.model.v1.Lock`. */
-export interface LockRecord {
+/** The fields that all kinds of lock have. */
+interface CommonFields {
   readonly token: string;
   readonly isShared: boolean;
   readonly isDeep: boolean;
@@ -42,15 +42,29 @@ export interface LockRecord {
   readonly isLapsed: boolean;
 }
 
+interface KindFields {
+  readonly lockKind: LockKind;
+  /** The people other than the holder who have opened the file under an office lock. */
+  readonly coeditorIds: readonly number[];
+}
+
+/** The `KindFields` of a WebDAV lock. */
+export const webDavKind: KindFields = { lockKind: LockKind.UNSPECIFIED, coeditorIds: [] };
+
+/** See `holdfast.model.v1.Lock`. */
+export interface LockRecord extends CommonFields, KindFields {}
+
 /** A lock together with the id of the locked entry. */
 export interface PlacedLock extends LockRecord {
   readonly entryId: number;
 }
 
 interface LockRow {
-  readonly locks: readonly LockRecord[];
+  readonly locks: readonly CommonFields[];
   /** The folders that list the entry in their `lockedBelowSet`. */
   readonly folderIds: readonly number[];
+  /** One item for each lock, or undefined if they are all WebDAV locks. */
+  readonly kinds: readonly KindFields[] | undefined;
 }
 
 /**
@@ -62,7 +76,7 @@ const lockTable = defineTable({
   keyParts: [idPart],
   value: record<LockRow>({
     locks: listOf(
-      nested<LockRecord>({
+      nested<CommonFields>({
         token: text,
         isShared: flag,
         isDeep: flag,
@@ -76,6 +90,7 @@ const lockTable = defineTable({
       }),
     ),
     folderIds: listOf(uint),
+    kinds: later(optionalListOf(nested<KindFields>({ lockKind: enumeration(), coeditorIds: listOf(uint) }))),
   }),
 });
 
@@ -122,7 +137,18 @@ export function hasLocksWithin(tables: TableReader, entryId: number): boolean {
 
 /** Returns an entry's own locks, oldest first. */
 export function ownLocks(tables: TableReader, entryId: number): readonly PlacedLock[] {
-  return (tables.get(lockTable, [entryId])?.locks ?? []).map((lock) => ({ ...lock, entryId }));
+  const { locks = [], kinds } = tables.get(lockTable, [entryId]) ?? {};
+  return locks.map((lock, position) => ({ ...lock, ...(kinds?.[position] ?? webDavKind), entryId }));
+}
+
+/** Returns whether a user has taken a lock by hand. */
+export function isManual({ lockKind }: LockRecord): boolean {
+  return lockKind === LockKind.MANUAL;
+}
+
+/** Returns a lock's holder, followed by the other editors of an office lock. */
+export function userIdsOf({ holderId, coeditorIds }: LockRecord): readonly number[] {
+  return [holderId, ...coeditorIds];
 }
 
 /** Returns the locks on these folders that also cover their contents. */
@@ -136,7 +162,7 @@ export function lockCountsOf(tables: TableReader, holderId: number): LockCounts 
 }
 
 /** Returns the time at which an active lock expires, or at which an expired lock is removed. */
-export function dueAtMsOf({ expiresAtMs, isLapsed }: LockRecord): number {
+export function dueAtMsOf({ expiresAtMs, isLapsed }: CommonFields): number {
   return isLapsed ? expiresAtMs + lapsedKeptMs : expiresAtMs;
 }
 
@@ -156,7 +182,8 @@ export function writeLocks(tables: Tables, entryId: number, locks: readonly Lock
     for (const folderId of folderIds) orderedInsert(tables, lockedBelowSet(folderId), idKey(entryId));
     orderedInsert(tables, lockExpirySet, expiryKey(entryId, locks));
     for (const lock of locks) countLock(tables, lock, 1);
-    tables.set(lockTable, [entryId], { locks, folderIds });
+    const kinds = locks.some(({ lockKind }) => lockKind !== webDavKind.lockKind) ? locks : undefined;
+    tables.set(lockTable, [entryId], { locks, folderIds, kinds });
   }
   if (isLocked === (before !== undefined)) return;
   addToCounter(tables, rowCounter, isLocked ? 1 : -1);
@@ -164,11 +191,11 @@ export function writeLocks(tables: Tables, entryId: number, locks: readonly Lock
   if (entry !== undefined) tables.set(entryTable, [entryId], { ...entry, hasLocks: isLocked || undefined });
 }
 
-function expiryKey(entryId: number, locks: readonly LockRecord[]): Uint8Array {
+function expiryKey(entryId: number, locks: readonly CommonFields[]): Uint8Array {
   return oldestFirstKey(Math.min(...locks.map(dueAtMsOf)), entryId);
 }
 
-function countLock(tables: Tables, { holderId, isLapsed }: LockRecord, change: number): void {
+function countLock(tables: Tables, { holderId, isLapsed }: CommonFields, change: number): void {
   let { activeCount, lapsedCount } = lockCountsOf(tables, holderId);
   if (isLapsed) lapsedCount += change;
   else activeCount += change;
@@ -177,10 +204,12 @@ function countLock(tables: Tables, { holderId, isLapsed }: LockRecord, change: n
 }
 
 /** Returns a lock as it is shown to users: with the holder's name, and without the hash of the app password. */
-export function shownLock(tables: TableReader, { appPasswordSha256: _hidden, ...lock }: PlacedLock) {
+export function shownLock(tables: TableReader, { appPasswordSha256: _hidden, lockKind, coeditorIds, ...lock }: PlacedLock) {
   const holder = tables.get(usersTable, [lock.holderId]);
   const holderEmail = holder?.email ?? "";
-  return { ...lock, holderEmail, holderName: holder?.name || holderEmail };
+  const coeditors = coeditorIds.flatMap((userId) => tables.get(usersTable, [userId]) ?? []);
+  const coeditorNames = coeditors.map(({ name, email }) => name || email);
+  return { ...lock, kind: lockKind, holderEmail, holderName: holder?.name || holderEmail, coeditorNames };
 }
 
 /** Returns an entry's own locks as messages. */

@@ -51,7 +51,9 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     clientChecksums: header(request, "x-checksums"),
     source: bodyWhileSignedIn(exchange),
   };
-  const files = gateway.files(caller, withClientRequestId(scope, requestId));
+  const lockToken = header(request, "lock-token");
+  const lockScope = lockToken === undefined ? scope : { ...scope, lockTokens: [lockToken] };
+  const files = gateway.files(caller, withClientRequestId(lockScope, requestId));
   await requireOwnEtag(files, header(request, "if-match") ?? "");
   const stored = await files.write(to, body, rules).catch((cause: unknown) => {
     const hasConditionFailed = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");

@@ -1,7 +1,8 @@
+import { LockKind } from "@holdfast/proto/model/v1/model";
 import type { LockService } from "@holdfast/proto/sharing/v1/locks";
 import type { Handlers } from "../call.ts";
 
-/** Handles listing and breaking locks. Locks are acquired only through WebDAV. */
+/** Handles listing, taking, releasing and breaking locks. */
 export const lockHandlers: Handlers<typeof LockService> = {
   listLocks: {
     requires: "read",
@@ -9,6 +10,18 @@ export const lockHandlers: Handlers<typeof LockService> = {
       const [own, below] = await Promise.all([locks.of({ id: entryId }), locks.below(entryId)]);
       return { locks: own, below: below.entries, belowCount: below.totalCount };
     },
+  },
+  lockFile: {
+    requires: "write",
+    handle: async ({ entryId, editorToken: token }, { files }) => ({
+      entry: await files.locks.lockFile(entryId, token === "" ? undefined : { lockKind: LockKind.EDITOR, token }),
+    }),
+  },
+  unlockFile: {
+    requires: "write",
+    handle: async ({ entryId, editorToken }, { files }) => ({
+      entry: await files.locks.unlockFile(entryId, editorToken || undefined),
+    }),
   },
   breakLocks: {
     requires: "write",

@@ -2,6 +2,7 @@ import { Link2, Lock, MessageSquare, Star, Users } from "lucide-react";
 import { lazy, Suspense, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { useDrive } from "../drive-store.ts";
+import { describeLock } from "../locks/describe-lock.ts";
 import styles from "./entry-marks.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
@@ -16,7 +17,7 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
         <PastMarks past={entry.past} />
       </Suspense>
     );
-  const locked = entry.locks?.[0] && t("Locked by {name}", { name: entry.locks[0].holderName });
+  const locked = entry.locks?.[0] && describeLock(entry.locks[0]);
   const count = entry.openThreadCount ?? 0;
   const comments = count > 0 && t("Unresolved comments: {count, number}", { count });
   const linked = entry.hasLink === true && t("Has a public link");
