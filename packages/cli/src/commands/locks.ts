@@ -26,7 +26,7 @@ export function describeLock({ holderName, deviceName, expiresAtMs }: Lock): str
 
 export const locksLs = defineCommand({
   name: "locks ls",
-  summary: "list files and folders that apps have locked",
+  summary: "list locked files and folders",
   arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder including its contents" } },
   examples: ["holdfast locks ls", 'holdfast locks ls "/Shared with me/Plans"'],
   async run({ path }, { output, signal }) {

@@ -8,6 +8,7 @@ import { prepareEntries } from "./checksums.ts";
 import { deletesUnsentFiles, isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { checkJournal } from "./journal-check.ts";
+import { lockProperties } from "./manual-locks.ts";
 import { fileProperties } from "./properties.ts";
 import { requireOwnId } from "./user-id.ts";
 
@@ -26,7 +27,7 @@ export const syncDialect: Dialect = {
     nc: "http://nextcloud.org/ns",
     x1: "http://open-collaboration-services.org/ns",
   },
-  properties: [...fileProperties, ...appProperties],
+  properties: [...fileProperties, ...appProperties, ...lockProperties],
   writableProperties: [writableFavourite],
   prepareEntries,
   preparePropfind: checkJournal,
@@ -43,5 +44,9 @@ export const syncDialect: Dialect = {
 
 /** Binds an authenticated request to the caller's files. */
 export function syncRequestOf(gateway: Gateway, exchange: Exchange): Promise<DavRequest> {
+  // Nextcloud's desktop client sends an `If` header when it deletes a locked file, with a URL that is not encoded and can
+  // be wrong. It holds only manual locks, which need no token.
+  const { request } = exchange;
+  if (request.method === "DELETE" && isDesktopClient(request)) delete request.headers["if"];
   return davRequestOf(gateway, exchange, syncDialect);
 }

@@ -1,5 +1,6 @@
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { isLimitedToFolder } from "../fs/caller.ts";
+import { manualLockOf } from "../fs/locks.ts";
 import { permissionsIn } from "../fs/permissions.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
 import type { DavRequest, Resource, ValueOf } from "../webdav/dialect.ts";
@@ -16,6 +17,9 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
   // that they attempt the upload, receive 403, and keep the local file.
   const isAlwaysAddable = deletesWhatItMayNotUpload(exchange.request);
   const lettersOfShare = lettersOfEditableShare(exchange.request);
+  // A desktop client records a file's lock only when the file's ETag or permissions change. A manual lock takes W from
+  // other users, and gives its holder K, which has no meaning for a file.
+  const lettersOfHolder = isDesktopClient(exchange.request) ? "WK" : "W";
   // All entries of a listing have the same parent, so the parent's permissions are computed only once.
   let cached = { parent: undefined as Entry | undefined, permissionsOf: permissionsIn(caller, undefined) };
   return ({ entry, ancestors }) => {
@@ -27,7 +31,9 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
     const editableShare = mayAdd && parent !== undefined ? lettersOfShare : "";
     const common = `${received}${share}G${mayMove ? "DNV" : editableShare}`;
     if (isFolder(entry)) return mayAdd || isAlwaysAddable ? `${common}CK` : common;
-    return mayEdit ? `${common}W` : common;
+    const lock = manualLockOf(entry);
+    if (!mayEdit || lock === undefined) return mayEdit ? `${common}W` : common;
+    return lock.holderId === caller.userId ? common + lettersOfHolder : common;
   };
 }
 

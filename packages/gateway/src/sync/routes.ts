@@ -7,6 +7,7 @@ import type { DavRequest } from "../webdav/dialect.ts";
 import { serveFiles } from "../webdav/serve.ts";
 import { collectionMethods, serveParent } from "./collections.ts";
 import { syncRequestOf } from "./files.ts";
+import { serveLocking } from "./manual-locks.ts";
 import { sendOcs, type OcsValue } from "./ocs.ts";
 import { getFileOrPreview, previewByParameter, previewByPath } from "./pictures.ts";
 import { recalculateHash } from "./recalculate-hash.ts";
@@ -90,6 +91,7 @@ const appRoutes: readonly SyncRoute[] = [
   route("AppPreview", [reading, thumbnailPattern], "read", dav(previewByPath)),
   route("SyncFiles", [reading, filesPattern], "read", dav(getFileOrPreview)),
 
+  route("SyncFiles", [["LOCK", "UNLOCK"], filesPattern], "read", dav(serveLocking)),
   route("SyncFiles", [["REPORT"], filesPattern], "read", dav(reportFavourites)),
   route("AppSearch", [["SEARCH"], /^\/remote\.php\/+dav$/], "read", dav(search)),
   route("AppSearch", [reading, ocsPath(/search\/providers/)], "read", ocs(listSearchProviders)),

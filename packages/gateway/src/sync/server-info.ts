@@ -133,6 +133,8 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathP
       undelete: hasTrash,
       delete_from_trash: mayPurge,
       versioning: true,
+      // With "api-feature-lock-type", the desktop client would make a file read-only for the user who has locked it.
+      locking: "1.0",
       // If these lists were omitted, the apps would apply Nextcloud's own lists of forbidden file names.
       blacklisted_files: [],
       forbidden_filenames: [],

@@ -42,6 +42,7 @@ const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.pa
 
 const isOneEntry = (single: DriveEntry | undefined): boolean => single !== undefined;
 const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === "file";
+const isLocked = (single: DriveEntry | undefined): boolean => single?.locks?.[0] !== undefined;
 
 const mayCopy = (): boolean => !isGuest();
 
@@ -236,12 +237,20 @@ export const entryActions: readonly EntryAction[] = [
     run: (ids) => entriesOf(ids).map((file) => chooseVersion(file, folderName(file.parentId))),
   },
   {
-    label: t("Break the lock…"),
+    label: t("Lock file"),
     isRare: true,
     icon: Lock,
-    needs: "share",
-    appliesTo: (single) => single?.locks?.[0] !== undefined,
-    run: async ([id]) => (await import("./locks/break-locks.ts")).askToBreakLocks(id),
+    needs: "edit",
+    appliesTo: (single) => isOneFile(single) && !isLocked(single),
+    run: async ([id]) => (await import("./locks/lock-actions.ts")).lockFile(id),
+  },
+  {
+    label: t("Unlock"),
+    isRare: true,
+    icon: Lock,
+    needs: "edit",
+    appliesTo: isLocked,
+    run: async ([id]) => (await import("./locks/lock-actions.ts")).unlock(id),
   },
   {
     label: t("Hide for me"),

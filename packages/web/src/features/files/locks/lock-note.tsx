@@ -1,14 +1,15 @@
 import { safeInteger } from "@holdfast/base";
-import type { Lock } from "@holdfast/proto/model/v1/model";
+import { LockKind, type Lock } from "@holdfast/proto/model/v1/model";
 import { Lock as LockIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { t, tRich } from "../../../lib/i18n.ts";
+import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/hooks/use-now.ts";
 import { folderName, useDrive } from "../drive-store.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
-import { askToBreakLocks, isOwn, locksOf, mayBreak } from "./break-locks.ts";
+import { describeLock, isEditingLock } from "./describe-lock.ts";
+import { isOwn, isOwnManual, locksOf, mayBreak, onlyManagersText, unlock } from "./lock-actions.ts";
 import styles from "./lock-note.module.css";
 
 /** The section of the details panel that says who has locked an entry. It is hidden if there is no lock. */
@@ -21,9 +22,9 @@ export function LockNote({ entryId }: { readonly entryId: number }): ReactNode {
         <OneLock key={lock.token} lock={lock} isInherited={Number(lock.entryId) !== entryId} />
       ))}
       {locks.every(mayBreak) ? (
-        <Button onClick={() => askToBreakLocks(entryId)}>{t("Break the lock…")}</Button>
+        <Button onClick={() => unlock(entryId)}>{locks.some(isOwnManual) ? t("Unlock") : t("Break the lock…")}</Button>
       ) : (
-        <p>{t("You can still open and copy this item. Only its owner or a manager can break the lock.")}</p>
+        <p>{onlyManagersText}</p>
       )}
     </section>
   );
@@ -36,16 +37,16 @@ function OneLock({ lock, isInherited }: { readonly lock: Lock; readonly isInheri
     [t("Device"), lock.deviceName],
     [t("Folder"), isInherited ? folderName(Number(lock.entryId)) : ""],
     [t("Since"), when(lock.createdAtMs)],
-    [t("Until"), t("{time}, unless the lock is renewed", { time: when(lock.expiresAtMs) })],
+    [t("Until"), lock.kind === LockKind.MANUAL ? "" : t("{time}, unless the lock is renewed", { time: when(lock.expiresAtMs) })],
   ].filter(([, detail]) => detail !== "");
   return (
     <>
       <h3>
         <LockIcon size={16} aria-hidden />
         <span title={lock.holderEmail}>
-          {isOwn(lock)
+          {isOwn(lock) && !isEditingLock(lock)
             ? t("Locked by you")
-            : tRich("Locked by {name}", { name: <bdi key="name">{lock.holderName}</bdi> })}
+            : describeLock(lock)}
         </span>
       </h3>
       <dl>

@@ -1,5 +1,5 @@
-import { isVirtualFolder } from "@holdfast/base";
-import type { Lock } from "@holdfast/proto/model/v1/model";
+import { isVirtualFolder, must } from "@holdfast/base";
+import { LockKind, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
 import { formatList } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { randomHex } from "../../../lib/random.ts";
@@ -36,18 +36,46 @@ export function isOwn({ holderEmail }: Lock): boolean {
   return holderEmail === useChrome.getState().email;
 }
 
-/** Breaks the locks that protect an entry, after the user has confirmed it. */
-export function askToBreakLocks(entryId: number): void {
+/** Whether the signed-in user has taken the lock by hand. */
+export function isOwnManual(lock: Lock): boolean {
+  return lock.kind === LockKind.MANUAL && isOwn(lock);
+}
+
+/** Explains why the user cannot remove a lock. */
+export const onlyManagersText = t("You can still open and copy this item. Only its owner or a manager can break the lock.");
+
+/** Locks a file by hand. */
+export function lockFile(entryId: number): void {
+  change("lockFile", entryId, ({ name }) => t("{name} is locked. Only you can change it.", { name }));
+}
+
+/** Releases the user's manual lock. If the user has none, it offers to break the locks that protect the entry. */
+export function unlock(entryId: number): void {
   const locks = locksOf(entryId);
+  if (locks.some(isOwnManual)) change("unlockFile", entryId, describeUnlocked);
+  else if (locks.every(mayBreak)) askToBreakLocks(entryId, locks);
+  else showToast(onlyManagersText);
+}
+
+function change(method: "lockFile" | "unlockFile" | "breakLocks", entryId: number, describe: (entry: Entry) => string): void {
+  const send = async () => {
+    const answer = await lockClient[method]({ requestId: randomHex(), entryId: BigInt(entryId) });
+    const entry = must(answer.entry, "the response has the entry");
+    adopt(entry, Number(entry.parentId));
+    showToast(describe(entry));
+  };
+  void send().catch(showFailure);
+}
+
+function describeUnlocked({ name }: Entry): string {
+  return t("{name} is no longer locked", { name: name || t("My files") });
+}
+
+function askToBreakLocks(entryId: number, locks: readonly Lock[]): void {
   const [entry] = entriesOf([entryId]);
   if (entry === undefined || locks.length === 0) return;
   const name = entry.name || t("My files");
-  const otherHolders = [...new Set(locks.filter((lock) => !isOwn(lock)).map(({ holderName }) => holderName))];
-  const breakNow = async () => {
-    const answer = await lockClient.breakLocks({ requestId: randomHex(), entryId: BigInt(entryId) });
-    adopt(answer.entry, entry.parentId);
-    showToast(t("{name} is no longer locked", { name }));
-  };
+  const otherHolders = [...new Set(locks.flatMap((lock) => [...(isOwn(lock) ? [] : [lock.holderName]), ...lock.coeditorNames]))];
   openDialog({
     kind: "confirm",
     title: t("Break the lock on {name}?", { name }),
@@ -61,6 +89,6 @@ export function askToBreakLocks(entryId: number): void {
             { people: formatList(otherHolders) },
           ),
     verb: t("Break the lock"),
-    onConfirm: () => void breakNow().catch(showFailure),
+    onConfirm: () => change("breakLocks", entryId, describeUnlocked),
   });
 }
