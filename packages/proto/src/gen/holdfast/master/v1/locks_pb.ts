@@ -2,7 +2,7 @@
 // @generated from file holdfast/master/v1/locks.proto (package holdfast.master.v1, syntax proto3)
 /* eslint-disable */
 
-// WebDAV write locks.
+// Write locks.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -10,16 +10,18 @@ import type { FoundEntry } from "./entries_pb.ts";
 import { file_holdfast_master_v1_entries } from "./entries_pb.ts";
 import type { Principal } from "./principal_pb.ts";
 import { file_holdfast_master_v1_principal } from "./principal_pb.ts";
+import type { LockKind } from "../../model/v1/model_pb.ts";
+import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file holdfast/master/v1/locks.proto.
  */
 export const file_holdfast_master_v1_locks: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbG9ja3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLcAQoJTG9ja0VudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKBHBhdGgYAiABKAlIAIgBARINCgV0b2tlbhgDIAEoCRIRCglpc19zaGFyZWQYBCABKAgSDwoHaXNfZGVlcBgFIAEoCBIRCglvd25lcl94bWwYBiABKAkSFwoPdGltZW91dF9zZWNvbmRzGAcgASgNEhsKE2FwcF9wYXNzd29yZF9zaGEyNTYYCCABKAwSFwoJY2xpZW50X2lkGPQDIAEoBEgBiAEBQgcKBV9wYXRoQgwKCl9jbGllbnRfaWQiVAoLUmVmcmVzaExvY2sSEAoIZW50cnlfaWQYASABKAQSEQoEcGF0aBgCIAEoCUgAiAEBEhcKD3RpbWVvdXRfc2Vjb25kcxgDIAEoDUIHCgVfcGF0aCJKCgtVbmxvY2tFbnRyeRIQCghlbnRyeV9pZBgBIAEoBBIRCgRwYXRoGAIgASgJSACIAQESDQoFdG9rZW4YAyABKAlCBwoFX3BhdGgiHgoKQnJlYWtMb2NrcxIQCghlbnRyeV9pZBgBIAEoBCJYChFMaXN0TG9ja2VkUmVxdWVzdBIRCglmb2xkZXJfaWQYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJaChJMaXN0TG9ja2VkUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3VuZEVudHJ5EhMKC3RvdGFsX2NvdW50GAIgASgNYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbG9ja3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLcAQoJTG9ja0VudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKBHBhdGgYAiABKAlIAIgBARINCgV0b2tlbhgDIAEoCRIRCglpc19zaGFyZWQYBCABKAgSDwoHaXNfZGVlcBgFIAEoCBIRCglvd25lcl94bWwYBiABKAkSFwoPdGltZW91dF9zZWNvbmRzGAcgASgNEhsKE2FwcF9wYXNzd29yZF9zaGEyNTYYCCABKAwSFwoJY2xpZW50X2lkGPQDIAEoBEgBiAEBQgcKBV9wYXRoQgwKCl9jbGllbnRfaWQiqAEKCExvY2tGaWxlEhAKCGVudHJ5X2lkGAEgASgEEi4KCWxvY2tfa2luZBgCIAEoDjIbLmhvbGRmYXN0Lm1vZGVsLnYxLkxvY2tLaW5kEg0KBXRva2VuGAMgASgJEhsKDnByZXZpb3VzX3Rva2VuGAQgASgJSACIAQESGwoTYXBwX3Bhc3N3b3JkX3NoYTI1NhgFIAEoDEIRCg9fcHJldmlvdXNfdG9rZW4iIgoOSm9pbk9mZmljZUxvY2sSEAoIZW50cnlfaWQYASABKAQiVAoLUmVmcmVzaExvY2sSEAoIZW50cnlfaWQYASABKAQSEQoEcGF0aBgCIAEoCUgAiAEBEhcKD3RpbWVvdXRfc2Vjb25kcxgDIAEoDUIHCgVfcGF0aCJKCgtVbmxvY2tFbnRyeRIQCghlbnRyeV9pZBgBIAEoBBIRCgRwYXRoGAIgASgJSACIAQESDQoFdG9rZW4YAyABKAlCBwoFX3BhdGgiHgoKQnJlYWtMb2NrcxIQCghlbnRyeV9pZBgBIAEoBCJYChFMaXN0TG9ja2VkUmVxdWVzdBIRCglmb2xkZXJfaWQYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJaChJMaXN0TG9ja2VkUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3VuZEVudHJ5EhMKC3RvdGFsX2NvdW50GAIgASgNYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * Acquires a lock. If the last segment of the path does not exist, an empty file is created. Errors: locked, notFound,
+ * Acquires a WebDAV lock. If the last segment of the path does not exist, an empty file is created. Errors: locked, notFound,
  * denied, quotaExceeded, invalidArgument, precondition (too many locks). Outcome: entry_id, lock, and version_id if a
  * file was created.
  *
@@ -94,7 +96,71 @@ export const LockEntrySchema: GenMessage<LockEntry> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_locks, 0);
 
 /**
- * Extends a lock on an entry. The request must include the lock's token. Errors: precondition (there is no such lock),
+ * Acquires or renews a lock on a file, of any kind except WebDAV. The kind determines how long the lock lasts. Errors:
+ * locked, notFound, denied, invalidArgument, tooBusy, precondition (no lock has `previous_token`). Outcome: entry_id.
+ *
+ * @generated from message holdfast.master.v1.LockFile
+ */
+export type LockFile = Message<"holdfast.master.v1.LockFile"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: holdfast.model.v1.LockKind lock_kind = 2;
+   */
+  lockKind: LockKind;
+
+  /**
+   * @generated from field: string token = 3;
+   */
+  token: string;
+
+  /**
+   * If set, the file must have a lock with this token, which the new lock replaces.
+   *
+   * @generated from field: optional string previous_token = 4;
+   */
+  previousToken?: string | undefined;
+
+  /**
+   * See LockEntry.
+   *
+   * @generated from field: bytes app_password_sha256 = 5;
+   */
+  appPasswordSha256: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.master.v1.LockFile.
+ * Use `create(LockFileSchema)` to create a new message.
+ */
+export const LockFileSchema: GenMessage<LockFile> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_locks, 1);
+
+/**
+ * Checks that the caller could save a file from the office server, and adds the caller to the editors of its office
+ * lock, if it has one. The lock is not extended. Errors: locked, notFound, denied, invalidArgument, quotaExceeded.
+ *
+ * @generated from message holdfast.master.v1.JoinOfficeLock
+ */
+export type JoinOfficeLock = Message<"holdfast.master.v1.JoinOfficeLock"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.JoinOfficeLock.
+ * Use `create(JoinOfficeLockSchema)` to create a new message.
+ */
+export const JoinOfficeLockSchema: GenMessage<JoinOfficeLock> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_locks, 2);
+
+/**
+ * Extends a WebDAV lock on an entry. The request must include the lock's token. Errors: precondition (there is no such lock),
  * locked (the lock has expired, and another lock now conflicts with it), notFound, denied. Outcome: lock.
  *
  * @generated from message holdfast.master.v1.RefreshLock
@@ -123,7 +189,7 @@ export type RefreshLock = Message<"holdfast.master.v1.RefreshLock"> & {
  * Use `create(RefreshLockSchema)` to create a new message.
  */
 export const RefreshLockSchema: GenMessage<RefreshLock> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_locks, 1);
+  messageDesc(file_holdfast_master_v1_locks, 3);
 
 /**
  * Releases a lock on an entry. Errors: precondition (no lock has this token), denied (the lock belongs to another
@@ -155,7 +221,7 @@ export type UnlockEntry = Message<"holdfast.master.v1.UnlockEntry"> & {
  * Use `create(UnlockEntrySchema)` to create a new message.
  */
 export const UnlockEntrySchema: GenMessage<UnlockEntry> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_locks, 2);
+  messageDesc(file_holdfast_master_v1_locks, 4);
 
 /**
  * Removes the locks on an entry without their tokens. Callers may break their own locks, and any lock on an entry that
@@ -175,7 +241,7 @@ export type BreakLocks = Message<"holdfast.master.v1.BreakLocks"> & {
  * Use `create(BreakLocksSchema)` to create a new message.
  */
 export const BreakLocksSchema: GenMessage<BreakLocks> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_locks, 3);
+  messageDesc(file_holdfast_master_v1_locks, 5);
 
 /**
  * See ListLocked.
@@ -201,7 +267,7 @@ export type ListLockedRequest = Message<"holdfast.master.v1.ListLockedRequest"> 
  * Use `create(ListLockedRequestSchema)` to create a new message.
  */
 export const ListLockedRequestSchema: GenMessage<ListLockedRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_locks, 4);
+  messageDesc(file_holdfast_master_v1_locks, 6);
 
 /**
  * See ListLocked.
@@ -227,5 +293,5 @@ export type ListLockedResponse = Message<"holdfast.master.v1.ListLockedResponse"
  * Use `create(ListLockedResponseSchema)` to create a new message.
  */
 export const ListLockedResponseSchema: GenMessage<ListLockedResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_locks, 5);
+  messageDesc(file_holdfast_master_v1_locks, 7);
 

@@ -213,8 +213,8 @@ export const NewestPageSchema: GenMessage<NewestPage> = /*@__PURE__*/
  */
 export type SearchFilter = Message<"holdfast.master.v1.SearchFilter"> & {
   /**
-   * Any of "folder", "picture", "video", "music", "pdf", "document", "sheet", "slides", "archive", "text", "code", "font"
-   * and "other". A file's kind follows from its name.
+   * Any of "folder", "picture", "video", "music", "pdf", "document", "sheet", "slides", "archive", "text", "code", "font",
+   * "drawing" and "other". A file's kind follows from its name.
    *
    * @generated from field: repeated string kinds = 1;
    */

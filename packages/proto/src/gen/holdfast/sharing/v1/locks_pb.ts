@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/sharing/v1/locks.proto.
  */
 export const file_holdfast_sharing_v1_locks: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xvY2tzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIiQKEExpc3RMb2Nrc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQifwoRTGlzdExvY2tzUmVzcG9uc2USJgoFbG9ja3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5Mb2NrEi0KBWJlbG93GAIgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSEwoLYmVsb3dfY291bnQYAyABKA0iOQoRQnJlYWtMb2Nrc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBCI9ChJCcmVha0xvY2tzUmVzcG9uc2USJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeTLIAQoLTG9ja1NlcnZpY2USWgoJTGlzdExvY2tzEiUuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TG9ja3NSZXF1ZXN0GiYuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TG9ja3NSZXNwb25zZRJdCgpCcmVha0xvY2tzEiYuaG9sZGZhc3Quc2hhcmluZy52MS5CcmVha0xvY2tzUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuQnJlYWtMb2Nrc1Jlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xvY2tzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIiQKEExpc3RMb2Nrc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQifwoRTGlzdExvY2tzUmVzcG9uc2USJgoFbG9ja3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5Mb2NrEi0KBWJlbG93GAIgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSEwoLYmVsb3dfY291bnQYAyABKA0iOQoRQnJlYWtMb2Nrc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBCI9ChJCcmVha0xvY2tzUmVzcG9uc2USJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeSJNCg9Mb2NrRmlsZVJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIUCgxlZGl0b3JfdG9rZW4YAyABKAkiOwoQTG9ja0ZpbGVSZXNwb25zZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5Ik8KEVVubG9ja0ZpbGVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSFAoMZWRpdG9yX3Rva2VuGAMgASgJIj0KElVubG9ja0ZpbGVSZXNwb25zZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5MoADCgtMb2NrU2VydmljZRJaCglMaXN0TG9ja3MSJS5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMb2Nrc1JlcXVlc3QaJi5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMb2Nrc1Jlc3BvbnNlEl0KCkJyZWFrTG9ja3MSJi5ob2xkZmFzdC5zaGFyaW5nLnYxLkJyZWFrTG9ja3NSZXF1ZXN0GicuaG9sZGZhc3Quc2hhcmluZy52MS5CcmVha0xvY2tzUmVzcG9uc2USVwoITG9ja0ZpbGUSJC5ob2xkZmFzdC5zaGFyaW5nLnYxLkxvY2tGaWxlUmVxdWVzdBolLmhvbGRmYXN0LnNoYXJpbmcudjEuTG9ja0ZpbGVSZXNwb25zZRJdCgpVbmxvY2tGaWxlEiYuaG9sZGZhc3Quc2hhcmluZy52MS5VbmxvY2tGaWxlUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuVW5sb2NrRmlsZVJlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLocksRequest
@@ -108,8 +108,102 @@ export const BreakLocksResponseSchema: GenMessage<BreakLocksResponse> = /*@__PUR
   messageDesc(file_holdfast_sharing_v1_locks, 3);
 
 /**
- * Manages the locks that apps take through WebDAV while they have a file open. An entry's own locks are also listed in
- * Entry.locks.
+ * @generated from message holdfast.sharing.v1.LockFileRequest
+ */
+export type LockFileRequest = Message<"holdfast.sharing.v1.LockFileRequest"> & {
+  /**
+   * 32 random hex digits or a UUID. Use the same id for every retry, and a new id for every renewal.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * Leave it empty to lock the file by hand. An editor chooses a URI of at most 100 characters, renews its lock within
+   * 3 minutes, and sends the URI in the `Lock-Token` header of each save.
+   *
+   * @generated from field: string editor_token = 3;
+   */
+  editorToken: string;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.LockFileRequest.
+ * Use `create(LockFileRequestSchema)` to create a new message.
+ */
+export const LockFileRequestSchema: GenMessage<LockFileRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_locks, 4);
+
+/**
+ * @generated from message holdfast.sharing.v1.LockFileResponse
+ */
+export type LockFileResponse = Message<"holdfast.sharing.v1.LockFileResponse"> & {
+  /**
+   * @generated from field: holdfast.model.v1.Entry entry = 1;
+   */
+  entry?: Entry | undefined;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.LockFileResponse.
+ * Use `create(LockFileResponseSchema)` to create a new message.
+ */
+export const LockFileResponseSchema: GenMessage<LockFileResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_locks, 5);
+
+/**
+ * See LockFileRequest.
+ *
+ * @generated from message holdfast.sharing.v1.UnlockFileRequest
+ */
+export type UnlockFileRequest = Message<"holdfast.sharing.v1.UnlockFileRequest"> & {
+  /**
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: string editor_token = 3;
+   */
+  editorToken: string;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.UnlockFileRequest.
+ * Use `create(UnlockFileRequestSchema)` to create a new message.
+ */
+export const UnlockFileRequestSchema: GenMessage<UnlockFileRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_locks, 6);
+
+/**
+ * @generated from message holdfast.sharing.v1.UnlockFileResponse
+ */
+export type UnlockFileResponse = Message<"holdfast.sharing.v1.UnlockFileResponse"> & {
+  /**
+   * @generated from field: holdfast.model.v1.Entry entry = 1;
+   */
+  entry?: Entry | undefined;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.UnlockFileResponse.
+ * Use `create(UnlockFileResponseSchema)` to create a new message.
+ */
+export const UnlockFileResponseSchema: GenMessage<UnlockFileResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_locks, 7);
+
+/**
+ * Manages the locks on files and folders. An entry's own locks are also listed in Entry.locks.
  *
  * @generated from service holdfast.sharing.v1.LockService
  */
@@ -134,6 +228,26 @@ export const LockService: GenService<{
     methodKind: "unary";
     input: typeof BreakLocksRequestSchema;
     output: typeof BreakLocksResponseSchema;
+  },
+  /**
+   * Locks a file, or renews the caller's lock. Errors: locked, notFound, denied, invalidArgument (a folder), tooBusy.
+   *
+   * @generated from rpc holdfast.sharing.v1.LockService.LockFile
+   */
+  lockFile: {
+    methodKind: "unary";
+    input: typeof LockFileRequestSchema;
+    output: typeof LockFileResponseSchema;
+  },
+  /**
+   * Releases a lock that the caller took with LockFile, and succeeds if there is none. Errors: notFound, denied.
+   *
+   * @generated from rpc holdfast.sharing.v1.LockService.UnlockFile
+   */
+  unlockFile: {
+    methodKind: "unary";
+    input: typeof UnlockFileRequestSchema;
+    output: typeof UnlockFileResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_sharing_v1_locks, 0);
