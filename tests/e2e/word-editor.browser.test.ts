@@ -63,7 +63,8 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     await expect.poll(async () => (await entryAt(path)).locks).toEqual([]);
 
     const { entryId } = await entryAt(path);
-    for (let count = 0; count < recentVersionsMax + 2; count++) await edge.put(path.slice(1), Buffer.of(count), { conflict: "replace" });
+    for (let count = 0; count < recentVersionsMax + 2; count++)
+      await edge.put(path.slice(1), Buffer.of(count), { conflict: "replace" });
     // A file's first version has the id of the file.
     await edge.drive.restoreVersion({ requestId: randomUUID(), entryId, versionId: entryId });
     const { lines } = await requester().query("listActivity", { entryId, limit: 50 });

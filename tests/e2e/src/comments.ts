@@ -15,7 +15,11 @@ export function commentsOf(page: Page): Locator {
 }
 
 /** Measures where a pin is drawn, in whole percent of the width and the height of the image or another surface. */
-export async function pinPlace(page: Page, pin: Locator, surface = page.getByRole("img", { name: /\.svg$/ })): Promise<[x: number, y: number]> {
+export async function pinPlace(
+  page: Page,
+  pin: Locator,
+  surface = page.getByRole("img", { name: /\.svg$/ }),
+): Promise<[x: number, y: number]> {
   const mark = must(await pin.boundingBox(), "the pin is visible");
   const image = must(await surface.boundingBox(), "the image is visible");
   return [

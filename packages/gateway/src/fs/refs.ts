@@ -1,4 +1,12 @@
-import { ByteReader, checkName, checkPath, crc32OfSmall, HoldfastError, invalidNameMessage, normaliseName } from "@holdfast/base";
+import {
+  ByteReader,
+  checkName,
+  checkPath,
+  crc32OfSmall,
+  HoldfastError,
+  invalidNameMessage,
+  normaliseName,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { AccessConsent } from "@holdfast/proto/model/v1/model";
 import type { Caller } from "./caller.ts";

@@ -74,5 +74,7 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
 /** Whether a file with this name is likely to have a thumbnail. */
 export function mayHaveThumbnail(name: string): boolean {
   const kind = kindOf({ kind: "file", name });
-  return ["picture", "video", "pdf", "document", "sheet", "slides", "drawing"].includes(kind) && !/\.[ct]sv$/i.test(name);
+  return (
+    ["picture", "video", "pdf", "document", "sheet", "slides", "drawing"].includes(kind) && !/\.[ct]sv$/i.test(name)
+  );
 }

@@ -19,7 +19,8 @@ export function* readCompoundStream(name: string): BytePlan<Uint8Array | undefin
   const header = viewOf(yield { offsetBytes: 0, lengthBytes: 512 });
   const readChain = chainReader(header);
   const directory = viewOf(yield* readChain(header.getUint32(48, true)));
-  const isWanted = (at: number) => `${name}\0`.split("").every((letter, index) => directory.getUint16(at + 2 * index, true) === letter.charCodeAt(0));
+  const isWanted = (at: number) =>
+    `${name}\0`.split("").every((letter, index) => directory.getUint16(at + 2 * index, true) === letter.charCodeAt(0));
   let at = 0;
   while (at < directory.byteLength && !isWanted(at)) at += directoryEntryBytes;
   if (at >= directory.byteLength) return undefined;
@@ -39,7 +40,8 @@ function chainReader(header: DataView): (first: number) => BytePlan<Uint8Array> 
   const numbersPerSector = sectorBytes / 4;
   const sectors = new Map<number, DataView>();
   function* read(number: number): BytePlan<DataView> {
-    const sector = sectors.get(number) ?? viewOf(yield { offsetBytes: (number + 1) * sectorBytes, lengthBytes: sectorBytes });
+    const sector =
+      sectors.get(number) ?? viewOf(yield { offsetBytes: (number + 1) * sectorBytes, lengthBytes: sectorBytes });
     if (sector.byteLength === 0) throw new RangeError("a sector is beyond the end of the file");
     sectors.set(number, sector);
     return sector;
@@ -48,12 +50,13 @@ function chainReader(header: DataView): (first: number) => BytePlan<Uint8Array> 
     if (index < headerListLength) return yield* read(header.getUint32(76 + 4 * index, true));
     let list = yield* read(header.getUint32(68, true));
     let position = index - headerListLength;
-    for (; position >= numbersPerSector - 1; position -= numbersPerSector - 1) list = yield* read(list.getUint32(sectorBytes - 4, true));
+    for (; position >= numbersPerSector - 1; position -= numbersPerSector - 1)
+      list = yield* read(list.getUint32(sectorBytes - 4, true));
     return yield* read(list.getUint32(4 * position, true));
   }
   return function* (first) {
     const pieces: Uint8Array[] = [];
-    for (let number = first; number <= lastSectorNumber && pieces.length * sectorBytes < chainBytesMax; ) {
+    for (let number = first; number <= lastSectorNumber && pieces.length * sectorBytes < chainBytesMax;) {
       const sector = yield* read(number);
       pieces.push(bytesAt(sector, 0, sector.byteLength));
       const table = yield* readTableSector(Math.floor(number / numbersPerSector));

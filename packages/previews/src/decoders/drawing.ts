@@ -17,7 +17,8 @@ export async function decodeDwg(file: SourceFile, sidePx: number): Promise<Uint8
     const at = 21 + 9 * index;
     const range = { offsetBytes: list.readUInt32LE(at + 1), lengthBytes: list.readUInt32LE(at + 5) };
     if (range.lengthBytes === 0 || range.lengthBytes > previewBytesMax) continue;
-    if (list[at] === dwgImageType.bitmap || list[at] === dwgImageType.png) return decodePreview(await file.read(range), sidePx);
+    if (list[at] === dwgImageType.bitmap || list[at] === dwgImageType.png)
+      return decodePreview(await file.read(range), sidePx);
   }
   return undefined;
 }

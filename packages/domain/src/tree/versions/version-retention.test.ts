@@ -6,7 +6,13 @@ import { decideContinueEviction } from "../../changes/deletion/eviction.ts";
 import { usedBytes } from "../../changes/checks/quota.ts";
 import { decideThinVersions } from "../../files/versions/thinning.ts";
 import { childNamed } from "../places/children.ts";
-import { pushedOut, recentVersionsMax, sessionBoundariesMax, type DatedVersion, type Writer } from "./version-retention.ts";
+import {
+  pushedOut,
+  recentVersionsMax,
+  sessionBoundariesMax,
+  type DatedVersion,
+  type Writer,
+} from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 import fc from "fast-check";
 

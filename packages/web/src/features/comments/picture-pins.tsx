@@ -1,12 +1,4 @@
-import {
-  useEffect,
-  useEffectEvent,
-  useLayoutEffect,
-  useRef,
-  useState,
-  type ReactNode,
-  type RefObject,
-} from "react";
+import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type ReactNode, type RefObject } from "react";
 import { t } from "../../lib/i18n.ts";
 import { isWithin } from "../../ui/hooks/use-window-event.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
@@ -49,7 +41,7 @@ export function PicturePins({ entry, picture, stage, centre, reveal }: PicturePi
   useClicks({ picture, stage }, draftPin, setPin);
   return (
     <div className={styles["layer"]} style={size} role="group" aria-label={t("Pins")}>
-<Pins entry={entry} placeOf={positionOf} move={move} reveal={reveal} />
+      <Pins entry={entry} placeOf={positionOf} move={move} reveal={reveal} />
     </div>
   );
 }
@@ -101,4 +93,3 @@ function useClicks(
     return () => stop.abort();
   }, [stage]);
 }
-

@@ -40,7 +40,8 @@ export function useDraftPin(entry: DriveEntry): readonly [Draft["pin"], (pin: Dr
 export function Pins({ entry, placeOf, move, reveal }: PinsProps): ReactNode {
   const marks = useStage((state) => state.marks);
   const [draftPin, setPin] = useDraftPin(entry);
-  return (<>
+  return (
+    <>
       {marks?.all.map(
         ({ threadId, pin, number, label, isActive, isForeign }) =>
           pin.kind === "point" && (
@@ -65,7 +66,8 @@ export function Pins({ entry, placeOf, move, reveal }: PinsProps): ReactNode {
       {typeof draftPin === "object" && draftPin.kind === "point" && (
         <DraftPin pin={draftPin} placeOf={placeOf} move={move} reveal={reveal} onChange={setPin} />
       )}
-</>);
+    </>
+  );
 }
 
 interface DraftPinProps extends Omit<PinsProps, "entry"> {

@@ -69,7 +69,7 @@ export function ThreadCard({ isActive, ...props }: ThreadProps & { readonly isAc
             >
               <PinIcon size={14} aria-hidden />
               {pin.kind === "point" ? t("Pin {number}", { number: thread.pinNumber }) : describePin(pin)}
-{pin.kind === "point" && pin.page !== undefined && ` · ${describePin({ kind: "page", page: pin.page })}`}
+              {pin.kind === "point" && pin.page !== undefined && ` · ${describePin({ kind: "page", page: pin.page })}`}
             </button>
           )}
         </CommentView>

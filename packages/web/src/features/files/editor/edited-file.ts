@@ -38,7 +38,10 @@ export interface SaveChoice {
 type SaveOutcome = { readonly kind: "saved"; readonly file: EditedFile } | Obstacle;
 
 /** Reads the current version of a file, and begins an editing session. Errors: notFound, tooLarge, unavailable. */
-export async function openFile(entryId: number, bytesMax: number): Promise<{ file: EditedFile; bytes: Uint8Array<ArrayBuffer> }> {
+export async function openFile(
+  entryId: number,
+  bytesMax: number,
+): Promise<{ file: EditedFile; bytes: Uint8Array<ArrayBuffer> }> {
   const entry = await currentEntry(entryId);
   if (entry === undefined)
     throw new HoldfastError("notFound", t("The file was deleted, or you no longer have access to it."));
@@ -59,7 +62,11 @@ export async function openFile(entryId: number, bytesMax: number): Promise<{ fil
  * another version than `file.versionId`. Before the upload, `onSending` is called with the state that the caller should
  * keep in case the response is lost. Throws the errors of `putFile`.
  */
-export async function saveVersion(file: EditedFile, body: Blob, onSending: (file: EditedFile) => void): Promise<SaveOutcome> {
+export async function saveVersion(
+  file: EditedFile,
+  body: Blob,
+  onSending: (file: EditedFile) => void,
+): Promise<SaveOutcome> {
   const { entryId, editSession } = file;
   const entry = await currentEntry(entryId);
   if (entry === undefined) return { kind: "gone" };

@@ -62,28 +62,43 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
   const [chosen, setLayout] = useState<Layout>(opened.text.length > shortCharactersMax ? "write" : "both");
   const layout = !isMarkdown || (chosen === "both" && !isWide) ? "write" : chosen;
   const save = () => isChanged && !isLeaving && editing.save();
-  const buttons = (<>
-            {isMarkdown && (
-              <Switch
-                label={t("View")}
-                value={layout}
-                options={layouts.filter(({ value }) => isWide || value !== "both")}
-                onChange={setLayout}
-              />
-            )}
-            <Button look="primary" aria-keyshortcuts="Control+S" aria-disabled={!isChanged || isSaving} onClick={save}>
-              {t("Save")}
-            </Button>
-</>);
+  const buttons = (
+    <>
+      {isMarkdown && (
+        <Switch
+          label={t("View")}
+          value={layout}
+          options={layouts.filter(({ value }) => isWide || value !== "both")}
+          onChange={setLayout}
+        />
+      )}
+      <Button look="primary" aria-keyshortcuts="Control+S" aria-disabled={!isChanged || isSaving} onClick={save}>
+        {t("Save")}
+      </Button>
+    </>
+  );
   return (
-    <EditorWindow name={draft.name} status={saveStatusOf(editing)} detail={describeFormat(draft.format)} buttons={buttons} fieldSelector={textFieldSelector} onSave={save} onLeave={() => (isChanged ? setLeaving(true) : editing.discard())}>
-          <TroubleNote editing={editing} isResumed={isResumed && draft.versionId === opened.versionId} />
-          <div className={styles["panes"]} data-layout={layout}>
-            <Field ref={editing.field} text={opened.text} isProse={isMarkdown || /\.txt$/i.test(draft.name)} onChange={editing.setText} />
-            {layout !== "write" && <Rendered draft={draft} />}
-          </div>
-          {isLeaving && <LeaveDialog editing={editing} onClose={() => setLeaving(false)} />}
-</EditorWindow>
+    <EditorWindow
+      name={draft.name}
+      status={saveStatusOf(editing)}
+      detail={describeFormat(draft.format)}
+      buttons={buttons}
+      fieldSelector={textFieldSelector}
+      onSave={save}
+      onLeave={() => (isChanged ? setLeaving(true) : editing.discard())}
+    >
+      <TroubleNote editing={editing} isResumed={isResumed && draft.versionId === opened.versionId} />
+      <div className={styles["panes"]} data-layout={layout}>
+        <Field
+          ref={editing.field}
+          text={opened.text}
+          isProse={isMarkdown || /\.txt$/i.test(draft.name)}
+          onChange={editing.setText}
+        />
+        {layout !== "write" && <Rendered draft={draft} />}
+      </div>
+      {isLeaving && <LeaveDialog editing={editing} onClose={() => setLeaving(false)} />}
+    </EditorWindow>
   );
 }
 
@@ -106,7 +121,9 @@ interface FieldProps {
 }
 
 const Field = memo(function Field(props: FieldProps): ReactNode {
-  return <Suspense>{props.text.length > shortCharactersMax ? <LongField {...props} /> : <ShortField {...props} />}</Suspense>;
+  return (
+    <Suspense>{props.text.length > shortCharactersMax ? <LongField {...props} /> : <ShortField {...props} />}</Suspense>
+  );
 });
 
 function ShortField({ ref, text, isProse, onChange }: FieldProps): ReactNode {

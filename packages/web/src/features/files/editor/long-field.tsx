@@ -30,7 +30,10 @@ interface LongFieldProps {
  */
 export function LongField({ ref, text, onChange }: LongFieldProps): ReactNode {
   const place = useRef<HTMLDivElement>(null);
-  useImperativeHandle(ref, () => (changes) => place.current && EditorView.findFromDOM(place.current)?.dispatch({ changes }));
+  useImperativeHandle(
+    ref,
+    () => (changes) => place.current && EditorView.findFromDOM(place.current)?.dispatch({ changes }),
+  );
   useEffect(() => {
     if (place.current === null) return undefined;
     const view = new EditorView({

@@ -17,7 +17,10 @@ test("the edits turn my text into the merged text", () => {
   fc.assert(
     fc.property(text, text, (mine, theirs) => {
       const merged = mergeText(mine, mine, theirs);
-      const edited = merged?.edits.reduceRight((all, { from, to, insert }) => all.slice(0, from) + insert + all.slice(to), mine);
+      const edited = merged?.edits.reduceRight(
+        (all, { from, to, insert }) => all.slice(0, from) + insert + all.slice(to),
+        mine,
+      );
       expect([merged?.text, edited]).toEqual([theirs, theirs]);
     }),
   );

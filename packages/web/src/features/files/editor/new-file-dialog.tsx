@@ -21,7 +21,9 @@ export function NewFileDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
       entry={{ name: `${t("Untitled")}.${extension}`, kind: "file" }}
       save={async (typed) => {
         const isText = extension === "txt" || extension === "md";
-        const isComplete = isText ? extensionOf(typed) !== "" || typed.startsWith(".") : extensionOf(typed) === extension;
+        const isComplete = isText
+          ? extensionOf(typed) !== "" || typed.startsWith(".")
+          : extensionOf(typed) === extension;
         const name = isComplete ? typed : `${typed}.${extension}`;
         const content = isText ? new Blob() : await (await import("./word/blank-document.ts")).fetchBlankDocument();
         const { entryId } = await putFile({ parentId, name, ifTaken: "fail" }, content);

@@ -41,7 +41,12 @@ export async function putFile({ parentId, name, ifTaken, editSession }: Destinat
     headers.set("Holdfast-Edit-Session", editSession);
     headers.set("Lock-Token", editSession);
   }
-  const request = { method: "PUT", headers, body, signal: AbortSignal.timeout(timeoutMs + Math.ceil(body.size / bytesPerMsMin)) };
+  const request = {
+    method: "PUT",
+    headers,
+    body,
+    signal: AbortSignal.timeout(timeoutMs + Math.ceil(body.size / bytesPerMsMin)),
+  };
   const { ok, status, text } = await fetch(gatewayUrl(`api/v1/files?${query}`), request)
     .then(async (answer) => ({ ok: answer.ok, status: answer.status, text: await answer.text() }))
     .catch(() => Promise.reject(new HoldfastError("unavailable", t("The connection was interrupted."))));

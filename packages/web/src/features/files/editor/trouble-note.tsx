@@ -47,11 +47,11 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
       : explainSaveProblem(trouble);
   return (
     <ProblemBanner text={text}>
-        {trouble.kind === "conflict" && <Button onClick={() => setComparing(true)}>{t("Compare")}</Button>}
-        {trouble.kind === "failure" && <Button onClick={choose({})}>{t("Try again")}</Button>}
-        {trouble.kind === "encoding" ? <Button onClick={choose({ isUtf8: true })}>{t("Save as UTF-8")}</Button> : copy}
-        {overwrite}
-<Button onClick={() => download(draft)}>{t("Download your work")}</Button>
+      {trouble.kind === "conflict" && <Button onClick={() => setComparing(true)}>{t("Compare")}</Button>}
+      {trouble.kind === "failure" && <Button onClick={choose({})}>{t("Try again")}</Button>}
+      {trouble.kind === "encoding" ? <Button onClick={choose({ isUtf8: true })}>{t("Save as UTF-8")}</Button> : copy}
+      {overwrite}
+      <Button onClick={() => download(draft)}>{t("Download your work")}</Button>
       {isComparing && trouble.kind === "conflict" && (
         <Suspense>
           <Comparison draft={draft} theirs={trouble.theirs} onClose={() => setComparing(false)}>

@@ -78,7 +78,9 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
     const bytes = formatText(text, format);
     if (bytes === undefined) return setTrouble({ kind: "encoding" });
     const body = new Blob([bytes]);
-    const outcome = await (isCopy ? saveCopy(wanted, body) : saveVersion(wanted, body, (file) => adopt({ ...wanted, ...file })));
+    const outcome = await (isCopy
+      ? saveCopy(wanted, body)
+      : saveVersion(wanted, body, (file) => adopt({ ...wanted, ...file })));
     const merged = outcome.kind === "conflict" ? await merge(wanted, outcome.theirs) : undefined;
     if (merged !== undefined) return store(merged, { closes });
     if (outcome.kind !== "saved") return setTrouble(outcome);

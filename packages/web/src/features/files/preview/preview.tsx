@@ -42,7 +42,9 @@ import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 const DocumentView = lazy(() =>
   import("./documents/document-view.tsx").then((module) => ({ default: module.DocumentView })),
 );
-const DrawingView = lazy(() => import("./documents/document-view.tsx").then((module) => ({ default: module.DrawingView })));
+const DrawingView = lazy(() =>
+  import("./documents/document-view.tsx").then((module) => ({ default: module.DrawingView })),
+);
 const ZipView = lazy(() => import("./documents/zip-view.tsx").then((module) => ({ default: module.ZipView })));
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
@@ -144,7 +146,11 @@ function releaseClickedButton({ detail, currentTarget }: MouseEvent<HTMLElement>
 
 function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { widthPx, heightPx, takenAtMs, durationMs } = useTags(entry);
-  const info = [...(entry.locks ?? []).slice(0, 1).map(describeLock), formatSize(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
+  const info = [
+    ...(entry.locks ?? []).slice(0, 1).map(describeLock),
+    formatSize(entry.sizeBytes),
+    formatDate(takenAtMs ?? entry.modifiedAtMs),
+  ];
   if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
   if (durationMs !== undefined) info.push(formatPlayingTime(durationMs));
   return (

@@ -94,7 +94,9 @@ export class Autosave {
     const { file, content, isStored } = this.store.getState();
     if (isStored || !this.#isRunning) return;
     const base = { ...file, versionId: overVersionId ?? file.versionId };
-    const outcome = await (isCopy ? saveCopy(file, content) : saveVersion(base, content, (sent) => this.#update({ file: sent })));
+    const outcome = await (isCopy
+      ? saveCopy(file, content)
+      : saveVersion(base, content, (sent) => this.#update({ file: sent })));
     if (outcome.kind !== "saved") return this.#update({ problem: outcome });
     this.#update({ file: outcome.file, isStored: this.store.getState().content === content, problem: undefined });
   }

@@ -34,7 +34,8 @@ export function useEditingLock({ entryId, editSession }: LockedFile, activity: {
     const file = { entryId, editSession };
     const renew = () => {
       // A refusal needs no message here, because the next save meets the same problem and reports it.
-      if (nowMs() - activity.changedAtMs < idleMsMax) void lockForEditing(file).catch(ignoringInstancesOf(HoldfastError));
+      if (nowMs() - activity.changedAtMs < idleMsMax)
+        void lockForEditing(file).catch(ignoringInstancesOf(HoldfastError));
     };
     const release = () => unlock(file);
     renew();

@@ -38,7 +38,9 @@ export function eraseWordDraft({ editSession }: EditedFile): void {
 export async function findWordDraft(account: string, entryId?: number): Promise<WordDraft | undefined> {
   const stored = await tryDatabase(() => values<WordDraft>(store));
   const all = [...inMemory.values(), ...(stored ?? [])];
-  const own = all.filter((draft) => draft.account === account && (entryId === undefined || draft.file.entryId === entryId));
+  const own = all.filter(
+    (draft) => draft.account === account && (entryId === undefined || draft.file.entryId === entryId),
+  );
   if (own.length === 0) return undefined;
   const openSessions = await heldNames();
   return own.find(({ file }) => !openSessions.has(file.editSession));

@@ -68,10 +68,18 @@ function OpenEditor({ autosave }: { readonly autosave: Autosave }): ReactNode {
   const unsavedStatus = problemText === undefined ? t("Saving…") : t("Not saved");
   const isResumed = !autosave.store.getInitialState().isStored;
   const download = (
-    <Button onClick={() => saveFile(file.name, content)}>{isSaved(state) ? t("Download") : t("Download your work")}</Button>
+    <Button onClick={() => saveFile(file.name, content)}>
+      {isSaved(state) ? t("Download") : t("Download your work")}
+    </Button>
   );
   return (
-    <EditorWindow name={file.name} status={isSaved(state) ? t("Saved") : unsavedStatus} fieldSelector="iframe" onSave={() => autosave.save()} onLeave={leave}>
+    <EditorWindow
+      name={file.name}
+      status={isSaved(state) ? t("Saved") : unsavedStatus}
+      fieldSelector="iframe"
+      onSave={() => autosave.save()}
+      onLeave={leave}
+    >
       {problemText === undefined ? (
         <p className={styles["note"]}>{isResumed && t("Your unsaved changes were restored.")}</p>
       ) : (
@@ -144,7 +152,9 @@ function DocumentFrame({ autosave, onProblem }: DocumentFrameProps): ReactNode {
         onProblem(undefined);
         return autosave.setContent(new Blob([event.bytes]), event.isStale);
       case "unsavable":
-        return onProblem(t("Your last change cannot be saved. Undo it, or correct the form field that you were filling in."));
+        return onProblem(
+          t("Your last change cannot be saved. Undo it, or correct the form field that you were filling in."),
+        );
       case "save":
         return autosave.save();
       case "link":
@@ -163,7 +173,9 @@ function DocumentFrame({ autosave, onProblem }: DocumentFrameProps): ReactNode {
     <div className={styles["document"]} aria-busy={warnings === undefined}>
       <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={file.name} inert={!isEditable} />
       {warnings === undefined && <Opening entry={{ kind: "file", name: file.name }} />}
-      {warnings !== undefined && !isEditable && <Warnings warnings={warnings} frame={frame.current} onAccept={() => setWarnings([])} />}
+      {warnings !== undefined && !isEditable && (
+        <Warnings warnings={warnings} frame={frame.current} onAccept={() => setWarnings([])} />
+      )}
       {link !== undefined && <LinkQuestion url={link} onClose={() => setLink(undefined)} />}
     </div>
   );
@@ -179,13 +191,17 @@ function Warnings({ warnings, frame, onAccept }: WarningsProps): ReactNode {
   const footer = (
     <>
       <Button onClick={closeDialog}>{t("Cancel")}</Button>
-      <Button look="primary" onClick={onAccept}>{t("Edit anyway")}</Button>
+      <Button look="primary" onClick={onAccept}>
+        {t("Edit anyway")}
+      </Button>
     </>
   );
   return (
     <Modal title={t("Edit this document?")} onClose={closeDialog} returnTo={frame ?? undefined} footer={footer}>
       <div className={styles["warnings"]}>
-        {warnings.map((warning) => (<p key={warning}>{warningTexts[warning]}</p>))}
+        {warnings.map((warning) => (
+          <p key={warning}>{warningTexts[warning]}</p>
+        ))}
         <p>{t("You can restore the current version from the version history.")}</p>
       </div>
     </Modal>

@@ -71,9 +71,21 @@ export function Controls({ position, format, send, onFind, onPrint, onText }: Co
       <IconButton label={t("Zoom in")} shortcut="+" onClick={() => send({ kind: "zoom", step: "in" })}>
         <Plus size={18} />
       </IconButton>
-      {format === "pdf" && (<IconButton label={t("Rotate")} onClick={() => send({ kind: "rotate" })}><RotateCw size={18} /></IconButton>)}
-      {format !== "dxf" && (<IconButton label={t("Find in document")} shortcut="Ctrl+F" onClick={onFind}><Search size={18} /></IconButton>)}
-      {onPrint !== undefined && (<IconButton label={t("Print")} shortcut="Ctrl+P" onClick={onPrint}><Printer size={18} /></IconButton>)}
+      {format === "pdf" && (
+        <IconButton label={t("Rotate")} onClick={() => send({ kind: "rotate" })}>
+          <RotateCw size={18} />
+        </IconButton>
+      )}
+      {format !== "dxf" && (
+        <IconButton label={t("Find in document")} shortcut="Ctrl+F" onClick={onFind}>
+          <Search size={18} />
+        </IconButton>
+      )}
+      {onPrint !== undefined && (
+        <IconButton label={t("Print")} shortcut="Ctrl+P" onClick={onPrint}>
+          <Printer size={18} />
+        </IconButton>
+      )}
       {onText !== undefined && (
         <IconButton label={t("Show text only")} onClick={onText}>
           <TextAlignStart size={18} />

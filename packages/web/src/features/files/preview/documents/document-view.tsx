@@ -69,8 +69,11 @@ export function DocumentView({ entry, sought, signature }: Props & { readonly si
 
 /** Draws a DXF file. Other CAD formats, and DXF files that cannot be drawn, show their embedded preview image. */
 export function DrawingView({ entry }: Pick<Props, "entry">): ReactNode {
-  const [problem, setProblem] = useState<Problem | undefined>(extensionOf(entry.name) === "dxf" ? undefined : "unknown");
-  if (problem !== undefined) return <StoredPreview entry={entry} otherwise={<NotShown entry={entry} reason={reasons[problem]} />} />;
+  const [problem, setProblem] = useState<Problem | undefined>(
+    extensionOf(entry.name) === "dxf" ? undefined : "unknown",
+  );
+  if (problem !== undefined)
+    return <StoredPreview entry={entry} otherwise={<NotShown entry={entry} reason={reasons[problem]} />} />;
   const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
   return <FramedDocument entry={entry} format="dxf" source={source} sought={undefined} onProblem={setProblem} />;
 }

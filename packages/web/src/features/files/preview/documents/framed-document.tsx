@@ -125,7 +125,10 @@ function useFind(frame: RefObject<HTMLIFrameElement | null>, first: Sought | und
 }
 
 /** Handles Ctrl+F and Ctrl+P, and forwards the scroll and zoom keys to the frame while the focus is outside it. */
-function useDocumentKeys(send: (message: PageMessage) => void, commands: Readonly<Record<string, (() => void) | undefined>>): void {
+function useDocumentKeys(
+  send: (message: PageMessage) => void,
+  commands: Readonly<Record<string, (() => void) | undefined>>,
+): void {
   useCapturedKeys((event) => {
     const { key, ctrlKey, metaKey, altKey } = event;
     const { menu, dialog } = useOverlays.getState();

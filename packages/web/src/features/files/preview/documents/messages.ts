@@ -118,7 +118,14 @@ export const passedKeys: readonly string[] = ["Escape", "ArrowLeft", "ArrowRight
 export const zoomKeys: Readonly<Record<string, ZoomStep>> = { "+": "in", "=": "in", "-": "out", "0": "fit" };
 
 /** Returns "Find" for Ctrl+F and "Print" for Ctrl+P. The key code covers keyboards without Latin letters. */
-export function commandKeyOf({ key, code, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): "Find" | "Print" | undefined {
+export function commandKeyOf({
+  key,
+  code,
+  ctrlKey,
+  metaKey,
+  altKey,
+  shiftKey,
+}: KeyboardEvent): "Find" | "Print" | undefined {
   if (key === "Find" || key === "Print") return key;
   if (!(ctrlKey || metaKey) || altKey || shiftKey) return undefined;
   const commands: Record<string, "Find" | "Print"> = { KeyF: "Find", KeyP: "Print" };

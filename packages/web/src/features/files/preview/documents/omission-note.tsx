@@ -29,9 +29,7 @@ export function OmissionNote({ format, omission, onPages }: Props): ReactNode {
       : t("Check boxes, data bars, embedded objects or images in shapes may be missing or wrong in this preview.");
   return (
     <p className={styles["note"]} role="status">
-      {omission === "incomplete"
-        ? t("Parts of this file could not be displayed.")
-: simplified}{" "}
+      {omission === "incomplete" ? t("Parts of this file could not be displayed.") : simplified}{" "}
       {onPages !== undefined && data?.pages === true ? (
         <button type="button" onClick={onPages}>
           {t("Show print layout")}

@@ -21,7 +21,12 @@ export function placeOfPin({ boxes, turnCount }: PageLayout, pin: PointPin): { l
 }
 
 /** Returns the pin on a page that is nearest to a place in the frame, or undefined if the page is not visible. */
-export function pinNear(layout: PageLayout, page: number | undefined, leftPx: number, topPx: number): PointPin | undefined {
+export function pinNear(
+  layout: PageLayout,
+  page: number | undefined,
+  leftPx: number,
+  topPx: number,
+): PointPin | undefined {
   const box = layout.boxes.find((one) => one.page === page);
   return box && pinAt(layout, box.page, { x: (leftPx - box.left) / box.width, y: (topPx - box.top) / box.height });
 }

@@ -35,18 +35,26 @@ export function usePrinting(send: (message: PageMessage) => void, format: Format
     if (pages === undefined) return;
     if (event.kind === "unprintable" || (event.kind === "printed" && event.pageCount > pagesMax)) {
       stop();
-      showToast(t("This document cannot be printed here. Download it and print it from another app."), { isError: true });
+      showToast(t("This document cannot be printed here. Download it and print it from another app."), {
+        isError: true,
+      });
     } else if (event.kind === "printed" && event.page === pages.length + 1) requestNext([...pages, event]);
   };
   const pageCount = pages?.[0]?.pageCount ?? 1;
-  const progress = pages && (pages.length === pageCount ? <Printout pages={pages} /> : (
-    <div className={styles["link"]} role="status">
-      <label>
-        {t("Preparing to print…")} <progress value={pages.length / pageCount} />
-      </label>
-      <IconButton label={t("Cancel")} onClick={stop}><X size={18} /></IconButton>
-    </div>
-  ));
+  const progress =
+    pages &&
+    (pages.length === pageCount ? (
+      <Printout pages={pages} />
+    ) : (
+      <div className={styles["link"]} role="status">
+        <label>
+          {t("Preparing to print…")} <progress value={pages.length / pageCount} />
+        </label>
+        <IconButton label={t("Cancel")} onClick={stop}>
+          <X size={18} />
+        </IconButton>
+      </div>
+    ));
   return { start: format === "pdf" || format === "docx" ? () => requestNext([]) : undefined, onEvent, progress };
 }
 
@@ -60,13 +68,21 @@ function Printout({ pages }: { readonly pages: readonly PrintedPage[] }): ReactN
   }, [pages]);
   const loadedCount = useRef(0);
   const onLoad = () => ++loadedCount.current === pages.length && print();
-  const sizes = pages.map(({ page, widthPt, heightPt }) => `@page p${page} { size: ${widthPt}pt ${heightPt}pt; margin: 0 }`);
+  const sizes = pages.map(
+    ({ page, widthPt, heightPt }) => `@page p${page} { size: ${widthPt}pt ${heightPt}pt; margin: 0 }`,
+  );
   return createPortal(
     <div className={styles["printout"]}>
       <style>{sizes.join("")}</style>
       {pages.map(({ page, heightPt }) => (
         // The image is a little lower than the paper, so that rounding never adds an empty sheet.
-        <img key={page} src={urls[page - 1]} alt="" style={{ page: `p${page}`, height: `${heightPt - 1}pt` }} onLoad={onLoad} />
+        <img
+          key={page}
+          src={urls[page - 1]}
+          alt=""
+          style={{ page: `p${page}`, height: `${heightPt - 1}pt` }}
+          onLoad={onLoad}
+        />
       ))}
     </div>,
     document.body,

@@ -22,4 +22,3 @@ export function useFrame(
   useEffect(() => send.current?.({ kind: "theme", theme }), [theme]);
   return (message) => send.current?.(message);
 }
-

@@ -46,7 +46,10 @@ function editorOf(page: Page, file: ArrayBuffer, onReady: (editor: Editor) => vo
       <Menu.Insert />
     </>
   );
-  const hiddenRows = [<ContextMenu.Paste key="paste" hidden />, <ContextMenu.PasteWithoutFormatting key="plain" hidden />];
+  const hiddenRows = [
+    <ContextMenu.Paste key="paste" hidden />,
+    <ContextMenu.PasteWithoutFormatting key="plain" hidden />,
+  ];
   return (
     <DocxEditor
       document={new Uint8Array(file)}

@@ -47,8 +47,12 @@ onStart(async (page, container) => {
     goTo: (to) => viewer.scrollToPage(to - 1),
     async printablePage(number) {
       // The viewer does not expose its document, so the file is loaded a second time.
-      const loaded = (printed ??= await DocxDocument.load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), loadOptions));
-      const draw = (canvas: HTMLCanvasElement) => loaded.renderPage(canvas, number - 1, { width: canvas.width, dpr: 1 });
+      const loaded = (printed ??= await DocxDocument.load(
+        withoutTrailingBytes(await page.read(0, page.sizeBytes)),
+        loadOptions,
+      ));
+      const draw = (canvas: HTMLCanvasElement) =>
+        loaded.renderPage(canvas, number - 1, { width: canvas.width, dpr: 1 });
       return { ...loaded.pageSize(number - 1), pageCount: loaded.pageCount, draw };
     },
   };

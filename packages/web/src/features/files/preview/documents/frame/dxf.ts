@@ -16,7 +16,10 @@ const asianEncodings: Readonly<Record<string, string>> = { 932: "shift_jis", 936
 
 onStart(
   async (page, container) => {
-    const [file, font] = await Promise.all([page.read(0, page.sizeBytes), page.asset("standard_fonts/LiberationSans-Regular.ttf")]);
+    const [file, font] = await Promise.all([
+      page.read(0, page.sizeBytes),
+      page.asset("standard_fonts/LiberationSans-Regular.ttf"),
+    ]);
     const urlOf = (bytes: ArrayBuffer) => URL.createObjectURL(new Blob([bytes]));
     const sheet = container.appendChild(Object.assign(document.createElement("div"), { style: "height: 100%" }));
     const viewer = new DxfViewer(sheet, {

@@ -34,19 +34,29 @@ export function reportClicks(container: HTMLElement, page: Page): void {
     if (clicked?.dataset["pageNumber"] === undefined || getSelection()?.isCollapsed === false) return;
     const { left, top, width, height } = clicked.getBoundingClientRect();
     const point = { x: (clientX - left) / width, y: (clientY - top) / height };
-    page.send({ kind: "clicked", page: Number(clicked.dataset["pageNumber"]), ...point, isMouse: pointerType === "mouse" });
+    page.send({
+      kind: "clicked",
+      page: Number(clicked.dataset["pageNumber"]),
+      ...point,
+      isMouse: pointerType === "mouse",
+    });
   });
 }
 
 /** Scrolls to a point on a rotated page, unless it is already visible. */
 export function revealPoint(viewer: PDFViewer, page: number, { x, y }: PagePoint): void {
   const { left, top, width, height } = viewOf(viewer, page).div.getBoundingClientRect();
-  const distancePx = (atPx: number, sizePx: number) => (atPx > edgePx && atPx < sizePx - edgePx ? 0 : atPx - sizePx / 2);
+  const distancePx = (atPx: number, sizePx: number) =>
+    atPx > edgePx && atPx < sizePx - edgePx ? 0 : atPx - sizePx / 2;
   viewer.container.scrollBy(distancePx(left + x * width, innerWidth), distancePx(top + y * height, innerHeight));
 }
 
 /** Returns a page for printing, with the rotation that the user has chosen. */
-export async function printablePdfPage(pdf: PDFDocumentProxy, number: number, rotationDegrees: number): Promise<PrintablePage> {
+export async function printablePdfPage(
+  pdf: PDFDocumentProxy,
+  number: number,
+  rotationDegrees: number,
+): Promise<PrintablePage> {
   const page = await pdf.getPage(number);
   const viewportAt = (scale: number) => page.getViewport({ scale, rotation: page.rotate + rotationDegrees });
   const { width: widthPt, height: heightPt } = viewportAt(1);

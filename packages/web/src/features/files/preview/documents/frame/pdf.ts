@@ -67,14 +67,18 @@ onStart(
     reportClicks(container, page);
     viewer.setDocument(pdf);
     await viewer.firstPagePromise;
-    return { scroller: container, finder, zoom, 
-goTo: (to, point) => (point === undefined ? linkService.goToPage(to) : revealPoint(viewer, to, point)),
-rotate() {
-  const { currentPageNumber } = viewer;
-  viewer.pagesRotation += 90;
-  viewer.currentPageNumber = currentPageNumber;
-},
-printablePage: (number) => printablePdfPage(pdf, number, viewer.pagesRotation) };
+    return {
+      scroller: container,
+      finder,
+      zoom,
+      goTo: (to, point) => (point === undefined ? linkService.goToPage(to) : revealPoint(viewer, to, point)),
+      rotate() {
+        const { currentPageNumber } = viewer;
+        viewer.pagesRotation += 90;
+        viewer.currentPageNumber = currentPageNumber;
+      },
+      printablePage: (number) => printablePdfPage(pdf, number, viewer.pagesRotation),
+    };
   },
   (thrown) => {
     if (!(thrown instanceof Error)) return "unknown";

@@ -17,16 +17,30 @@ export interface PrintablePage {
 }
 
 /** Draws a page and sends it to the web app as an image, or reports that it cannot be drawn. */
-export function sendPrintedPage(send: (message: FrameMessage) => void, page: number, printable: Promise<PrintablePage> | undefined): void {
+export function sendPrintedPage(
+  send: (message: FrameMessage) => void,
+  page: number,
+  printable: Promise<PrintablePage> | undefined,
+): void {
   void printable
     ?.then(async ({ draw, pageCount, widthPt, heightPt }) => {
       const scale = Math.min(pixelsPerPtMax, Math.sqrt(canvasPixelsMax / (widthPt * heightPt)));
-      const canvas = Object.assign(document.createElement("canvas"), { width: widthPt * scale, height: heightPt * scale });
+      const canvas = Object.assign(document.createElement("canvas"), {
+        width: widthPt * scale,
+        height: heightPt * scale,
+      });
       await draw(canvas, scale);
       const image = await new Promise<Blob | null>((resolve) => canvas.toBlob(resolve));
       // This frees the canvas immediately.
       canvas.width = 0;
-      send({ kind: "printed", page, pageCount, widthPt, heightPt, bytes: await must(image, "a page has pixels").arrayBuffer() });
+      send({
+        kind: "printed",
+        page,
+        pageCount,
+        widthPt,
+        heightPt,
+        bytes: await must(image, "a page has pixels").arrayBuffer(),
+      });
     })
     .catch(() => send({ kind: "unprintable" }));
 }
