@@ -119,7 +119,8 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
   });
 
   test.each([1, 20_000])("changes that are %i lines apart are merged, and the caret stays", async (count) => {
-    const [name, middle] = [`merged-${count}.txt`, "a line\r\n".repeat(count)];
+    const name = `merged-${count}.txt`;
+    const middle = Array.from({ length: count }, (_, number) => `line ${number}\r\n`).join("");
     await view(name, `first\r\n${middle}last`);
     await press("Edit");
     await untilFocused(field);

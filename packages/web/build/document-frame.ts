@@ -93,6 +93,8 @@ async function bundle(input: string): Promise<string> {
     input,
     write: false,
     plugins: [rawImports, classicWorkers],
+    // The editor's HarfBuzz module cannot be part of a classic script. Without it, the browser measures the text.
+    external: (id, importer) => importer?.includes("@docx-editor.dev") === true && id.startsWith("./dist-"),
     // The libraries derive file URLs from this value, but never request them in the frame.
     transform: { define: { "import.meta.url": '"https://frame.invalid/"' } },
     output: { format: "iife", name: "bundle", strict: true, codeSplitting: false, minify: true },
@@ -103,6 +105,14 @@ async function bundle(input: string): Promise<string> {
 /** Supports `import text from "./file?raw"`, as Vite does. */
 const rawImports: RolldownPlugin = {
   name: "raw-imports",
+  // A package's list of exports does not match a path that has a query.
+  resolveId: {
+    filter: { id: /\?raw$/ },
+    async handler(id, importer) {
+      const resolved = await this.resolve(id.slice(0, -"?raw".length), importer);
+      return resolved && `${resolved.id}?raw`;
+    },
+  },
   load: {
     filter: { id: /\?raw$/ },
     handler: async (id) => ({ code: await readFile(id.slice(0, -"?raw".length), "utf8"), moduleType: "text" }),

@@ -1,20 +1,9 @@
-import { kindOf, mayBeTransportStream, type FileKind } from "@holdfast/base";
+import { kindOf, mayBeTransportStream } from "@holdfast/base";
 import { useEffect, useState, type ReactNode } from "react";
 import { thumbnailUrl, type FileVersion } from "../lib/addresses.ts";
 import { thumbnailState, wantThumbnail, type ThumbnailState } from "../lib/thumbnail-loader.ts";
 import styles from "./thumbnail.module.css";
 import { TypeTile } from "./type-tile.tsx";
-
-const kindsWithThumbnails: ReadonlySet<FileKind> = new Set([
-  "picture",
-  "video",
-  "music",
-  "pdf",
-  "document",
-  "sheet",
-  "slides",
-  "drawing",
-]);
 
 /** The fields of an entry that determine its thumbnail. */
 export interface Pictured extends FileVersion {
@@ -28,7 +17,7 @@ export interface Pictured extends FileVersion {
  * no thumbnail.
  */
 export function useThumbnail(entry: Pictured): string | undefined {
-  const mayHaveOne = kindsWithThumbnails.has(kindOf(entry)) || mayBeTransportStream(entry);
+  const mayHaveOne = !/folder|archive|text|code|font|other/.test(kindOf(entry)) || mayBeTransportStream(entry);
   const url = entry.sizeBytes > 0 && mayHaveOne ? thumbnailUrl(entry) : undefined;
   return useThumbnailState(url) === "ready" ? url : undefined;
 }

@@ -25,3 +25,13 @@ test("the edits turn my text into the merged text", () => {
     }),
   );
 });
+
+test("a last line without a line end is not joined with an added line", () => {
+  expect(mergeText("a\nb\n", "a\nb", "a\nb\nc\n")).toBeUndefined();
+  expect(mergeText("a\nb\n", "a\nb\nc", "a\nb\nd")).toBeUndefined();
+});
+
+test("texts with very many equal lines are not merged", () => {
+  const base = "0\n1\n".repeat(2000);
+  expect(mergeText(base, `mine\n${base}`, `${base}theirs`)).toBeUndefined();
+});
