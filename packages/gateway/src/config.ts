@@ -178,6 +178,10 @@ export const gatewaySettings = defineSettings({
     default: '{"to":"{to}","text":"{text}"}',
     help: "The request body for the SMS provider; {to} and {text} are replaced.",
   },
+  officeUrl: optionalText("The URL of Collabora Online or ONLYOFFICE, in which users edit documents together."),
+  officeCallbackUrl: optionalText(
+    "The URL at which the office server reaches Holdfast. It must be the same for all gateways. Defaults to --public-url.",
+  ),
   oidcIssuer: optionalText("The issuer URL of the OpenID Connect provider. Without it, single sign-on is off."),
   oidcName: optionalText("The provider's name on the sign-in page. Defaults to its host name."),
   oidcClientId: optionalText("The client id that the provider issued for Holdfast."),

@@ -4,6 +4,14 @@ import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/limits/sign-in-pace.ts";
 import type { ChangeFeedLimits } from "./fs/feed/change-feed.ts";
 
+/** The URLs that connect Holdfast and an office server. Neither has a trailing slash. */
+export interface OfficeConfig {
+  /** The URL at which browsers and gateways reach the office server. */
+  readonly url: string;
+  /** The URL at which the office server reaches Holdfast. It must be the same for all gateways. */
+  readonly callbackUrl: string;
+}
+
 /** The gateway's configuration, which does not change while it runs. */
 export interface GatewayConfig {
   /** The gateway's name, such as "gateway-1". The event log shows it as the actor of the gateway's own commands. */
@@ -21,6 +29,8 @@ export interface GatewayConfig {
   readonly pageUrl: string;
   /** Whether `pageUrl` was set with `--public-url`. Otherwise it is only a guess at the URL that users open. */
   readonly hasPublicUrl: boolean;
+  /** Undefined if no office server is configured. */
+  readonly office?: OfficeConfig | undefined;
   /** The domain that passkeys are bound to. If it is empty, the host at which the web app was opened is used. */
   readonly passkeyDomain: string;
   /** Files up to this size are staged, if the masters accept them. */

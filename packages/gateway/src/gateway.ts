@@ -31,6 +31,7 @@ import type { Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { S3Listener } from "./http/s3-endpoint.ts";
 import type { Messages } from "./messages/messages.ts";
+import type { OfficeServer } from "./office/office-server.ts";
 import type { Offsite } from "./offsite/offsite.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
@@ -56,6 +57,8 @@ export interface Gateway {
   readonly thumbnails: Thumbnails;
   /** Undefined if search covers only file names. */
   readonly indexer: Indexer | undefined;
+  /** Undefined if no office server is configured. */
+  readonly officeServer: OfficeServer | undefined;
   /** Returns whether an upload is in progress. */
   readonly isReceiving: () => boolean;
 

@@ -74,6 +74,7 @@ async function gatewayConfigOf(
     firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http), s3Key },
     pageUrl: pageUrlOf(values, http),
     hasPublicUrl: http.publicAddress !== undefined,
+    office: officeConfigOf(values, http),
     passkeyDomain: values.passkeyDomain,
     signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,
@@ -96,6 +97,17 @@ function httpConfigOf(values: GatewaySettings): HttpConfig {
     webDirectory: resolve(values.webDirectory),
     stopGraceMs: values.stopGraceSeconds * secondMs,
   };
+}
+
+function officeConfigOf(values: GatewaySettings, http: HttpConfig): GatewayConfig["office"] {
+  if (values.officeUrl === "") return undefined;
+  const parse = (flag: string, text: string): string => {
+    const url = /^https?:\/\/[^?#@]+$/.test(text) ? URL.parse(text) : null;
+    if (url === null) throw wrongSetting(`${flag} must be an http or https URL without a query, but it is "${text}".`);
+    return url.href.replace(/\/+$/, "");
+  };
+  const callbackUrl = parse("--office-callback-url", values.officeCallbackUrl || pageUrlOf(values, http));
+  return { url: parse("--office-url", values.officeUrl), callbackUrl };
 }
 
 function supervisorOf({ supervisor: address, supervisorSecretFile }: GatewaySettings): Supervisor | undefined {
@@ -148,6 +160,7 @@ async function stopServers(servers: readonly HttpServer[], gateway: Gateway): Pr
 /** Runs the steps of a start that validate settings, and discards their results. */
 async function checkSettings(values: GatewaySettings, logger: Logger): Promise<void> {
   void new TrustedProxies(httpConfigOf(values).trustedProxies);
+  officeConfigOf(values, httpConfigOf(values));
   if (planTls(values)?.source === "files") await createFileSource(values.tlsCertificate, values.tlsKey).next(undefined);
   await openMessagePorts(values, createNodeTimers());
   await openSignInProvider(values, logger);

@@ -22,11 +22,13 @@ export function createHttpHandlers(
   const sync = onFirstUse(async () => (await import("./sync/mount.ts")).createSyncMount(gateway, deps.logger));
   const webDav = onFirstUse(async () => (await import("./webdav/mount.ts")).createWebDavMount(gateway));
   const webDavParent = onFirstUse(async () => (await import("./webdav/mount.ts")).withWebDavParent(gateway, page));
+  const wopi = onFirstUse(async () => (await import("./wopi/mount.ts")).createWopiMount(gateway));
   const mounts: Mounts = [
     ["/api/", () => routes],
     ["/s/", () => links],
     ...connectPrefixes.map((prefix) => [prefix, () => connect] as const),
     ["/dav/", webDav],
+    ["/wopi/", wopi],
     ...syncPrefixes.map((prefix) => [prefix, sync] as const),
     ["/", ({ method }) => (method === "OPTIONS" || method === "PROPFIND" ? webDavParent() : page)],
   ];

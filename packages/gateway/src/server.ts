@@ -59,6 +59,7 @@ import type { JobWorker } from "./jobs/worker.ts";
 import { withBranding } from "./messages/branded-email.ts";
 import { createMessages, type Message, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
+import { OfficeServer } from "./office/office-server.ts";
 import type { OffsiteDeps } from "./offsite/deps.ts";
 import type { OffsiteWorker } from "./offsite/job-order.ts";
 import { Offsite } from "./offsite/offsite.ts";
@@ -163,6 +164,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     addresses: deps.addresses,
     s3Listener: deps.s3Listener ?? (() => undefined),
     ...files,
+    officeServer: config.office && new OfficeServer(config.office, clock),
     ...signIn,
     statusFeed,
     clusterMetrics: createClusterMetrics(masters, encryptor),

@@ -88,6 +88,17 @@ export const gatewaySettings = {
   smsUrl: { type: "text", default: "", help: "the URL of the SMS provider" },
   smsHeadersFile: { type: "text", default: "", help: "the file with HTTP headers for the SMS provider, one per line" },
   smsBody: { type: "text", default: "", help: "the request body for the SMS provider; {to} and {text} are replaced" },
+  officeUrl: {
+    heading: "Office server",
+    type: "text",
+    default: "",
+    help: "the URL of Collabora Online or ONLYOFFICE, in which users edit documents together",
+  },
+  officeCallbackUrl: {
+    type: "text",
+    default: "",
+    help: "the URL at which the office server reaches Holdfast, the same on all machines; defaults to --public-url",
+  },
   oidcIssuer: {
     heading: "Single sign-on",
     type: "text",

@@ -7,7 +7,7 @@ import { accessEpochField, type Credential } from "./suspension.ts";
 /** A signed-in client. */
 export interface SessionRecord extends Credential {
   readonly userId: number;
-  /** The kind of program that signed in, which is "browser" or "cli". No session is started for any other value. */
+  /** The kind of program that signed in, which is "browser" or "cli", or "office" for the office server. */
   readonly channel: string;
   readonly startedAtMs: number;
   readonly expiresAtMs: number;

@@ -14,6 +14,7 @@ import { createVictim, victimComment, type Victim } from "../testing/abuse/victi
 import { clientOf } from "../testing/connect-clients.ts";
 import { inviteGuest, Mailbox, signInGuest } from "../testing/guests.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { openDocument, startOfficeServer } from "../testing/office-server.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { apiOf } from "../testing/calls.ts";
 
@@ -27,6 +28,7 @@ const commentEvents = ["commentAdded", "threadResolved"];
 /** Each test sends thousands of requests, so its duration depends on the machine's load. This only stops a hang. */
 const timeout = 600_000;
 
+const office = await startOfficeServer();
 const mailbox = new Mailbox();
 let edge: HttpGateway;
 let origins: readonly string[];
@@ -57,7 +59,8 @@ beforeAll(async () => {
   elsewhere.process.random.bytes(1);
   ended.foreign = (await elsewhere.signIn()).token;
   await elsewhere.gateway.stop();
-  edge = await startHttpGateway({ http: { trustedProxies: ["127.0.0.1"] }, messageTransports: { email: mailbox } });
+  const [http, gateway] = [{ trustedProxies: ["127.0.0.1"] }, { office: office.config }];
+  edge = await startHttpGateway({ http, gateway, messageTransports: { email: mailbox } });
   for (const account of [mallory, { ...eve, channels: ["email"] }])
     await apiOf(edge.gateway, edge.caller, edge.scope()).createUser({
       isAdmin: false,
@@ -83,7 +86,7 @@ beforeAll(async () => {
   targets = everyTarget(victim);
   edge.cluster.onApplied((batch) => void batches.push(batch));
 });
-afterAll(async () => edge.stop());
+afterAll(async () => edge.stop().finally(office.stop));
 
 /** Revokes the session and the app password after both gateways have cached them. */
 async function endEverywhere(): Promise<void> {
@@ -192,6 +195,12 @@ test.each<[string, () => Promise<string> | string | undefined]>([
   expect(await attack(asNobody(name, await credential()))).toEqual([]);
 });
 
+test("the owner's office token for another file opens nothing", async () => {
+  const entryId = BigInt(await edge.store("open.docx", Buffer.from("open")));
+  const { accessToken } = await openDocument(edge, await signIn(ada, deviceToken), entryId);
+  expect(await attack(asNobody("an office token", accessToken))).toEqual([]);
+});
+
 test("other users cannot access an account", async () => {
   expect(await attack({ name: "another person", credential: () => signIn(mallory), isSomebody: true })).toEqual([]);
 });
@@ -272,7 +281,7 @@ test("other users can neither see nor break a lock, and editors cannot bypass it
   const entryId = must(victim.entryIds[0], "the victim has a folder");
   const { lock } = await locks().lock({ id: entryId }, { isDeep: true, ownerXml: "canary of the lock" });
   const other = { name: "another person", credential: async () => signIn(mallory), isSomebody: true };
-  const aboutLocks = targets.filter(({ name }) => name.endsWith("Locks"));
+  const aboutLocks = targets.filter(({ name }) => /Locks$|ockFile$|Document$/.test(name));
   expect(await attack(other, aboutLocks)).toEqual([]);
   await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });
   const editor = {
@@ -298,6 +307,7 @@ test(
     const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
     const ofCommenters = [...ofViewers, ...commentEvents];
     const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];
+    ofEditors.push("lockSet", "locksEnded");
     const roles = [
       ["a viewer", Role.VIEWER, ofViewers],
       ["a commenter", Role.COMMENTER, ofCommenters],

@@ -11,6 +11,7 @@ import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
 import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { OfficeService } from "@holdfast/proto/office/v1/office";
 import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
@@ -52,6 +53,7 @@ import { lifecycleHandlers } from "./services/lifecycle-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./services/link-service.ts";
 import { lockHandlers } from "./services/lock-service.ts";
 import { objectImportHandlers } from "./services/object-import-service.ts";
+import { officeHandlers } from "./services/office-service.ts";
 import { offsiteHandlers } from "./services/offsite-service.ts";
 import { photoHandlers } from "./services/photo-service.ts";
 import { rewindHandlers } from "./services/rewind-service.ts";
@@ -114,6 +116,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(ChangeService, changeHandlers),
   ...methodsOf(WarningService, warningHandlers),
   ...methodsOf(LockService, lockHandlers),
+  ...methodsOf(OfficeService, officeHandlers),
   ...methodsOf(LifecycleService, lifecycleHandlers),
   ...methodsOf(CommentService, commentHandlers),
   ...methodsOf(RewindService, rewindHandlers),

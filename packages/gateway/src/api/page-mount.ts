@@ -5,7 +5,7 @@ import type { HttpConfig } from "../http/http-config.ts";
 import type { HttpDeps, Mount } from "../http/http-handler.ts";
 import { passkeyDocuments, sendDocument } from "../http/public-documents.ts";
 import { isHealthCheck } from "../http/request-log.ts";
-import { StaticRoute } from "../http/static-route.ts";
+import { StaticRoute, type PageAdditions } from "../http/static-route.ts";
 import { trustDocuments } from "../http/tls/trust-page.ts";
 import { brandingOfPage } from "./routes/branding-routes.ts";
 import { serveHealth } from "./routes/health-routes.ts";
@@ -31,9 +31,17 @@ export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, m
       if (isHealthCheck(path)) return serveHealth(gateway, metrics, { path, response });
       const document = documents.get(path);
       if (document !== undefined) return sendDocument(request, response, document);
-      return page.serve(exchange, () => brandingOfPage(gateway));
+      return page.serve(exchange, () => additionsOf(gateway));
     },
 
     sendError,
   };
+}
+
+/** Tells the web app about the organisation's name and logo, and whether there is an office server. */
+async function additionsOf(gateway: Gateway): Promise<PageAdditions> {
+  const branding = await brandingOfPage(gateway);
+  const { office } = gateway.config;
+  if (office === undefined) return branding;
+  return { ...branding, head: `${branding.head}<meta name="office-server" />`, officeOrigin: new URL(office.url).origin };
 }

@@ -10,10 +10,8 @@ const pagePolicy = [
   "font-src 'self'",
   "connect-src 'self'",
   "worker-src 'self' blob:",
-  "frame-src 'self' blob:",
   "manifest-src 'self'",
   "base-uri 'none'",
-  "form-action 'self'",
   "frame-ancestors 'none'",
 ].join("; ");
 
@@ -46,9 +44,10 @@ export function setCommonHeaders(
   if (options.isSecure) response.setHeader("Strict-Transport-Security", "max-age=31536000");
 }
 
-/** Sets the security headers for the web app's pages and files. */
-export function setPageHeaders(request: IncomingMessage, response: ServerResponse): void {
-  response.setHeader("Content-Security-Policy", pagePolicy);
+/** Sets the security headers for the web app's pages and files. A page may post a form to a frame of `officeOrigin`. */
+export function setPageHeaders(request: IncomingMessage, response: ServerResponse, officeOrigin?: string): void {
+  const origins = officeOrigin === undefined ? "'self'" : `'self' ${officeOrigin}`;
+  response.setHeader("Content-Security-Policy", `${pagePolicy}; frame-src ${origins} blob:; form-action ${origins}`);
   response.setHeader("X-Frame-Options", "DENY");
   // Browsers obey `Cross-Origin-Opener-Policy` only over HTTPS and on localhost, and log an error if they receive it
   // elsewhere. Browsers send Sec-Fetch headers under the same conditions, so the policy is set only if the request has

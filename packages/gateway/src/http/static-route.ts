@@ -22,6 +22,8 @@ export interface PageAdditions {
   readonly head: string;
   /** Replaces the content of the `<title>` element. */
   readonly titleHtml?: string;
+  /** The origin of the office server, which the page may show in a frame. */
+  readonly officeOrigin?: string;
 }
 
 type PageResponse = PageAdditions & { readonly status: 200 | 404 };
@@ -136,7 +138,7 @@ function decodedPath(path: string): string {
 async function sendPage(exchange: Exchange, file: PageFile, page: PageResponse): Promise<void> {
   const { request, response } = exchange;
   if (basename(file.diskPath) === "frame.html") setFrameHeaders(response);
-  else setPageHeaders(request, response);
+  else setPageHeaders(request, response, page.officeOrigin);
   response.setHeader("Cache-Control", "no-cache");
   const tag = page.head === "" ? file.tag : file.tag.replace('"', `"${crc32(page.head).toString(36)}-`);
   response.setHeader("ETag", tag);

@@ -28,7 +28,7 @@ const fieldsByRule: Readonly<Record<FieldRule, string>> = {
     ip listen machine master masters message mustStayReason name nextStep node peers rack repairedDamage s3Address seeds
     sentence stoppedReason subject summary supervisor title waitingFor zone`,
   stack: "stack stderr",
-  url: "acmeUrl gatewayUrl issuer oidcIssuer publicUrl s3PublicUrl smsUrl",
+  url: "acmeUrl gatewayUrl issuer officeCallbackUrl officeUrl oidcIssuer publicUrl s3PublicUrl smsUrl",
   pseudonym: "data defaultUserEmail directory folder mailFrom path peerAddress recoverAccount",
 };
 

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, readFile, rename, rm, stat } from "node:fs/promises";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { expect } from "vitest";
 import { Workplace, type Client } from "./client.ts";
@@ -44,6 +44,32 @@ async function syncedShare(outer: Workplace, program: SyncProgram) {
 export function shareChecks(program: SyncProgram): Client["checks"] {
   return {
     ...teamFolderChecks(program),
+    async "a file that is locked by hand becomes read-only, and unsent changes are kept"(workplace) {
+      const { owner, editor, folder } = await syncedShare(workplace, program);
+      const send = async (who: Workplace, method: string, path: string) => {
+        const headers = { Authorization: `Bearer ${who.appPassword}`, "X-User-Lock": "1" };
+        const url = `${workplace.drive.url.replace(/\/$/, "")}/remote.php/webdav/${path}`;
+        expect((await fetch(url, { method, headers })).status).toBe(200);
+      };
+      const file = `${shared}/P/file`;
+      const expectAfterSync = async (isWritable: boolean, lockedPaths: readonly string[]) => {
+        await folder.sync();
+        expect(((await stat(folder.pathOf(file))).mode & 0o200) !== 0).toBe(isWritable);
+        if (program === "nextcloudcmd") expect(folder.lockedPaths()).toEqual(lockedPaths);
+      };
+      for (const [who, path] of [[owner, "P/file"], [editor, file]] as const) {
+        await send(who, "LOCK", path);
+        await expectAfterSync(who === editor, [file]);
+        await send(who, "UNLOCK", path);
+        await expectAfterSync(true, []);
+      }
+      await folder.write(file, "unsent");
+      await send(owner, "LOCK", "P/file");
+      for (const _ of [1, 2]) await folder.attempt();
+      const copies = (await folder.names()).filter((name) => name.startsWith(file));
+      expect(await Promise.all(copies.map((name) => readFile(folder.pathOf(name), "utf8")))).toContain("unsent");
+      expect(String(await owner.stored("/P/file"))).toBe("the owner's");
+    },
     async "unsent files outlast the end of a share and reach nobody else"(workplace) {
       const { owner, editor, entryId, folder, newAccount, shareFolder } = await syncedShare(workplace, program);
       await folder.write(`${shared}/P/secret`, "unsent");

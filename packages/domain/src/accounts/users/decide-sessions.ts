@@ -13,6 +13,7 @@ import {
   unchanged,
 } from "../../kernel/refusals.ts";
 import { sessionTable, type SessionRecord } from "../../kernel/sessions.ts";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -98,6 +99,29 @@ export function decideStartSession(
     ...(providerSession === undefined ? {} : { providerSession }),
   });
   return ok({ events, outcome: { userId } });
+}
+
+/** Starts the session with which the office server accesses a file. Errors: `invalidArgument`, `notFound`. */
+export function decideStartOfficeSession(
+  tables: TableReader,
+  { tokenSha256, userId, openerSha256, lifetimeMs }: CommandOf<"startOfficeSession">,
+  { atMs }: DecideContext,
+): DecideResult {
+  const problem = checkToken(tokenSha256) ?? checkToken(openerSha256);
+  if (problem !== undefined) return invalid(problem);
+  if (tables.get(sessionTable, [tokenSha256]) !== undefined) return invalid("This session token is already in use.");
+  // The gateway's cache may still contain a session that has just been revoked.
+  const opener = tables.get(sessionTable, [openerSha256]);
+  if (opener?.userId !== userId || isSuspended(tables, opener)) return notFound("session");
+  const { issuer, providerSessionId: sessionId } = opener;
+  const started: DomainEvent = {
+    kind: "officeSessionStarted",
+    tokenSha256,
+    userId,
+    expiresAtMs: atMs + Math.min(lifetimeMs, sessionLifetimeMsMax),
+    ...(issuer === "" ? {} : { providerSession: { issuer, sessionId } }),
+  };
+  return ok({ events: [...endSurplusSessions(tables, userId), started], outcome: { userId } });
 }
 
 /** Returns the events that end an account's oldest sessions to make room for a new session. */

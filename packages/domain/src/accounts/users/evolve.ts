@@ -101,6 +101,12 @@ export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStar
   orderedInsert(tables, sessionExpirySet, oldestFirstKey(expiresAtMs, tokenSha256));
 }
 
+/** Stores a session of the office server. */
+export function evolveOfficeSessionStarted(tables: Tables, event: EventOf<"officeSessionStarted">, context: EvolveContext): void {
+  const noSignIn = { client: "", address: "", failedAttempts: 0, signedInAtMs: 0 };
+  evolveSessionStarted(tables, { ...event, ...noSignIn, kind: "sessionStarted", channel: "office" }, context);
+}
+
 /** Records when the password was last entered in a session. */
 export function evolveSessionConfirmed(
   tables: Tables,

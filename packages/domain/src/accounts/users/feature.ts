@@ -21,12 +21,12 @@ import {
   decideEndSession,
   decideExpireSessions,
   decideRecordUse,
-  decideStartSession,
+  decideStartOfficeSession, decideStartSession,
 } from "./decide-sessions.ts";
 import { decideChangePassword, decideCreateUser, decideIssueSetupToken } from "./decide.ts";
 import { accountCommand, ofAccount } from "./declarations.ts";
 import {
-  evolveSessionConfirmed,
+  evolveOfficeSessionStarted, evolveSessionConfirmed,
   evolveSessionEnded,
   evolveSessionStarted,
   evolveSessionUsed,
@@ -95,6 +95,7 @@ export const usersFeature = [
   defineCommand("issuePasswordLink", { ...accountCommand, since: "first", decide: decideIssuePasswordLink }),
   defineCommand("setPasswordByLink", { ...accountCommand, since: "first", decide: decideSetPasswordByLink }),
   defineCommand("startSession", { ...accountCommand, since: "first", decide: decideStartSession }),
+  defineCommand("startOfficeSession", { ...accountCommand, since: "first", decide: decideStartOfficeSession }),
   defineCommand("confirmSession", { ...accountCommand, since: "first", decide: decideConfirmSession }),
   defineCommand("recordUse", { ...accountCommand, since: "first", decide: decideRecordUse }),
   defineCommand("endSession", { ...accountCommand, since: "first", decide: decideEndSession }),
@@ -217,6 +218,12 @@ export const usersFeature = [
       `${userName(tables, event.userId)} signed in ${event.channel === "cli" ? "on the command line" : "in a browser"}`,
     incident: ({ userId, address, client }) => ({ userId, address, subject: client }),
     timeline: accountEvent,
+  }),
+  defineEvent("officeSessionStarted", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveOfficeSessionStarted,
+    describe: ({ userId }, tables) => `${userName(tables, userId)} opened the office editor`,
   }),
   defineEvent("sessionConfirmed", {
     ...unannounced,

@@ -1,4 +1,5 @@
 import { asAccount, dayMs, hourMs, roles } from "@holdfast/base";
+import { LockKind } from "@holdfast/proto/model/v1/model";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import fc from "fast-check";
@@ -206,6 +207,15 @@ describe("what rules leave alone", () => {
     world.applyRules();
     expect(world.keys()).toEqual(["b"]);
     expectDaysLeft(1);
+  });
+
+  test("a file that the author of the rules has locked by hand is kept", () => {
+    const [entryId = 0] = ["a", "b"].map((key) => world.put(key).entryId);
+    const lock = { lockKind: LockKind.MANUAL, token: "manual:1", appPasswordSha256: new Uint8Array(0) };
+    world.must({ kind: "lockFile", userId, entryId, ...lock } as DomainCommand);
+    world.must(everything);
+    world.applyRules();
+    expect(world.keys()).toEqual(["a"]);
   });
 
   test("a nested bucket with its own versioning is not affected", () => {

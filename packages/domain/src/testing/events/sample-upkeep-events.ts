@@ -11,4 +11,5 @@ export const upkeepSampleEvents: readonly DomainEvent[] = [
   { kind: "indexesBackfilled", versionIds: [2600], chunkIds: [7], nextVersionId: 2601, nextChunkId: 8 },
   { kind: "lifecyclePassSaved", entryId: 1760, day: 21_915, prefixIndex: 0, after: "logs/a" },
   { kind: "appDataSet", entryId: 1760, isOn: true },
+  { kind: "officeSessionStarted", tokenSha256: new Uint8Array(32).fill(30), userId: 1, expiresAtMs: 1_800_043_200_000 },
 ];

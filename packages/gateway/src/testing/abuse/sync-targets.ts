@@ -25,7 +25,7 @@ function linesOfUser(user: string, { entryIds }: Victim): readonly Line[] {
   const byName = "<like><prop><displayname/></prop><literal>%anar%</literal></like>";
   const favourites = `<filter-files ${ownCloud}><filter-rules><favorite>1</favorite></filter-rules></filter-files>`;
   return [
-    ["GET PATCH PROPFIND PUT DELETE MOVE", `${files}/${file}`, { to: `${files}/taken` }],
+    ["GET PATCH PROPFIND PUT DELETE MOVE LOCK UNLOCK", `${files}/${file}`, { to: `${files}/taken` }],
     ["REPORT", `${files}`, { body: favourites }],
     ["PROPFIND", `${uploads}`],
     ["MOVE", `${uploads}/any/.file`, { to: `${files}/${file}` }],
@@ -61,7 +61,7 @@ export function syncTargets(victim: Victim) {
     methods.split(" ").map((method) => {
       const path = address.replace(/\?.*/, "");
       const route = syncRoutes.find((one) => one.pattern.test(path) && (one.methods?.includes(method) ?? true));
-      const headers = { Destination: to, "X-Recalculate-Hash": "MD5" };
+      const headers = { Destination: to, "X-Recalculate-Hash": "MD5", "X-User-Lock": "1" };
       const parts = { method, headers, ...(body === undefined ? {} : { body }) };
       return { route: must(route, "an attack has a route"), send: (by: RawRequest) => sendRequest(by, address, parts) };
     }),

@@ -4,6 +4,7 @@ import { permissionOfMethod, servedMethods } from "../../api/connect-routes.ts";
 import { apiRoutes } from "../../api/routes/mount.ts";
 import type { Permission } from "../../auth/policy.ts";
 import { davMethods } from "../../webdav/serve.ts";
+import { wopiOperations } from "../../wopi/operations.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
 import { syncTargets } from "./sync-targets.ts";
@@ -24,6 +25,7 @@ export function everyTarget(victim: Victim): readonly Target[] {
     ...apiRoutes.map((route) => routeTarget(route, victim)),
     ...davMethods.map((method) => davTarget(method)),
     ...syncTargets(victim),
+    ...[...wopiOperations.keys()].map((operation) => wopiTarget(operation, victim)),
     ...servedMethods.map(({ method }) => methodTarget(method, victim)),
   ];
 }
@@ -112,4 +114,14 @@ function davTarget(method: string): Target {
           sendRequest(to, path, { method, headers: { Destination }, ...(body === undefined ? {} : { body }) }),
     ),
   };
+}
+
+/** Builds a WOPI request for the victim's file, with the attacker's credential as the access token. */
+function wopiTarget(operation: string, { wopiPath }: Victim): Target {
+  const [, method = "", suffix = "", override = ""] = /^(\w+)(\S*) ?(.*)$/.exec(operation) ?? [];
+  const headers = { "X-WOPI-Override": override, "X-WOPI-Lock": "taken" };
+  const parts = { method, headers, ...(override === "PUT" && { body: "taken over" }) };
+  const send = (to: RawRequest) => sendRequest(to, `${wopiPath}${suffix}?access_token=${encodeURIComponent(to.credential ?? "")}`, parts);
+  // Every credential except a token for this file is refused outright.
+  return { name: `WOPI ${operation}`, permission: "read", isAboutThings: false, requests: [send] };
 }

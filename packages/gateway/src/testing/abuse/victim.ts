@@ -10,6 +10,7 @@ import { Sharing } from "../../auth/sharing.ts";
 import { Requester } from "../../fs/requester.ts";
 import { clientOf } from "../connect-clients.ts";
 import { ada, type HttpGateway } from "../http-gateway.ts";
+import { openDocument } from "../office-server.ts";
 import type { FieldValues } from "./requests-naming.ts";
 import { apiOf } from "../calls.ts";
 
@@ -19,6 +20,8 @@ export interface Victim {
   readonly entryIds: readonly bigint[];
   readonly uploadId: string;
   readonly archiveId: string;
+  /** The path at which the office server accesses the file in the folder. */
+  readonly wopiPath: string;
   readonly linkId: bigint;
   /** The link that makes a bucket public through S3. It must give no access through any other protocol. */
   readonly bucketLinkId: bigint;
@@ -81,6 +84,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   return {
     userId: caller.userId,
     entryIds,
+    wopiPath: (await openDocument(edge, token, must(fileIds[0], "the folder has a file"))).path,
     uploadId,
     archiveId,
     linkId: link.linkId,

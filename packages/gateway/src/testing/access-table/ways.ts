@@ -223,6 +223,7 @@ export const ways: readonly Way[] = [
   way("s", "grant an access request", alive, answerRequest("GrantAccessRequest")),
   way("s", "decline an access request", alive, answerRequest("DeclineAccessRequest")),
 
+  way("e", "lock by hand", files, lockByHand),
   way("b", "break a lock", alive, breakOwnersLock),
 
   { ...way("p", "app data: set", folders, about("SetAppData", undefined, "device")), needsSession: true },
@@ -247,6 +248,12 @@ function answerRequest(method: "GrantAccessRequest" | "DeclineAccessRequest"): W
     const requesterId = await scene.requestAccess(method === "GrantAccessRequest" ? "granted" : "declined", entryId);
     return asker.call(method, { entryId, requesterId, role: "ROLE_VIEWER" }, "accessRequest");
   };
+}
+
+async function lockByHand({ asker, entryId }: Attempt): Promise<RawAnswer> {
+  const answer = await asker.call("LockFile", { entryId }, "lock");
+  if (answer.isServed) await asker.call("UnlockFile", { entryId }, "lock");
+  return answer;
 }
 
 async function breakOwnersLock({ asker, scene, entryId }: Attempt): Promise<RawAnswer> {

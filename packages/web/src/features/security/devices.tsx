@@ -1,5 +1,5 @@
 import type { SessionInfo } from "@holdfast/proto/drive/v1/drive";
-import { Laptop, Smartphone, SquareTerminal } from "lucide-react";
+import { FilePenLine, Laptop, Smartphone, SquareTerminal } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatWhen } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
@@ -17,7 +17,11 @@ import { followChange, useSecurityQuery } from "./security-queries.ts";
 export function Devices(): ReactNode {
   const { data, error } = useSecurityQuery("sessions", () => sessions.listSessions({}));
   const all = data?.sessions ?? [];
-  const others = all.filter(({ isCurrent }) => !isCurrent);
+  // The office server has a session for each file that was opened. They are shown, and signed out, as one device.
+  const ofOffice = all.filter(isOfOffice);
+  const others = [...all.filter((session) => !session.isCurrent && !isOfOffice(session)), ...ofOffice.slice(0, 1)];
+  const signOut = (session: SessionInfo) =>
+    Promise.all((isOfOffice(session) ? ofOffice : [session]).map(({ sessionId }) => sessions.revokeSession({ sessionId })));
   const own = all.filter(({ isCurrent }) => isCurrent);
   return (
     <SecuritySection
@@ -41,7 +45,7 @@ export function Devices(): ReactNode {
             key={session.sessionId}
             session={session}
             onSignOut={() =>
-              followChange(sessions.revokeSession({ sessionId: session.sessionId }), t("The device was signed out"))
+              followChange(signOut(session), t("The device was signed out"))
             }
           />
         ))}
@@ -50,12 +54,21 @@ export function Devices(): ReactNode {
   );
 }
 
+function isOfOffice({ channel }: SessionInfo): boolean {
+  return channel === "office";
+}
+
+function describeDevice(session: SessionInfo) {
+  if (isOfOffice(session)) return { icon: FilePenLine, title: t("Office editor") };
+  if (session.channel === "cli") return { icon: SquareTerminal, title: t("Command line") };
+  return { icon: isHandheld(session.client) ? Smartphone : Laptop, title: clientWords(session.client) };
+}
+
 function Device({ session, onSignOut }: { readonly session: SessionInfo; readonly onSignOut: () => void }): ReactNode {
-  const isTerminal = session.channel === "cli";
-  const title = isTerminal ? t("Command line") : clientWords(session.client);
+  const { icon, title } = describeDevice(session);
   return (
     <SecurityItem
-      icon={isTerminal ? SquareTerminal : isHandheld(session.client) ? Smartphone : Laptop}
+      icon={icon}
       title={title}
       detail={describeUse(session)}
       isHighlighted={session.isCurrent}

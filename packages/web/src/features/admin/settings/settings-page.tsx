@@ -12,6 +12,7 @@ import { BrandingSetting } from "./branding-setting.tsx";
 import { ByMachine } from "./by-machine.tsx";
 import { TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
 import { MailSetting } from "./mail-setting.tsx";
+import { OfficeSetting } from "./office-setting.tsx";
 import { Setting } from "./setting.tsx";
 
 /** `/admin/settings`: shows the settings that most organisations change. */
@@ -22,6 +23,7 @@ export function GeneralSettings(): ReactNode {
       <MailSetting />
       <AlertSetting />
       <BrandingSetting />
+      <OfficeSetting />
       {fleet?.trashDays !== undefined && <TrashSetting days={fleet.trashDays} />}
     </AdminSheet>
   );
