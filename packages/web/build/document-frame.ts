@@ -64,6 +64,8 @@ async function buildFrameFiles(): Promise<FrameFiles> {
     for (const name of (await readdir(join(pdfjs, folder))).sort())
       // Skip QuickJS, which would run the scripts in a PDF, and the fallbacks for browsers without WebAssembly.
       if (!/quickjs|nowasm/i.test(name)) copied.set(`${folder}/${name}`, join(pdfjs, folder, name));
+  // These empty files were saved by LibreOffice.
+  for (const name of ["blank.xlsx", "blank.pptx"]) copied.set(name, join(sources, name));
   const files = new Map<string, string | Buffer>();
   for (const [name, path] of copied) files.set(name, await readFile(path));
   for (const format of ["docx", "xlsx", "pptx", "pdf", "dxf"])

@@ -30,6 +30,9 @@ const VersionViewer = lazy(() =>
 
 const Editor = lazy(() => import("../features/files/editor/editor.tsx").then((module) => ({ default: module.Editor })));
 
+const OfficeEditor = lazy(() =>
+  import("../features/files/office/office-editor.tsx").then((module) => ({ default: module.OfficeEditor })),
+);
 const WordEditor = lazy(() =>
   import("../features/files/editor/word/word-editor.tsx").then((module) => ({ default: module.WordEditor })),
 );
@@ -100,6 +103,8 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
       return account !== undefined && <Editor account={account} entryId={dialog.entryId} encoding={dialog.encoding} />;
     case "wordEditor":
       return account !== undefined && <WordEditor account={account} entryId={dialog.entryId} />;
+    case "officeEditor":
+      return <OfficeEditor key={dialog.entryId} entryId={dialog.entryId} />;
     case "share":
       return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />;
     case "transfer":

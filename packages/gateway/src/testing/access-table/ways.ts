@@ -189,6 +189,7 @@ export const ways: readonly Way[] = [
   way("e", "replace in parts", files, async (attempt) =>
     upload(attempt.asker, { ...(await addressOf(attempt)), conflict: "CONFLICT_POLICY_REPLACE" }),
   ),
+  way("e", "lock by hand", files, lockByHand),
   way("e", "make private", files, about("MakeFilePrivate", undefined, "link")),
   way("e", "restore a version", files, about("RestoreVersion", olderVersion)),
   way(
@@ -223,7 +224,6 @@ export const ways: readonly Way[] = [
   way("s", "grant an access request", alive, answerRequest("GrantAccessRequest")),
   way("s", "decline an access request", alive, answerRequest("DeclineAccessRequest")),
 
-  way("e", "lock by hand", files, lockByHand),
   way("b", "break a lock", alive, breakOwnersLock),
 
   { ...way("p", "app data: set", folders, about("SetAppData", undefined, "device")), needsSession: true },

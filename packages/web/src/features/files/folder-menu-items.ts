@@ -11,6 +11,8 @@ import {
   Link2,
   ListChecks,
   PencilLine,
+  Presentation,
+  Sheet,
   Star,
   StarOff,
   TextAlignStart,
@@ -25,6 +27,7 @@ import { downloadEntries } from "./download.ts";
 import { areStarred, entriesOf, folderName } from "./drive-store.ts";
 import { noParentId } from "./model/entry.ts";
 import { clear, selectAll } from "./model/selection.ts";
+import { hasOfficeServer } from "./office/office-types.ts";
 import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
 import { copyItemLink } from "../sharing/copy-link.tsx";
@@ -32,12 +35,17 @@ import { copyItemLink } from "../sharing/copy-link.tsx";
 /** Returns the menu items that add something to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
-  const newFile = (extension: "txt" | "md" | "docx") => () => openDialog({ kind: "newFile", parentId, extension });
+  const newFile = (extension: "txt" | "md" | "docx" | "xlsx" | "pptx") => () => openDialog({ kind: "newFile", parentId, extension });
+  const officeItems = [
+    { label: t("New spreadsheet"), icon: Sheet, isRare: true, onSelect: newFile("xlsx") },
+    { label: t("New presentation"), icon: Presentation, isRare: true, onSelect: newFile("pptx") },
+  ];
   return [
     { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
     { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
     { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
     { label: t("New Word document"), icon: FileText, startsGroup: true, isRare: true, onSelect: newFile("docx") },
+    ...(hasOfficeServer() ? officeItems : []),
     { label: t("New text file"), icon: TextAlignStart, isRare: true, onSelect: newFile("txt") },
     { label: t("New Markdown file"), icon: TextAlignStart, isRare: true, onSelect: newFile("md") },
   ];

@@ -12,6 +12,7 @@ import {
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { drive } from "../../lib/rpc.ts";
 import type { Pictured } from "../../ui/thumbnail.tsx";
+import { isOwnManual } from "../files/locks/own-locks.ts";
 import { hashRanges, type FileRange } from "./range-hashes.ts";
 
 export interface ExistingFile extends Pictured {
@@ -20,7 +21,7 @@ export interface ExistingFile extends Pictured {
   readonly isSame: boolean;
   /** Whether the stored content is lost. `isSame` is then false, because uploading the file restores it. */
   readonly isLost: boolean;
-  /** Whether a client has locked the file, or holds a deep lock on a folder above it. */
+  /** Whether a lock on the file, or a deep lock on a folder above it, keeps the user from replacing it. */
   readonly isLocked: boolean;
   /** Whether other people have access to the file, and so may replace it at the same time. */
   readonly isShared: boolean;
@@ -60,7 +61,7 @@ export async function findExisting(
       modifiedAtMs: modifiedTimeOf(entry),
       isSame: !isLost && (await hasSameBytes(entry, local)),
       isLost,
-      isLocked: activeLocks(entry, [...folder.ancestors, folder.entry]).length > 0,
+      isLocked: !activeLocks(entry, [...folder.ancestors, folder.entry]).every(isOwnManual),
       isShared: [...folder.ancestors, folder.entry, entry].some((one) => one.isShared === true),
     };
   } catch (thrown) {

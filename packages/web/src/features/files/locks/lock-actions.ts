@@ -1,9 +1,8 @@
 import { isVirtualFolder, must } from "@holdfast/base";
-import { LockKind, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
+import type { Entry, Lock } from "@holdfast/proto/model/v1/model";
 import { formatList } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { randomHex } from "../../../lib/random.ts";
-import { useChrome } from "../../../ui/chrome-store.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
@@ -12,6 +11,7 @@ import { noParentId } from "../model/entry.ts";
 import { adopt } from "../operations.ts";
 import { may } from "../permissions.ts";
 import { lockClient } from "./lock-client.ts";
+import { isOwn, isOwnManual } from "./own-locks.ts";
 
 /** Returns the locks that protect an entry: its own locks, followed by the deep locks of its loaded ancestors. */
 export function locksOf(entryId: number): readonly Lock[] {
@@ -29,16 +29,6 @@ export function locksOf(entryId: number): readonly Lock[] {
 /** Whether the user may break a lock. */
 export function mayBreak(lock: Lock): boolean {
   return isOwn(lock) || may("share", Number(lock.entryId));
-}
-
-/** Whether the signed-in user holds the lock. */
-export function isOwn({ holderEmail }: Lock): boolean {
-  return holderEmail === useChrome.getState().email;
-}
-
-/** Whether the signed-in user has taken the lock by hand. */
-export function isOwnManual(lock: Lock): boolean {
-  return lock.kind === LockKind.MANUAL && isOwn(lock);
 }
 
 /** Explains why the user cannot remove a lock. */

@@ -1,61 +1,35 @@
-import { Dialog } from "@base-ui/react/dialog";
 import { secondMs } from "@holdfast/base";
 import type { OpenDocumentResponse } from "@holdfast/proto/office/v1/office";
-import { useRouter } from "@tanstack/react-router";
-import { ArrowLeft, TriangleAlert } from "lucide-react";
 import { useEffect, useId, useRef, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { officeClient } from "../../../lib/office-client.ts";
 import { problemOf, useQuery } from "../../../lib/query.ts";
 import { nowMs } from "../../../lib/time.ts";
-import { Button, IconButton } from "../../../ui/button.tsx";
-import { Modal } from "../../../ui/modal.tsx";
+import { Button } from "../../../ui/button.tsx";
 import { closeDialog } from "../../../ui/overlay-store.ts";
-import editorStyles from "../editor/editor.module.css";
-import { focusTarget } from "../grid/use-list-focus.ts";
-import frameStyles from "../preview/preview.module.css";
-import styles from "./office-editor.module.css";
+import { EditorWindow, NotOpened, ProblemBanner } from "../editor/editor-window.tsx";
+import styles from "../editor/editor.module.css";
 
 const checkIntervalMs = 30 * secondMs;
 
 /** Shows the office server's editor in the full window. The office server saves the file, even after this has closed. */
 export function OfficeEditor({ entryId }: { readonly entryId: number }): ReactNode {
-  const { data: opened, error } = useOpenDocument(entryId);
-  const { history } = useRouter();
-  useEffect(() => history.subscribe(({ action }) => action.type !== "REPLACE" && closeDialog()), [history]);
-  if (opened === undefined) {
-    if (error === null) return <div className={frameStyles["preview"]} aria-busy />;
-    const footer = <Button onClick={closeDialog}>{t("Close")}</Button>;
-    return <Modal title={t("This file can’t be edited here")} text={problemOf(error)} onClose={closeDialog} footer={footer} />;
-  }
+  const { data: opened, error, refetch } = useOpenDocument(entryId);
+  const reason = problemOf(error);
+  if (opened === undefined) return <NotOpened reason={reason || undefined} />;
+  const check = () => void refetch();
+  const status = error === null ? t("Changes are saved automatically") : t("Not saved");
   return (
-    <Dialog.Root open disablePointerDismissal>
-      <Dialog.Portal>
-        <Dialog.Popup
-          className={`${frameStyles["preview"]} ${editorStyles["editor"]}`}
-          finalFocus={() => focusTarget() ?? true}
-        >
-          <header className={`${frameStyles["head"]} ${editorStyles["head"]}`}>
-            <IconButton label={t("Close the editor")} onClick={closeDialog}>
-              <ArrowLeft size={20} />
-            </IconButton>
-            <div className={frameStyles["words"]}>
-              <Dialog.Title className={frameStyles["title"] ?? ""}>{opened.name}</Dialog.Title>
-            </div>
-          </header>
-          {error !== null && (
-            <div className={editorStyles["trouble"]} role="alert">
-              <TriangleAlert size={18} aria-hidden />
-              <p>
-                <b>{t("Your changes may not be saved. To keep them, download a copy from the editor’s File menu.")}</b>{" "}
-                {problemOf(error)}
-              </p>
-            </div>
-          )}
-          <Frame key={opened.accessToken} opened={opened} />
-        </Dialog.Popup>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <EditorWindow name={opened.name} status={status} fieldSelector="iframe" onSave={check} onLeave={closeDialog}>
+      <div>
+        {error !== null && (
+          <ProblemBanner text={t("Your changes can’t be saved now. To keep them, download a copy from the editor’s File menu. {reason}", { reason })}>
+            <Button onClick={check}>{t("Try again")}</Button>
+          </ProblemBanner>
+        )}
+      </div>
+      <Frame key={opened.accessToken} opened={opened} />
+    </EditorWindow>
   );
 }
 
@@ -88,7 +62,7 @@ function Frame({ opened }: { readonly opened: OpenDocumentResponse }): ReactNode
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => form.current?.submit(), []);
   return (
-    <>
+    <div className={styles["document"]}>
       <form ref={form} hidden method="post" action={opened.editorUrl} target={name}>
         <input type="hidden" name="access_token" value={opened.accessToken} />
         <input type="hidden" name="access_token_ttl" value={String(opened.expiresAtMs)} />
@@ -96,10 +70,8 @@ function Frame({ opened }: { readonly opened: OpenDocumentResponse }): ReactNode
       <iframe
         name={name}
         title={t("Office editor")}
-        className={styles["frame"]}
         allow="clipboard-read *; clipboard-write *; fullscreen *"
-        onLoad={({ currentTarget }) => currentTarget.focus()}
       />
-    </>
+    </div>
   );
 }

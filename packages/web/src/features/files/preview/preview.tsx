@@ -69,7 +69,7 @@ interface PreviewProps {
  */
 export function Preview(props: PreviewProps): ReactNode {
   // The viewer is unmounted while the editor is open, so that it does not compete for keys and the focus.
-  const isEditing = useOverlays(({ dialog }) => dialog?.kind === "editor" || dialog?.kind === "wordEditor");
+  const isEditing = useOverlays(({ dialog }) => ["editor", "wordEditor", "officeEditor"].includes(dialog?.kind ?? ""));
   return isEditing ? null : <OpenPreview {...props} />;
 }
 
