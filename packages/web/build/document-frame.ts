@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { build, type Plugin as RolldownPlugin } from "rolldown";
 import type { Plugin } from "vite";
+import { blankPresentation, blankSpreadsheet } from "./blank-files.ts";
 
 const sources = fileURLToPath(new URL("../src/features/files/preview/documents/frame/", import.meta.url));
 const pdfjs = fileURLToPath(new URL("../node_modules/pdfjs-dist/", import.meta.url));
@@ -64,8 +65,6 @@ async function buildFrameFiles(): Promise<FrameFiles> {
     for (const name of (await readdir(join(pdfjs, folder))).sort())
       // Skip QuickJS, which would run the scripts in a PDF, and the fallbacks for browsers without WebAssembly.
       if (!/quickjs|nowasm/i.test(name)) copied.set(`${folder}/${name}`, join(pdfjs, folder, name));
-  // These empty files were saved by LibreOffice.
-  for (const name of ["blank.xlsx", "blank.pptx"]) copied.set(name, join(sources, name));
   const files = new Map<string, string | Buffer>();
   for (const [name, path] of copied) files.set(name, await readFile(path));
   for (const format of ["docx", "xlsx", "pptx", "pdf", "dxf"])
@@ -74,6 +73,7 @@ async function buildFrameFiles(): Promise<FrameFiles> {
   files.set("blank-a4.docx", await blankDocument(11_906, 16_838));
   files.set("blank-letter.docx", await blankDocument(12_240, 15_840));
   files.set("pdf-worker.js", await bundle(join(pdfjs, "legacy/build/pdf.worker.min.mjs")));
+  files.set("blank.xlsx", blankSpreadsheet()).set("blank.pptx", blankPresentation());
   const hash = createHash("sha256");
   for (const [name, content] of files) hash.update(name).update(content);
   return { folder: `frame-${hash.digest("hex").slice(0, 10)}`, files };

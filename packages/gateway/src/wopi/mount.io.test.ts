@@ -99,6 +99,10 @@ test("a save through WebDAV after a broken lock is reported, and stays a version
   expect(await put(ofAnn, "ab")).toMatchObject({ status: 409, json: { COOLStatusCode: 1010 } });
   expect(await statusOf(ofAnn, "PUT", held, "ab")).toBe(200);
   expect((await owner.files.listVersions(entryId)).map(({ sizeBytes }) => sizeBytes)).toEqual([2n, 7n, 1n, 8n]);
+  for (let count = 0; count < 40; count++) await send(ofAnn, "PUT", held, `${count}`);
+  const outside = (await owner.files.listVersions(entryId)).find(({ sizeBytes }) => sizeBytes === 7n);
+  await owner.files.restoreVersion(entryId, must(outside, "later saves do not push it out").versionId);
+  expect(await owner.read(path)).toBe("outside");
 });
 
 /** Starts a save, and runs `interfere` after the gateway has checked the request, but before the body arrives. */

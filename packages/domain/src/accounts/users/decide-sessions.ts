@@ -124,10 +124,15 @@ export function decideStartOfficeSession(
   return ok({ events: [...endSurplusSessions(tables, userId), started], outcome: { userId } });
 }
 
-/** Returns the events that end an account's oldest sessions to make room for a new session. */
+/**
+ * Returns the events that end an account's oldest sessions to make room for a new session. Sessions of the office server
+ * end first, so that opening many documents signs out no device.
+ */
 function endSurplusSessions(tables: TableReader, userId: number): DomainEvent[] {
   const surplus = orderedPage(tables, sessionsSet(userId), { offset: sessionsOfUserMax - 1, limit: sessionsOfUserMax });
-  return surplus.map(sessionEndedEvent);
+  if (surplus.length === 0) return [];
+  const ofOffice = sessionsOf(tables, userId).findLast(({ session }) => session.channel === "office");
+  return ofOffice === undefined ? surplus.map(sessionEndedEvent) : [{ kind: "sessionEnded", tokenSha256: ofOffice.tokenSha256 }];
 }
 
 /** Records that the user has entered the password again. The gateway has checked it. */

@@ -1,12 +1,13 @@
 import { asAccount, dayMs, minuteMs, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import { LockKind, type Role } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, LockKind, type Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { hasLocks, ownLocks } from "../../tree/access/locks.ts";
+import { decideReviewLocks } from "./upkeep.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
 const [docsId, fileId, otherId] = [4, 5, 6] as const;
@@ -68,6 +69,28 @@ test("a manual lock ends when a manager breaks it, or its holder loses access", 
   expect([run(cy, breaking), run(cy, saving()), run(bob, byHand)]).toEqual(["done", "done", "done"]);
   share(bob, roles.viewer);
   expect(run(cy, saving())).toBe("done");
+});
+
+test("a manual lock does not block deleting its file's owner or emptying the trash, and ends with its holder's account", () => {
+  run(bob, byHand);
+  run(ann, trashing(otherId));
+  world.must({ kind: "emptyTrash", userId: ann });
+  const { entryId: inheritedId } = world.must({ kind: "removeUser", userId: ann, heirId: cy });
+  expect([run(cy, trashing(inheritedId)), run(bob, saving())]).toEqual(["locked", "done"]);
+  world.must({ kind: "removeUser", userId: bob, heirId: 0 });
+  world.apply(decideReviewLocks(world.tables, world.atMs));
+  expect(hasLocks(world.tables)).toBe(false);
+});
+
+test("a manual lock follows its file into a team folder, and does not block deleting that team folder", () => {
+  const team = { userId: ann, name: "Studio", managerName: "ann@example.org", quotaBytes: 0 };
+  const { entryId: rootId, userId: teamId } = world.must({ kind: "createTeamFolder", ...team });
+  run(ann, byHand);
+  expect(run(ann, moveEntry({ entryId: fileId, targetParentId: rootId, consent: AccessConsent.PUBLIC }))).toBe("done");
+  const lockedCounts = [docsId, rootId].map((id) => world.ask(asAccount(ann), "listLocked", { folderId: BigInt(id) }).totalCount);
+  expect(lockedCounts).toEqual([0, 1]);
+  world.must({ kind: "removeTeamFolder", userId: cy, teamId, heirEmail: "cy@example.org" });
+  expect([run(cy, { kind: "breakLocks", entryId: fileId }), run(cy, trashing(rootId))]).toEqual(["done", "done"]);
 });
 
 test("naming a lock's token neither takes it over nor changes its kind", () => {

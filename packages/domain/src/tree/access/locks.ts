@@ -182,7 +182,8 @@ export function writeLocks(tables: Tables, entryId: number, locks: readonly Lock
     for (const folderId of folderIds) orderedInsert(tables, lockedBelowSet(folderId), idKey(entryId));
     orderedInsert(tables, lockExpirySet, expiryKey(entryId, locks));
     for (const lock of locks) countLock(tables, lock, 1);
-    const kinds = locks.some(({ lockKind }) => lockKind !== webDavKind.lockKind) ? locks : undefined;
+    const isAllWebDav = locks.every(({ lockKind }) => lockKind === webDavKind.lockKind);
+    const kinds = isAllWebDav ? undefined : locks.map(({ lockKind, coeditorIds }) => ({ lockKind, coeditorIds }));
     tables.set(lockTable, [entryId], { locks, folderIds, kinds });
   }
   if (isLocked === (before !== undefined)) return;
