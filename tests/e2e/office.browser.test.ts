@@ -2,7 +2,11 @@ import { hourMs, must, roles } from "@holdfast/base";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
-import { startOfficeServer, wopiSender, type FakeOfficeServer } from "../../packages/gateway/src/testing/office-server.ts";
+import {
+  startOfficeServer,
+  wopiSender,
+  type FakeOfficeServer,
+} from "../../packages/gateway/src/testing/office-server.ts";
 import { dropFiles, goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
 import { chooseFromMore } from "./src/choose-action.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -30,7 +34,10 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
   test("the office editor opens new and existing files, renews its token after a sleep, and warns of a problem", async () => {
     const send = wopiSender([site.cluster.origin]);
     const { page, problems, context } = await site.enter({ path: `/f/${await site.makeFolder("Office")}` });
-    for (const [item, name] of [["New presentation", "Untitled.pptx"], ["New spreadsheet", "Untitled.xlsx"]] as const) {
+    for (const [item, name] of [
+      ["New presentation", "Untitled.pptx"],
+      ["New spreadsheet", "Untitled.xlsx"],
+    ] as const) {
       await press(page, "New");
       await page.getByRole("menuitem", { name: item }).click();
       await press(page, "Create file");
@@ -59,7 +66,8 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
 
     await goWithin(page, "/security");
     await press(page, "Sign out Office editor");
-    for (const access of [first, renewed]) await expect.poll(async () => (await send(access, "GetFile")).status).toBe(401);
+    for (const access of [first, renewed])
+      await expect.poll(async () => (await send(access, "GetFile")).status).toBe(401);
 
     await goWithin(page, "/admin/settings");
     await page.getByText("Holdfast and the office server can reach each other.").waitFor();
@@ -81,7 +89,8 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
       await rowOf(by, "plan.dwg").click({ button: "right" });
       await chooseFromMore(by, item);
       if (by === owner) await press(owner, "Break the lock");
-      for (const one of [page, owner]) await rowOf(one, "plan.dwg").getByLabel(`Locked by ${collaborator.email}`).waitFor({ state });
+      for (const one of [page, owner])
+        await rowOf(one, "plan.dwg").getByLabel(`Locked by ${collaborator.email}`).waitFor({ state });
     };
     await choose(page, "Lock file", "visible");
     await dropFiles(page, [{ name: "plan.dwg", text: "second" }]);

@@ -43,5 +43,9 @@ async function additionsOf(gateway: Gateway): Promise<PageAdditions> {
   const branding = await brandingOfPage(gateway);
   const { office } = gateway.config;
   if (office === undefined) return branding;
-  return { ...branding, head: `${branding.head}<meta name="office-server" />`, officeOrigin: new URL(office.url).origin };
+  return {
+    ...branding,
+    head: `${branding.head}<meta name="office-server" />`,
+    officeOrigin: new URL(office.url).origin,
+  };
 }

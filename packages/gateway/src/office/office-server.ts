@@ -1,4 +1,14 @@
-import { errorMessageOf, extensionOf, HoldfastError, ignoringKinds, isHoldfastError, minuteMs, parseObject, phrase, secondMs } from "@holdfast/base";
+import {
+  errorMessageOf,
+  extensionOf,
+  HoldfastError,
+  ignoringKinds,
+  isHoldfastError,
+  minuteMs,
+  parseObject,
+  phrase,
+  secondMs,
+} from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import type { OfficeConfig } from "../gateway-config.ts";
 
@@ -22,7 +32,10 @@ export class OfficeServer {
     const isFresh = this.#clock.monotonicMs() < (this.#cached?.untilMs ?? 0);
     const templates = isFresh ? this.#cached?.templates : await this.#discover().catch(ignoringKinds("precondition"));
     if (templates === undefined)
-      throw new HoldfastError("precondition", phrase("The office server is not responding. Try again later, or ask your administrator to check it."));
+      throw new HoldfastError(
+        "precondition",
+        phrase("The office server is not responding. Try again later, or ask your administrator to check it."),
+      );
     const template = templates.get(extensionOf(file.name));
     if (template === undefined)
       throw new HoldfastError("precondition", phrase("The office server cannot edit this type of file."));
@@ -69,7 +82,11 @@ export class OfficeServer {
 
   async #request(name: string, json?: object) {
     const url = `${this.config.url}/hosting/${name}`;
-    const post = json && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(json) };
+    const post = json && {
+      method: "POST",
+      headers: { "Content-Type": "application/json" },
+      body: JSON.stringify(json),
+    };
     try {
       const response = await fetch(url, { ...post, redirect: "manual", signal: AbortSignal.timeout(timeoutMs) });
       return { url, status: response.status, body: Buffer.from(await response.arrayBuffer()) };
@@ -79,7 +96,9 @@ export class OfficeServer {
       const advice = /certificate/i.test(reason)
         ? "Give the office server a valid certificate, or name your certificate authority in NODE_EXTRA_CA_CERTS."
         : "Check that the office server is running, and that it and the gateway can reach each other.";
-      throw new HoldfastError("precondition", `The gateway got no response from ${url} (${reason}). ${advice}`, { cause });
+      throw new HoldfastError("precondition", `The gateway got no response from ${url} (${reason}). ${advice}`, {
+        cause,
+      });
     }
   }
 }

@@ -22,7 +22,9 @@ beforeEach(async () => {
 async function send(who: SyncAccount, method: "LOCK" | "UNLOCK", more: Record<string, string> = {}) {
   const headers = { ...desktop, "X-User-Lock": "1", ...more };
   const response = await who.send(method, who.root + (who.id === ann.id ? own : received), { headers });
-  const values = [...(await response.text()).matchAll(/<nc:([\w-]+)>([^<]+)/g)].map(([, name = "", value]) => [name, value] as const);
+  const values = [...(await response.text()).matchAll(/<nc:([\w-]+)>([^<]+)/g)].map(
+    ([, name = "", value]) => [name, value] as const,
+  );
   return { status: response.status, ...Object.fromEntries(values) };
 }
 
@@ -31,7 +33,8 @@ test("a lock blocks everybody but its holder, and the responses say who holds it
   expect(await send(bob, "LOCK", { "If-Match": '"outdated"' })).toEqual({ status: 412 });
   const { tag } = (await bob.files.stat({ path: received })).entry;
   expect(await send(bob, "LOCK", { "If-Match": `"${tag}"` })).toMatchObject({ status: 200, ...byBob });
-  for (const method of ["LOCK", "UNLOCK"] as const) expect(await send(ann, method)).toMatchObject({ status: 423, ...byBob });
+  for (const method of ["LOCK", "UNLOCK"] as const)
+    expect(await send(ann, method)).toMatchObject({ status: 423, ...byBob });
   expect(await ann.status("PUT", ann.root + own, { body: "by Ann" })).toBe(423);
   const otherDevice = await bob.withPassword({});
   await otherDevice.store(received, "by Bob");
@@ -41,7 +44,10 @@ test("a lock blocks everybody but its holder, and the responses say who holds it
 
 test("clients notice a lock by the ETags of its folders and the file's permissions, but its own ETag stays", async () => {
   const etags = async () => ({ ...(await ann.property("d:getetag")), ...(await bob.property("d:getetag")) });
-  for (const [method, lock, ofAnn, ofBob] of [["LOCK", "1", "RGDNVWK", "SG"], ["UNLOCK", "0", "RGDNVW", "SGW"]] as const) {
+  for (const [method, lock, ofAnn, ofBob] of [
+    ["LOCK", "1", "RGDNVWK", "SG"],
+    ["UNLOCK", "0", "RGDNVW", "SGW"],
+  ] as const) {
     const before = await etags();
     await send(ann, method);
     const unchanged = Object.entries(await etags()).filter(([path, etag]) => before[path] === etag);

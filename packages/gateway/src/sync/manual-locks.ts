@@ -25,9 +25,10 @@ const valuesByName: Readonly<Record<string, (lock: Lock | undefined) => string |
 };
 
 /** The live properties that describe a file's manual lock. */
-export const lockProperties = Object.entries(valuesByName).map(
-  ([name, valueOf]): LiveProperty<Resource> => ({ name, read: ({ entry }) => valueOf(manualLockOf(entry)) }),
-);
+export const lockProperties = Object.entries(valuesByName).map(([name, valueOf]): LiveProperty<Resource> => ({
+  name,
+  read: ({ entry }) => valueOf(manualLockOf(entry)),
+}));
 
 /** Serves LOCK and UNLOCK. A request without the header `X-User-Lock` is about an ordinary WebDAV lock. */
 export async function serveLocking(request: DavRequest): Promise<void> {

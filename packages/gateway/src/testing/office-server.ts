@@ -10,7 +10,8 @@ import type { HttpGateway } from "./http-gateway.ts";
 
 /** The URL templates have the forms of Collabora Online and ONLYOFFICE, and a wrong origin, as they do behind a proxy. */
 const collabora = "http://internal:9980/browser/0b27e85/cool.html?";
-const onlyOffice = "http://internal/hosting/wopi/cell/edit?&lt;rs=DC_LLCC&amp;&gt;&lt;ui=UI_LLCC&amp;&gt;&lt;wopisrc=WOPI_SOURCE&amp;&gt;&amp;";
+const onlyOffice =
+  "http://internal/hosting/wopi/cell/edit?&lt;rs=DC_LLCC&amp;&gt;&lt;ui=UI_LLCC&amp;&gt;&lt;wopisrc=WOPI_SOURCE&amp;&gt;&amp;";
 const discovery = `<wopi-discovery><net-zone name="external-http"><app name="any">
   ${["docx", "pptx", "txt"].map((ext) => `<action name="edit" ext="${ext}" urlsrc="${collabora}"/>`).join("")}
   <action name="edit" ext="xlsx" urlsrc="${onlyOffice}"/><action name="view" ext="pdf" urlsrc="${collabora}"/>
@@ -50,7 +51,12 @@ export async function openDocument(edge: HttpGateway, sessionToken: string, entr
  */
 export function wopiSender(origins: readonly string[]) {
   let count = 0;
-  return async ({ path, accessToken }: WopiAccess, operation: string, headers: Record<string, string> = {}, body = "") => {
+  return async (
+    { path, accessToken }: WopiAccess,
+    operation: string,
+    headers: Record<string, string> = {},
+    body = "",
+  ) => {
     const suffix = operation === "GetFile" || operation === "PUT" ? "/contents" : "";
     const isRead = operation === "GetFile" || operation === "CheckFileInfo";
     const response = await fetch(

@@ -43,7 +43,11 @@ const statusOf = async (...request: Parameters<SendWopi>) => (await send(...requ
 
 /** Ann and then Bob open a document of a third user. Ann may edit its folder, and Bob only the file itself. */
 async function openTogether() {
-  const [owner, ann, bob] = [await SyncAccount.create(edge), await SyncAccount.create(edge), await SyncAccount.create(edge)];
+  const [owner, ann, bob] = [
+    await SyncAccount.create(edge),
+    await SyncAccount.create(edge),
+    await SyncAccount.create(edge),
+  ];
   await owner.store(path, "original");
   await owner.share("/Plans", ann);
   await owner.share(path, bob);
@@ -53,7 +57,8 @@ async function openTogether() {
   let time = (await send(ofAnn, "CheckFileInfo")).json["LastModifiedTime"];
   expect([(await send(ofAnn, "GetFile")).text, await statusOf(ofAnn, "LOCK", held)]).toEqual(["original", 200]);
   const ofBob = await open(bob, second);
-  const put = (by: WopiAccess, content: string) => send(by, "PUT", { ...held, "X-COOL-WOPI-Timestamp": String(time) }, content);
+  const put = (by: WopiAccess, content: string) =>
+    send(by, "PUT", { ...held, "X-COOL-WOPI-Timestamp": String(time) }, content);
   /** Unlike `put`, this remembers the time in the response. */
   const save = async (by: WopiAccess, content: string) => {
     const { status, json } = await put(by, content);
@@ -68,7 +73,10 @@ test("users of two gateways edit one document, and either of them saves, renews 
   expect(ofBob.editorUrl).toBe(ofAnn.editorUrl);
   const source = encodeURIComponent(office.config.callbackUrl + ofAnn.path);
   expect(ofAnn.editorUrl).toBe(`${office.config.url}/browser/0b27e85/cool.html?WOPISrc=${source}&lang=en`);
-  expect((await send(ofBob, "CheckFileInfo")).json).toMatchObject({ UserCanWrite: true, UserFriendlyName: bob.caller.email });
+  expect((await send(ofBob, "CheckFileInfo")).json).toMatchObject({
+    UserCanWrite: true,
+    UserFriendlyName: bob.caller.email,
+  });
   const rename = () => owner.files.move({ id: parentId }, { name: "Renamed" });
   await expect(rename()).rejects.toThrow(`"offer.docx" is being edited by ${ann.caller.email}, ${bob.caller.email}.`);
   const large = "by Bob".repeat(50_000);
@@ -108,7 +116,10 @@ test("a save through WebDAV after a broken lock is reported, and stays a version
 /** Starts a save, and runs `interfere` after the gateway has checked the request, but before the body arrives. */
 async function saveAround({ path: source, accessToken }: WopiAccess, interfere: () => Promise<unknown>) {
   const headers = { ...held, "X-WOPI-Override": "PUT", Expect: "100-continue" };
-  const request = httpRequest(`${edge.origin}${source}/contents?access_token=${accessToken}`, { method: "POST", headers });
+  const request = httpRequest(`${edge.origin}${source}/contents?access_token=${accessToken}`, {
+    method: "POST",
+    headers,
+  });
   await once(request, "continue");
   await interfere();
   return (await answerTo(request.end("late"))).status;
@@ -161,7 +172,10 @@ test("a file that is locked by hand can be edited only by the user who locked it
   expect([status, headers.get("x-wopi-lock")]).toEqual([409, ""]);
   expect(headers.get("x-wopi-lockfailurereason")).toContain(ann.caller.email);
   expect([await statusOf(await open(ann), "LOCK", held), await save(ofAnn, "by Ann")]).toEqual([200, 200]);
-  expect([(await send(ofBob, "CheckFileInfo")).json["UserCanWrite"], await save(ofBob, "by Bob")]).toEqual([false, 409]);
+  expect([(await send(ofBob, "CheckFileInfo")).json["UserCanWrite"], await save(ofBob, "by Bob")]).toEqual([
+    false,
+    409,
+  ]);
 });
 
 test("a guest who may edit can save, and a viewer cannot open the editor", async () => {
@@ -194,7 +208,9 @@ test("a token opens nothing but its file, outlasts a sign-out, can be revoked, a
   expect(await statusOf(own, "GetFile")).toBe(404);
   const change = { oldPassword: ada.password, newPassword: "another long password" };
   await edge.gateway.sessions.changePassword(owner.caller, change, edge.scope());
-  await expect.poll(async () => [await statusOf(other, "GetFile"), await statusOf(other, "GetFile")]).toEqual([401, 401]);
+  await expect
+    .poll(async () => [await statusOf(other, "GetFile"), await statusOf(other, "GetFile")])
+    .toEqual([401, 401]);
   const log = JSON.stringify(logger.records);
   expect([log.includes('"WOPI"'), log.includes(own.accessToken)]).toEqual([true, false]);
 });
@@ -235,7 +251,8 @@ test("frequent saves keep the original, do not flood the activity, and raise no 
   await send(editors[0], "LOCK", held);
   const lineCount = async () => (await owner.api.listActivity({ entryId })).lines.length;
   const before = await lineCount();
-  for (let count = 0; count < 60; count++) expect(await save(must(editors[count % 2], "an editor"), `${count}`)).toBe(200);
+  for (let count = 0; count < 60; count++)
+    expect(await save(must(editors[count % 2], "an editor"), `${count}`)).toBe(200);
   expect((await lineCount()) - before).toBeLessThanOrEqual(2);
   expect((await owner.files.listVersions(entryId)).at(-1)?.sizeBytes).toBe(8n);
   expect((await clientOf(edge, WarningService, (await signIn(owner)).token).listWarnings({})).warnings).toEqual([]);
@@ -246,7 +263,9 @@ test("a restore ends the tokens, and gives each document a new id", async () => 
   const stored = await edge.put("a.docx", Buffer.from("a"), { headers: { Authorization: `Bearer ${token}` } });
   const entryId = BigInt(((await stored.json()) as { entryId: string }).entryId);
   const before = await openDocument(edge, token, entryId);
-  await (await backUp(edge))();
+  await (
+    await backUp(edge)
+  )();
   await expect.poll(() => statusOf(before, "GetFile")).toBe(401);
   expect((await openDocument(edge, (await edge.signIn()).token, entryId)).path).not.toBe(before.path);
 });

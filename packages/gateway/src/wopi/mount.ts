@@ -65,7 +65,8 @@ async function requestOf(gateway: Gateway, exchange: Exchange): Promise<WopiRequ
 /** Sends the errors for which office servers expect a particular response, and throws all others. */
 async function sendRefusal({ exchange, files, entry }: WopiRequest, thrown: unknown): Promise<void> {
   const { response } = exchange;
-  if (isHoldfastError(thrown, "versionConflict")) return sendJson(response, 409, { COOLStatusCode: changedInStorageCode });
+  if (isHoldfastError(thrown, "versionConflict"))
+    return sendJson(response, 409, { COOLStatusCode: changedInStorageCode });
   if (isHoldfastError(thrown, "quotaExceeded", "noSpace")) {
     await drainIfFull(exchange, thrown);
     return sendJson(response, 413, { message: thrown.message });
@@ -73,6 +74,12 @@ async function sendRefusal({ exchange, files, entry }: WopiRequest, thrown: unkn
   if (!isHoldfastError(thrown, "locked") && !isFailedPrecondition(thrown, "NoSuchLock")) throw thrown;
   response.setHeader("X-WOPI-Lock", lockIdOf((await files.stat({ id: entry.entryId })).entry));
   // Collabora Online shows this reason to the user. A header can contain only ASCII.
-  response.setHeader("X-WOPI-LockFailureReason", thrown.message.normalize("NFD").replaceAll(/\p{M}/gu, "").replaceAll(/[^ -~]/g, "?"));
+  response.setHeader(
+    "X-WOPI-LockFailureReason",
+    thrown.message
+      .normalize("NFD")
+      .replaceAll(/\p{M}/gu, "")
+      .replaceAll(/[^ -~]/g, "?"),
+  );
   sendJson(response, 409, { message: thrown.message });
 }

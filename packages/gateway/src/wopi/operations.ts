@@ -76,12 +76,21 @@ async function putFile(request: WopiRequest): Promise<void> {
 }
 
 /** Stores the body, even if the office server's lock has expired or was broken, because the edits exist nowhere else. */
-async function save({ exchange, files, entry, lockToken }: WopiRequest): Promise<Pick<Entry, "arrivedAtMs" | "versionId">> {
+async function save({
+  exchange,
+  files,
+  entry,
+  lockToken,
+}: WopiRequest): Promise<Pick<Entry, "arrivedAtMs" | "versionId">> {
   // ONLYOFFICE uses the same lock id whenever it opens a file.
   const editSession = `${lockToken}:${officeLockOf(entry)?.createdAtMs}`;
   // The condition also keeps the token from replacing another file that has taken this name in the meantime.
   const rules = { ifVersionId: entry.versionId, editSession };
-  const { versionId } = await files.write({ parent: { id: entry.parentId }, name: entry.name }, uploadOf(exchange), rules);
+  const { versionId } = await files.write(
+    { parent: { id: entry.parentId }, name: entry.name },
+    uploadOf(exchange),
+    rules,
+  );
   // If there already is a newer version, the result matches no version, and the next save reports the conflict.
   const { arrivedAtMs } = (await files.stat({ id: entry.entryId })).entry;
   return { arrivedAtMs, versionId };

@@ -21,7 +21,10 @@ const tokenPrefix = "wopi:";
 export function lockTokenIn({ request }: Exchange, name: "x-wopi-lock" | "x-wopi-oldlock"): string | undefined {
   const lockId = header(request, name) ?? "";
   if (lockId.length > lockIdLengthMax)
-    throw new HoldfastError("invalidArgument", `A lock id can have at most ${lockIdLengthMax} characters. Nothing was changed.`);
+    throw new HoldfastError(
+      "invalidArgument",
+      `A lock id can have at most ${lockIdLengthMax} characters. Nothing was changed.`,
+    );
   return lockId === "" ? undefined : tokenPrefix + Buffer.from(lockId, "latin1").toString("base64url");
 }
 

@@ -93,7 +93,10 @@ export class SyncFolder {
   /** Returns the files that nextcloudcmd has recorded as locked. The desktop client's menu shows this state. */
   lockedPaths(): unknown[] {
     using database = new DatabaseSync(globSync(this.pathOf(".{_,}sync_*.db"))[0] ?? "");
-    return database.prepare("SELECT path FROM metadata WHERE lock = 1").all().map((row) => row["path"]);
+    return database
+      .prepare("SELECT path FROM metadata WHERE lock = 1")
+      .all()
+      .map((row) => row["path"]);
   }
 
   /** Skips the 25-second wait after a failure, as "Sync now" does in the desktop clients. */

@@ -57,7 +57,10 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
         expect(((await stat(folder.pathOf(file))).mode & 0o200) !== 0).toBe(isWritable);
         if (program === "nextcloudcmd") expect(folder.lockedPaths()).toEqual(lockedPaths);
       };
-      for (const [who, path] of [[owner, "P/file"], [editor, file]] as const) {
+      for (const [who, path] of [
+        [owner, "P/file"],
+        [editor, file],
+      ] as const) {
         await send(who, "LOCK", path);
         await expectAfterSync(who === editor, [file]);
         await send(who, "UNLOCK", path);

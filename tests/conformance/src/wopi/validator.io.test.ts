@@ -4,7 +4,8 @@ import { startHttpGateway } from "../../../../packages/gateway/src/testing/http-
 import { openDocument, startOfficeServer, wopiSender } from "../../../../packages/gateway/src/testing/office-server.ts";
 import { runValidator, validatorFolder } from "./validator.ts";
 
-const groups = "CheckFileInfoSchema BaseWopiViewing Locks GetLock ExtendedLockLength EditFlows FileVersion PutRelativeFileUnsupported";
+const groups =
+  "CheckFileInfoSchema BaseWopiViewing Locks GetLock ExtendedLockLength EditFlows FileVersion PutRelativeFileUnsupported";
 
 test.skipIf(!existsSync(validatorFolder))("37 of the WOPI validator's 38 cases pass through two gateways", async () => {
   const office = await startOfficeServer();

@@ -77,7 +77,10 @@ function holds(validator: XmlElement, answer: Answer, state: State): boolean {
     case "JsonResponseContentValidator":
       return childrenOf(validator).every((property) => hasProperty(property, answer, state));
     case "JsonSchemaValidator":
-      return fits(answer.json, JSON.parse(readFileSync(join(validatorFolder, `${Schema}.json`), "utf8").trim()) as JsonSchema);
+      return fits(
+        answer.json,
+        JSON.parse(readFileSync(join(validatorFolder, `${Schema}.json`), "utf8").trim()) as JsonSchema,
+      );
     default:
       return false;
   }
@@ -101,7 +104,8 @@ function isExpected(rule: XmlElement, value: unknown, state: State): boolean {
   const { ExpectedValue, ExpectedStateKey, ShouldMatch } = attributesOf(rule);
   const expected = ExpectedStateKey === undefined ? ExpectedValue : String(state.get(ExpectedStateKey));
   if (expected === undefined) return true;
-  const isMatch = rule.name === "StringRegexProperty" ? new RegExp(expected).test(String(value)) : String(value) === expected;
+  const isMatch =
+    rule.name === "StringRegexProperty" ? new RegExp(expected).test(String(value)) : String(value) === expected;
   return isMatch === (ShouldMatch !== "false");
 }
 
@@ -116,7 +120,10 @@ interface JsonSchema {
   readonly not?: JsonSchema;
 }
 
-function fits(value: unknown, { type, format, maxLength = Infinity, required = [], properties = {}, oneOf, not }: JsonSchema): boolean {
+function fits(
+  value: unknown,
+  { type, format, maxLength = Infinity, required = [], properties = {}, oneOf, not }: JsonSchema,
+): boolean {
   const fields = Object(value) as Record<string, unknown>;
   return [
     type === undefined || [type].flat().includes(Number.isInteger(value) ? "integer" : typeof value),

@@ -132,7 +132,9 @@ function endSurplusSessions(tables: TableReader, userId: number): DomainEvent[] 
   const surplus = orderedPage(tables, sessionsSet(userId), { offset: sessionsOfUserMax - 1, limit: sessionsOfUserMax });
   if (surplus.length === 0) return [];
   const ofOffice = sessionsOf(tables, userId).findLast(({ session }) => session.channel === "office");
-  return ofOffice === undefined ? surplus.map(sessionEndedEvent) : [{ kind: "sessionEnded", tokenSha256: ofOffice.tokenSha256 }];
+  return ofOffice === undefined
+    ? surplus.map(sessionEndedEvent)
+    : [{ kind: "sessionEnded", tokenSha256: ofOffice.tokenSha256 }];
 }
 
 /** Records that the user has entered the password again. The gateway has checked it. */

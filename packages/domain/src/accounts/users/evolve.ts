@@ -102,7 +102,11 @@ export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStar
 }
 
 /** Stores a session of the office server. */
-export function evolveOfficeSessionStarted(tables: Tables, event: EventOf<"officeSessionStarted">, context: EvolveContext): void {
+export function evolveOfficeSessionStarted(
+  tables: Tables,
+  event: EventOf<"officeSessionStarted">,
+  context: EvolveContext,
+): void {
   const noSignIn = { client: "", address: "", failedAttempts: 0, signedInAtMs: 0 };
   evolveSessionStarted(tables, { ...event, ...noSignIn, kind: "sessionStarted", channel: "office" }, context);
 }

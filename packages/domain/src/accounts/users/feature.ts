@@ -21,12 +21,14 @@ import {
   decideEndSession,
   decideExpireSessions,
   decideRecordUse,
-  decideStartOfficeSession, decideStartSession,
+  decideStartOfficeSession,
+  decideStartSession,
 } from "./decide-sessions.ts";
 import { decideChangePassword, decideCreateUser, decideIssueSetupToken } from "./decide.ts";
 import { accountCommand, ofAccount } from "./declarations.ts";
 import {
-  evolveOfficeSessionStarted, evolveSessionConfirmed,
+  evolveOfficeSessionStarted,
+  evolveSessionConfirmed,
   evolveSessionEnded,
   evolveSessionStarted,
   evolveSessionUsed,

@@ -25,8 +25,28 @@ import { checkPlannedQuota } from "../../changes/saving/upload-quota.ts";
 import { aliveEntry, destination, idOrPath } from "../../tree/access/access.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
-import { deepLocks, isManual, lockCountsOf, ownLocks, shownLock, userIdsOf, webDavKind, type PlacedLock } from "../../tree/access/locks.ts";
-import { checkAllSeen, endEvents, hasAccess, isActive, isPresented, lockedBelow, locksCovering, mayEdit, mayUse, setEvent } from "./judge.ts";
+import {
+  deepLocks,
+  isManual,
+  lockCountsOf,
+  ownLocks,
+  shownLock,
+  userIdsOf,
+  webDavKind,
+  type PlacedLock,
+} from "../../tree/access/locks.ts";
+import {
+  checkAllSeen,
+  endEvents,
+  hasAccess,
+  isActive,
+  isPresented,
+  lockedBelow,
+  locksCovering,
+  mayEdit,
+  mayUse,
+  setEvent,
+} from "./judge.ts";
 import { lockedRefusal, mayBreak, type Asker } from "./refusal.ts";
 
 /**
@@ -117,11 +137,17 @@ export function checkLockToken(token: string, lengthMax = 100): Refused | undefi
 }
 
 /** Returns the name of the app password that takes a lock, or an empty string for a session. Errors: `unauthenticated`. */
-export function deviceNameOf(tables: TableReader, { userId }: AccountPrincipal, appPasswordSha256: Uint8Array): Result<string, Refusal> {
+export function deviceNameOf(
+  tables: TableReader,
+  { userId }: AccountPrincipal,
+  appPasswordSha256: Uint8Array,
+): Result<string, Refusal> {
   if (appPasswordSha256.length === 0) return ok("");
   if (appPasswordSha256.length !== sha256Bytes) return malformedSha256;
   const password = tables.get(appPasswordTable, [appPasswordSha256]);
-  return password?.userId === userId ? ok(password.name) : refuse("unauthenticated", "This app password has been revoked.");
+  return password?.userId === userId
+    ? ok(password.name)
+    : refuse("unauthenticated", "This app password has been revoked.");
 }
 
 /**
@@ -149,7 +175,9 @@ export function decideRefreshLock(
   { timeoutSeconds }: CommandOf<"refreshLock">,
   { account, found, atMs }: Request,
 ): DecideResult {
-  const lock = locksCovering(tables, found).find((one) => one.lockKind === webDavKind.lockKind && isPresented(one, account) && hasAccess(tables, one, atMs));
+  const lock = locksCovering(tables, found).find(
+    (one) => one.lockKind === webDavKind.lockKind && isPresented(one, account) && hasAccess(tables, one, atMs),
+  );
   if (lock === undefined) return noSuchLock;
   const { ancestorIds } = must(locate(tables, lock.entryId), "a lock that covers an entry is on it or above it");
   const refreshed = { ...lock, expiresAtMs: expiryOf(timeoutSeconds, atMs) };
@@ -169,7 +197,12 @@ function expiryOf(askedSeconds: number, atMs: number): number {
 }
 
 /** Stores a lock unless another lock conflicts with it. Inactive locks that cover the same entry are removed. */
-export function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly number[], asker: Asker): DecideResult {
+export function decideSet(
+  tables: TableReader,
+  lock: PlacedLock,
+  aboveIds: readonly number[],
+  asker: Asker,
+): DecideResult {
   const { entryId, holderId } = lock;
   const stored = [...ownLocks(tables, entryId), ...deepLocks(tables, aboveIds)];
   const others = stored.filter(({ token }) => token !== lock.token);
@@ -239,7 +272,8 @@ export function decideUnlockEntry(
 ): DecideResult {
   const lock = locksCovering(tables, found).find((one) => one.token === token && hasAccess(tables, one, atMs));
   if (lock === undefined) return noSuchLock;
-  if (!mayUse(lock, account.userId) || !mayEdit(tables, account.userId, found.entryId)) return refuse("denied", "This lock belongs to another user.");
+  if (!mayUse(lock, account.userId) || !mayEdit(tables, account.userId, found.entryId))
+    return refuse("denied", "This lock belongs to another user.");
   return ok({ events: endEvents([lock]), outcome: {} });
 }
 

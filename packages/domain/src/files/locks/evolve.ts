@@ -8,7 +8,12 @@ import { touchFolders } from "../../tree/entries/etags.ts";
  * Replaces the locks of an entry. Sync clients list only the folders whose ETags have changed, so those ETags change
  * when a manual lock begins or ends. The file keeps its own ETag, because a new one would look like a conflicting edit.
  */
-export function evolveLocks(tables: Tables, entryId: number, locks: readonly LockRecord[], context: EvolveContext): void {
+export function evolveLocks(
+  tables: Tables,
+  entryId: number,
+  locks: readonly LockRecord[],
+  context: EvolveContext,
+): void {
   const hasChanged = manualHolderOf(ownLocks(tables, entryId)) !== manualHolderOf(locks);
   writeLocks(tables, entryId, locks);
   const entry = hasChanged ? tables.get(entryTable, [entryId]) : undefined;

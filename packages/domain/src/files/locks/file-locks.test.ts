@@ -43,12 +43,19 @@ const saving = () => commitFile({ ...replacing, sizeBytes: 1, inlineContent: Uin
 const trashing = (entryId: number) => ({ kind: "trashEntry", userId: 0, entryId, onlyIfEmpty: false }) as const;
 
 test("a manual lock blocks others for months, even with its token, and its holder needs none", () => {
-  expect([run(bob, locking(LockKind.MANUAL, "manual:2", otherId)), run(bob, byHand)]).toEqual(["invalidArgument", "done"]);
+  expect([run(bob, locking(LockKind.MANUAL, "manual:2", otherId)), run(bob, byHand)]).toEqual([
+    "invalidArgument",
+    "done",
+  ]);
   world.atMs += 300 * dayMs;
   const restoring = { kind: "restoreVersion", userId: 0, entryId: fileId, versionId: fileId } as const;
   const renaming = moveEntry({ entryId: fileId, targetName: "b" });
   for (const command of [saving(), startUpload(replacing), restoring, renaming, trashing(fileId)])
-    expect([command.kind, run(ann, command, byHand.token), run(bob, command)]).toEqual([command.kind, "locked", "done"]);
+    expect([command.kind, run(ann, command, byHand.token), run(bob, command)]).toEqual([
+      command.kind,
+      "locked",
+      "done",
+    ]);
   expect(hasLocks(world.tables)).toBe(false);
 });
 
@@ -64,7 +71,10 @@ test("a manual lock moves with its file", () => {
 test("a manual lock ends when a manager breaks it, or its holder loses access", () => {
   const breaking = { kind: "breakLocks", entryId: fileId } as const;
   run(bob, byHand);
-  expect([run(cy, breaking), run(cy, { kind: "unlockEntry", entryId: fileId, token: byHand.token })]).toEqual(["denied", "denied"]);
+  expect([run(cy, breaking), run(cy, { kind: "unlockEntry", entryId: fileId, token: byHand.token })]).toEqual([
+    "denied",
+    "denied",
+  ]);
   share(cy, roles.manager);
   expect([run(cy, breaking), run(cy, saving()), run(bob, byHand)]).toEqual(["done", "done", "done"]);
   share(bob, roles.viewer);
@@ -87,7 +97,9 @@ test("a manual lock follows its file into a team folder, and does not block dele
   const { entryId: rootId, userId: teamId } = world.must({ kind: "createTeamFolder", ...team });
   run(ann, byHand);
   expect(run(ann, moveEntry({ entryId: fileId, targetParentId: rootId, consent: AccessConsent.PUBLIC }))).toBe("done");
-  const lockedCounts = [docsId, rootId].map((id) => world.ask(asAccount(ann), "listLocked", { folderId: BigInt(id) }).totalCount);
+  const lockedCounts = [docsId, rootId].map(
+    (id) => world.ask(asAccount(ann), "listLocked", { folderId: BigInt(id) }).totalCount,
+  );
   expect(lockedCounts).toEqual([0, 1]);
   world.must({ kind: "removeTeamFolder", userId: cy, teamId, heirEmail: "cy@example.org" });
   expect([run(cy, { kind: "breakLocks", entryId: fileId }), run(cy, trashing(rootId))]).toEqual(["done", "done"]);

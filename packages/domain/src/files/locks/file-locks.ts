@@ -79,7 +79,10 @@ export function decideJoinOfficeLock(tables: TableReader, context: Request & May
   if (entry.kind !== entryKind.file) return notAFile;
   const active = activeLocksOn(tables, context);
   const lock = active.find(({ lockKind }) => lockKind === LockKind.OFFICE);
-  const obstacle = blockingLock(active.filter((other) => other !== lock), account);
+  const obstacle = blockingLock(
+    active.filter((other) => other !== lock),
+    account,
+  );
   if (obstacle !== undefined) return lockedRefusal(tables, obstacle, { principal: account, atMs, entryId });
   const { parentId, name, sizeBytes } = entry;
   const save = { parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes: sizeBytes + 1 };

@@ -236,7 +236,9 @@ export function mayUse({ holderId, lockKind }: PlacedLock, userId: number): bool
 /** Returns whether a request includes a lock's token, and comes from a user who may use it. */
 export function isPresented(lock: PlacedLock, principal: Principal): boolean {
   return (
-    principal.kind === "account" && mayUse(lock, principal.userId) && principal.lockTokens?.includes(lock.token) === true
+    principal.kind === "account" &&
+    mayUse(lock, principal.userId) &&
+    principal.lockTokens?.includes(lock.token) === true
   );
 }
 

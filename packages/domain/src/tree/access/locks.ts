@@ -14,7 +14,18 @@ import {
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { blob, enumeration, flag, later, listOf, nested, optionalListOf, record, text, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  enumeration,
+  flag,
+  later,
+  listOf,
+  nested,
+  optionalListOf,
+  record,
+  text,
+  uint,
+} from "../../store/value-codec.ts";
 import { entryTable } from "../entries/entries.ts";
 import { locate } from "../places/locate.ts";
 
@@ -205,7 +216,10 @@ function countLock(tables: Tables, { holderId, isLapsed }: CommonFields, change:
 }
 
 /** Returns a lock as it is shown to users: with the holder's name, and without the hash of the app password. */
-export function shownLock(tables: TableReader, { appPasswordSha256: _hidden, lockKind, coeditorIds, ...lock }: PlacedLock) {
+export function shownLock(
+  tables: TableReader,
+  { appPasswordSha256: _hidden, lockKind, coeditorIds, ...lock }: PlacedLock,
+) {
   const holder = tables.get(usersTable, [lock.holderId]);
   const holderEmail = holder?.email ?? "";
   const coeditors = coeditorIds.flatMap((userId) => tables.get(usersTable, [userId]) ?? []);

@@ -121,7 +121,8 @@ function wopiTarget(operation: string, { wopiPath }: Victim): Target {
   const [, method = "", suffix = "", override = ""] = /^(\w+)(\S*) ?(.*)$/.exec(operation) ?? [];
   const headers = { "X-WOPI-Override": override, "X-WOPI-Lock": "taken" };
   const parts = { method, headers, ...(override === "PUT" && { body: "taken over" }) };
-  const send = (to: RawRequest) => sendRequest(to, `${wopiPath}${suffix}?access_token=${encodeURIComponent(to.credential ?? "")}`, parts);
+  const send = (to: RawRequest) =>
+    sendRequest(to, `${wopiPath}${suffix}?access_token=${encodeURIComponent(to.credential ?? "")}`, parts);
   // Every credential except a token for this file is refused outright.
   return { name: `WOPI ${operation}`, permission: "read", isAboutThings: false, requests: [send] };
 }

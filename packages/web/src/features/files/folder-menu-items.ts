@@ -35,7 +35,8 @@ import { copyItemLink } from "../sharing/copy-link.tsx";
 /** Returns the menu items that add something to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
-  const newFile = (extension: "txt" | "md" | "docx" | "xlsx" | "pptx") => () => openDialog({ kind: "newFile", parentId, extension });
+  const newFile = (extension: "txt" | "md" | "docx" | "xlsx" | "pptx") => () =>
+    openDialog({ kind: "newFile", parentId, extension });
   const officeItems = [
     { label: t("New spreadsheet"), icon: Sheet, isRare: true, onSelect: newFile("xlsx") },
     { label: t("New presentation"), icon: Presentation, isRare: true, onSelect: newFile("pptx") },

@@ -21,7 +21,9 @@ export function Devices(): ReactNode {
   const ofOffice = all.filter(isOfOffice);
   const others = [...all.filter((session) => !session.isCurrent && !isOfOffice(session)), ...ofOffice.slice(0, 1)];
   const signOut = (session: SessionInfo) =>
-    Promise.all((isOfOffice(session) ? ofOffice : [session]).map(({ sessionId }) => sessions.revokeSession({ sessionId })));
+    Promise.all(
+      (isOfOffice(session) ? ofOffice : [session]).map(({ sessionId }) => sessions.revokeSession({ sessionId })),
+    );
   const own = all.filter(({ isCurrent }) => isCurrent);
   return (
     <SecuritySection
@@ -44,9 +46,7 @@ export function Devices(): ReactNode {
           <Device
             key={session.sessionId}
             session={session}
-            onSignOut={() =>
-              followChange(signOut(session), t("The device was signed out"))
-            }
+            onSignOut={() => followChange(signOut(session), t("The device was signed out"))}
           />
         ))}
       </ul>

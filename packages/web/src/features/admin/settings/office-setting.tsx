@@ -50,7 +50,12 @@ function Result({ checked }: { readonly checked: CheckOfficeServerResponse }): R
   const problem = checked.problem || browserProblemOf(new URL(officeUrl));
   return (
     <>
-      <Properties lines={[["Office server", officeUrl], ["Callback URL", callbackUrl]]} />
+      <Properties
+        lines={[
+          ["Office server", officeUrl],
+          ["Callback URL", callbackUrl],
+        ]}
+      />
       <Problem text={problem} />
       {problem === "" && (
         <p className={pages["small"]} role="status">

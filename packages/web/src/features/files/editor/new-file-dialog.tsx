@@ -8,7 +8,13 @@ import { revealEntry } from "../selection-store.ts";
 import { editDialogOf } from "./editor-choice.ts";
 import { putFile } from "./put-file.ts";
 
-const titles = { txt: t("New text file"), md: t("New Markdown file"), docx: t("New Word document"), xlsx: t("New spreadsheet"), pptx: t("New presentation") };
+const titles = {
+  txt: t("New text file"),
+  md: t("New Markdown file"),
+  docx: t("New Word document"),
+  xlsx: t("New spreadsheet"),
+  pptx: t("New presentation"),
+};
 
 /** Asks for a name, creates an empty file and opens it in the editor. */
 export function NewFileDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "newFile" }> }): ReactNode {
@@ -25,7 +31,9 @@ export function NewFileDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
           ? extensionOf(typed) !== "" || typed.startsWith(".")
           : extensionOf(typed) === extension;
         const name = isComplete ? typed : `${typed}.${extension}`;
-        const content = isText ? new Blob() : await (await import("./word/blank-document.ts")).fetchBlankDocument(extension);
+        const content = isText
+          ? new Blob()
+          : await (await import("./word/blank-document.ts")).fetchBlankDocument(extension);
         const { entryId } = await putFile({ parentId, name, ifTaken: "fail" }, content);
         revealEntry(entryId, true);
         openDialog(editDialogOf({ id: entryId, name }) ?? { kind: "editor", entryId, encoding: "utf-8" });

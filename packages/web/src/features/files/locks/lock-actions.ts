@@ -32,7 +32,9 @@ export function mayBreak(lock: Lock): boolean {
 }
 
 /** Explains why the user cannot remove a lock. */
-export const onlyManagersText = t("You can still open and copy this item. Only its owner or a manager can break the lock.");
+export const onlyManagersText = t(
+  "You can still open and copy this item. Only its owner or a manager can break the lock.",
+);
 
 /** Locks a file by hand. */
 export function lockFile(entryId: number): void {
@@ -47,7 +49,11 @@ export function unlock(entryId: number): void {
   else showToast(onlyManagersText);
 }
 
-function change(method: "lockFile" | "unlockFile" | "breakLocks", entryId: number, describe: (entry: Entry) => string): void {
+function change(
+  method: "lockFile" | "unlockFile" | "breakLocks",
+  entryId: number,
+  describe: (entry: Entry) => string,
+): void {
   const send = async () => {
     const answer = await lockClient[method]({ requestId: randomHex(), entryId: BigInt(entryId) });
     const entry = must(answer.entry, "the response has the entry");
@@ -65,7 +71,9 @@ function askToBreakLocks(entryId: number, locks: readonly Lock[]): void {
   const [entry] = entriesOf([entryId]);
   if (entry === undefined || locks.length === 0) return;
   const name = entry.name || t("My files");
-  const otherHolders = [...new Set(locks.flatMap((lock) => [...(isOwn(lock) ? [] : [lock.holderName]), ...lock.coeditorNames]))];
+  const otherHolders = [
+    ...new Set(locks.flatMap((lock) => [...(isOwn(lock) ? [] : [lock.holderName]), ...lock.coeditorNames])),
+  ];
   openDialog({
     kind: "confirm",
     title: t("Break the lock on {name}?", { name }),

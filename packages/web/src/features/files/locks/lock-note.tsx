@@ -38,16 +38,17 @@ function OneLock({ lock, isInherited }: { readonly lock: Lock; readonly isInheri
     [t("Device"), lock.deviceName],
     [t("Folder"), isInherited ? folderName(Number(lock.entryId)) : ""],
     [t("Since"), when(lock.createdAtMs)],
-    [t("Until"), lock.kind === LockKind.MANUAL ? "" : t("{time}, unless the lock is renewed", { time: when(lock.expiresAtMs) })],
+    [
+      t("Until"),
+      lock.kind === LockKind.MANUAL ? "" : t("{time}, unless the lock is renewed", { time: when(lock.expiresAtMs) }),
+    ],
   ].filter(([, detail]) => detail !== "");
   return (
     <>
       <h3>
         <LockIcon size={16} aria-hidden />
         <span title={lock.holderEmail}>
-          {isOwn(lock) && !isEditingLock(lock)
-            ? t("Locked by you")
-            : describeLock(lock)}
+          {isOwn(lock) && !isEditingLock(lock) ? t("Locked by you") : describeLock(lock)}
         </span>
       </h3>
       <dl>

@@ -10,4 +10,3 @@ export function isOwn({ holderEmail }: Lock): boolean {
 export function isOwnManual(lock: Lock): boolean {
   return lock.kind === LockKind.MANUAL && isOwn(lock);
 }
-

@@ -23,7 +23,12 @@ export function OfficeEditor({ entryId }: { readonly entryId: number }): ReactNo
     <EditorWindow name={opened.name} status={status} fieldSelector="iframe" onSave={check} onLeave={closeDialog}>
       <div>
         {error !== null && (
-          <ProblemBanner text={t("Your changes can’t be saved now. To keep them, download a copy from the editor’s File menu. {reason}", { reason })}>
+          <ProblemBanner
+            text={t(
+              "Your changes can’t be saved now. To keep them, download a copy from the editor’s File menu. {reason}",
+              { reason },
+            )}
+          >
             <Button onClick={check}>{t("Try again")}</Button>
           </ProblemBanner>
         )}
@@ -67,11 +72,7 @@ function Frame({ opened }: { readonly opened: OpenDocumentResponse }): ReactNode
         <input type="hidden" name="access_token" value={opened.accessToken} />
         <input type="hidden" name="access_token_ttl" value={String(opened.expiresAtMs)} />
       </form>
-      <iframe
-        name={name}
-        title={t("Office editor")}
-        allow="clipboard-read *; clipboard-write *; fullscreen *"
-      />
+      <iframe name={name} title={t("Office editor")} allow="clipboard-read *; clipboard-write *; fullscreen *" />
     </div>
   );
 }
