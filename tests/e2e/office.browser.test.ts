@@ -61,7 +61,6 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
     await wakeUp();
     await page.getByRole("alert").getByText("download a copy").waitFor();
     expect(await postedAccess(page)).toEqual(renewed);
-    //SHOT editor
     await press(page, "Close the editor");
 
     await goWithin(page, "/security");
@@ -74,7 +73,6 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
     office.responses.wopiAccessCheck = '{"status":"HostNotFound"}';
     await press(page, "Check again");
     await page.getByRole("alert").getByText("Set --office-callback-url").waitFor();
-    //SHOT admin
     expect(problems).toEqual([]);
     await context.close();
   });
@@ -99,7 +97,6 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
     await expect.poll(async () => String(await site.read("/Drawings/plan.dwg"))).toBe("second");
     await choose(page, "Unlock", "detached");
     await choose(page, "Lock file", "visible");
-    //SHOT lock
     await choose(owner, "Unlock", "detached");
   });
 });

@@ -7,7 +7,7 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { OfficeService } from "@holdfast/proto/office/v1/office";
 import { WarningService } from "@holdfast/proto/rewind/v1/warnings";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { OfficeServer } from "../office/office-server.ts";
 import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
 import { answerTo } from "../testing/dav-client.ts";
@@ -137,6 +137,7 @@ test("a save cannot replace another file that takes the document's name during t
 
 test("a save and a renewal wait through an election", async () => {
   const { owner, ofAnn, ofBob } = await openTogether();
+  using execute = vi.spyOn(edge.masters, "execute");
   let renewal: Promise<number> | undefined;
   const status = await saveAround(ofAnn, async () => {
     edge.setMastersDown(true);
@@ -144,6 +145,8 @@ test("a save and a renewal wait through an election", async () => {
     edge.process.timers.after(500, () => edge.setMastersDown(false));
   });
   expect([status, await renewal, await owner.read(path)]).toEqual([200, 200, "late"]);
+  // The save would also have waited through a much longer outage.
+  expect(execute.mock.calls.map(([, { retryForMs }]) => retryForMs)).toContain(45_000);
 });
 
 test.for([10, 300_000])("a save of %i bytes is accepted again after its response was lost", async (sizeBytes) => {
