@@ -90,6 +90,7 @@ export default defineConfig(({ command }) => {
           "holdfast.fleet.v1.FleetControlService",
           "holdfast.fsck.v1.FsckService",
           "holdfast.machines.v1.OverviewService",
+          "holdfast.office.v1.OfficeService",
           "holdfast.offsite.v1.FolderRestoreService",
           "holdfast.offsite.v1.OffsiteService",
           "holdfast.rewind.v1.ChangeService",
@@ -108,7 +109,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Photo|Link|Lock|Drive|Change|Rewind|Warning|Extraction)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction)Service$/,
       }),
       translations(),
       withoutJson(),

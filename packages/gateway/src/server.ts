@@ -164,7 +164,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     addresses: deps.addresses,
     s3Listener: deps.s3Listener ?? (() => undefined),
     ...files,
-    officeServer: config.office && new OfficeServer(config.office, clock),
+    officeServer: config.office && new OfficeServer(config.office, deps),
     ...signIn,
     statusFeed,
     clusterMetrics: createClusterMetrics(masters, encryptor),

@@ -9,7 +9,7 @@ import {
   phrase,
   secondMs,
 } from "@holdfast/base";
-import type { Clock } from "@holdfast/runtime";
+import type { Clock, Timers } from "@holdfast/runtime";
 import type { OfficeConfig } from "../gateway-config.ts";
 
 /** The editor's URL changes when Collabora Online is upgraded, so the discovery document is cached only briefly. */
@@ -20,11 +20,13 @@ const timeoutMs = 10 * secondMs;
 export class OfficeServer {
   readonly config: OfficeConfig;
   readonly #clock: Clock;
+  readonly #timers: Timers;
   #cached: { readonly templates: ReadonlyMap<string, string>; readonly untilMs: number } | undefined;
 
-  constructor(config: OfficeConfig, clock: Clock) {
+  constructor(config: OfficeConfig, { clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
     this.config = config;
     this.#clock = clock;
+    this.#timers = timers;
   }
 
   /** Returns the URL at which a browser edits a file. `fileId` is the file's id in WOPI. Errors: precondition. */
@@ -87,8 +89,10 @@ export class OfficeServer {
       headers: { "Content-Type": "application/json" },
       body: JSON.stringify(json),
     };
+    const attempt = new AbortController();
+    const limit = this.#timers.after(timeoutMs, () => attempt.abort(new Error("timed out")));
     try {
-      const response = await fetch(url, { ...post, redirect: "manual", signal: AbortSignal.timeout(timeoutMs) });
+      const response = await fetch(url, { ...post, redirect: "manual", signal: attempt.signal });
       return { url, status: response.status, body: Buffer.from(await response.arrayBuffer()) };
     } catch (cause) {
       // The message of `fetch` itself is only "fetch failed".
@@ -99,6 +103,8 @@ export class OfficeServer {
       throw new HoldfastError("precondition", `The gateway got no response from ${url} (${reason}). ${advice}`, {
         cause,
       });
+    } finally {
+      limit.cancel();
     }
   }
 }

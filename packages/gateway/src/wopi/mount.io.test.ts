@@ -220,7 +220,7 @@ test("a token opens nothing but its file, outlasts a sign-out, can be revoked, a
 
 test("the connection check explains each failure, and ONLYOFFICE's URL templates are filled in", async () => {
   const { config, responses, stop } = await startOfficeServer();
-  const server = new OfficeServer(config, edge.process.clock);
+  const server = new OfficeServer(config, edge.process);
   const urlFor = (name: string) => server.editorUrl({ name, fileId: "7" }, "de");
   expect(await server.check()).toEqual({ isCallbackConfirmed: true });
   responses.wopiAccessCheck = "Cannot POST";

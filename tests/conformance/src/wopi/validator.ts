@@ -1,13 +1,12 @@
 /** Interprets the test cases of microsoft/wopi-validator-core. Any element that it does not know fails its case. */
 import { readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { parseXml, type XmlElement } from "../../../../packages/gateway/src/http/xml-parser.ts";
 import type { SendWopi, WopiAccess } from "../../../../packages/gateway/src/testing/office-server.ts";
 import { childrenOf } from "../../../../packages/gateway/src/webdav/xml.ts";
 
 /** The folder that contains the validator's `TestCases.xml` and its JSON schemas. */
-export const validatorFolder =
-  process.env["WOPI_VALIDATOR_TESTDATA"] ?? resolve(import.meta.dirname, "../../../../../shared/wopi-validator");
+export const validatorFolder = process.env["WOPI_VALIDATOR_TESTDATA"] ?? "";
 
 const operations: Readonly<Record<string, string>> = {
   CheckFileInfo: "CheckFileInfo",

@@ -101,7 +101,14 @@ test("a manual lock follows its file into a team folder, and does not block dele
     (id) => world.ask(asAccount(ann), "listLocked", { folderId: BigInt(id) }).totalCount,
   );
   expect(lockedCounts).toEqual([0, 1]);
-  world.must({ kind: "setShares", userId: ann, entryId: rootId, granteeIds: [cy], granteeNames: [], role: roles.manager });
+  world.must({
+    kind: "setShares",
+    userId: ann,
+    entryId: rootId,
+    granteeIds: [cy],
+    granteeNames: [],
+    role: roles.manager,
+  });
   world.must({ kind: "removeTeamFolder", userId: cy, teamId, heirEmail: "cy@example.org" });
   expect([run(cy, { kind: "breakLocks", entryId: fileId }), run(cy, trashing(rootId))]).toEqual(["done", "done"]);
 });

@@ -38,7 +38,7 @@ export function WordEditor({ account, entryId }: { readonly account: string; rea
       if (draft !== undefined) return new Autosave(draft, false);
       const { file, bytes } = await openFile(entryId, documentBytesMax);
       // The New menu of Windows creates Word documents as empty files.
-      const content = bytes.length === 0 ? await fetchBlankDocument() : new Blob([bytes]);
+      const content = bytes.length === 0 ? await fetchBlankDocument("docx") : new Blob([bytes]);
       await lockForEditing(file);
       return new Autosave({ account, file, content }, true);
     },

@@ -1,15 +1,15 @@
 import { hourMs, must, roles } from "@holdfast/base";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
+import { apiOf } from "../../../packages/gateway/src/testing/calls.ts";
 import {
   startOfficeServer,
   wopiSender,
   type FakeOfficeServer,
-} from "../../packages/gateway/src/testing/office-server.ts";
-import { dropFiles, goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
-import { chooseFromMore } from "./src/choose-action.ts";
-import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+} from "../../../packages/gateway/src/testing/office-server.ts";
+import { dropFiles, goWithin, mustSkipBrowser, rowOf } from "../src/browser.ts";
+import { chooseFromMore } from "../src/choose-action.ts";
+import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "../src/cluster-page.ts";
 
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 
