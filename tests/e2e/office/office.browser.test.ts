@@ -55,6 +55,13 @@ describe.skipIf(mustSkipBrowser("the office editor"))("working on files together
     await wakeUp();
     await expect.poll(async () => (await postedAccess(page)).accessToken).not.toBe(first.accessToken);
 
+    const revoked = await postedAccess(page);
+    const { gateway, caller, scope } = site.cluster;
+    const [newest] = await gateway.sessions.list(caller, scope());
+    await gateway.sessions.revoke(caller, must(newest, "the token is a session").sessionId, scope());
+    await wakeUp();
+    await expect.poll(async () => (await postedAccess(page)).accessToken).not.toBe(revoked.accessToken);
+
     const renewed = await postedAccess(page);
     await send(renewed, "UNLOCK", { "X-WOPI-Lock": "a" });
     await api().trashEntry({ entryId: must(await site.find("/Office/Untitled.xlsx"), "it exists").entryId });

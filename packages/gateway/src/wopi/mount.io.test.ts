@@ -99,15 +99,17 @@ test("the others continue when the user who opened the document first loses acce
 });
 
 test("a save through WebDAV after a broken lock is reported, and stays a version if the user overwrites it", async () => {
-  const { owner, entryId, ofAnn, put, save } = await openTogether();
+  const { owner, entryId, open, ofAnn, put, save } = await openTogether();
   await owner.files.locks.break(entryId);
   await owner.files.setAttributes({ id: entryId }, { modifiedAtMs: 5000n });
   expect(await save(ofAnn, "a")).toBe(200);
   await owner.store(path, "outside");
   expect(await put(ofAnn, "ab")).toMatchObject({ status: 409, json: { COOLStatusCode: 1010 } });
-  expect(await statusOf(ofAnn, "PUT", held, "ab")).toBe(200);
+  // Only the owner's own saves could push the owner's version out.
+  const ofOwner = await open(owner);
+  expect(await statusOf(ofOwner, "PUT", held, "ab")).toBe(200);
   expect((await owner.files.listVersions(entryId)).map(({ sizeBytes }) => sizeBytes)).toEqual([2n, 7n, 1n, 8n]);
-  for (let count = 0; count < 40; count++) await send(ofAnn, "PUT", held, `${count}`);
+  for (let count = 0; count < 40; count++) await send(ofOwner, "PUT", held, `${count}`);
   const outside = (await owner.files.listVersions(entryId)).find(({ sizeBytes }) => sizeBytes === 7n);
   await owner.files.restoreVersion(entryId, must(outside, "later saves do not push it out").versionId);
   expect(await owner.read(path)).toBe("outside");
@@ -197,7 +199,8 @@ test("a token opens nothing but its file, outlasts a sign-out, can be revoked, a
   await owner.store("/other.docx", "other");
   const { token, caller } = await signIn(owner);
   const own = await openDocument(edge, token, entryId);
-  const other = await openDocument(edge, token, (await owner.files.stat({ path: "/other.docx" })).entry.entryId);
+  const otherId = (await owner.files.stat({ path: "/other.docx" })).entry.entryId;
+  const other = await openDocument(edge, token, otherId);
   for (const accessToken of [own.accessToken, token, owner.password, ""])
     expect(await statusOf({ ...other, accessToken }, "GetFile")).toBe(401);
   expect(await statusOf(own, "GetFile")).toBe(200);
@@ -209,6 +212,10 @@ test("a token opens nothing but its file, outlasts a sign-out, can be revoked, a
   await send(ofAnn, "UNLOCK", held);
   await owner.files.remove({ id: parentId });
   expect(await statusOf(own, "GetFile")).toBe(404);
+  const page = clientOf(edge, OfficeService, (await signIn(owner)).token);
+  const check = async ({ accessToken }: WopiAccess) =>
+    (await page.checkDocument({ entryId: otherId, accessToken })).isTokenValid;
+  expect([await check(other), await check(own)]).toEqual([true, false]);
   const change = { oldPassword: ada.password, newPassword: "another long password" };
   await edge.gateway.sessions.changePassword(owner.caller, change, edge.scope());
   await expect

@@ -1,7 +1,7 @@
 import { HoldfastError, hourMs, phrase } from "@holdfast/base";
 import type { OfficeService } from "@holdfast/proto/office/v1/office";
 import { newToken } from "../../auth/secrets/token.ts";
-import { accessTokenLifetimeMs, accessTokenSha256, wopiFileIdOf } from "../../office/access-token.ts";
+import { accessTokenLifetimeMs, accessTokenSha256, identifyFile } from "../../office/access-token.ts";
 import type { Handlers } from "../call.ts";
 
 /** Handles opening files on the office server, and testing the connection to it. */
@@ -11,9 +11,7 @@ export const officeHandlers: Handlers<typeof OfficeService> = {
     async handle({ entryId }, { gateway: { officeServer, random, clock }, caller, files, requester, language }) {
       await requester.execute("joinOfficeLock", { entryId });
       if (officeServer === undefined) throw new HoldfastError("precondition", phrase("No office server is set up."));
-      const [{ entry }, { idFloor = 0n }] = await Promise.all([files.stat({ id: entryId }), files.usage()]);
-      const { name } = entry;
-      const fileId = wopiFileIdOf(entry, idFloor);
+      const { name, fileId } = await identifyFile(files, entryId);
       const editorUrl = await officeServer.editorUrl({ name, fileId }, language);
       const accessToken = newToken(random);
       const expiresAtMs = BigInt(Math.floor(clock.wallMs()) + accessTokenLifetimeMs);
@@ -25,7 +23,14 @@ export const officeHandlers: Handlers<typeof OfficeService> = {
       return { name, editorUrl, accessToken, expiresAtMs, renewAfterMs: accessTokenLifetimeMs - hourMs };
     },
   },
-  checkDocument: { requires: "person", handle: (request, { execute }) => execute("joinOfficeLock", request) },
+  checkDocument: {
+    requires: "person",
+    async handle({ entryId, accessToken }, { gateway: { sessions }, files, execute, scope }) {
+      await execute("joinOfficeLock", { entryId });
+      const tokenSha256 = accessTokenSha256(accessToken, (await identifyFile(files, entryId)).fileId);
+      return { isTokenValid: (await sessions.findCaller({ tokenSha256, isApp: false }, scope)) !== undefined };
+    },
+  },
   checkOfficeServer: {
     requires: "administrator",
     async handle(_request, { gateway: { officeServer } }) {

@@ -1,4 +1,4 @@
-import { secondMs } from "@holdfast/base";
+import { isHoldfastError, secondMs } from "@holdfast/base";
 import type { OpenDocumentResponse } from "@holdfast/proto/office/v1/office";
 import { useEffect, useId, useRef, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
@@ -15,7 +15,9 @@ const checkIntervalMs = 30 * secondMs;
 /** Shows the office server's editor in the full window. The office server saves the file, even after this has closed. */
 export function OfficeEditor({ entryId }: { readonly entryId: number }): ReactNode {
   const { data: opened, error, refetch } = useOpenDocument(entryId);
-  const reason = problemOf(error);
+  const reason = isHoldfastError(error, "notFound")
+    ? t("The file was deleted, or you no longer have access to it.")
+    : problemOf(error);
   if (opened === undefined) return <NotOpened reason={reason || undefined} />;
   const check = () => void refetch();
   const status = error === null ? t("Changes are saved automatically") : t("Not saved");
@@ -40,7 +42,8 @@ export function OfficeEditor({ entryId }: { readonly entryId: number }): ReactNo
 
 /**
  * Opens a file, and then checks regularly that it can still be saved, because ONLYOFFICE saves only after the editor
- * has closed. The file is opened again when its token is old. Timers stop while a laptop sleeps, so the date decides.
+ * has closed. The file is opened again when its token is old or was revoked. Timers stop while a laptop sleeps, so the
+ * date decides.
  */
 function useOpenDocument(entryId: number) {
   const last = useRef<OpenDocumentResponse & { readonly renewAtMs: number }>(undefined);
@@ -48,11 +51,12 @@ function useOpenDocument(entryId: number) {
     queryKey: ["office", entryId],
     async queryFn() {
       const request = { entryId: BigInt(entryId) };
-      if (last.current !== undefined && nowMs() < last.current.renewAtMs) await officeClient.checkDocument(request);
-      else {
-        const opened = await officeClient.openDocument(request);
-        last.current = { ...opened, renewAtMs: nowMs() + opened.renewAfterMs };
+      if (last.current !== undefined && nowMs() < last.current.renewAtMs) {
+        const { accessToken } = last.current;
+        if ((await officeClient.checkDocument({ ...request, accessToken })).isTokenValid) return last.current;
       }
+      const opened = await officeClient.openDocument(request);
+      last.current = { ...opened, renewAtMs: nowMs() + opened.renewAfterMs };
       return last.current;
     },
     refetchInterval: ({ state }) => state.data !== undefined && checkIntervalMs,

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/office/v1/office.proto.
  */
 export const file_holdfast_office_v1_office: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9vZmZpY2UvdjEvb2ZmaWNlLnByb3RvEhJob2xkZmFzdC5vZmZpY2UudjEiJwoTT3BlbkRvY3VtZW50UmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBCJ9ChRPcGVuRG9jdW1lbnRSZXNwb25zZRISCgplZGl0b3JfdXJsGAEgASgJEhQKDGFjY2Vzc190b2tlbhgCIAEoCRIVCg1leHBpcmVzX2F0X21zGAMgASgEEhYKDnJlbmV3X2FmdGVyX21zGAQgASgNEgwKBG5hbWUYBSABKAkiKAoUQ2hlY2tEb2N1bWVudFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQiFwoVQ2hlY2tEb2N1bWVudFJlc3BvbnNlIhoKGENoZWNrT2ZmaWNlU2VydmVyUmVxdWVzdCJ1ChlDaGVja09mZmljZVNlcnZlclJlc3BvbnNlEhIKCm9mZmljZV91cmwYASABKAkSFAoMY2FsbGJhY2tfdXJsGAIgASgJEg8KB3Byb2JsZW0YAyABKAkSHQoVaXNfY2FsbGJhY2tfY29uZmlybWVkGAQgASgIMsoCCg1PZmZpY2VTZXJ2aWNlEmEKDE9wZW5Eb2N1bWVudBInLmhvbGRmYXN0Lm9mZmljZS52MS5PcGVuRG9jdW1lbnRSZXF1ZXN0GiguaG9sZGZhc3Qub2ZmaWNlLnYxLk9wZW5Eb2N1bWVudFJlc3BvbnNlEmQKDUNoZWNrRG9jdW1lbnQSKC5ob2xkZmFzdC5vZmZpY2UudjEuQ2hlY2tEb2N1bWVudFJlcXVlc3QaKS5ob2xkZmFzdC5vZmZpY2UudjEuQ2hlY2tEb2N1bWVudFJlc3BvbnNlEnAKEUNoZWNrT2ZmaWNlU2VydmVyEiwuaG9sZGZhc3Qub2ZmaWNlLnYxLkNoZWNrT2ZmaWNlU2VydmVyUmVxdWVzdBotLmhvbGRmYXN0Lm9mZmljZS52MS5DaGVja09mZmljZVNlcnZlclJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Ch9ob2xkZmFzdC9vZmZpY2UvdjEvb2ZmaWNlLnByb3RvEhJob2xkZmFzdC5vZmZpY2UudjEiJwoTT3BlbkRvY3VtZW50UmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBCJ9ChRPcGVuRG9jdW1lbnRSZXNwb25zZRISCgplZGl0b3JfdXJsGAEgASgJEhQKDGFjY2Vzc190b2tlbhgCIAEoCRIVCg1leHBpcmVzX2F0X21zGAMgASgEEhYKDnJlbmV3X2FmdGVyX21zGAQgASgNEgwKBG5hbWUYBSABKAkiPgoUQ2hlY2tEb2N1bWVudFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQSFAoMYWNjZXNzX3Rva2VuGAIgASgJIi8KFUNoZWNrRG9jdW1lbnRSZXNwb25zZRIWCg5pc190b2tlbl92YWxpZBgBIAEoCCIaChhDaGVja09mZmljZVNlcnZlclJlcXVlc3QidQoZQ2hlY2tPZmZpY2VTZXJ2ZXJSZXNwb25zZRISCgpvZmZpY2VfdXJsGAEgASgJEhQKDGNhbGxiYWNrX3VybBgCIAEoCRIPCgdwcm9ibGVtGAMgASgJEh0KFWlzX2NhbGxiYWNrX2NvbmZpcm1lZBgEIAEoCDLKAgoNT2ZmaWNlU2VydmljZRJhCgxPcGVuRG9jdW1lbnQSJy5ob2xkZmFzdC5vZmZpY2UudjEuT3BlbkRvY3VtZW50UmVxdWVzdBooLmhvbGRmYXN0Lm9mZmljZS52MS5PcGVuRG9jdW1lbnRSZXNwb25zZRJkCg1DaGVja0RvY3VtZW50EiguaG9sZGZhc3Qub2ZmaWNlLnYxLkNoZWNrRG9jdW1lbnRSZXF1ZXN0GikuaG9sZGZhc3Qub2ZmaWNlLnYxLkNoZWNrRG9jdW1lbnRSZXNwb25zZRJwChFDaGVja09mZmljZVNlcnZlchIsLmhvbGRmYXN0Lm9mZmljZS52MS5DaGVja09mZmljZVNlcnZlclJlcXVlc3QaLS5ob2xkZmFzdC5vZmZpY2UudjEuQ2hlY2tPZmZpY2VTZXJ2ZXJSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.office.v1.OpenDocumentRequest
@@ -84,6 +84,13 @@ export type CheckDocumentRequest = Message<"holdfast.office.v1.CheckDocumentRequ
    * @generated from field: uint64 entry_id = 1;
    */
   entryId: bigint;
+
+  /**
+   * The token with which the file is open.
+   *
+   * @generated from field: string access_token = 2;
+   */
+  accessToken: string;
 };
 
 /**
@@ -97,6 +104,12 @@ export const CheckDocumentRequestSchema: GenMessage<CheckDocumentRequest> = /*@_
  * @generated from message holdfast.office.v1.CheckDocumentResponse
  */
 export type CheckDocumentResponse = Message<"holdfast.office.v1.CheckDocumentResponse"> & {
+  /**
+   * False if the token has expired or was revoked, for example by a change of password. Open the file again.
+   *
+   * @generated from field: bool is_token_valid = 1;
+   */
+  isTokenValid: boolean;
 };
 
 /**
