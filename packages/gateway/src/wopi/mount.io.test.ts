@@ -105,7 +105,6 @@ test("a save through WebDAV after a broken lock is reported, and stays a version
   expect(await save(ofAnn, "a")).toBe(200);
   await owner.store(path, "outside");
   expect(await put(ofAnn, "ab")).toMatchObject({ status: 409, json: { COOLStatusCode: 1010 } });
-  // Only the owner's own saves could push the owner's version out.
   const ofOwner = await open(owner);
   expect(await statusOf(ofOwner, "PUT", held, "ab")).toBe(200);
   expect((await owner.files.listVersions(entryId)).map(({ sizeBytes }) => sizeBytes)).toEqual([2n, 7n, 1n, 8n]);
@@ -126,6 +125,16 @@ async function saveAround({ path: source, accessToken }: WopiAccess, interfere: 
   await interfere();
   return (await answerTo(request.end("late"))).status;
 }
+
+test("the saves of one session do not push out the version from before it", async () => {
+  for (const content of ["older", "just before"]) await edge.store("own.docx", Buffer.from(content));
+  const files = edge.gateway.files(edge.caller, edge.scope());
+  const { entryId, versionId } = (await files.stat({ path: "/own.docx" })).entry;
+  const access = await openDocument(edge, (await edge.signIn()).token, entryId);
+  await send(access, "LOCK", held);
+  for (let count = 0; count < 40; count++) expect(await statusOf(access, "PUT", held, `${count}`)).toBe(200);
+  expect((await files.listVersions(entryId)).map((version) => version.versionId)).toContain(versionId);
+});
 
 test("a save cannot replace another file that takes the document's name during the upload", async () => {
   const { owner, entryId, ofAnn } = await openTogether();
