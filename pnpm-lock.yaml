@@ -1094,9 +1094,6 @@ importers:
       marked:
         specifier: 'catalog:'
         version: 18.4.2
-      mpegts.js:
-        specifier: 'catalog:'
-        version: 1.8.2
       node-diff3:
         specifier: 'catalog:'
         version: 4.0.0

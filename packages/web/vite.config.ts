@@ -109,7 +109,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Photo|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction)Service$/,
       }),
       translations(),
       withoutJson(),

@@ -2,6 +2,7 @@ import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
+import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { OfficeService } from "@holdfast/proto/office/v1/office";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";

@@ -46,7 +46,8 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
   const fullScreen = { label: t("Full screen"), icon: Maximize, onSelect: toggleFullScreen };
   const canUseFullScreen = file.isPicture && document.fullscreenEnabled;
   const views = canUseFullScreen ? [fullScreen, details] : [details];
-  const items = [...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
+  const slideshow = drawTimeline ? [{ label: t("Slideshow"), icon: Play, onSelect: startSlideshow }] : [];
+  const items = [...slideshow, ...(isNarrow ? views : []), ...actions.filter((action) => !buttons.includes(action))];
   const editor = entry && editDialogOf(entry);
   return (
     <>

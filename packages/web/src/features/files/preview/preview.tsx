@@ -144,12 +144,51 @@ function releaseClickedButton({ detail, currentTarget }: MouseEvent<HTMLElement>
     (active.closest<HTMLElement>(commentsPanel) ?? currentTarget).focus();
 }
 
-function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const { widthPx, heightPx, takenAtMs, durationMs } = useTags(entry);
+/** Adds the open file to Recent, unless it is part of a slideshow. */
+function useRecordedOpening(entry: DriveEntry | undefined): void {
+  const id = entry?.kind === "file" && !isTrashed(entry) && entry.past === undefined ? entry.id : undefined;
+  useEffect(() => {
+    if (id !== undefined && !useSlideshow.getState()) recordOpening(id);
+  }, [id]);
+}
+
+function PairedVideo({ info }: { readonly info: RowInfo | undefined }): ReactNode {
+  const paired = useLoadedEntry(info?.pairedId, undefined);
+  return paired && <LivePhoto key={paired.id} paired={paired} />;
+}
+
+function Heading({
+  entry,
+  info,
+}: {
+  readonly entry: DriveEntry | undefined;
+  readonly info: RowInfo | undefined;
+}): ReactNode {
+  const paired = useLoadedEntry(info?.pairedId, undefined);
+  return (
+    <div className={styles["words"]}>
+      <Dialog.Title className={styles["title"] ?? ""}>
+        {entry?.name ?? t("File")}
+        {paired && ` + ${paired.name}`}
+      </Dialog.Title>
+      {entry !== undefined && <Summary entry={entry} takenAtMs={info?.takenAtMs} />}
+    </div>
+  );
+}
+
+function Summary({
+  entry,
+  takenAtMs,
+}: {
+  readonly entry: DriveEntry;
+  readonly takenAtMs: number | undefined;
+}): ReactNode {
+  const tags = useTags(entry);
+  const { widthPx, heightPx, durationMs } = tags;
   const info = [
     ...(entry.locks ?? []).slice(0, 1).map(describeLock),
     formatSize(entry.sizeBytes),
-    formatDate(takenAtMs ?? entry.modifiedAtMs),
+    formatDate(takenAtMs ?? shownTakenAtMs(tags) ?? entry.modifiedAtMs),
   ];
   if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
   if (durationMs !== undefined) info.push(formatPlayingTime(durationMs));
