@@ -96,7 +96,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     await (await open("plan.dxf")).locator("canvas").waitFor();
     await page.getByRole("button", { name: "Zoom in" }).click();
     await page.getByRole("button", { name: "150%" }).waitFor();
-    expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await expect.poll(() => page.getByRole("button", { name: "Edit" }).count()).toBe(0);
     await close();
   });
 

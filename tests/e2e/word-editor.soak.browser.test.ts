@@ -63,7 +63,8 @@ describe.skipIf(mustSkipBrowser("the Word editor") || !hasPeers)(
         const hasWarning = await page.locator("iframe[inert]").isVisible();
         const warning = hasWarning ? await page.getByRole("dialog", { name: "Edit this document?" }).innerText() : "";
         if (hasWarning) await button(page, "Edit anyway").click();
-        await focusedPages(page).waitFor();
+        // A read-only document has no editable pages.
+        if (!warning.includes("restricted")) await focusedPages(page).waitFor();
         expect.soft(await page.locator("header [role=status]").last().innerText(), name).toBe("Saved");
         await page.keyboard.type(typed);
         await button(page, "Close the editor").click();

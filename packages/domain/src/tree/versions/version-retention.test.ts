@@ -31,9 +31,9 @@ class Account extends DomainWorld {
     this.must({ kind: "changeUser", userId, quotaBytes });
   }
 
-  saving(name: string, sizeBytes: number, parentId = rootId) {
+  saving(name: string, sizeBytes: number, parentId = rootId, editSession?: number) {
     const inlineContent = new Uint8Array(sizeBytes).fill(++this.#saveCount);
-    return commitFile({ userId, parentId, name, conflict: 2, sizeBytes, inlineContent });
+    return commitFile({ userId, parentId, name, conflict: 2, sizeBytes, inlineContent, editSession });
   }
 
   /** Stores a version for each size. Returns the refusal of the last one, if any. */
@@ -68,7 +68,7 @@ const lastOfEach = <V extends DatedVersion>(periodMs: number, versions: readonly
 
 describe("editing sessions", () => {
   function edit(account: Account, editSession: number, sizes: readonly number[]): void {
-    for (const sizeBytes of sizes) account.must({ ...account.saving("letter", sizeBytes), editSession });
+    for (const sizeBytes of sizes) account.must(account.saving("letter", sizeBytes, rootId, editSession));
   }
   const manySaves = Array.from({ length: 2 * recentVersionsMax }, () => 10);
 
@@ -86,7 +86,7 @@ describe("editing sessions", () => {
   test("cannot make room by deleting the version from before them", () => {
     const account = new Account(15);
     account.save("letter", [11]);
-    expect(account.run({ ...account.saving("letter", 10), editSession: 1 })).toBe("quotaExceeded");
+    expect(account.run(account.saving("letter", 10, rootId, 1))).toBe("quotaExceeded");
   });
 
   test("keep a bounded number of versions, even if every save begins a session", () => {
