@@ -57,7 +57,9 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     await untilStatus(page, "Saved");
 
     await page.keyboard.type("1");
-    await press(page, "Close the editor");
+    await page.keyboard.press("F6");
+    await page.getByRole("button", { name: "Close the editor" }).and(page.locator(":focus")).waitFor();
+    await page.keyboard.press("Enter");
     await page.locator("iframe").waitFor({ state: "detached" });
     expect(wordText(await site.read(path))).toBe("1Dear Ada");
     await expect.poll(async () => (await entryAt(path)).locks).toEqual([]);

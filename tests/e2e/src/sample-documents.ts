@@ -114,7 +114,9 @@ export function longPdf(): Buffer {
       (font, index) =>
         `<< /Type /Page /Parent 2 0 R /Resources << /Font << /F ${font} >> >> /Contents ${6 + index} 0 R >>`,
     ),
-    ...["(First)", "(Second)", "<93fa967b>"].map((text) => streamOf(`40 600 200 99 re f BT /F 24 Tf 40 740 Td ${text} Tj ET`)),
+    ...["(First)", "(Second)", "<93fa967b>"].map((text) =>
+      streamOf(`40 600 200 99 re f BT /F 24 Tf 40 740 Td ${text} Tj ET`),
+    ),
     streamOf(" ".repeat(5_000_000)),
   ]);
 }

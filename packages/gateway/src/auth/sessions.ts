@@ -146,6 +146,11 @@ export function createSessions(deps: SessionsDeps): Sessions {
           phrase("This session does not exist. It may already have been signed out."),
         );
       await end(caller, found.session.tokenSha256, scope);
+      if (found.isCurrent) return;
+      // The device may hold tokens of the office server. The user's other browsers automatically get new ones.
+      for (const { session } of await list(caller, scope))
+        if (session.channel === "office")
+          await end(caller, session.tokenSha256, { ...scope, requestId: newRequestId(deps.random) });
     },
 
     async revokeOthers(caller, scope) {

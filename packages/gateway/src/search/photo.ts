@@ -34,7 +34,7 @@ const rawName = /\.(dng|cr2|cr3|nef|arw|orf|rw2|raf|pef|srw)$/i;
 const stillName = /\.(jpe?g|hei[cf]|hif)$/i;
 /** Matches "IMG-20240501-WA0001", "VID_20240501_120000", "20240501120000" and "Screenshot 2024-05-01 at 9.00.00 PM". */
 const dateInName =
-  /(?<!\d[a-f]*)((?:19|20)\d\d)([-_.]?)(\d\d)\2(\d\d)(?:\D{0,7}?(\d\d|\d(?=\.))([-_.:]?)(\d\d)\6(\d\d)(?:\s([AP])M)?|(?![\da-f]))/;
+  /(?<!\d[a-f]*)((?:19|20)\d\d)([-_.]?)(\d\d)\2(\d\d)(?:\D{0,7}?(\d\d|\d(?=\.))([-_.:]?)(\d\d)\6(\d\d)(?!\d{4})(?:\s([AP])M)?|(?![\da-f]|_\d{10}))/;
 
 /** Picks the tags for the index from a worker's answer. A hostile file can control that answer, so each is checked. */
 export function photoTagsOf(answer: Readonly<Record<string, unknown>>, nowMs: number): PhotoTags {
@@ -69,6 +69,11 @@ export function timeOf({ name, modifiedAtMs }: PhotoFile, { taken, latestMs }: P
   return { timeMs: named.takenAtMs, isUtc: name.startsWith("PXL_") };
 }
 
+/** Whether a path is hidden, or belongs to a NAS. Such files are thumbnails, deleted photos or Apple's "._" files. */
+export function isSystemPath(path: string): boolean {
+  return /\/(\.|@eaDir\/|#recycle\/|@Recycle\/)/.test(path);
+}
+
 let monthFormats: readonly Intl.DateTimeFormat[] | undefined;
 
 /** Returns the text by which a search finds a photo: its date, its camera, and its month in every language. */
@@ -82,7 +87,10 @@ export function captionOf(timeMs: number, { camera }: PhotoTags): string {
 /** Returns what both halves of a pair have in common besides their folder, or undefined if the file cannot be one. */
 export function pairKeyOf({ name }: PhotoFile, { livePhotoId, camera, taken }: PhotoTags): string | undefined {
   if (kindOf({ kind: "file", name }) === "video") return livePhotoId;
-  const shot = camera === undefined || taken === undefined ? undefined : `${stemOf(name)}/${taken.timeMs}/${camera}`;
+  const shot =
+    camera === undefined || taken === undefined
+      ? undefined
+      : `${stemOf(name)}/${Math.floor(taken.timeMs / 1000)}/${camera}`;
   if (rawName.test(name)) return shot;
   return stillName.test(name) ? (livePhotoId ?? shot) : undefined;
 }

@@ -11,7 +11,7 @@ import { clientOf } from "../fs/caller.ts";
 import type { Requester } from "../fs/requester.ts";
 import type { Indexer } from "./indexer.ts";
 import { unreadTimeMs, type IndexedPhoto, type PhotoPosition, type PhotoRange, type Version } from "./search-index.ts";
-import { pairsAmong } from "./photo.ts";
+import { isSystemPath, pairsAmong } from "./photo.ts";
 
 const pagePhotos = { usual: 200, max: 500 };
 const yearsMax = 300;
@@ -132,6 +132,7 @@ export class Timeline {
       const { entries } = await this.#requester.query("judgePhotos", { folderId: this.#folderId, entryIds });
       for (const found of entries) {
         const entryId = Number(found.entry?.entryId);
+        if (isSystemPath(`${found.folderPath}/${found.entry?.name}`)) continue;
         if (versionIds.get(entryId) === Number(found.entry?.versionId)) readable.set(entryId, found);
       }
     }

@@ -7,6 +7,7 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { OfficeService } from "@holdfast/proto/office/v1/office";
 import { WarningService } from "@holdfast/proto/rewind/v1/warnings";
+import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { OfficeServer } from "../office/office-server.ts";
 import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
@@ -174,6 +175,33 @@ test("a full quota gets 413, and the web app learns of it before a save", async 
   expect([await save(ofAnn, "x".repeat(300_000)), await owner.read(path)]).toEqual([413, "original"]);
   const page = clientOf(edge, OfficeService, (await signIn(ann)).token);
   expect(await outcomeOf(page, "checkDocument", { entryId })).toBe("quotaExceeded");
+});
+
+test("the web app's check of the quota agrees with the first and the later saves of a session", async () => {
+  const { owner, entryId, ofAnn, save } = await openTogether();
+  const page = clientOf(edge, OfficeService, (await signIn(owner)).token);
+  await owner.setQuota(12);
+  expect(await outcomeOf(page, "checkDocument", { entryId })).toBe("quotaExceeded");
+  await owner.setQuota(20);
+  expect(await save(ofAnn, "1st save")).toBe(200);
+  await page.checkDocument({ entryId });
+  expect(await owner.read(path)).toBe("1st save");
+});
+
+test("a user who hides a shared file can still save it", async () => {
+  const { bob, entryId, ofBob, save } = await openTogether();
+  await clientOf(edge, ShareService, (await signIn(bob)).token).setShareHidden({ entryId, isHidden: true });
+  expect([await save(ofBob, "first"), await save(ofBob, "second")]).toEqual([200, 200]);
+});
+
+test("signing out another device ends the tokens that it may hold", async () => {
+  const { owner, entryId } = await openTogether();
+  const [stolen, own] = [await signIn(owner), await signIn(owner)];
+  const access = await openDocument(edge, stolen.token, entryId);
+  const { sessions } = edge.gateway;
+  const listed = (await sessions.list(stolen.caller, edge.scope())).find(({ isCurrent }) => isCurrent);
+  await sessions.revoke(own.caller, listed?.sessionId ?? "", edge.scope());
+  expect(await statusOf(access, "GetFile")).toBe(401);
 });
 
 test("a file that is locked by hand can be edited only by the user who locked it", async () => {

@@ -24,10 +24,13 @@ export async function readFilmTags(file: SourceFile): Promise<Tags | undefined> 
   const indexed = await indexedTags(file, input).catch(fallBack);
   const report = (await probe(streamOf(file), reportEntries)) as FilmReport | undefined;
   if ((report?.format ?? indexed) === undefined) return undefined;
-  const stated = Object.entries({ ...(indexed && (await input.getMetadataTags()).raw), ...report?.format?.tags });
+  const ends = await readEnds(file);
+  // Some cameras write the date at the end of an AVI file, which ffprobe does not reach in a pipe.
+  const date = /ICRD[^]{4}(\d{4}[-\d: ]{0,15})/.exec(ends.at(-1)?.toString("latin1") ?? "")?.[1];
+  const stated = Object.entries({ date, ...(indexed && (await input.getMetadataTags()).raw), ...report?.format?.tags });
   const recording = recordingTags({
     texts: new Map(stated.flatMap(([name, text]) => (typeof text === "string" ? [[name.toLowerCase(), text]] : []))),
-    embedded: await tagsInBlocks(await readEnds(file)),
+    embedded: await tagsInBlocks(ends),
     head: file.head,
     created: await runPlan(file, readMovieDate()),
   });

@@ -72,7 +72,9 @@ export function vacating({ entryId, entry }: LocatedEntry, step: Step): readonly
 /** Returns whether a move looks like an app renaming a document to a backup before saving it. */
 export function isBackupMove(entry: EntryRecord, { parent, name }: Place): boolean {
   const isDocument = entry.kind === entryKind.file && entry.isTransient !== true;
-  return isDocument && entry.parentId === parent.entryId && (name === `${entry.name}.bak` || isTransientName(name));
+  // AutoCAD replaces the extension, and other programs append to it.
+  const isBackupName = [entry.name, entry.name.replace(/\.[^.]+$/, "")].some((stem) => name === `${stem}.bak`);
+  return isDocument && entry.parentId === parent.entryId && (isBackupName || isTransientName(name));
 }
 
 /**

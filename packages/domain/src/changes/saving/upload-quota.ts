@@ -19,6 +19,7 @@ type PlannedFile = WriteTarget & {
   readonly sizeBytes: number;
   /** Set if the file is stored through S3. */
   readonly object?: object | undefined;
+  readonly editSession?: number | undefined;
 };
 
 /**
@@ -32,7 +33,7 @@ export function checkPlannedQuota(
   requestContext: SaveContext,
 ): Refused | undefined {
   const context = withWriterIn(ownerId, requestContext);
-  const { sizeBytes } = file;
+  const { sizeBytes, editSession } = file;
   const entry = replacedBy(tables, file)?.entry;
   if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;
   if (entry !== undefined && !mayReplace(file)) return nameTaken(file.name);
@@ -40,7 +41,7 @@ export function checkPlannedQuota(
   const purges =
     entry === undefined
       ? decideSpaceForFile(tables, ownerId, sizeBytes, context)
-      : decideSpaceForVersion(tables, { ownerId, entry, sizeBytes, needsSpace: true, isFromS3 }, context);
+      : decideSpaceForVersion(tables, { ownerId, entry, sizeBytes, needsSpace: true, isFromS3, editSession }, context);
   if (!purges.ok) return purges;
   // Deleting versions also frees metadata, so in that case only the commit can check the metadata limit.
   if (purges.value.length > 0) return undefined;

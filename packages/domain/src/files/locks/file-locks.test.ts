@@ -59,6 +59,12 @@ test("a manual lock blocks others for months, even with its token, and its holde
   expect(hasLocks(world.tables)).toBe(false);
 });
 
+test("a manual lock stays on a drawing that AutoCAD saves by renaming it to a backup", () => {
+  run(bob, byHand);
+  run(bob, { ...moveEntry({ entryId: fileId, targetName: "plan.bak" }), clientId: 7 });
+  expect([run(bob, { ...saving(), clientId: 7 }), run(cy, saving())]).toEqual(["done", "locked"]);
+});
+
 test("a manual lock moves with its file", () => {
   run(bob, byHand);
   expect(run(bob, moveEntry({ entryId: fileId, targetParentId: otherId }))).toBe("done");

@@ -11,6 +11,7 @@ import { checkPlannedQuota } from "../../changes/saving/upload-quota.ts";
 import { userIdsOf, type PlacedLock } from "../../tree/access/locks.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { createDraft } from "../../kernel/draft.ts";
+import { currentVersionOf } from "../../tree/versions/versions.ts";
 import { checkLockToken, decideSet, deviceNameOf, noSuchLock, type Request } from "./decide.ts";
 import { blockingLock, endEvents, isActive, locksCovering, mayEdit, mayUse, setEvent } from "./judge.ts";
 import { lockedRefusal } from "./refusal.ts";
@@ -25,6 +26,8 @@ const rulesByKind = new Map<LockKind, { readonly durationMs: number; readonly to
 
 /** An office lock names at most this many editors. Any others can use it all the same. */
 const editorsMax = 10;
+/** No stored version has this session number. */
+const newEditSession = -1;
 
 const notAFile = invalid(phrase("This is a folder. Choose a file instead."));
 
@@ -57,8 +60,8 @@ export function decideLockFile(
     isShared: false,
     isDeep: false,
     ownerXml: "",
-    appPasswordSha256,
-    deviceName: deviceName.value,
+    appPasswordSha256: previous?.appPasswordSha256 ?? appPasswordSha256,
+    deviceName: previous?.deviceName ?? deviceName.value,
     createdAtMs: previous?.createdAtMs ?? atMs,
     expiresAtMs: atMs + rules.durationMs,
     isLapsed: false,
@@ -85,7 +88,11 @@ export function decideJoinOfficeLock(tables: TableReader, context: Request & May
   );
   if (obstacle !== undefined) return lockedRefusal(tables, obstacle, { principal: account, atMs, entryId });
   const { parentId, name, sizeBytes } = entry;
-  const save = { parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes: sizeBytes + 1 };
+  // The first save of a session needs more space than later ones, because the version before it is kept.
+  const current = currentVersionOf(tables, entry);
+  const isSavedInSession = lock !== undefined && current.createdAtMs >= lock.createdAtMs;
+  const editSession = (isSavedInSession ? current.editSession : undefined) ?? newEditSession;
+  const save = { parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes: sizeBytes + 1, editSession };
   const full = checkPlannedQuota(tables, ownerId, save, { ...context, writer: account });
   if (full !== undefined || lock === undefined) return full ?? unchanged;
   const joined = { ...lock, ...editorsWith(tables, lock, account.userId) };

@@ -17,6 +17,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { replacedBy, type WriteTarget } from "../../changes/checks/write-target.ts";
 import type { FeedChange } from "../../kernel/feed-change.ts";
+import { isLockedOutGuest } from "../../kernel/guests.ts";
 import { sourceIdOf } from "../copy/step.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { isProtectedProperty } from "../../tree/entries/dead-properties.ts";
@@ -41,7 +42,13 @@ const lockedBelowMax = 200;
 const reviewedMax = 100;
 
 /** Events that can remove a lock holder's access even though they do not declare an access change. */
-const endsAccess: ReadonlySet<EventKind> = new Set(["userDisabled", "userChanged", "userRemoved", "appPasswordEnded"]);
+const endsAccess: ReadonlySet<EventKind> = new Set([
+  "userDisabled",
+  "userChanged",
+  "userRemoved",
+  "appPasswordEnded",
+  "guestPolicySet",
+]);
 
 /**
  * An entry that is changed by a decision. `isLeaving` is set if the entry is being moved or deleted, in which case all
@@ -72,7 +79,8 @@ export function judgeLocks(tables: TableReader, decision: Decision, context: Ask
     const rules = context.rulesOfEvent(event);
     const changes = rules.changes === "none" ? [] : rules.changes(event, tables);
     needsReview ||= endsAccess.has(event.kind) || changes.some(({ kind }) => kind === "access");
-    if (rules.passesLocks !== true) touches.push(...touchesOf(tables, event, changes));
+    if (rules.passesLocks !== true || deletesCurrentVersion(tables, event))
+      touches.push(...touchesOf(tables, event, changes));
   }
   // If a lock's holder has lost access to the entry, the lock is removed now. Otherwise, the lock would take effect
   // again if this decision restored the holder's access.
@@ -85,6 +93,11 @@ export function judgeLocks(tables: TableReader, decision: Decision, context: Ask
   const review = needsReview ? [{ kind: "lockReviewAdvanced", nextEntryId: 1 } as const] : [];
   // The added events come last, because the change feed finds an entry's former folder in the entry's first event.
   return ok({ ...decision, events: [...decision.events, ...moved.map(setEvent), ...endEvents(ended), ...review] });
+}
+
+/** Locks do not protect older versions. S3 can also delete the current version, which changes the file's content. */
+function deletesCurrentVersion(tables: TableReader, event: DomainEvent): boolean {
+  return event.kind === "versionPurged" && tables.get(entryTable, [event.entryId])?.versionId === event.versionId;
 }
 
 /** Returns the refusal that locks would cause if this file were stored now. */
@@ -204,7 +217,8 @@ export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): 
 
 /** Returns whether an account is enabled, and may edit an entry that is not in the trash. */
 export function mayEdit(tables: TableReader, userId: number, entryId: number): boolean {
-  return isEnabledPerson(tables, userId) && findFor(tables, asAccount(userId), "edit", entryId)?.isInTrash === false;
+  if (!isEnabledPerson(tables, userId) || isLockedOutGuest(tables, userId)) return false;
+  return findFor(tables, asAccount(userId), "edit", entryId)?.isInTrash === false;
 }
 
 /**

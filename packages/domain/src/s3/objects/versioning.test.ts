@@ -1,9 +1,10 @@
 import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { LockKind } from "@holdfast/proto/model/v1/model";
 import { beforeEach, describe, expect, inject, test } from "vitest";
 import { checkAgreement, rows } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
-import { evolve } from "../../features.ts";
+import { decide, evolve } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { decideTidyActivity } from "../../activity/log/tidy.ts";
 import { decideContinuePurge } from "../../changes/deletion/purge.ts";
@@ -340,4 +341,15 @@ test("a file cannot get more versions than one event can move or delete", () => 
   world.tables.set(entryTable, [entryId], { ...entry, versionCount: fileVersionsMax - 1 });
   put("a", 2);
   expect(() => put("a", 3)).toThrow("limit of 10000 versions");
+});
+
+test("the current version of a locked file cannot be deleted, but an older one can", () => {
+  setVersioning({});
+  const [first, , last] = [put("a", 1), put("a", 2), put("a", 3)];
+  const lock = { entryId: first.entryId, lockKind: LockKind.EDITOR, token: "a", appPasswordSha256: new Uint8Array(0) };
+  const locked = decide(world.tables, { kind: "lockFile", ...lock }, asAccount(userId), world.context);
+  if (locked.ok) world.apply(locked.value);
+  remove("a", first.versionId);
+  expect(() => remove("a", last.versionId)).toThrow("locked");
+  expect(listed()).toHaveLength(2);
 });

@@ -27,6 +27,7 @@ import { requestInteger } from "../../kernel/request.ts";
 import { ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { versionTable } from "../entries/entries.ts";
 import { childNamed } from "../places/children.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { hiddenFor, holderOf, sharesReaching, topOf } from "./held-shares.ts";
@@ -169,11 +170,20 @@ export function fileDestination(file: FilePlace): Resource<Destination> {
     if (ordinary.ok || !mayReplace(file)) return ordinary;
     const parent = follow(tables, principal, ref);
     if (!parent.ok || parent.value.missingNames.length > 0 || checkName(file.name) !== undefined) return ordinary;
-    const fileId = childIdOf(tables, principal, parent.value.entryId, file.name);
+    const fileId =
+      childIdOf(tables, principal, parent.value.entryId, file.name) ?? hiddenFileId(tables, parent.value.entryId, file);
     const entry = fileId === undefined ? undefined : findAllowed(tables, principal, "edit", fileId)?.entry;
     if (entry?.kind !== entryKind.file) return ordinary;
     return ok({ folder: locateFolder(tables, entry.parentId), missingNames: [], fileName: entry.name });
   };
+}
+
+/** A hidden share is not listed in "Shared with me". An editor that has it open identifies it by its version. */
+function hiddenFileId(tables: TableReader, folderId: number, { name, ifVersionId }: FilePlace): number | undefined {
+  if (folderId !== sharedWithMeId || ifVersionId === undefined) return undefined;
+  // A file's first version has the id of the file, and may have no row of its own.
+  const entryId = tables.get(versionTable, [ifVersionId])?.entryId ?? ifVersionId;
+  return locate(tables, entryId)?.entry.name === name ? entryId : undefined;
 }
 
 /** The entries that a principal can see. `shown.ts` converts them to messages. */

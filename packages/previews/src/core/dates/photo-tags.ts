@@ -14,6 +14,7 @@ const exifTag = {
   model: 272,
   original: 36867,
   digitized: 36868,
+  originalFraction: 37521,
   originalOffset: 36881,
   digitizedOffset: 36882,
 } as const;
@@ -32,7 +33,10 @@ export function photoTags({ exif, text }: PhotoMetadata): Tags {
     ...cameraOf(property("tiff:Make"), property("tiff:Model")),
     ...cameraOf(field(exifTag.make), field(exifTag.model)),
     ...firstTakenAt([
-      field(exifTag.original) + field(exifTag.originalOffset),
+      // The fraction of a second orders the photos of a burst.
+      field(exifTag.original) +
+        field(exifTag.originalFraction).replace(/^(\d*).*/s, ".$1") +
+        field(exifTag.originalOffset),
       property("exif:DateTimeOriginal"),
       // Some programs copy only the day from IPTC to XMP.
       iptc.startsWith(created) ? iptc : created,

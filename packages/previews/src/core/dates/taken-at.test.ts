@@ -3,7 +3,7 @@ import { parseTakenAt } from "./taken-at.ts";
 
 test.each([
   ["2024:05:01 12:00:00+02:00", { takenAtMs: Date.UTC(2024, 4, 1, 10), takenAtOffsetMinutes: 120 }],
-  ["2024-05-01T12:00:00.25-0330", { takenAtMs: Date.UTC(2024, 4, 1, 15, 30), takenAtOffsetMinutes: -210 }],
+  ["2024-05-01T12:00:00.25-0330", { takenAtMs: Date.UTC(2024, 4, 1, 15, 30, 0, 250), takenAtOffsetMinutes: -210 }],
   ["2024:05:01 12:00:00", { takenAtMs: Date.UTC(2024, 4, 1, 12) }],
   ["2024:05:01 12:00:00   :  ", { takenAtMs: Date.UTC(2024, 4, 1, 12) }],
   ["2024-05-01T03:00:00.000000Z", { takenAtMs: Date.UTC(2024, 4, 1, 3), isTakenAtUtc: true }],

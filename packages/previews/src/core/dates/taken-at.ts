@@ -10,7 +10,7 @@ export interface TakenAt {
   readonly isTakenAtUtc?: true;
 }
 
-const datePattern = /^(\d{4})(?:$|[:/-](\d\d)(?:$|[:/-](\d\d)(?:[ T](\d\d):(\d\d)(?::(\d\d))?[.\d]*)?))(.*)/;
+const datePattern = /^(\d{4})(?:$|[:/-](\d\d)(?:$|[:/-](\d\d)(?:[ T](\d\d):(\d\d)(?::(\d\d))?(?:\.(\d*))?)?))(.*)/;
 /** The year of the oldest surviving photograph. */
 const yearMin = 1826;
 /** Devices without a clock count from one of these days. */
@@ -21,9 +21,9 @@ const unsetDays = /^(1904|1970)-01-01T00/;
  * after its year, month or day. Returns undefined for a malformed or impossible date.
  */
 export function parseTakenAt(text = ""): TakenAt | undefined {
-  const [, year, month = "01", day = "01", hour = "00", minute = "00", second = "00", zone = ""] =
+  const [, year, month = "01", day = "01", hour = "00", minute = "00", second = "00", fraction = "", zone = ""] =
     datePattern.exec(text.trim()) ?? [];
-  const local = `${year}-${month}-${day}T${hour}:${minute}:${second}Z`;
+  const local = `${year}-${month}-${day}T${hour}:${minute}:${second}.${fraction.padEnd(3, "0").slice(0, 3)}Z`;
   const localMs = Date.parse(local);
   // `Date.parse` turns 30 February into a day in March.
   if (Number(year) < yearMin || new Date(localMs).getUTCDate() !== Number(day)) return undefined;

@@ -43,6 +43,11 @@ export function usePhotoPointer(list: List, grid: RefObject<HTMLElement | null>)
       current.hasLeft = true;
       void extendTo(list.source, hit.row, hit.id);
     },
+    // A screen reader can move the focus without a key or a click.
+    onFocus({ target }) {
+      const hit = target.tabIndex < 0 ? hitOf(list, { target, clientX: 0, clientY: 0 }) : undefined;
+      if (hit !== undefined) changeSelection((known) => ({ ...known, focusId: hit.id }));
+    },
     onPointerUp: cancel,
     onPointerCancel: cancel,
     onClick(event) {

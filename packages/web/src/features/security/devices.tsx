@@ -20,10 +20,6 @@ export function Devices(): ReactNode {
   // The office server has a session for each file that was opened. They are shown, and signed out, as one device.
   const ofOffice = all.filter(isOfOffice);
   const others = [...all.filter((session) => !session.isCurrent && !isOfOffice(session)), ...ofOffice.slice(0, 1)];
-  const signOut = (session: SessionInfo) =>
-    Promise.all(
-      (isOfOffice(session) ? ofOffice : [session]).map(({ sessionId }) => sessions.revokeSession({ sessionId })),
-    );
   const own = all.filter(({ isCurrent }) => isCurrent);
   return (
     <SecuritySection
@@ -46,7 +42,9 @@ export function Devices(): ReactNode {
           <Device
             key={session.sessionId}
             session={session}
-            onSignOut={() => followChange(signOut(session), t("The device was signed out"))}
+            onSignOut={() =>
+              followChange(sessions.revokeSession({ sessionId: session.sessionId }), t("The device was signed out"))
+            }
           />
         ))}
       </ul>

@@ -157,6 +157,10 @@ function DocumentFrame({ autosave, onProblem }: DocumentFrameProps): ReactNode {
         );
       case "save":
         return autosave.save();
+      case "key":
+        return event.key === "F6"
+          ? document.querySelector<HTMLElement>("[role=dialog] header button")?.focus()
+          : undefined;
       case "link":
         return setLink((shown) => shown ?? event.url);
       case "failed":

@@ -113,7 +113,7 @@ export type FrameMessage =
   | { readonly kind: "link"; readonly url: string };
 
 /** The keys that the frame may forward to the web app. None of them can change a file. See also `commandKeyOf`. */
-export const passedKeys: readonly string[] = ["Escape", "ArrowLeft", "ArrowRight", "Find", "Print"];
+export const passedKeys: readonly string[] = ["Escape", "ArrowLeft", "ArrowRight", "F6", "Find", "Print"];
 
 export const zoomKeys: Readonly<Record<string, ZoomStep>> = { "+": "in", "=": "in", "-": "out", "0": "fit" };
 

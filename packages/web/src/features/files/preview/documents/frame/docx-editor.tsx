@@ -28,6 +28,13 @@ onStart(
     const warnings = findEditWarnings(file, await editor.save());
     sendChanges(editor, page);
     addEventListener("focus", () => document.activeElement === document.body && editor.focus());
+    // Tab types a character, so keyboard users need another key to leave the text.
+    const leave = (event: KeyboardEvent) => {
+      if (event.key !== "F6") return;
+      event.preventDefault();
+      page.send({ kind: "key", key: event.key });
+    };
+    addEventListener("keydown", leave, { capture: true });
     page.send({ kind: "editable", warnings });
     return {};
   },
