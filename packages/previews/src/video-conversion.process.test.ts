@@ -20,6 +20,7 @@ const videos: readonly (readonly [string, string, string])[] = [
 ];
 const moreVideos: typeof videos = [
   ["camera.avi", "-c:v mjpeg -q:v 2 -c:a pcm_s16le -ar 22050", ""],
+  ["xvid.mkv", "-c:v mpeg4 -q:v 2 -c:a aac", "audio"],
   ["xvid.avi", "-c:v mpeg4 -bf 2 -q:v 2 -c:a libmp3lame", ""],
   ["dvd.vob", "-c:v mpeg2video -bf 2 -b:v 2M -minrate 2M -maxrate 2M -bufsize 500k -c:a ac3", ""],
   ["recording.ts", "-c:v libx264 -g 60 -sc_threshold 0 -c:a aac -output_ts_offset 5000", "video,audio"],
@@ -110,6 +111,11 @@ describe.runIf(spawnSync("ffmpeg", ["-version"]).status === 0)("converting video
   test("the last frame stays visible if the sound is longer than the picture", async () => {
     const last = await get(await record("short.mov", "-vf trim=end=2 -c:v mpeg4"), "segment-2");
     expect(ffmpeg("-i - -vf extractplanes=y,crop=1:1 -f rawvideo -", last)).toHaveLength(75);
+  });
+
+  test("silence is added if the sound is shorter than the picture", async () => {
+    const last = await get(await record("short.mkv", "-af atrim=end=2 -c:v mpeg4 -c:a aac"), "segment-2");
+    expect(ffmpeg("-i - -ac 1 -f s8 -", last).length / 48_000).toBeCloseTo(3, 0);
   });
 
   test("a format that refers to other files is refused", async () => {

@@ -8,7 +8,7 @@ import type { Cut } from "./cut-transport-stream.ts";
 export const videoReportEntries =
   "format=format_name,start_time,duration:stream_disposition=attached_pic,default:stream_side_data=rotation:" +
   "stream=index,codec_type,codec_name,profile,height,pix_fmt,field_order,color_space,color_transfer," +
-  "sample_aspect_ratio,avg_frame_rate,r_frame_rate,channels,duration";
+  "sample_aspect_ratio,avg_frame_rate,r_frame_rate,channels,duration:stream_tags=DURATION";
 
 type StreamText =
   | "codec_type"
@@ -25,6 +25,8 @@ interface Stream extends Partial<
   readonly index: number;
   readonly height?: number;
   readonly channels?: number;
+  /** Matroska states the duration here, as "01:02:03.4". */
+  readonly tags?: { readonly DURATION?: string };
   readonly disposition?: { readonly attached_pic?: number; readonly default?: number };
   readonly side_data_list?: readonly { readonly rotation?: number }[];
 }
@@ -85,9 +87,8 @@ export function planVideo({ format = {}, streams = [] }: VideoReport): VideoPlan
   const { format_name: container = "" } = format;
   const durationS = Number(format.duration);
   if (video === undefined || !(durationS > 0)) return undefined;
-  // Copied packets need their own timestamps, and a player waits forever if a track is missing from a segment.
-  const mayCopy = (stream: Stream): boolean =>
-    /^(mov|matroska|mpegts|flv)/.test(container) && Number(stream.duration ?? durationS) > durationS - 1;
+  // Copied packets need their own timestamps.
+  const mayCopy = /^(mov|matroska|mpegts|flv)/.test(container);
   // The last segment takes the remainder, so that it is never very short.
   const count = Math.min(segmentCountMax, Math.max(1, Math.round(durationS / segmentS)));
   const endS = Math.min(durationS, (count + 0.5) * segmentS);
@@ -95,8 +96,8 @@ export function planVideo({ format = {}, streams = [] }: VideoReport): VideoPlan
     startS: Number(format.start_time ?? 0),
     boundariesS: [...Array.from({ length: count }, (_, segment) => segment * segmentS), endS],
     seeksToKeyFrames: !/^(mpeg|wtv)/.test(container),
-    video: { ...pictureOf(video), index: video.index, isCopied: mayCopy(video) && isPlainH264(video) },
-    audio: audio && { index: audio.index, isCopied: mayCopy(audio) && isPlainAac(audio) },
+    video: { ...pictureOf(video), index: video.index, isCopied: mayCopy && isPlainH264(video) },
+    audio: audio && { index: audio.index, isCopied: mayCopy && isPlainAac(audio) && lasts(audio, durationS) },
   };
 }
 
@@ -131,6 +132,12 @@ function isPlainH264(video: Stream): boolean {
 
 function isPlainAac({ codec_name: codec, profile, channels = 0 }: Stream): boolean {
   return codec === "aac" && profile === "LC" && channels <= 2;
+}
+
+/** Whether a stream is known to last until the end. A player waits forever if a segment has no sound. */
+function lasts({ duration, tags }: Stream, durationS: number): boolean {
+  const parts = (duration ?? tags?.DURATION ?? "0").split(":");
+  return parts.reduce((sum, part) => sum * 60 + Number(part), 0) > durationS - 0.5;
 }
 
 function pictureOf(video: Stream): Omit<VideoPlan["video"], keyof Track> {
