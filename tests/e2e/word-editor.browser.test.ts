@@ -75,6 +75,23 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     await leave();
   });
 
+  test("typing continues after formatted text that was pasted", async () => {
+    await edge.put("Paste.docx", wordDocument(""));
+    const { page, leave } = await site.enter({ path: `/?preview=${(await entryAt("/Paste.docx")).entryId}` });
+    await press(page, "Edit");
+    await focusedPages(page).waitFor();
+    await page.keyboard.type("()");
+    await page.keyboard.press("ArrowLeft");
+    await focusedPages(page).evaluate((pages) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/html", "<p>one</p><p><b>two</b></p>");
+      pages.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+    });
+    await typeAndSave(page, "!");
+    await stored("/Paste.docx").toMatch(/\(one\s*two\s*!\)/);
+    await leave();
+  });
+
   test("a colleague is warned, holds the lock, and loses nothing to a conflict, a full quota or a lost share", async () => {
     await edge.put("Terms.docx", wordDocument("", { settings: "<w:trackRevisions/>" }));
     const { entryId, ownerId: userId } = await entryAt("/Terms.docx");

@@ -53,6 +53,7 @@ test("both halves of a Live Photo have their identifier", async () => {
 });
 
 test.each([
+  ["Sony AVCHD", "4d44504d0314000003000018022024051901120000"],
   ["AVCHD", "4d44504d0218022024051901120000"],
   ["DV", "1f070060ffffffff61ffffffff62ffc1e52463ff8080d2"],
 ])("a video from a %s camcorder has its local time", (_format, hex) => {

@@ -61,8 +61,8 @@ test("a manual lock blocks others for months, even with its token, and its holde
 
 test("a manual lock stays on a drawing that AutoCAD saves by renaming it to a backup", () => {
   run(bob, byHand);
-  run(bob, { ...moveEntry({ entryId: fileId, targetName: "plan.bak" }), clientId: 7 });
-  expect([run(bob, { ...saving(), clientId: 7 }), run(cy, saving())]).toEqual(["done", "locked"]);
+  run(bob, moveEntry({ entryId: fileId, targetName: "plan.bak", clientId: 7 }));
+  expect([run(bob, commitFile({ ...replacing, clientId: 7 })), run(cy, saving())]).toEqual(["done", "locked"]);
 });
 
 test("a manual lock moves with its file", () => {

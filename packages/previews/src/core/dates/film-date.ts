@@ -74,7 +74,8 @@ function windowsMediaDate(head: Uint8Array): string | undefined {
 function camcorderDate(head: Uint8Array): string | undefined {
   const hex = toHex(head);
   // AVCHD has the fields 18 and 19 after "MDPM". H.264 inserts the byte 03 after two zero bytes.
-  const avchd = /4d44504d..(?:.{10})*?18..(\d{4})(\d\d)19(\d\d)(\d\d)(\d\d)(?:(?<=0000)03)?(\d\d)/.exec(hex);
+  const unescaped = toHex(head.filter((byte, at) => byte !== 3 || head[at - 1] !== 0 || head[at - 2] !== 0));
+  const avchd = /4d44504d..(?:.{10})*?18..(\d{4})(\d\d)19(\d\d)(\d\d)(\d\d)(\d\d)/.exec(unescaped);
   if (avchd !== null) return `${avchd.slice(1, 4).join("-")}T${avchd.slice(4).join(":")}`;
   // DV has the packs 62 and 63, whose unused bits can be set. Source: IEC 61834-4.
   const dv = /60.{8}61.{8}62..(..)(..)(\d\d)63..(..)(..)(..)/.exec(hex);

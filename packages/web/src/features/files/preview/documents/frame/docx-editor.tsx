@@ -1,5 +1,7 @@
 /** The frame's script for editing Word files. No other module of the web app uses the editor library (ADR 144). */
 import type { Editor } from "@docx-editor.dev/core";
+import type { DocxEditorInstance } from "@docx-editor.dev/core/editor";
+import { paragraphTextOf } from "@docx-editor.dev/core/store";
 import editorStyles from "@docx-editor.dev/core/styles/editor.css?raw";
 import { de, es } from "@docx-editor.dev/i18n";
 import { DocxEditor } from "@docx-editor.dev/react";
@@ -27,6 +29,7 @@ onStart(
     // This also waits for the document to open, and throws if it cannot be opened.
     const warnings = findEditWarnings(file, await editor.save());
     sendChanges(editor, page);
+    addEventListener("paste", () => moveCaretAfterPaste(editor as DocxEditorInstance), { capture: true });
     addEventListener("focus", () => document.activeElement === document.body && editor.focus());
     // Tab types a character, so keyboard users need another key to leave the text.
     const leave = (event: KeyboardEvent) => {
@@ -96,4 +99,30 @@ function sendChanges(editor: Editor, page: Page): void {
     page.send({ kind: "changed" });
     if (changeCount++ === sentCount) void sendContent();
   });
+}
+
+/**
+ * Version 2.35 of the library leaves the caret before formatted text that is pasted. Pasting does not change what
+ * follows the selection, so the caret's place is measured from the end of the document, and restored afterwards.
+ */
+function moveCaretAfterPaste({ surface }: DocxEditorInstance): void {
+  if (surface === null) return;
+  const { session } = surface;
+  const lengthOf = (paragraphId: string) => paragraphTextOf(session.part(), paragraphId)?.length ?? 0;
+  const { anchor, head } = surface.state().selection;
+  const ids = session.paragraphIds();
+  const order = ids.indexOf(anchor.paragraphId) - ids.indexOf(head.paragraphId) || anchor.offset - head.offset;
+  const end = order > 0 ? anchor : head;
+  // Headers and footers are not in the list, and accept only plain text.
+  if (!ids.includes(end.paragraphId)) return;
+  const [fromLast, restLength] = [ids.indexOf(end.paragraphId) - ids.length, lengthOf(end.paragraphId) - end.offset];
+  const revision = session.revision();
+  const restore = () => {
+    const paragraphId = session.paragraphIds().at(fromLast);
+    if (paragraphId === undefined || session.revision() === revision) return;
+    const caret = { paragraphId, offset: Math.max(0, lengthOf(paragraphId) - restLength) };
+    surface.setSelection({ anchor: caret, head: caret });
+  };
+  // This listener receives the same event, after the library has handled it.
+  addEventListener("paste", restore, { once: true });
 }
