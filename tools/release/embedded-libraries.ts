@@ -152,6 +152,7 @@ export function sourceUrlOf({ name, version }: Library): string | undefined {
   const urls: Readonly<Record<string, string>> = {
     "@imagemagick/magick-wasm": github("dlemstra/magick-wasm", version),
     "@img/sharp-libvips-linux": github("lovell/sharp-libvips", `v${version}`),
+    "dxf-viewer": inRegistry,
     "libheif-js": inRegistry,
     mediabunny: inRegistry,
   };

@@ -4,6 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
@@ -69,6 +70,7 @@ async function buildFrameFiles(): Promise<FrameFiles> {
   for (const [name, path] of copied) files.set(name, await readFile(path));
   for (const format of ["docx", "xlsx", "pptx", "pdf", "dxf"])
     files.set(`${format}.js`, await bundle(join(sources, `${format}.ts`)));
+  files.set("dxf-viewer.js", await bundle(createRequire(join(sources, "dxf.ts")).resolve("dxf-viewer"), "dxfLibrary"));
   files.set("docx-editor.js", await bundle(join(sources, "docx-editor.tsx")));
   files.set("blank-a4.docx", await blankDocument(11_906, 16_838));
   files.set("blank-letter.docx", await blankDocument(12_240, 15_840));
@@ -89,8 +91,8 @@ async function blankDocument(widthTwips: number, heightTwips: number): Promise<B
   return Buffer.from(zipSync({ ...parts, "word/document.xml": strToU8(resized) }, { mtime: "2000-01-01T00:00" }));
 }
 
-/** Bundles a module into one self-contained classic script, because the frame cannot load additional scripts. */
-async function bundle(input: string): Promise<string> {
+/** Bundles a module into one self-contained classic script, whose exports become the global variable `name`. */
+async function bundle(input: string, name = "bundle"): Promise<string> {
   const { output } = await build({
     input,
     write: false,
@@ -99,7 +101,7 @@ async function bundle(input: string): Promise<string> {
     external: (id, importer) => importer?.includes("@docx-editor.dev") === true && id.startsWith("./dist-"),
     // The libraries derive file URLs from this value, but never request them in the frame.
     transform: { define: { "import.meta.url": '"https://frame.invalid/"' } },
-    output: { format: "iife", name: "bundle", strict: true, codeSplitting: false, minify: true },
+    output: { format: "iife", name, strict: true, codeSplitting: false, minify: true },
   });
   return output[0].code;
 }

@@ -81,6 +81,11 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const rewindId = await createRewind(edge, token, { folderId, userId: caller.userId });
   const extractionId = await createExtraction(edge, token, comment.entryId);
   const sharing = new Sharing(gateway, { caller, scope: scope(), address: `${edge.origin}/` });
+  const tokenHashes = new Set([
+    ...ownSessions.map(({ session }) => toHex(session.tokenSha256)),
+    ...ownAppPasswords.map(({ appPassword }) => toHex(appPassword.tokenSha256)),
+  ]);
+  followOfficeSessions(edge, caller.userId, tokenHashes);
   return {
     userId: caller.userId,
     entryIds,
@@ -90,10 +95,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
     linkId: link.linkId,
     bucketLinkId,
     linkShareNumber: (await sharing.link(link.linkId)).shareNumber,
-    tokenHashes: new Set([
-      ...ownSessions.map(({ session }) => toHex(session.tokenSha256)),
-      ...ownAppPasswords.map(({ appPassword }) => toHex(appPassword.tokenSha256)),
-    ]),
+    tokenHashes,
     limitFolderId: await folder("limit"),
     ids: [
       [/(entry|folder|parent)_ids?$/, entryIds.map(String)],
@@ -181,4 +183,13 @@ async function createRewind(
     .cancelRewind({ rewindId })
     .catch((error: unknown) => assert(/already ended/.test(String(error)), "a rewind can be cancelled"));
   return rewindId;
+}
+
+/** Adds the hash of each office session that a user starts from now on. */
+function followOfficeSessions({ cluster }: HttpGateway, userId: bigint, tokenHashes: Set<string>): void {
+  cluster.onApplied(({ events }) => {
+    for (const event of events)
+      if (event.kind === "officeSessionStarted" && BigInt(event.userId) === userId)
+        tokenHashes.add(toHex(event.tokenSha256));
+  });
 }

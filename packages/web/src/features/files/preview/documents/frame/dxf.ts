@@ -1,7 +1,7 @@
 /** The frame's script for DXF drawings. It needs WebGL. */
 import { must } from "@holdfast/base";
-import { DxfViewer } from "dxf-viewer";
-import { onStart } from "./page-connection.ts";
+import type { DxfViewer } from "dxf-viewer";
+import { onStart, runScript } from "./page-connection.ts";
 
 /** The fields of three.js's camera that are needed here. Its type declarations are not installed. */
 interface Camera {
@@ -11,18 +11,23 @@ interface Camera {
   readonly zoom: number;
 }
 
+/** The exports of dxf-viewer.js. The library is under a copyleft licence, so it stays in a file of its own. */
+declare const dxfLibrary: { readonly DxfViewer: typeof DxfViewer };
+
 const zoomFactor = 1.5;
 const asianEncodings: Readonly<Record<string, string>> = { 932: "shift_jis", 936: "gbk", 949: "euc-kr", 950: "big5" };
 
 onStart(
   async (page, container) => {
-    const [file, font] = await Promise.all([
+    const [file, font, library] = await Promise.all([
       page.read(0, page.sizeBytes),
       page.asset("standard_fonts/LiberationSans-Regular.ttf"),
+      page.asset("dxf-viewer.js"),
     ]);
     const urlOf = (bytes: ArrayBuffer) => URL.createObjectURL(new Blob([bytes]));
+    await runScript(URL.createObjectURL(new Blob([library], { type: "text/javascript" })));
     const sheet = container.appendChild(Object.assign(document.createElement("div"), { style: "height: 100%" }));
-    const viewer = new DxfViewer(sheet, {
+    const viewer = new dxfLibrary.DxfViewer(sheet, {
       autoResize: true,
       colorCorrection: true,
       fileEncoding: encodingOf(file),

@@ -8,7 +8,7 @@ import { threeD } from "@silurus/ooxml/three-d";
 import { tiff } from "@silurus/ooxml/tiff";
 import type { Format, Problem, ZoomStep } from "../messages.ts";
 import { reportOmissions } from "./omissions.ts";
-import { scriptUrl, type Finder, type Page } from "./page-connection.ts";
+import { runScript, scriptUrl, type Finder, type Page } from "./page-connection.ts";
 import { withoutTrailingBytes } from "./zip-end.ts";
 
 type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string };
@@ -43,15 +43,6 @@ async function loadOptions(page: Page, format: Format) {
   const mathMLToSvg = (mathMl: string) => loadMathJax().then(() => math.mathMLToSvg(mathMl));
   const wasmUrl = await dataUrl(await page.asset(`${format}.wasm`));
   return { wasmUrl, chartEx, threeD, tiff, math: { loadMathJax, mathMLToSvg } };
-}
-
-function runScript(src: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const script = Object.assign(document.createElement("script"), { src });
-    script.addEventListener("load", () => resolve());
-    script.addEventListener("error", () => reject(new Error(`The script ${src} could not be loaded.`)));
-    document.head.append(script);
-  });
 }
 
 /** Encodes WebAssembly as a data URL, which the library's worker decodes without a network request. */

@@ -187,3 +187,13 @@ function passLinks(page: Page): void {
     page.send({ kind: "link", url });
   });
 }
+
+/** Runs a classic script in the frame. Rejects if it cannot be loaded. */
+export function runScript(src: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const script = Object.assign(document.createElement("script"), { src });
+    script.addEventListener("load", () => resolve());
+    script.addEventListener("error", () => reject(new Error(`The script ${src} could not be loaded.`)));
+    document.head.append(script);
+  });
+}
