@@ -18,7 +18,7 @@ release, provide these archives with it.
 
 You may replace them with your own builds, and reverse-engineer Holdfast to
 debug such changes. The libraries are separate files in app/node_modules/.pnpm
-and lib/fallback, and the fonts are in app/packages/web/dist/assets.
+and lib/fallback. The fonts and dxf-viewer.js are in app/packages/web/dist/assets.
 
 To change a library that is compiled into a package, rebuild that package with
 its build scripts. Those of libheif-js are at
