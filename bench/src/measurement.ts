@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { LocalMachine } from "@holdfast/tests-harness";
-import { cpuMsOf } from "./process-tree.ts";
+import { cpuMsOf } from "@holdfast/tests-harness/processes";
 
 export interface Measurement {
   readonly what: string;

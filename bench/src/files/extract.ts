@@ -5,7 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { percentile } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
-import { cpuMsOfEach } from "../process-tree.ts";
+import { cpuMsOfEach } from "@holdfast/tests-harness/processes";
 import { costOf, describeGoal, startSite, type Cost } from "../rewind/site.ts";
 import { runCommandLine, thisBuild } from "../versus/holdfast.ts";
 import { openNetwork } from "../versus/network.ts";

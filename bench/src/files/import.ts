@@ -7,7 +7,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { freePort, percentile } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
-import { cpuMsOf, cpuMsOfEach, untilAtRest } from "../process-tree.ts";
+import { cpuMsOf, cpuMsOfEach, untilAtRest } from "@holdfast/tests-harness/processes";
 import { expectSame, forEachItem } from "../versus/connection.ts";
 import { newContent } from "../versus/content.ts";
 import { runCommandLine, startMachines, thisBuild } from "../versus/holdfast.ts";

@@ -1,7 +1,7 @@
 import { closeSync, ftruncateSync, mkdirSync, openSync } from "node:fs";
 import path from "node:path";
 import { ChunkIndex } from "@holdfast/chunkserver";
-import { cpuMsOf, memoryOf } from "../process-tree.ts";
+import { cpuMsOf, memoryOf } from "@holdfast/tests-harness/processes";
 import { type Build, thisBuild } from "../versus/holdfast.ts";
 import { startServer } from "../versus/store.ts";
 import { ensureFixture, type Figures, run, timeoutMs, type Trial } from "./fixture.ts";

@@ -5,7 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { type EdgeClient, Lan, signInAsNewUser } from "@holdfast/tests-harness";
 import { docxOf, run } from "../../../packages/previews/src/testing/documents.ts";
-import { cpuMsOf, memoryOf, untilAtRest } from "../process-tree.ts";
+import { cpuMsOf, memoryOf, untilAtRest } from "@holdfast/tests-harness/processes";
 import { describeMachine, describeSteal } from "../report.ts";
 import { Connection } from "../versus/connection.ts";
 import { startMachines, thisBuild } from "../versus/holdfast.ts";

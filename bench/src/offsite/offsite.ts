@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { type EdgeClient, percentile, signIn, spread, waitFor } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
-import { cpuMsOf, cpuMsOfEach } from "../process-tree.ts";
+import { cpuMsOf, cpuMsOfEach } from "@holdfast/tests-harness/processes";
 import { printReport } from "../report.ts";
 import { defaultAccount, launch, localMachine, runCommandLine, thisBuild } from "../versus/holdfast.ts";
 import { makeScratchFolder, requireRoom } from "../versus/store.ts";

@@ -7,7 +7,7 @@ import { PutFilesResponseSchema } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-harness";
 import { DriveRequests } from "../noisy-neighbour/drive-requests.ts";
-import { cpuMsOf, untilAtRest } from "../process-tree.ts";
+import { cpuMsOf, untilAtRest } from "@holdfast/tests-harness/processes";
 import { type Connection, forEachItem } from "../versus/connection.ts";
 import { type Build, startMachines } from "../versus/holdfast.ts";
 import type { Network } from "../versus/network.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type EdgeClient, type Lan, runCommand, waitFor } from "@holdfast/tests-harness";
-import { cpuMsOf, untilAtRest } from "../process-tree.ts";
+import { cpuMsOf, untilAtRest } from "@holdfast/tests-harness/processes";
 import { describeMachine, describeSteal } from "../report.ts";
 import { forEachItem } from "./connection.ts";
 import { mebibyte, newContent, newName } from "./content.ts";

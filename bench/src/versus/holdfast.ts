@@ -5,7 +5,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { type EdgeClient, freePorts, signIn, testUser, waitFor } from "@holdfast/tests-harness";
-import { processTree } from "../process-tree.ts";
+import { processTree } from "@holdfast/tests-harness/processes";
 import { openDrive } from "./http-api.ts";
 import { type Machine, type Network, originOf } from "./network.ts";
 import { openBucket } from "./s3-api.ts";

@@ -3,7 +3,7 @@ import { mkdtempDisposable } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { percentile } from "@holdfast/tests-harness";
-import { type Memory, memoryOf, processTree } from "../process-tree.ts";
+import { type Memory, memoryOf, processTree } from "@holdfast/tests-harness/processes";
 import type { Network } from "./network.ts";
 import { type Place, requireRoom, type Store } from "./store.ts";
 import { type Contestant, type Figures, runByTurns, warmUp, watchIdle } from "./turns.ts";

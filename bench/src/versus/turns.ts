@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
 import { percentile } from "@holdfast/tests-harness";
-import { cpuMsOf, mainThreadCpuMsOf } from "../process-tree.ts";
+import { cpuMsOf, mainThreadCpuMsOf } from "@holdfast/tests-harness/processes";
 import { Connection, WrongAnswer } from "./connection.ts";
 import type { Network } from "./network.ts";
 import type { Store } from "./store.ts";

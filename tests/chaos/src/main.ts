@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { describeResult, isFailure, runSweep, sweepTable } from "./bit-rot/run-sweep.ts";
 import { driverNames } from "./cluster/checked-cluster.ts";
+import { runEndurance } from "./endurance/run-endurance.ts";
 import { checkAlerts } from "./figures/alerts.ts";
 import { type FigureReport, figureTable } from "./figures/figure.ts";
 import { measureLeaderKills } from "./figures/leader-kills.ts";
@@ -30,6 +31,8 @@ npm run chaos -- --month --short         simulates four of those days, on machin
 npm run chaos -- --sync [--minutes 5] [--seed N] [--only kills|rewinds] [--lose-trash]
                two people sync while processes are killed, and then through restores, rollbacks and changing shares,
                with nextcloudcmd and owncloudcmd; --lose-trash must make it fail
+npm run chaos -- --endurance --minutes 120 [--seed N] [--json FILE]
+               runs a constant mixed load on three machines, and checks that memory, open files and latency level off
 npm run chaos -- --alerts                checks that each lasting fault causes one e-mail and one all-clear
 npm run chaos -- --leader-kills 50 [--silent]
                measures how long writes pause when the leader is killed under load (--silent simulates a power cut)
@@ -58,6 +61,7 @@ async function main(): Promise<number> {
       "upgrade-from": { type: "string" },
       repair: { type: "string" },
       alerts: { type: "boolean", default: false },
+      endurance: { type: "boolean", default: false },
       silent: { type: "boolean", default: false },
       declared: { type: "boolean", default: false },
       short: { type: "boolean", default: false },
@@ -79,6 +83,7 @@ async function main(): Promise<number> {
   if (values["bit-rot"]) return sweep(new RegExp(values.cases), seed);
   if (values.alerts) return finish(await checkAlerts(seed, report));
   const durationMs = Number(values.minutes) * 60_000;
+  if (values.endurance) return finish(await runEndurance({ durationMs, seed, samplesPath: values.json, report }));
   if (values.sync) {
     report(`seed ${seed}, ${values.minutes} minutes`);
     return finish(await runSyncParts(values.only, { durationMs, seed, losesTrash: values["lose-trash"], report }));

@@ -41,16 +41,19 @@ export class ThreeMachines extends Cluster<LocalMachine> implements InspectedClu
     return new ThreeMachines(folder, processDriver, machines);
   }
 
-  /** Creates the cluster with the build in `checkout`. Returns a command line that is signed in to it. */
-  async create(checkout: string): Promise<Holdfast> {
+  /**
+   * Creates the cluster with the build in `checkout`, and passes `sharedFlags` to every machine. Returns a command line
+   * that is signed in to it.
+   */
+  async create(checkout: string, sharedFlags: readonly string[] = []): Promise<Holdfast> {
     const first = this.machine(1);
     const flags = ["--masters=1", "--chunkservers=1", `--chunk-size-bytes=${this.shape.chunkSizeBytes}`];
-    await first.start({ checkout, flags }).untilReady();
+    await first.start({ checkout, flags: [...flags, ...sharedFlags] }).untilReady();
     this.shape.clusterId = JSON.parse(await readFile(this.dataPath("m1/holdfast.json"), "utf8")).clusterId;
     const holdfast = await signInCommandLine(first.origin, this.dataPath("profile"));
     for (const machine of this.machines.slice(1)) {
       const token = / join (\S+)/.exec(String((await holdfast("admin", "machine", "add")).stdout))?.[1];
-      await machine.start({ checkout, flags: [`--join=${token}`, "--gateway=yes"] }).untilReady();
+      await machine.start({ checkout, flags: [`--join=${token}`, "--gateway=yes", ...sharedFlags] }).untilReady();
     }
     const hasThreeVoters = async (): Promise<boolean> => {
       const { masters } = (await holdfast("admin", "status", "--json")).json<{ masters: { role: string }[] }>();

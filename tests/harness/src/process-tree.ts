@@ -72,6 +72,11 @@ export function memoryOf(rootPids: readonly number[]): Memory {
   return { mebibytes: kibibytes / 1024, rssMebibytes: rssKibibytes / 1024 };
 }
 
+/** Returns the number of files and sockets that these processes have open. They must be running. */
+export function openFileCountOf(pids: readonly number[]): number {
+  return pids.reduce((sum, pid) => sum + readdirSync(`/proc/${pid}/fd`).length, 0);
+}
+
 /** The fields of `/proc/PID/stat` that follow the program's name. */
 function readStat(pid: number, name = "stat"): readonly string[] {
   const stat = readProcessFile(pid, name);
