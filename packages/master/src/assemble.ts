@@ -136,6 +136,7 @@ function assembleControllers({ config, ports, store, copySets, raft }: Core, com
     machines,
     masters: views.masters,
     isDiskLow: () => guard.isLow(),
+    noteSuccessor: (isFound) => guard.noteSuccessor(isFound),
     sendCommand,
     progress,
     fleetProgress,

@@ -7,10 +7,10 @@ import type { Submission, Submitter, SubmitResult } from "./application/submissi
 /** The disk is polled, because other programs can fill it without any notification. */
 const checkIntervalMs = 5000;
 
-const nearlyFull = refuseVerbatim(
-  "noSpace",
-  joinSentences(phrase("The leading master's disk is nearly full. Nothing was changed."), howToMakeRoom),
-);
+const nearlyFullMessage = phrase("The leading master's disk is nearly full. Nothing was changed.");
+const nearlyFull = refuseVerbatim("noSpace", joinSentences(nearlyFullMessage, howToMakeRoom));
+/** Clients retry this error, so their changes succeed as soon as another master leads. */
+const handingOver = refuseVerbatim("unavailable", nearlyFullMessage);
 
 export interface DiskGuardOptions {
   readonly disk: Disk;
@@ -31,6 +31,7 @@ export class DiskGuard {
   readonly #options: DiskGuardOptions;
   #timer: Timer | undefined;
   #isLow = false;
+  #mayHandOver = true;
   #fileSystemId = "";
   #isChecking = false;
   #onLow: () => void = () => undefined;
@@ -59,14 +60,19 @@ export class DiskGuard {
     this.#onLow = listener;
   }
 
+  /** Records whether the latest search found another master that has the space to take over. */
+  noteSuccessor(isFound: boolean): void {
+    this.#mayHandOver = isFound;
+  }
+
   /** The id of the disk's file system, as reported in `model.Master`. It is empty before the first check. */
   get fileSystemId(): string {
     return this.#fileSystemId;
   }
 
   /**
-   * Wraps a submitter so that it refuses changes with `noSpace` while the disk is nearly full. Commands that produce no
-   * events still succeed.
+   * Wraps a submitter so that it refuses changes while the disk is nearly full. The error is `unavailable` while another
+   * master may take over, and `noSpace` otherwise. Commands that produce no events still succeed.
    */
   guard(submitter: Submitter): Submitter {
     return {
@@ -74,7 +80,8 @@ export class DiskGuard {
         if (!this.#isLow) return submitter.submit(submission);
         const decide: Submission["decide"] = (tables, context) => {
           const decided = submission.decide(tables, context);
-          return decided.ok && decided.value.events.length > 0 ? nearlyFull : decided;
+          if (!decided.ok || decided.value.events.length === 0) return decided;
+          return this.#mayHandOver ? handingOver : nearlyFull;
         };
         return submitter.submit({ ...submission, decide });
       },
@@ -96,6 +103,7 @@ export class DiskGuard {
       if (isLow !== this.#isLow)
         logger[isLow ? "error" : "info"]("master.disk_space", { isLow, freeBytes, totalBytes });
       if (isLow && !this.#isLow) this.#onLow();
+      if (!isLow) this.#mayHandOver = true;
       this.#isLow = isLow;
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

@@ -103,12 +103,15 @@ describe("the master's own disk", () => {
   test("nearly full: a master with free space takes over, and changes continue", async () => {
     const { cluster } = await clusterOf(15);
     const old = await cluster.leader();
+    const { userId, parentId } = await userOf(cluster);
     await cluster.world.runFor(20_000);
     const { disk } = cluster.world.machine(`master-${old.id}`);
     disk.foreignBytes = disk.freeBytes() - (9 << 20);
-    await cluster.world.runFor(10_000);
+    // One master does not answer, so the change arrives while the leader is still looking for a successor.
+    cluster.processOn(`master-${(old.id % 3) + 1}`).process.pause();
+    expect(await cluster.world.runUntil(() => !old.master.readiness().isReady, 10_000)).toBe(true);
+    await cluster.execute({ case: "createFolder", value: create(CreateFolderSchema, { parentId, name: "a", userId }) });
     expect((await cluster.leader()).id).not.toBe(old.id);
-    expect((await cluster.execute(createUser)).outcome?.userId).toBe(1n);
   });
 
   test("failed: the master reports it and stops leading, and the others continue", async () => {

@@ -36,7 +36,7 @@ export interface ControllersOptions
   extends
     MastersControllerOptions,
     Pick<GarbageControllerOptions, "search">,
-    Pick<FullDiskControllerOptions, "masters" | "isDiskLow">,
+    Pick<FullDiskControllerOptions, "masters" | "isDiskLow" | "noteSuccessor">,
     Pick<ReplicationControllerOptions, "copySets" | "leadership" | "progress" | "sendCommand"> {
   readonly config: ClusterRecord;
   readonly preset: () => PresetInForce;

@@ -10,11 +10,14 @@ export interface FullDiskControllerOptions {
   readonly masters: () => Promise<readonly Master[]>;
   /** Whether this master's disk is nearly full. */
   readonly isDiskLow: () => boolean;
+  /** Receives the result of each search for a successor. */
+  readonly noteSuccessor: (isFound: boolean) => void;
   readonly logger: Logger;
 }
 
 /** Transfers leadership to a voter with free space, because a leader with a nearly full disk refuses all uploads. */
-export function createFullDiskController({ raft, masters, isDiskLow, logger }: FullDiskControllerOptions): Controller {
+export function createFullDiskController(options: FullDiskControllerOptions): Controller {
+  const { raft, masters, isDiskLow, noteSuccessor, logger } = options;
   return {
     name: "full disk",
     intervalMs: 2000,
@@ -29,6 +32,7 @@ export function createFullDiskController({ raft, masters, isDiskLow, logger }: F
       const successor = all
         .filter(({ masterId }) => masterId !== id && voters.includes(masterId as PeerId))
         .find((master) => master.hasDiskRoom && !sharesDisk(master));
+      noteSuccessor(successor !== undefined);
       if (successor === undefined) return 0;
       logger.warn("master.handing_over", { reason: "disk nearly full", to: successor.masterId });
       await raft.transferLeadership(successor.masterId as PeerId);

@@ -83,6 +83,8 @@ export class Users {
         const response = await fetch(origin + path, { ...request, headers, signal: away.signal });
         if (response.ok) return Buffer.from(await response.arrayBuffer());
         failures.push(`${origin}: ${response.status} ${await response.text()}`);
+        // A refusal for lack of space is final, so repeating the request would only hide its cause.
+        if (response.status === 507) break;
       } catch (error) {
         failures.push(`${origin}: ${String(error)}`);
       } finally {
