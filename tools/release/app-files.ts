@@ -30,9 +30,12 @@ function unusedFilesOf(name: string, architecture: Architecture): RegExp | undef
     // The folder x64 has a build with 64-bit memory addresses. It has nothing to do with the processor.
     "@imagemagick/magick-wasm": /^dist\/(x64\/|index\.umd)/,
     "@jsquash/jxl": /^codec\/enc\/|^(encode|index)\.js$/,
+    // These scripts are Web Workers.
+    "@silurus/ooxml": /^dist\/assets\/render-worker-/,
     // Holdfast loads only its WebAssembly module.
     "@zip.js/zip.js": /^(?!dist\/zip-module\.wasm$|package\.json$|LICENSE$)/,
     "classic-level": new RegExp(`^(deps|build)/|^prebuilds/(?!linux-${architecture}/)|musl`),
+    jschardet: /^dist\//,
     level: /^browser\.js$/,
     "libheif-js": /^libheif\/|^libheif-wasm\/libheif(\.js|\.wasm|-bundle\.mjs)$/,
     mediabunny: /^dist\/bundles\//,

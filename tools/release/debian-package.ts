@@ -42,7 +42,7 @@ export function debianVersionOf({ version, timeSeconds }: Pick<Source, "version"
   return `${version.replace("-", "~")}-${time}`;
 }
 
-/** Returns the package's file name, such as `holdfast_0.1.0_amd64.deb`. */
+/** Returns the package's file name, such as `holdfast_0.2.0_amd64.deb`. */
 export function packageNameOf({ source, architecture }: ReleaseTree): string {
   return `holdfast_${source.version}_${debianArchitectures[architecture]}.deb`;
 }
@@ -99,7 +99,7 @@ function controlFiles(tree: ReleaseTree, installed: readonly ReleaseFile[]): rea
  */
 function compress(tar: Iterable<Buffer>, isQuick: boolean): Promise<Buffer> {
   const params = {
-    [constants.ZSTD_c_compressionLevel]: isQuick ? 1 : 12,
+    [constants.ZSTD_c_compressionLevel]: isQuick ? 1 : 16,
     [constants.ZSTD_c_enableLongDistanceMatching]: 1,
     [constants.ZSTD_c_windowLog]: 27,
     [constants.ZSTD_c_checksumFlag]: 1,
