@@ -95,6 +95,8 @@ function partsWithSeeds(settings: SoakSettings): readonly Part[] {
 function fixedParts(settings: SoakSettings): readonly Part[] {
   const seed = String(settings.seed);
   const longForms = (...projects: readonly string[]) => tests(...projects, ".soak.", ...settings.longFormFiles);
+  const samplesFile = path.join(settings.folder, "endurance.json");
+  const endurance = chaos("--endurance", "--minutes", "120", "--seed", seed, "--json", samplesFile);
   return [
     computing("defects", 10, simulation(settings, "--defects")),
     computing("long-forms", 25, longForms("--sim", "--defect")),
@@ -115,6 +117,7 @@ function fixedParts(settings: SoakSettings): readonly Part[] {
     exclusive("memory", 4, networkTests("small-memory.soak")),
     exclusive("restarts", 1, chaos("--rolling-restarts", "1", "--seed", seed)),
     exclusive("rolling", 4, networkTests("rolling.soak")),
+    exclusive("endurance", 120, endurance, { isOnRequest: true }),
     exclusive("many-files", 60, networkTests("many-files.soak"), { isOnRequest: true }),
   ];
 }

@@ -38,7 +38,7 @@ npm run chaos -- --leader-kills 50 [--silent]
                measures how long writes pause when the leader is killed under load (--silent simulates a power cut)
 npm run chaos -- --rolling-restarts 3    restarts every process in turn under load, this many times
 npm run chaos -- --upgrade-from COMMIT
-               fills three machines with an earlier build, kills them under load, and upgrades them
+               fills three machines with an earlier build, and upgrades them under load
 npm run chaos -- --repair 200 [--declared]
                measures the repair after losing a node with this many MiB (--declared marks the node as failed)`;
 

@@ -22,8 +22,8 @@ interface UpgradeOptions {
 const load = { clients: 6, pauseMs: 80, epochMs: 15_000, keptBytesMax: 512 << 20 };
 
 /**
- * Fills three machines with an earlier build, kills them under load and with running jobs, and starts them with this
- * build. The clients keep retrying their requests throughout.
+ * Fills three machines with an earlier build, and upgrades them one at a time, under load and with running jobs. If the
+ * builds cannot run together, all machines are killed first. The clients keep retrying their requests throughout.
  */
 export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Promise<FigureReport> {
   await using cleanup = new AsyncDisposableStack();
@@ -49,13 +49,22 @@ export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Prom
     const oldFiles = await writeOldFiles(workload.newSession());
     await workload.start();
     await work(600);
-    await killWithOpenJobs("first");
-    if ((await protocolVersionOf(earlier)) !== (await protocolVersionOf(repository))) {
+    if ((await protocolVersionOf(earlier)) === (await protocolVersionOf(repository))) {
+      jobChecks.push(...(await openJobs(cluster, "first", cleanup)));
+      for (const machine of cluster.machines) {
+        await machine.stop();
+        await machine.start().untilReady();
+        await holdfast("admin", "health", "--wait");
+        report(`${machine.name} runs this build`);
+        await work(200);
+      }
+    } else {
+      await killWithOpenJobs("first");
       await startMixedCluster(cluster, earlier, report);
       // The first master misses the events of these jobs, and has to apply them with this build.
       await killWithOpenJobs("second");
+      await upgradeMachines(cluster);
     }
-    await upgradeMachines(cluster);
     report("all machines run this build");
     await waitFor("the newest level", async () => (await levelOf(holdfast)) === newestFeatureLevel, 30_000);
     await work(200);
