@@ -17,7 +17,7 @@ export const installationFolder = "usr/lib/holdfast";
 
 /** The files of a release for one architecture. */
 export interface ReleaseTree {
-  /** The name of its top folder, such as `holdfast-0.1.0-linux-x64`. */
+  /** The name of its top folder, such as `holdfast-0.2.0-linux-x64`. */
   readonly name: string;
   readonly source: Source;
   readonly architecture: Architecture;

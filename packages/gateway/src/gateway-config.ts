@@ -97,5 +97,5 @@ export const defaultGatewayConfig = {
   sessionCache: { freshMsMax: 10_000, staleMsMax: 30_000, sessionsMax: 10_000 },
   signInPace: { burstMax: 20, perSecond: 1 },
   changeFeed: { replayMessagesMax: 4096, behindMessagesMax: 1024, watchersMax: 1000, silenceMsMax: 15_000 },
-  version: "holdfast 0.1.0",
+  version: "holdfast",
 } as const satisfies Omit<GatewayConfig, "masterAddresses">;

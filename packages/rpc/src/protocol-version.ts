@@ -4,7 +4,10 @@
  */
 import { HoldfastError } from "@holdfast/base";
 
-/** Increase this number whenever the previous build could misunderstand a call, a response or an event. */
+/**
+ * The protocol of version 0.2.0 and later. Increasing it would rule out a rolling upgrade, so use a feature level for
+ * anything that the previous release could misunderstand (docs/reference/compatibility.md).
+ */
 export const protocolVersion = 8;
 
 const versionPrefix = `/v${protocolVersion}`;
