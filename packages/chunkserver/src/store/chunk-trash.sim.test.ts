@@ -55,6 +55,28 @@ describe("replicas in the trash", () => {
     expect(store.status().waitingBytes).toBe(0);
   });
 
+  it.each([
+    { clock: "is corrected soon", correctedOffsetMs: 0, keptCount: 1 },
+    { clock: "is right", correctedOffsetMs: 3_600_000, keptCount: 0 },
+  ])(
+    "expire on time if the clock shows a later hour at the start, and $clock",
+    async ({ correctedOffsetMs, keptCount }) => {
+      const world = createSimWorld("clock");
+      const before = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
+      const key = await world.settle(writeChunk(before.store, 1, sampleBytes(10)), 1000);
+      await world.settle(before.store.trim(key, 7), 1000);
+      before.process.crash();
+      before.machine.wallOffsetMs = 3_600_000;
+      const { store, machine } = await openStoreInWorld(world, { trashRetentionMs: 60_000 });
+      await world.runFor(10_000);
+      machine.wallOffsetMs = correctedOffsetMs;
+      await world.runFor(30_000);
+      expect([...store.listTrash()]).toHaveLength(keptCount);
+      await world.runFor(30_000);
+      expect([...store.listTrash()]).toEqual([]);
+    },
+  );
+
   it("are kept for the period that the leader announces, even if they were trimmed earlier", async () => {
     const world = createSimWorld("ordered");
     let retentionMs = 60_000;

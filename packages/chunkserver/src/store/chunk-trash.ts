@@ -30,6 +30,8 @@ interface TrashedReplica {
 /** The number of files that are loaded in one step at startup. */
 const filesPerStep = 256;
 const sweepsPerRetention = 10;
+/** A machine can start with a wrong clock. It gets this long to correct it, but at most a share of the retention. */
+const clockCorrection = { msMax: 10 * minuteMs, retentionShareMax: 0.25 };
 
 /**
  * Holds the replicas that a master has told this node to delete. They are kept for a while in case the command was a
@@ -43,12 +45,14 @@ export class ChunkTrash {
   /** The replicas that can be restored, by bucket and `chunkFileName`. A single map would take too long to grow. */
   readonly #restorable = new Map<number, Map<string, TrashedReplica>>();
   #waitingBytes = 0;
+  readonly #startedAtMs: number;
   #timer: Timer | undefined;
   /** Held while files are deleted or restored, so that no file is removed twice. */
   readonly #lock = new Semaphore(1);
 
   constructor(options: ChunkTrashOptions) {
     this.#options = options;
+    this.#startedAtMs = options.clock.monotonicMs();
   }
 
   get waitingBytes(): number {
@@ -140,7 +144,14 @@ export class ChunkTrash {
    */
   async sweep(): Promise<void> {
     const { clock, retentionMs } = this.#options;
-    await this.#unlinkWhile((oldest) => oldest.trashedAtMs + retentionMs() <= clock.monotonicMs());
+    const runningMs = clock.monotonicMs() - this.#startedAtMs;
+    if (runningMs < Math.min(clockCorrection.msMax, clockCorrection.retentionShareMax * retentionMs())) return;
+    // The age of a replica from before the start was taken from the wall clock, which must still confirm it.
+    const isAgeConfirmed = (name: string): boolean =>
+      runningMs >= retentionMs() || (parseTrashName(name)?.trashedAtMs ?? 0) + retentionMs() <= clock.wallMs();
+    await this.#unlinkWhile(
+      ({ name, trashedAtMs }) => trashedAtMs + retentionMs() <= clock.monotonicMs() && isAgeConfirmed(name),
+    );
   }
 
   /**
