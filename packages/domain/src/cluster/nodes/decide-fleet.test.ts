@@ -5,7 +5,7 @@ import { checkDeadline } from "../../testing/check-deadline.ts";
 import type { AdminCommand } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, ObservedNode } from "../../kernel/decision.ts";
 import { clusterTable, readCounter, readHousekeeping } from "../../kernel/state.ts";
-import { decideGrantChunks } from "../chunks/decide.ts";
+import { decideChunksWritten, decideGrantChunks } from "../chunks/decide.ts";
 import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
 import { chunkTable } from "../chunks/tables.ts";
 import { ChunkWorld, nodeCount } from "../chunks/testing/chunk-world.ts";
@@ -178,6 +178,25 @@ describe("intents", () => {
     expect(world.refusal(activate(1))).toContain("was removed");
     expect(world.run(remove(2, true)).ok).toBe(true);
     expect(world.refusal(remove(99))).toContain("notFound");
+  });
+
+  test("an upload that wrote to a drained node either prevents its removal, or no longer counts it", () => {
+    const world = new World();
+    const { chunkId, nodeIds } = must(world.grant(1)[0], "a grant of one chunk has one");
+    const [drainedId = 0, ...otherIds] = nodeIds;
+    const commit = (confirmedNodeIds: readonly number[]) => {
+      const chunk = { ...world.replica(chunkId), sha256: new Uint8Array(32), nodeIds, confirmedNodeIds };
+      return decideChunksWritten(world.tables, [chunk], world.context);
+    };
+    world.fold({ kind: "nodeDrained", nodeId: drainedId });
+    expect(world.run(remove(drainedId)).ok).toBe(true);
+    expect(commit(nodeIds.slice(0, 2))).toMatchObject({ error: { reason: "ChunksRejected" } });
+    expect(commit(nodeIds)).toMatchObject({ value: [{ nodeIds: otherIds, confirmedNodeIds: otherIds }] });
+
+    const [secondId = 0] = otherIds;
+    world.fold({ kind: "nodeDrained", nodeId: secondId });
+    world.chunkOn(...otherIds);
+    expect(world.refusal(remove(secondId))).toContain("would have too few replicas");
   });
 
   test("a removed node's replicas don't count, and its reports are ignored", () => {
