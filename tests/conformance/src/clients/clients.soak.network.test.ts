@@ -40,7 +40,7 @@ describe("directly", () => {
       `the documented ${kind} takes a stream, and says 503 without a gateway`,
       async () => {
         const workplace = await Workplace.open(drive);
-        const curl = async (gatewayPort: number, input: string): Promise<string> => {
+        const curl = async (gatewayPort: number, input: string, ...options: readonly string[]): Promise<string> => {
           const { port, stop } = await startProxy(kind, await documentedConfiguration(kind), gatewayPort);
           const host = `drive.example.org:${port}`;
           const words = [
@@ -54,12 +54,15 @@ describe("directly", () => {
           // Caddy makes its certificate after it has begun to listen.
           await expect.poll(async () => (await workplace.attempt("curl", [...words, `https://${host}`])).code).toBe(0);
           const put = ["--output", "/dev/null", "--write-out", "%{http_code}", "--upload-file", "-"];
-          return workplace.run("curl", [...words, ...put, `https://${host}/dav/stream`], { input }).finally(stop);
+          return workplace
+            .run("curl", [...words, ...options, ...put, `https://${host}/dav/stream`], { input })
+            .finally(stop);
         };
         try {
           expect(await curl(cluster.port, "a".repeat(3_000_000))).toBe("201");
           expect(await workplace.stored("/stream")).toHaveLength(3_000_000);
-          expect(await curl(await freePort(), "a")).toBe("503");
+          // With HTTP/2, curl 7.88 hides a response that arrives before its upload has ended, and exits with code 92.
+          expect(await curl(await freePort(), "a", "--http1.1")).toBe("503");
         } finally {
           await workplace.close();
         }
