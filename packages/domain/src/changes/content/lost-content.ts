@@ -1,17 +1,31 @@
 import { phrase } from "@holdfast/base";
-import { chunkAvailability } from "../../cluster/chunks/availability.ts";
+import { chunkAvailability, type Availability } from "../../cluster/chunks/availability.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
 import { entryKind, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 
 /** Returns whether any of these chunks is lost, which means that no node has an intact replica of it. */
 export function isLost(tables: TableReader, chunkIds: readonly number[]): boolean {
+  return hasChunkThatIs(tables, chunkIds, ["lost"]);
+}
+
+/**
+ * Returns whether the current version of a file can be read now. If it can't, the older versions may be all that is left
+ * of the file, so they must not be deleted to save space.
+ */
+export function isFileReadable(tables: TableReader, entryId: number): boolean {
+  const chunkIds = readVersion(tables, tables.get(entryTable, [entryId])?.versionId ?? 0)?.chunkIds ?? [];
+  return !hasChunkThatIs(tables, chunkIds, ["away", "restoring", "lost"]);
+}
+
+function hasChunkThatIs(tables: TableReader, chunkIds: readonly number[], states: readonly Availability[]): boolean {
   tables.meter.allowForFile(chunkIds.length);
   return chunkIds.some((chunkId) => {
     const row = tables.get(chunkTable, [chunkId]);
-    return row !== undefined && chunkAvailability(tables, chunkId, row) === "lost";
+    return row !== undefined && states.includes(chunkAvailability(tables, chunkId, row));
   });
 }
 
@@ -28,4 +42,10 @@ export function checkNotLost(tables: TableReader, entry: EntryRecord): Refused |
       name: entry.name,
     }),
   );
+}
+
+/** Returns a refusal if a part of an upload has been lost since it was stored. The file could replace a readable one. */
+export function checkPartsNotLost(tables: TableReader, chunkIds: readonly number[]): Refused | undefined {
+  if (!isLost(tables, chunkIds)) return undefined;
+  return refuse("notFound", "A part of the upload is lost, so no file was stored. Start a new upload.", "NoSuchUpload");
 }

@@ -14,6 +14,7 @@ import { ownersOf } from "../../tree/entries/new-owners.ts";
 import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../../tree/versions/version-retention.ts";
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { purgeBatchCostMax, purgesOfOneBatch } from "./purge.ts";
+import { isFileReadable } from "../content/lost-content.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../checks/quota.ts";
 
 /** A request to store more data in an account, which may require deleting older versions. */
@@ -67,7 +68,9 @@ export function decideRoom(
   const chosen = neededBytes > freeableBytesMax ? [] : choose(candidates(tables, request), neededBytes);
   if (bytesOf(chosen) < neededBytes) return quotaRefusal(tables, { ownerId, moreBytes, writer });
   const versions = chosen.flatMap((candidate) => candidate.versions);
-  const purges = purgesOfOneBatch(versions);
+  // Checking every candidate would cost too much for one step, so an unreadable file can leave the account over quota.
+  const isDeletable = ({ entryId }: Version) => entryId === request.save?.entryId || isFileReadable(tables, entryId);
+  const purges = purgesOfOneBatch(versions.slice(0, purgeBatchCostMax).filter(isDeletable));
   const started = {
     kind: "evictionStarted",
     ownerId,
@@ -86,7 +89,8 @@ export function decideContinueEviction(tables: TableReader, dateMs: number): Dec
   if (key === undefined) return { events: [], outcome: {} };
   const { ownerId, ...writer } = parseEvictingKey(key);
   const neededBytes = bytesOverQuota(tables, ownerId);
-  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }), neededBytes, purgeBatchCostMax);
+  const isSpared = memoised((entryId) => !isFileReadable(tables, entryId));
+  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }, isSpared), neededBytes, purgeBatchCostMax);
   const purges = purgesOfOneBatch(chosen.flatMap((candidate) => candidate.versions));
   return { events: purges.length > 0 ? purges : [{ kind: "evictionEnded", ownerId, ...writer }], outcome: {} };
 }
@@ -117,7 +121,11 @@ function bytesOf(chosen: readonly Candidate[]): number {
 }
 
 /** Yields the versions that may be evicted and that the writer has access to, least valuable first. */
-function* candidates(tables: TableReader, request: RoomRequest): Generator<Candidate, void, undefined> {
+function* candidates(
+  tables: TableReader,
+  request: RoomRequest,
+  isSpared?: (entryId: number) => boolean,
+): Generator<Candidate, void, undefined> {
   const { save } = request;
   const writer = { userId: request.ownerId, folderId: request.writer.folderId };
   const isInReach = memoised((entryId) => findFor(tables, writer, "change", entryId)?.ownerId === request.ownerId);
@@ -133,7 +141,7 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
     if (++examinedCount > examinedMax) return;
     const { entryId, versionId, contentId, sizeBytes } = version;
     const isEligible = entryId === save?.entryId ? remainingIds.has(versionId) : isInReach(entryId);
-    if (!isEligible) continue;
+    if (!isEligible || isSpared?.(entryId) === true) continue;
     evictableIds.add(versionId);
     const versions =
       contentId === undefined ? [version] : versionsOfFile(entryId).filter((one) => one.contentId === contentId);

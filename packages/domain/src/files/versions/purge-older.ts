@@ -5,6 +5,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { isFileReadable } from "../../changes/content/lost-content.ts";
 import { purgeBatchCostMax, purgesOfOneBatch } from "../../changes/deletion/purge.ts";
 import { findFor, type View } from "../../tree/access/access.ts";
 import { versionTable } from "../../tree/entries/entries.ts";
@@ -28,7 +29,8 @@ export function decidePurgeOlderVersions(
   for (const version of replacedBefore(tables, account.userId, replacedBeforeMs)) {
     if (chosen.length === purgeBatchCostMax || ++examinedCount > examinedMax) break;
     if (chosen.length > 0 && tables.meter.isSliceFull()) break;
-    if (findFor(tables, account, "purge", version.entryId)?.ownerId === account.userId) chosen.push(version);
+    const isOwn = findFor(tables, account, "purge", version.entryId)?.ownerId === account.userId;
+    if (isOwn && isFileReadable(tables, version.entryId)) chosen.push(version);
   }
   // Versions of permanently deleted files stay in the index until a controller has freed these files.
   if (chosen.length === 0 && examinedCount > examinedMax)

@@ -1,6 +1,7 @@
 import type { Decision } from "../../kernel/decision.ts";
 import { recordedTime, startBeforeGaps } from "../../kernel/time-record.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { isFileReadable } from "../../changes/content/lost-content.ts";
 import { purgesOfOneBatch } from "../../changes/deletion/purge.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { locate } from "../../tree/places/locate.ts";
@@ -9,11 +10,12 @@ import { versionsOf } from "../../tree/versions/versions.ts";
 
 /**
  * Deletes the older versions of a file that are no longer kept because of their age, up to the size of one batch. Files
- * in the trash are skipped. `nowMs` is the present date.
+ * that are unreadable or in the trash are skipped. `nowMs` is the present date.
  */
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined || locate(tables, entryId)?.isInTrash !== false) return { events: [], outcome: {} };
+  if (entry === undefined || locate(tables, entryId)?.isInTrash !== false || !isFileReadable(tables, entryId))
+    return { events: [], outcome: {} };
   const dateMs = thinningCutoffMs(tables, nowMs);
   // Versions without an author were stored before Holdfast had a version history. They are kept, because nobody has had
   // a chance to pin them.

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
+import { decideContinueEviction } from "../../changes/deletion/eviction.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
 import { entryTable, versionTable } from "../../tree/entries/entries.ts";
 import { recentVersionsMax, thinnedOut } from "../../tree/versions/version-retention.ts";
@@ -98,6 +99,26 @@ test("a lost version is not restored over a file that can be read", () => {
   for (const nodeId of [1, 2, 3])
     world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
   expect(world.run({ kind: "restoreVersion", ...file, versionId })).toBe("precondition");
+  expect(sizes()).toEqual([1, 2]);
+});
+
+test.each<[string, () => void]>([
+  ["because of their age", () => world.apply(decideThinVersions(world.tables, file.entryId, 31 * dayMs))],
+  ["in bulk", () => world.must({ kind: "purgeOlderVersions", userId: 1, replacedBeforeMs: world.atMs + 1 })],
+  [
+    "to make room for another file",
+    () => {
+      world.must({ kind: "changeUser", userId: 1, quotaBytes: 3 });
+      world.must(commitFile({ userId: 1, parentId: 1, name: "new", sizeBytes: 1, chunks: world.written(1) }));
+      while (world.apply(decideContinueEviction(world.tables, world.atMs)) > 0);
+    },
+  ],
+])("the older versions of a file whose current version is lost are not deleted %s", (_reason, deleteOlder) => {
+  store(2);
+  const { chunkIds } = must(versions()[1], "the current version");
+  for (const nodeId of [1, 2, 3])
+    world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
+  deleteOlder();
   expect(sizes()).toEqual([1, 2]);
 });
 
