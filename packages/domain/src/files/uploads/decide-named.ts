@@ -13,6 +13,7 @@ import { invalid, notFound, refuse, unchanged, type Refused } from "../../kernel
 import type { TableReader } from "../../store/tables.ts";
 import { checkFileChunks } from "../../changes/content/check-content.ts";
 import { checksumOf } from "../../changes/content/checksums.ts";
+import { checkPartsNotLost } from "../../changes/content/lost-content.ts";
 import { decideContent } from "../../changes/saving/commit.ts";
 import { named } from "../../changes/entries/new-entries.ts";
 import { checkUnfinishedUploads, quotaLimitOf } from "../../changes/checks/quota.ts";
@@ -274,6 +275,8 @@ export function decideJoinPieces(
   const segments = pieces.flatMap((piece) => piece.segments);
   const chunkIds = segments.flatMap((segment) => segment.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
+  const lost = checkPartsNotLost(tables, chunkIds);
+  if (lost !== undefined) return lost;
   const inline = segments.find((segment) => segment.inlineContent !== undefined);
   if (inline !== undefined && segments.length > 1)
     return invalid("A first part that is stored inline must be the only part");

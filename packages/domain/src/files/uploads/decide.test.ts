@@ -63,6 +63,16 @@ it("an account can start a few uploads even if others have reached the cluster's
   expect(begin(16)).toBe("quotaExceeded");
 });
 
+it("an upload with a lost part is not committed", () => {
+  const chunks = world.written(5);
+  world.must(start());
+  world.must(part(0, chunks));
+  const chunkIds = chunks.map(({ chunkId }) => chunkId);
+  for (const nodeId of [1, 2, 3])
+    world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
+  expect(world.run(commit(5))).toBe("notFound");
+});
+
 it("an upload can have at most a hundred tiny parts", () => {
   world.must(start());
   for (let number = 0; number < 100; number++) world.must(part(number, world.written(1)));

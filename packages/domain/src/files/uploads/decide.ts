@@ -18,6 +18,7 @@ import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkFileChunks } from "../../changes/content/check-content.ts";
 import { checksumOf, malformedSha256, sha256Bytes } from "../../changes/content/checksums.ts";
+import { checkPartsNotLost } from "../../changes/content/lost-content.ts";
 import { decideContent } from "../../changes/saving/commit.ts";
 import { checkUnfinishedUploads } from "../../changes/checks/quota.ts";
 import type { SaveContext } from "../../changes/saving/save-space.ts";
@@ -256,6 +257,8 @@ export function decideCommitUpload(
   if (mismatch !== undefined) return mismatch;
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
+  const lost = checkPartsNotLost(tables, chunkIds);
+  if (lost !== undefined) return lost;
   const { name, conflict, modifiedAtMs } = upload;
   const content = {
     parent: target.folder,
