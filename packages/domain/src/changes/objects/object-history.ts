@@ -173,10 +173,10 @@ function itemOfKey(
   version: Version,
 ): Item | undefined {
   const { entryId } = version;
-  if (entryId === object?.entryId)
-    return version.versionId <= object.entry.versionId && isListed(object.entry, version)
-      ? itemOf(object, version)
-      : undefined;
+  if (entryId === object?.entryId) {
+    const isInRange = object.entry.oldestVersionId <= version.versionId && version.versionId <= object.entry.versionId;
+    return isInRange && isListed(object.entry, version) ? itemOf(object, version) : undefined;
+  }
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || !isListed(entry, version)) return undefined;
   const { parentId, hiddenKey } = entry;

@@ -1,6 +1,7 @@
-import { asAccount, dayMs, type AccountPrincipal } from "@holdfast/base";
+import { asAccount, dayMs, must, roles, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ListObjectsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/s3";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { unpackObjects } from "@holdfast/proto/packed-objects";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
@@ -125,6 +126,26 @@ test("a large folder that gets its index after its files have left is listed in 
   world.must({ kind: "trashEntry", userId, entryId: folderId, onlyIfEmpty: false });
   const expected = ["many/", ...names.toSorted().map((name) => `many/${name}`)];
   expect(listed(snapshot, { limit: 700 }).map((line) => line.split(" ")[0])).toEqual([...expected, ...expected]);
+});
+
+test("an editor of a bucket gets no older versions of an object that is now in a folder that they can only view", () => {
+  const { world, rootId, bucketId, put, listed, read, now } = start();
+  const bobId = world.user("bob@example.org").userId;
+  const archiveId = world.folder(userId, rootId, "archive");
+  const share = (entryId: number, role: Role) =>
+    world.must({ kind: "setShares", userId, entryId, granteeIds: [bobId], granteeNames: [], role });
+  share(bucketId, roles.editor);
+  share(archiveId, roles.viewer);
+  world.must({ kind: "setVersioning", userId, bucket, versioning: {} });
+  put("a");
+  put("a");
+  const bob = { ...asAccount(bobId, bucketId), atMs: now(), isPinned: true };
+  const { entryId, entry } = must(objectAt(world.tables, bucketId, "a"), "the object");
+  const seen = () => [listed(bob, { limit: 9 }).length, read(bob, "a", String(entry.oldestVersionId))];
+  now();
+  expect(seen()).toEqual([3, `e ${entry.oldestVersionId}  1`]);
+  world.must(moveEntry({ userId, entryId, targetParentId: archiveId, targetName: "a" }));
+  expect(seen()).toEqual([2, "NoSuchVersion"]);
 });
 
 test("a snapshot of one folder keeps what has left the folder, and shows nothing else", () => {

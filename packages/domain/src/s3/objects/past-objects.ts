@@ -34,7 +34,10 @@ export function asObject(view: PastView, one: PastEntry): Child {
   // Sync tools compare this time, so it includes the last move before the moment, and nothing that happened later.
   const ownMs = storedAtMs > 0 && storedAtMs < view.moment.dateMs ? storedAtMs : createdAtMs;
   const time = { storedAtMs: Math.max(ownMs, lastMovedAtMs(view, entry)), returnedAtMs: undefined };
-  return { entryId, entry: { ...entryAt({ entryId, entry, id, isNull: false, version }), ...named, ...time } };
+  // The file may since have left the bucket for a folder in which the account is only a viewer.
+  const oldestVersionId = view.mayReadHistory(one) ? entry.oldestVersionId : id;
+  const row = entryAt({ entryId, entry, id, isNull: false, version });
+  return { entryId, entry: { ...row, ...named, ...time, oldestVersionId } };
 }
 
 function lastMovedAtMs({ tables, moment }: PastView, entry: EntryRecord): number {
