@@ -31,6 +31,12 @@ export function hasAdditions(entry: EntryRecord): boolean {
   return hasSharesOrLinks(entry) || hasComments(entry) || addition !== undefined;
 }
 
+/** Like `hasAdditions`, but also counts the locks and the S3 settings of a folder. */
+export function isConfigured(folder: EntryRecord): boolean {
+  const { hasLocks, hasVersioning, hasBucketSettings, hasLifecycle } = folder;
+  return hasAdditions(folder) || [hasLocks, hasVersioning, hasBucketSettings, hasLifecycle].includes(true);
+}
+
 /** Returns a test for the versions of a file that a writer may prune. The writer must be allowed to edit the file. */
 export function pruningTest(
   tables: TableReader,

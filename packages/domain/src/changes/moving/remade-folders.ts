@@ -16,6 +16,7 @@ import { locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import type { NumberedEntry } from "../../tree/places/lookup.ts";
 import { ownerOf } from "../../tree/entries/new-owners.ts";
 import { createNestedFolders } from "../entries/new-entries.ts";
+import { isConfigured } from "../deletion/pruning.ts";
 import { purgeEvents } from "../deletion/purge.ts";
 import { starHandedOver } from "../entries/stars.ts";
 import { fileVersionsMax } from "../checks/version-limit.ts";
@@ -61,8 +62,8 @@ export interface Merge {
 /**
  * Plans the merge of a trashed folder with its recreated counterpart in `parentId`. The original folder is kept,
  * because it may be too large to move and its id may still be in use. Returns undefined if no folder was recreated, if
- * the two folders contain conflicting names, if the merge does not fit into one batch, or if a folder is shared or
- * otherwise in use.
+ * the two folders contain conflicting names, if the merge does not fit into one batch, or if a folder is shared, has
+ * settings or is otherwise in use.
  */
 export function planMerge(
   tables: TableReader,
@@ -80,12 +81,10 @@ export function planMerge(
   // The loop appends to `pairs` when it finds a subfolder that was recreated too.
   for (const { fromId, toId } of pairs) {
     const from = recordOf(tables, fromId);
-    // Items in the recreated folder must neither lose their shares nor silently gain those of the original.
+    // Items in the recreated folder must neither lose its shares and settings nor gain the shares of the original.
     const to = recordOf(tables, toId);
     const isRestricted = to.isRestricted === true || containsRestricted(tables, { entryId: fromId, entry: from });
-    const isShared = hasSharesOrLinks(from) || hasSharesOrLinks(to) || isRestricted;
-    const isVersionedBucket = from.hasVersioning !== undefined || from.hiddenCount !== undefined;
-    if (inUse.has(fromId) || isShared || isVersionedBucket || from.hasLifecycle === true) return undefined;
+    if (inUse.has(fromId) || isConfigured(from) || hasSharesOrLinks(to) || isRestricted) return undefined;
     for (const entryId of firstIds(tables, childrenSet(fromId), batchCostMax)) {
       const child = recordOf(tables, entryId);
       versionCount += child.versionCount;

@@ -112,6 +112,25 @@ test.each(["upload", "app password"])("a recreated folder that an %s refers to i
   expect(formerPath(world.tables, folderId)).toBe("/Work/Trips/2026");
 });
 
+test.each(["setRestriction", "setAppData"] as const)("a recreated folder is not merged after %s", (kind) => {
+  const { world, userId, tripsId, fileIds, restore } = setUp();
+  restore(fileIds[0]);
+  const entryId = world.tables.get(entryTable, [fileIds[0]])?.parentId ?? 0;
+  const command = { kind, userId, entryId, isOn: true };
+  world.must(command);
+  expect(restore(tripsId)).toBe("/Work/Trips (2)");
+});
+
+test("a recreated folder with bucket settings is not merged", () => {
+  const { world, userId, workId, fileIds, trash, restore } = setUp();
+  trash(workId);
+  restore(fileIds[0]);
+  const settings = { tags: [{ name: "team", value: "sales" }], corsRules: [], subscriptions: [] };
+  const replaced = { replacesTags: true, replacesCorsRules: false };
+  world.must({ kind: "setBucketSettings", userId, bucket: "Work", settings, ...replaced });
+  expect(restore(workId)).toBe("/Work (2)");
+});
+
 test("deleting from the trash skips items that were restored in the meantime, alone or with their folder", () => {
   const { world, userId, tripsId, fileIds, restore } = setUp();
   const purge = (entryId: number) => world.run({ kind: "purgeEntry", userId, entryId, onlyIfTrashed: true });

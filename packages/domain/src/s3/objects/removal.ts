@@ -13,7 +13,7 @@ import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { locate, locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import { departuresSet } from "../../tree/places/places.ts";
 import { versionsOf } from "../../tree/versions/versions.ts";
-import { hasAdditions, isPrunable } from "../../changes/deletion/pruning.ts";
+import { hasAdditions, isConfigured, isPrunable } from "../../changes/deletion/pruning.ts";
 import { isUnlisted } from "../../tree/entries/unlisted-trash.ts";
 
 /** If deleting an object empties up to this many implied folders, they are removed one by one. */
@@ -66,11 +66,6 @@ export function purgeUnlisted({ draft, atMs }: Removal, folderId: number): void 
     draft.add(purgeEvents(tables, id, folder));
     id = folder.originParentId;
   }
-}
-
-function isConfigured(folder: EntryRecord): boolean {
-  const { hasLocks, hasVersioning, hasBucketSettings, hasLifecycle } = folder;
-  return hasAdditions(folder) || [hasLocks, hasVersioning, hasBucketSettings, hasLifecycle].includes(true);
 }
 
 /** Returns the implied folders that contain nothing but this object and are not otherwise needed, innermost first. */
