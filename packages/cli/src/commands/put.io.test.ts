@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { appendFileSync, chmodSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { appendFileSync, chmodSync, readlinkSync, statSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { createServer, request as sendRequest } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -204,6 +204,14 @@ test("get does not replace a pipe or a device", async () => {
   execFileSync("mkfifo", [pipe]);
   await expect(run(get, "/piped", pipe)).rejects.toThrow("is not a regular file");
   expect(statSync(pipe).isFIFO()).toBe(true);
+});
+
+test("get does not replace a symbolic link", async () => {
+  await cluster.store("linked", Buffer.from("new"));
+  const [link, target] = [path.join(directory, "link"), writeDated("link-target", Buffer.from("older"))];
+  symlinkSync(target, link);
+  await expect(run(get, "/linked", link)).rejects.toThrow("is not a regular file");
+  expect([readlinkSync(link), await readFile(target, "utf8")]).toEqual([target, "older"]);
 });
 
 test("rm --forever needs -r for a bucket that only looks empty", async () => {

@@ -1,4 +1,4 @@
-import { open, rename, rm, stat, type FileHandle } from "node:fs/promises";
+import { lstat, open, rename, rm, type FileHandle } from "node:fs/promises";
 import type { Writable } from "node:stream";
 import { encodeFileTime, HoldfastError, ignoreMissingFile, ignoreSystemError, modifiedTimeOf } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -51,7 +51,8 @@ export interface DownloadTarget {
 /**
  * Downloads to a temporary file next to the target and then renames that file, so that an unfinished file never has the
  * final name. The download resumes if the connection breaks. A file is verified before the rename. Throws
- * `nameTaken` if the target exists and is not a regular file, because the rename would replace even `/dev/null`.
+ * `nameTaken` if the target exists and is not a regular file, because the rename would replace even a symbolic
+ * link or `/dev/null`.
  */
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
   const { localPath, progress, signal } = target;
@@ -59,7 +60,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
   const verifier = await verifierOf(session, content, signal);
   const temporary = temporaryPathBeside(localPath);
   const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "written", work);
-  const replaced = await onDisk(() => stat(localPath).catch(ignoreMissingFile));
+  const replaced = await onDisk(() => lstat(localPath).catch(ignoreMissingFile));
   if (replaced?.isFile() === false)
     throw new HoldfastError("nameTaken", `${displayPath(localPath)} is not a regular file, so it was not replaced.`);
   // A private file must not become readable by others.
