@@ -63,3 +63,13 @@ test("a user who has never signed in gets the link in the language of the reques
   await world.runFor(100);
   expect(sent[0]?.subject).toContain("contraseña");
 });
+
+test("renewing an invitation requires a recently entered password, but inviting a new person does not", async () => {
+  const { gateway, settle, scope, signIn, advanceDate } = await startSimulatedGateway();
+  const { caller } = await signIn();
+  await advanceDate(11 * 60_000);
+  const invite = () =>
+    settle(apiOf(gateway, caller, scope()).inviteUser({ email: "Eva@example.org", pageUrl: "http://drive.test" }));
+  await invite();
+  await expect(invite()).rejects.toMatchObject({ kind: "passwordNeeded" });
+});

@@ -9,7 +9,9 @@ import {
   normaliseEmail,
 } from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
+import { findUser } from "../../auth/account-lookup.ts";
 import { requireEmail, requirePassword } from "../../auth/credentials.ts";
+import { checkPermission } from "../../auth/policy.ts";
 import { newToken, tokenSha256 } from "../../auth/secrets/token.ts";
 import { invitationMessage } from "../../messages/wording.ts";
 import type { Call } from "../call.ts";
@@ -50,10 +52,14 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
  * Handles `InviteUser`. The invitation link is returned and also sent by e-mail. `isSent` is false if e-mail is not
  * configured, in which case the message goes to the outbox.
  */
-export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute, language }: Call) {
+export async function inviteUser(request: InviteUserRequest, { gateway, caller, scope, execute, language }: Call) {
   const { name, isAdmin, quotaBytes, convertsGuest } = request;
   requireEmail(request.email);
   const email = normaliseEmail(request.email);
+  // Like a password link, a renewed invitation opens an account that may already have shares and groups.
+  const denial = checkPermission("confirmedAdministrator", caller, gateway.clock.wallMs());
+  if (denial !== undefined && (await findUser(gateway.masters, { email }, scope)) !== undefined)
+    throw new HoldfastError(denial.kind, denial.message);
   const page = pageUrlOf(gateway, request.pageUrl);
   const isSent = await gateway.messages.isSet("email");
   const token = newToken(gateway.random);
