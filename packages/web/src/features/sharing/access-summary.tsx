@@ -101,6 +101,7 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
 export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const people = usePeople(entry.id);
   const mayShare = useMay("link", entry.id);
+  const [mayAdd, mayChange] = [useMay("add", entry.id), useMay("change", entry.id)];
   const hasLink = useDrive(() => hasLinkAbove(entry.id));
   const email = useChrome((chrome) => chrome.email);
   return (
@@ -126,6 +127,9 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
         <p>{t("and {count, number} more", { count: people.length - rowsMax })}</p>
       )}
       {entry.isRestricted === true && <p>{t("This folder is restricted to managers and the people added to it.")}</p>}
+      {entry.containsRestricted === true && entry.isRestricted !== true && mayAdd && !mayChange && (
+        <p>{t("Only managers can rename, move or delete this folder, because it contains a restricted folder.")}</p>
+      )}
       {(entry.isPublic || entry.isPartlyPublic) && <PublicSummary entry={entry} mayShare={mayShare} />}
       {hasLink && <p>{t("This item can also be accessed through a public link.")}</p>}
     </section>
