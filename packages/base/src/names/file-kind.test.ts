@@ -5,6 +5,9 @@ const file = (name: string) => ({ kind: "file", name }) as const;
 
 test.each([
   ["IMG_2231.JPG", "picture"],
+  ["download.jfif", "picture"],
+  ["MOV001.MOD", "video"],
+  ["go.mod", "other"],
   ["scan.pdf", "pdf"],
   ["Makefile", "code"],
   [".gitignore", "code"],

@@ -19,7 +19,7 @@ export type FileKind = (typeof fileKinds)[number];
 
 const extensions: Readonly<Partial<Record<FileKind, string>>> = {
   picture:
-    "jpg jpeg jpe png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw j2k jpf tga pcx ppm pgm pbm dds exr qoi xcf mpo ai eps",
+    "jpg jpeg jpe jfif png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw j2k jpf tga pcx ppm pgm pbm dds exr qoi xcf mpo ai eps",
   video: "mp4 m4v mov mkv webm avi mpg mpeg m2ts ogv wmv flv 3gp 3g2 m2t m2v vob asf rm rmvb mxf dv f4v divx ogm wtv",
   music: "mp3 flac wav ogg oga opus m4a m4b aac aiff aif wma ape",
   pdf: "pdf",
@@ -54,12 +54,12 @@ interface Named {
 /**
  * Determines a file's kind from its extension, or from the whole name for files such as "Makefile" and ".gitignore". A
  * ".ts" or ".mts" file counts as a video if it is too large to be source code, or if its name ends in upper-case
- * ".MTS", which cameras use.
+ * ".MTS", which cameras use. The same goes for upper-case ".MOD", but not for "go.mod".
  */
 export function kindOf(entry: Named & { readonly kind: "folder" | "file" }): FileKind {
   if (entry.kind === "folder") return "folder";
   const isLarge = (entry.sizeBytes ?? 0) > typeScriptBytesMax;
-  if (entry.name.endsWith(".MTS") || (isLarge && ambiguousExtension.test(entry.name))) return "video";
+  if (/\.(MTS|MOD)$/.test(entry.name) || (isLarge && ambiguousExtension.test(entry.name))) return "video";
   const extension = extensionOf(entry.name) || entry.name.replace(/^\./, "").toLowerCase();
   return kindByExtension.get(extension) ?? "other";
 }
