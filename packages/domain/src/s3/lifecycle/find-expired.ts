@@ -1,6 +1,7 @@
 /** Walks through a bucket in slices, and finds the objects, versions and delete markers that have expired. */
 import { takeFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { isFileReadable } from "../../changes/content/lost-content.ts";
 import {
   expiryOfMarker,
   expiryOfNoncurrent,
@@ -143,9 +144,11 @@ function expiredNewest(tables: TableReader, lifecycle: ActiveLifecycle, key: str
 function expiredOlder(tables: TableReader, lifecycle: ActiveLifecycle, older: Noncurrent): Expired | undefined {
   const { key, item } = older;
   const isDeletable = item.entry === undefined || (item.version !== undefined && isDeletableByS3(item.version));
-  return isDeletable && isDue(lifecycle, expiryOfNoncurrent(tables, lifecycle, older))
-    ? { key, versionId: String(item.id) }
-    : undefined;
+  if (!isDeletable || !isDue(lifecycle, expiryOfNoncurrent(tables, lifecycle, older))) return undefined;
+  // If the current version cannot be read, the older ones may be all that is left of the object.
+  const isOfExistingFile = item.version !== undefined && item.entry?.hiddenKey === undefined;
+  if (isOfExistingFile && !isFileReadable(tables, item.version.entryId)) return undefined;
+  return { key, versionId: String(item.id) };
 }
 
 /** Returns when an item was really added. The time that S3 shows may be earlier, because an import can choose it. */

@@ -199,6 +199,23 @@ describe("what rules leave alone", () => {
     );
   });
 
+  test("older versions stay while the current one is lost, unless the object has been deleted", () => {
+    setVersioning();
+    world.put("a");
+    const chunks = world.written(5);
+    const object = { bucket, key: "a", etag: "e", metadata: encodeMetadata({ headers: [], tags: [], parts: [] }) };
+    world.must(commitFile({ userId, object, sizeBytes: 5, chunks }));
+    const chunkIds = chunks.map(({ chunkId }) => chunkId);
+    for (const nodeId of [1, 2, 3])
+      world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
+    world.must(setLifecycle([{ noncurrentDays: 1 }]));
+    world.passDays(3);
+    expect(world.versions()).toHaveLength(2);
+    world.remove("a");
+    world.passDays(3);
+    expect(world.versions()).toMatchObject([{ isDeleteMarker: true }]);
+  });
+
   test("a file with a WebDAV lock waits until it is unlocked, and does not hold up the others", () => {
     const [, entryId = 0] = ["a", "b", "c", "d"].map((key) => world.put(key).entryId);
     const lock = { token: "urn:a", isShared: false, isDeep: false, ownerXml: "", timeoutSeconds: 600 };
