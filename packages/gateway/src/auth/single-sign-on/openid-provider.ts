@@ -13,7 +13,7 @@ import {
   fetchUserInfo,
   type Configuration,
 } from "openid-client";
-import { identityOf, type ProviderIdentity } from "./provider-identity.ts";
+import { identityOf, mergeClaims, type ProviderIdentity } from "./provider-identity.ts";
 
 /** Settings of the provider that people sign in with. */
 export interface ProviderConfig {
@@ -108,7 +108,7 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
           provider.serverMetadata().userinfo_endpoint === undefined
             ? {}
             : await fetchUserInfo(provider, tokens.access_token, claims.sub);
-        return identityOf({ ...claims, ...userInfo }, config);
+        return identityOf(mergeClaims(claims, userInfo), config);
       }),
 
     signOutUrl: () =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { identityOf } from "./provider-identity.ts";
+import { identityOf, mergeClaims } from "./provider-identity.ts";
 import { admit } from "./policy.ts";
 
 const rules = { makesAccounts: true, adminGroup: "" };
@@ -62,4 +62,10 @@ test("an address with a character that only looks like a letter does not count a
     true,
     true,
   ]);
+});
+
+test("an address from UserInfo is not verified by the ID token of another address", () => {
+  const token = { sub: "1", email: "eve@example.org", email_verified: true };
+  const isVerified = (userInfo: Record<string, unknown>) => mergeClaims(token, userInfo)["email_verified"];
+  expect([{}, { email: token.email }, { email: "ada@example.org" }].map(isVerified)).toEqual([true, true, undefined]);
 });

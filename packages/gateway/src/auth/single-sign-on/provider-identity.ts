@@ -18,12 +18,20 @@ export interface ProviderIdentity {
   readonly providerSession: string;
 }
 
+type Claims = Readonly<Record<string, unknown>>;
+
+/** Adds the claims from the UserInfo endpoint to those of the ID token. A verification counts only for its own address. */
+export function mergeClaims(token: Claims, userInfo: Claims): Claims {
+  const isOtherAddress = "email" in token && "email" in userInfo && userInfo["email"] !== token["email"];
+  return { ...token, ...(isOtherAddress && { email_verified: undefined }), ...userInfo };
+}
+
 /**
  * Reads a person's identity from their claims. The groups claim can be one string or a list, and some providers begin
  * each group name with a slash.
  */
 export function identityOf(
-  claims: Readonly<Record<string, unknown>>,
+  claims: Claims,
   { issuer, groupsClaim }: { readonly issuer: string; readonly groupsClaim: string },
 ): ProviderIdentity {
   const claim = groupsClaim === "" ? undefined : claims[groupsClaim];
