@@ -1,7 +1,7 @@
 import { asAccount, ok, requiredFeatureLevel } from "@holdfast/base";
 import { expect, it, vi } from "vitest";
 import { DomainWorld } from "./testing/domain-world.ts";
-import { applyEventRules, decide } from "./features.ts";
+import { applyEventRules, decide, eventRules } from "./features.ts";
 import { decideTrashEntry } from "./changes/moving/trash.ts";
 import { destination } from "./tree/access/access.ts";
 import { featureLevels } from "./kernel/feature-level.ts";
@@ -39,6 +39,10 @@ it("wrong declarations do not compile", () => {
   ];
   // @ts-expect-error -- most commands and events of the protocol have no declaration here.
   expect(complete(wrong)).toHaveLength(6);
+});
+
+it("only the events of version 0.2.0 are at the first level, because its masters would stop at any other", () => {
+  expect([...eventRules.values()].filter(({ since }) => since === "first")).toHaveLength(275);
 });
 
 it("an event waits for its feature level, whichever command leads to it", () => {
