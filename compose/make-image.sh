@@ -4,4 +4,4 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 node tools/launch.mjs build
-exec node_modules/nodejs/bin/node tools/release/local-image.ts "$@"
+exec node_modules/.bin/node tools/release/local-image.ts "$@"

@@ -4,8 +4,8 @@
 // 52).
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { constants, totalmem } from "node:os";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { constants, machine, totalmem } from "node:os";
 import path from "node:path";
 import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
@@ -16,6 +16,12 @@ import { freshBundle, programs } from "./bundles.mjs";
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const nodeBinary = path.join(root, "node_modules", "nodejs", "bin", process.platform === "win32" ? "node.exe" : "node");
 const stampFile = path.join(root, "node_modules", ".holdfast-installed");
+
+/** The pinned Node.js needs libatomic. On a minimal Linux, it uses the copy that releases include (ADR 85). */
+const libatomicFolder = path.join("tools", "release", "libatomic", process.arch);
+const lacksLibatomic =
+  process.platform === "linux" &&
+  ![`/usr/lib/${machine()}-linux-gnu`, "/usr/lib64"].some((folder) => existsSync(path.join(folder, "libatomic.so.1")));
 
 /** The script that each command runs. */
 const commands = {
@@ -72,6 +78,19 @@ function variables({ areSettings }) {
   );
 }
 
+/** npm and npx start this file with `node_modules/.bin/node` once it exists, so that command must find libatomic too. */
+function wrapNodeCommand() {
+  const command = path.join(root, "node_modules", ".bin", "node");
+  const script = `#!/bin/sh
+root=$(cd "\${0%/*}/../.." && pwd)
+export LD_LIBRARY_PATH="\${LD_LIBRARY_PATH:+$LD_LIBRARY_PATH:}$root/${libatomicFolder}"
+exec "$root/node_modules/nodejs/bin/node" "$@"
+`;
+  // The command is a symbolic link, and writing through it would overwrite Node.js.
+  rmSync(command, { force: true });
+  writeFileSync(command, script, { mode: 0o755 });
+}
+
 /** Runs the pinned pnpm through npx. Its output is only printed if it fails. */
 function install(fingerprint) {
   // The version is not in "packageManager", because pnpm would then download and lock itself a second time.
@@ -92,6 +111,7 @@ function install(fingerprint) {
     );
     process.exit(1);
   }
+  if (lacksLibatomic) wrapNodeCommand();
   mkdirSync(path.dirname(stampFile), { recursive: true });
   writeFileSync(stampFile, fingerprint);
 }
@@ -101,6 +121,10 @@ const script = commands[name];
 if (script === undefined) {
   console.error(`Unknown command "${name ?? ""}". Available commands: ${Object.keys(commands).join(", ")}.`);
   process.exit(2);
+}
+if (lacksLibatomic) {
+  const folders = [process.env.LD_LIBRARY_PATH, path.join(root, libatomicFolder)];
+  process.env.LD_LIBRARY_PATH = folders.filter(Boolean).join(path.delimiter);
 }
 const fingerprint = installFingerprint();
 if (!isInstalled(fingerprint)) {

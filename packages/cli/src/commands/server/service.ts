@@ -101,7 +101,8 @@ async function planService(flags: readonly string[], givenUser: string | undefin
     .filter((folder) => path.isAbsolute(folder) && !folder.includes("node_modules"))
     .join(":");
   const isCheckout = installation() === "checkout";
-  const launcher = [path.join(root, "node_modules/nodejs/bin/node"), path.join(root, "tools/launch.mjs")];
+  // On a system without libatomic, only this command can start the pinned Node.js. See tools/launch.mjs.
+  const launcher = [path.join(root, "node_modules/.bin/node"), path.join(root, "tools/launch.mjs")];
   const command = [...(isCheckout ? launcher : [releaseProgram]), "start", ...flags];
   const directory = process.cwd();
   // A checkout builds in its own folder, and the data is in the working directory by default. Both may be below /usr.
