@@ -1262,9 +1262,15 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../../packages/base
+      '@holdfast/catalogue':
+        specifier: workspace:*
+        version: link:../../packages/catalogue
       '@holdfast/chunkserver':
         specifier: workspace:*
         version: link:../../packages/chunkserver
+      '@holdfast/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@holdfast/domain':
         specifier: workspace:*
         version: link:../../packages/domain
@@ -1277,6 +1283,9 @@ importers:
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../../packages/observability
+      '@holdfast/offsite':
+        specifier: workspace:*
+        version: link:../../packages/offsite
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../../packages/proto

@@ -104,7 +104,7 @@ export interface GatewayDeps {
   readonly thumbnails?: Thumbnails | undefined;
   /** Undefined if only file names are searched. */
   readonly searchIndex?: SearchIndex | undefined;
-  /** Undefined if this gateway runs no off-site jobs, as in the simulator. */
+  /** Undefined if this gateway runs no off-site jobs. */
   readonly offsiteWorker?: OffsiteWorker | undefined;
   /** Undefined if this gateway sends no webhooks, as in the simulator. */
   readonly postWebhook?: PostWebhook | undefined;

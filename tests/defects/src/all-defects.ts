@@ -9,6 +9,7 @@ import { chaosDefects } from "../../chaos/src/cluster/chaos-defects.ts";
 import { defectBank } from "../../simulation/src/defects/bank.ts";
 import { transferDefects } from "../../simulation/src/defects/transfer-defects.ts";
 import { lifecycleDefects } from "../../simulation/src/lifecycle/defects.ts";
+import { mixedDefects } from "../../simulation/src/mixed/defects.ts";
 import { scenarioDefects } from "../../simulation/src/rewind/scenario-defects.ts";
 import { stripeDefects } from "../../simulation/src/stripes/defects.ts";
 import type { Defect } from "./patch.ts";
@@ -25,6 +26,7 @@ export const allDefects: readonly Defect[] = [
   ...scenarioDefects,
   ...lifecycleDefects,
   ...stripeDefects,
+  ...mixedDefects,
   ...chaosDefects,
   ...tableDefects,
   ...hostileDefects,

@@ -12,12 +12,13 @@ import { describeFaults, type SimulationReport } from "./run/seed-report.ts";
 import { shrinkSeed } from "./run/shrink-seed.ts";
 import { type SimulationTotals, TotalsCounter } from "./run/totals.ts";
 import { viewPage } from "./view/view-page.ts";
-import { drawShape } from "./world/world-shape.ts";
+import { shapeOf } from "./world/world-shape.ts";
 
 const usage = `npm run sim --                     runs 200 seeds
   --seeds N [--from M] [--workers W] [--json]   runs N seeds in W processes
             [--minutes M]                       starts new seeds for M minutes instead
             [--parity]                          skips the seeds whose world has no parity classes
+            [--mixed]                           runs only the seeds that mix all features
   --defects [--seeds N]                         plants each defect and reports the seed that catches it
   --seed N [--verbose] [--view FILE.html]       runs one seed twice and checks that both runs are identical
            [--only JSON] [--plant DEFECT]       restricts the run; plants a defect
@@ -119,7 +120,7 @@ async function runMany(words: CommandWords): Promise<number> {
   const workers = words.number("--workers") ?? Math.min(count, availableParallelism());
   const startedAtMs = performance.now();
   const counter = new TotalsCounter();
-  const seeds = listSeeds(from, count, words.has("--parity"));
+  const seeds = listSeeds(from, count, words);
   let done = 0;
   await runSeedPool({
     workers,
@@ -138,9 +139,10 @@ async function runMany(words: CommandWords): Promise<number> {
   return totals.violations === 0 ? 0 : 1;
 }
 
-function* listSeeds(first: number, count: number, isParityOnly: boolean): Generator<SeedRequest, undefined> {
+function* listSeeds(first: number, count: number, words: CommandWords): Generator<SeedRequest, undefined> {
   for (let seed = first, listedCount = 0; listedCount < count; seed++) {
-    if (isParityOnly && drawShape(createSimWorld(seed).random.fork("shape")).hasParity !== true) continue;
+    const { hasParity = false, isMixed = false } = shapeOf(createSimWorld(seed));
+    if ((words.has("--parity") && !hasParity) || (words.has("--mixed") && !isMixed)) continue;
     listedCount++;
     yield { seed };
   }
@@ -151,6 +153,7 @@ function describe(report: SimulationReport): void {
   console.log(
     `seed ${seed} at ${commitOfTree()}: ${operationCount} operations, ${faultCount} faults (${describeFaults(report.faults)}), ${termCount} terms, ${violations.length} violations`,
   );
+  for (const [feature, count] of Object.entries(report.features)) console.log(`  ${feature}: ${count}`);
   for (const violation of violations) console.log(`  ${violation}`);
 }
 

@@ -1,6 +1,6 @@
 import { create, type DescService, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
+import { SecurityService, AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
@@ -8,6 +8,7 @@ import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
@@ -34,10 +35,12 @@ export type Api = Omit<
     ClientOf<typeof PhotoService> &
     ClientOf<typeof ShareService> &
     ClientOf<typeof LifecycleService> &
+    ClientOf<typeof SecurityService> &
     ClientOf<typeof AdminService> &
     ClientOf<typeof ActivityService> &
     ClientOf<typeof OverviewService> &
     ClientOf<typeof OffsiteService> &
+    ClientOf<typeof FolderRestoreService> &
     ClientOf<typeof RewindService> &
     ClientOf<typeof TeamAdminService> &
     ClientOf<typeof TeamService> &
@@ -54,10 +57,12 @@ const methods = servedMethods.filter(({ method }) =>
     LifecycleService,
     PhotoService,
     ShareService,
+    SecurityService,
     AdminService,
     ActivityService,
     OverviewService,
     OffsiteService,
+    FolderRestoreService,
     RewindService,
     TeamAdminService,
     TeamService,

@@ -96,6 +96,13 @@ export class ClusterInfo {
     return [...this.nodes.values()].findLast((node) => node.machine === machine);
   }
 
+  /** Forgets all nodes, replicas and stripes, because an off-site snapshot contains only the chunks of files. */
+  forgetMachines(): void {
+    for (const stripe of [...this.stripes.values()]) this.#endStripe(stripe);
+    for (const chunk of this.chunks.values()) for (const nodeIds of [chunk.confirmed, chunk.trims]) nodeIds.clear();
+    for (const known of [this.nodes, this.trimTerms, this.#beingCopied, this.#harmlessTrims]) known.clear();
+  }
+
   /** Applies the events of a batch. `before` is called before each event is applied. */
   fold(events: readonly DomainEvent[], before: (event: DomainEvent) => void): void {
     for (const event of events) {

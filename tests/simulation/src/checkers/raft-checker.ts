@@ -36,6 +36,11 @@ export class RaftChecker {
     this.#last.set(view.name, view);
   }
 
+  /** Forgets what it has seen, because a restored cluster uses terms and indexes again. */
+  reset(): void {
+    for (const seen of [this.#leaderByTerm, this.#leaderIdByTerm, this.#hashByIndex, this.#last]) seen.clear();
+  }
+
   /** Records the leader of a term. */
   leads(name: string, term: number): void {
     const known = this.#leaderByTerm.get(term);

@@ -23,7 +23,7 @@ export interface ReplicaCheckerOptions {
  * chunk's class promises. New stripes are decoded from the disks. The checks allow for damage caused by injected faults.
  */
 export class ReplicaChecker implements ReplicaHarm {
-  readonly clusterInfo = new ClusterInfo();
+  clusterInfo = new ClusterInfo();
   readonly files = new ChunkFiles();
   readonly #options: ReplicaCheckerOptions;
   readonly #machines: ReadonlyMap<string, SimMachine>;
@@ -38,6 +38,7 @@ export class ReplicaChecker implements ReplicaHarm {
    */
   readonly #cameAtMs = new Map<string, number>();
   readonly #orderedAtMs = new Map<string, number>();
+  readonly #batches: AppliedBatch[] = [];
   #lastIndex = 0;
 
   constructor(options: ReplicaCheckerOptions) {
@@ -54,10 +55,21 @@ export class ReplicaChecker implements ReplicaHarm {
     for (const machine of this.#machines.values()) machine.disk.data.onMove = undefined;
   }
 
+  /** Checks again after `stop`, for a cluster that was restored onto empty disks from a snapshot at this log index. */
+  resumeFrom(index: number): void {
+    this.clusterInfo = new ClusterInfo();
+    for (const batch of this.#batches) if (batch.index <= index) this.clusterInfo.fold(batch.events, () => undefined);
+    this.clusterInfo.forgetMachines();
+    for (const faults of [this.#damaged, this.#wiped, this.#wipedMachines]) faults.clear();
+    for (const machine of this.#machines.values()) this.#watchDisk(machine);
+    this.#lastIndex = index;
+  }
+
   /** Handles a batch that a master has applied. Each index is handled once. */
   onApplied(batch: AppliedBatch): void {
     if (batch.index <= this.#lastIndex) return;
     this.#lastIndex = batch.index;
+    this.#batches.push(batch);
     const parityIds = batch.events.flatMap((event) => (event.kind === "stripeSealed" ? event.parityChunkIds : []));
     this.clusterInfo.fold(batch.events, (event) => this.#check(event, parityIds));
     for (const chunkId of parityIds) this.#checkSealed(this.clusterInfo.stripes.get(chunkId));

@@ -46,6 +46,7 @@ export class FaultInjector {
   readonly counts = new Map<FaultKind, number>();
   readonly #options: FaultInjectorOptions;
   readonly #hosts: ReadonlyMap<string, SimulatedHost<Running>>;
+  readonly #planned: { cancel(): void }[] = [];
   readonly #undo = new Set<() => void>();
   /** The master with a damaged log or tables. Only one master may be damaged, or the majority could lose data. */
   #rottenMaster: string | undefined;
@@ -58,12 +59,14 @@ export class FaultInjector {
   /** Schedules all faults of a plan. */
   schedule(plan: readonly PlannedFault[]): void {
     for (const planned of plan) {
-      this.#later(planned.atMs, `fault ${planned.fault.kind}`, () => this.#inject(planned));
+      const label = `fault ${planned.fault.kind}`;
+      this.#planned.push(this.#options.world.scheduler.schedule(planned.atMs, label, () => this.#inject(planned)));
     }
   }
 
-  /** Ends all faults now. */
+  /** Ends all faults now, and cancels those that have not begun. */
   healAll(running: readonly SimulatedHost<Running>[]): void {
+    for (const planned of this.#planned.splice(0)) planned.cancel();
     for (const undo of [...this.#undo]) undo();
     this.#options.network.heal();
     for (const host of running) host.start();

@@ -9,7 +9,7 @@ import { type Outcome, PatientCaller, type PatientCallerDeps } from "../workload
 import { signInAtLast } from "../workload/session-probe.ts";
 import { simulatedUser } from "../world/process-configs.ts";
 
-type Work<T> = (api: Api, files: FileSystem, scope: RequestScope) => Promise<T>;
+export type Work<T> = (api: Api, files: FileSystem, scope: RequestScope) => Promise<T>;
 export type Terms = MessageInitShape<typeof RewindTermsSchema>;
 
 const pollMs = 40;
@@ -30,11 +30,12 @@ export class Person {
     return { userId: this.caller.userId, deviceId: BigInt(deviceIdOf(this.caller.tokenSha256)) };
   }
 
-  attempt<T>(work: Work<T>): Promise<Outcome<T>> {
+  attempt<T>(work: Work<T>, lockTokens: readonly string[] = []): Promise<Outcome<T>> {
     const { caller } = this;
-    return this.#patient.call((gateway, scope) =>
-      work(apiOf(gateway, caller, scope), gateway.files(caller, scope), scope),
-    );
+    return this.#patient.call((gateway, request) => {
+      const scope = { ...request, lockTokens };
+      return work(apiOf(gateway, caller, scope), gateway.files(caller, scope), scope);
+    });
   }
 
   /** Sends a request like `attempt`, but throws if it is refused. */

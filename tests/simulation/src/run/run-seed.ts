@@ -7,6 +7,7 @@ import { awaitEqualRows, damageUncachedRows, isIdleDamageMended } from "../check
 import { FaultInjector } from "../faults/fault-injector.ts";
 import { type PlannedFault, planFaults } from "../faults/fault-plan.ts";
 import { loseNode } from "../faults/lost-node.ts";
+import { MixedRun } from "../mixed/mixed-run.ts";
 import { RewindingPerson } from "../rewind/rewinding-person.ts";
 import { Administrator } from "../workload/administrator.ts";
 import { Archivist } from "../workload/archivist.ts";
@@ -17,7 +18,7 @@ import { SharingPeople } from "../workload/sharing-people.ts";
 import { SimulatedClient } from "../workload/simulated-client.ts";
 import { WorkloadMeter } from "../workload/workload-meter.ts";
 import { SimulatedCluster } from "../world/simulated-cluster.ts";
-import { drawShape, type WorldShape } from "../world/world-shape.ts";
+import { shapeOf, type WorldShape } from "../world/world-shape.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { latencyOf, type SimulationReport } from "./seed-report.ts";
 
@@ -34,6 +35,8 @@ export interface RunOptions {
 
 const startLimitMs = 60_000;
 const calmLimitMs = 90_000;
+/** The limit for each phase of a mixed run, and for the faults within it. */
+const [mixedLimitMs, laterFaultSpanMsMax] = [600_000, 40_000];
 /** Time after the end of all faults within which clients must be able to write and read. */
 const serviceLimitMs = 20_000;
 /** Number of scheduled items between two checks of the masters. */
@@ -62,9 +65,11 @@ class SeedRun {
   readonly #meter: WorkloadMeter;
   readonly #sharing: SharingPeople | undefined;
   readonly #rewinding: RewindingPerson | undefined;
+  readonly #mixed: MixedRun | undefined;
   readonly #violations: string[] = [];
   #archivist: Archivist | undefined;
   #injector: FaultInjector | undefined;
+  #administrator: Administrator | undefined;
   #stepCount = 0;
 
   constructor(seed: number, options: RunOptions) {
@@ -72,7 +77,7 @@ class SeedRun {
     this.#options = options;
     const world = createSimWorld(seed);
     this.#world = world;
-    this.#shape = { ...drawShape(world.random.fork("shape")), ...options.shape };
+    this.#shape = { ...shapeOf(world), ...options.shape };
     const cluster = new SimulatedCluster(world, this.#shape);
     this.#cluster = cluster;
     const machines = cluster.nodes.map((node) => node.machine);
@@ -90,6 +95,7 @@ class SeedRun {
     const callerDeps = (name: string) => this.#callerDeps(name);
     this.#sharing = hasSharing ? new SharingPeople({ world, callerDeps, ...steps }) : undefined;
     this.#rewinding = hasRewinds ? new RewindingPerson({ ...callerDeps("rewinding"), ...steps }) : undefined;
+    this.#mixed = this.#shape.isMixed === true ? this.#createMixedRun() : undefined;
     options.recorder?.attach({ world, cluster, meter: this.#meter });
     this.#watch();
   }
@@ -116,15 +122,17 @@ class SeedRun {
     const rewinding = this.#rewinding;
     if (rewinding !== undefined) await this.#settle("the folder for rewinds", rewinding.setUp(caller), startLimitMs);
     const archivist = await this.#setUpArchivist(caller);
+    const mixed = this.#mixed;
+    await mixed?.setUp(caller);
     const nodeIdOn = (machine: string): number | undefined => this.#replicaChecker.clusterInfo.nodeOn(machine)?.nodeId;
     const administrator = new Administrator({ ...setup, caller, nodeIdOn });
     const clients = this.#startClients(caller);
     const probe = new SessionProbe(world, this.#callerDeps("probe"));
     const probing = Promise.all([probe.run(), sharing?.run(), rewinding?.run(), archivist?.run()]);
-    const { injector, faultsEndMs } = this.#injectFaults(administrator);
-    await world.runFor(faultsEndMs);
-    injector.healAll([...this.#cluster.hosts()].filter((host) => host.startCount > 0));
-    this.#options.recorder?.note("phase", "everything is healed");
+    this.#injectFaults(administrator);
+    const teamwork = mixed?.work("projects");
+    await world.runFor(this.#shape.faultSpanMs);
+    this.#heal();
     for (const { client } of clients) client.finish();
     probe.finish();
     sharing?.finish();
@@ -133,12 +141,14 @@ class SeedRun {
     await this.#settle("the clients' last steps", Promise.all(clients.map(({ ended }) => ended)));
     await this.#settle("the administrator's commands", administrator.settled());
     await this.#settle("signing out, and the last steps of sharing and rewinding", probing);
+    if (teamwork !== undefined) await this.#settle("the team's last steps", teamwork, mixedLimitMs);
     await this.#verify(
       clients.map(({ client }) => client),
       caller,
       probe,
     );
-    this.#stepCount = [...clients.map(({ client }) => client), sharing, rewinding, archivist].reduce(
+    await mixed?.playOn();
+    this.#stepCount = [...clients.map(({ client }) => client), sharing, rewinding, archivist, mixed].reduce(
       (sum, one) => sum + (one?.stepCount ?? 0),
       0,
     );
@@ -156,6 +166,7 @@ class SeedRun {
       faults: Object.fromEntries(counts),
       faultCount: [...counts.values()].reduce((sum, count) => sum + count, 0),
       stripeCount: this.#replicaChecker.clusterInfo.sealedCount,
+      features: this.#mixed?.counts() ?? {},
       termCount: this.#raftChecker.termCount,
       virtualMs: this.#world.nowMs(),
       reads: { calm: latencyOf(this.#meter.readMs(false)), repairing: latencyOf(this.#meter.readMs(true)) },
@@ -227,7 +238,7 @@ class SeedRun {
     });
   }
 
-  #injectFaults(administrator: Administrator): { readonly injector: FaultInjector; readonly faultsEndMs: number } {
+  #injectFaults(administrator: Administrator): void {
     const { keepsFault, recorder, log } = this.#options;
     const { faultSpanMs } = this.#shape;
     const injector = new FaultInjector({
@@ -241,14 +252,44 @@ class SeedRun {
         recorder?.fault(what, phase, fault);
       },
     });
-    this.#injector = injector;
-    const plan = planFaults(this.#world.random.fork("faults"), this.#cluster.targets(), faultSpanMs);
+    [this.#injector, this.#administrator] = [injector, administrator];
+    const plan = planOf(this.#world, this.#cluster, "faults", faultSpanMs);
     this.#sharing?.expectClockJumps(plan.flatMap(({ fault }) => (fault.kind === "clockJump" ? fault.byMs : [])));
-    const isJumping = plan.some(({ fault }) => fault.kind === "clockJump" && fault.machine.startsWith("master"));
-    if (isJumping || this.#shape.clockDriftMax > 0)
+    if (plan.some(movesMasterClock) || this.#shape.clockDriftMax > 0)
       for (const person of [this.#rewinding, this.#archivist]) person?.expectWrongClocks();
     injector.schedule(plan.filter((_, index) => keepsFault?.(index) ?? true));
-    return { injector, faultsEndMs: faultSpanMs };
+    this.#mixed?.noteFaults(true);
+  }
+
+  #heal(): void {
+    this.#injector?.healAll(this.#cluster.hosts().filter((host) => host.startCount > 0));
+    this.#mixed?.noteFaults(false);
+    this.#options.recorder?.note("phase", "everything is healed");
+  }
+
+  #createMixedRun(): MixedRun {
+    const [world, cluster, checker] = [this.#world, this.#cluster, this.#replicaChecker];
+    return new MixedRun({
+      world,
+      cluster,
+      checker,
+      deps: this.#callerDeps("team"),
+      hasFailed: () => this.#violations.length > 0,
+      settle: (what, work) => this.#settle(what, work, mixedLimitMs),
+      withFaults: async (what, work) => {
+        this.#injector?.schedule(planOf(world, cluster, what, laterFaultSpanMsMax));
+        this.#mixed?.noteFaults(true);
+        let hasEnded = false;
+        const ending = work.finally(() => (hasEnded = true));
+        await world.runUntil(() => hasEnded, laterFaultSpanMsMax);
+        this.#heal();
+        await this.#settle(what, Promise.all([ending, this.#administrator?.settled()]), mixedLimitMs);
+      },
+      goBack: (index) => {
+        checker.resumeFrom(index);
+        this.#raftChecker.reset();
+      },
+    });
   }
 
   /** Gateways whose processes run. */
@@ -304,7 +345,16 @@ class SeedRun {
 /** Returns the planned faults of a seed, for shrinking. */
 export function plannedFaults(seed: number): readonly PlannedFault[] {
   const world = createSimWorld(seed);
-  const shape = drawShape(world.random.fork("shape"));
-  const targets = new SimulatedCluster(world, shape).targets();
-  return planFaults(world.random.fork("faults"), targets, shape.faultSpanMs);
+  const shape = shapeOf(world);
+  return planOf(world, new SimulatedCluster(world, shape), "faults", shape.faultSpanMs);
+}
+
+/** Plans the faults of one phase. In a mixed run, the clocks of the masters only advance together. */
+function planOf(world: SimWorld, cluster: SimulatedCluster, phase: string, spanMs: number): readonly PlannedFault[] {
+  const plan = planFaults(world.random.fork(phase), cluster.targets(), spanMs);
+  return cluster.shape.isMixed === true ? plan.filter((planned) => !movesMasterClock(planned)) : plan;
+}
+
+function movesMasterClock({ fault }: PlannedFault): boolean {
+  return fault.kind === "clockJump" && fault.machine.startsWith("master");
 }

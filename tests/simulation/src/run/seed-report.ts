@@ -18,6 +18,8 @@ export interface SimulationReport {
   readonly faultCount: number;
   /** Number of stripes that were sealed. */
   readonly stripeCount: number;
+  /** How often each feature has taken effect in a mixed run. It is empty for other runs. */
+  readonly features: Readonly<Record<string, number>>;
   readonly termCount: number;
   readonly virtualMs: number;
   readonly reads: { readonly calm: Latency; readonly repairing: Latency };

@@ -55,7 +55,8 @@ async function goBack(
   await scene.signIn();
 }
 
-function recoveryOptionsOf(process: SimProcess) {
+/** Returns the options with which a process recovers or restores the master of its machine. */
+export function recoveryOptionsOf(process: SimProcess) {
   const { disk, clock, random } = process;
   const stores = {
     openStore: (path: string) => process.openStore(path),

@@ -6,7 +6,11 @@ import { PatientCaller, type PatientCallerDeps } from "./patient-caller.ts";
 
 type Account = Readonly<Record<keyof typeof simulatedUser, string>>;
 
-async function signIn(patient: PatientCaller, account: Account = simulatedUser): Promise<StartedSession | undefined> {
+/** Signs in. Returns undefined if that is refused. */
+export async function signIn(
+  patient: PatientCaller,
+  account: Account = simulatedUser,
+): Promise<StartedSession | undefined> {
   const origin = { ip: "10.0.0.99", client: "simulation" };
   const attempt = { ...account, ...origin, channel: "cli", keepSignedIn: true } as const;
   const outcome = await patient.call(({ sessions }, scope) => sessions.signIn(attempt, scope));

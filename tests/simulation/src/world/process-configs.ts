@@ -11,7 +11,7 @@ import type { HostPorts } from "./simulated-host.ts";
 import { strictLogger } from "./strict-logger.ts";
 import type { WorldShape } from "./world-shape.ts";
 
-const clusterId = "5".repeat(32);
+export const clusterId = "5".repeat(32);
 
 /** Number of replicas per chunk, and how many must be durable before a write is acknowledged. */
 export const replicaCounts = { wanted: 3, durableMin: 2 } as const;
@@ -35,7 +35,8 @@ const quietPorts = ({ process, network }: HostPorts) => ({
   metrics: createMetrics(),
 });
 
-const addressesOf = (shape: WorldShape): readonly string[] =>
+/** Returns the addresses of the masters. */
+export const addressesOf = (shape: WorldShape): readonly string[] =>
   Array.from({ length: shape.masterCount }, (_, index) => `master-${index + 1}:7000`);
 
 /**
@@ -103,7 +104,12 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
 export function chunkserverOf(id: number, shape: WorldShape, ports: HostPorts): [ChunkserverConfig, ChunkserverPorts] {
   const config: ChunkserverConfig = {
     ...chunkserverDefaults,
-    store: { ...chunkserverDefaults.store, spaceCheckIntervalMs: 1_000 },
+    store: {
+      ...chunkserverDefaults.store,
+      spaceCheckIntervalMs: 1_000,
+      // This only makes the node sweep its trash more often, because the leader announces the actual retention.
+      ...(shape.isMixed === true && { trashRetentionMs: 20_000 }),
+    },
     scrub: {
       ...chunkserverDefaults.scrub,
       againAfterMs: shape.scrubIntervalMs ?? 2_500,

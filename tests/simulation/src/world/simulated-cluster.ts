@@ -1,15 +1,21 @@
 import { toHex } from "@holdfast/base";
 import { buildChunkserver, type Chunkserver } from "@holdfast/chunkserver";
-import { buildGateway, type Gateway } from "@holdfast/gateway";
+import { buildGateway, type Gateway, type GatewayConfig, type GatewayPorts } from "@holdfast/gateway";
 import { type AppliedBatch, buildMaster, type Master } from "@holdfast/master";
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
-import type { SimWorld } from "@holdfast/runtime/sim";
+import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
 import { checkRow } from "@holdfast/domain/testing/check-row";
 import type { MasterView } from "../checkers/raft-checker.ts";
 import type { FaultTargets } from "../faults/fault-plan.ts";
 import { chunkserverOf, gatewayOf, masterOf } from "./process-configs.ts";
 import { type HostOptions, type HostPorts, type Running, SimulatedHost } from "./simulated-host.ts";
 import type { WorldShape } from "./world-shape.ts";
+
+export type CreateOffsiteWorker = (
+  config: GatewayConfig,
+  ports: GatewayPorts,
+  process: SimProcess,
+) => GatewayPorts["offsiteWorker"];
 
 /** Masters, chunkservers and gateways in one process, each on its own simulated machine. */
 export class SimulatedCluster {
@@ -20,6 +26,8 @@ export class SimulatedCluster {
   readonly gateways: readonly SimulatedHost<Gateway>[];
   /** The options that the cluster was created with. */
   readonly shape: WorldShape;
+  /** If it is set, the gateways that start afterwards run off-site jobs. */
+  createOffsiteWorker: CreateOffsiteWorker | undefined;
   /** The addresses that nodes advertise instead of their own, by the name of their machine. */
   readonly #addresses = new Map<string, string>();
   readonly #appliedListeners: ((batch: AppliedBatch, master: string) => void)[] = [];
@@ -58,10 +66,18 @@ export class SimulatedCluster {
       host<Chunkserver>({ name: `node-${id}`, build: (ports) => this.#buildNode(id, ports) }),
     );
     this.gateways = numbers(shape.gatewayCount).map((id) =>
-      host<Gateway>({ name: `gateway-${id}`, build: (ports) => buildGateway(...gatewayOf(id, shape, ports)) }),
+      host<Gateway>({ name: `gateway-${id}`, build: (ports) => this.#buildGateway(id, ports) }),
     );
     const { delayMsMax, breakProbability, lineBytesPerMs } = shape;
     this.network.setDefaultQuality({ delayMs: [0.05, delayMsMax], breakProbability, bytesPerMs: lineBytesPerMs });
+  }
+
+  #buildGateway(id: number, hostPorts: HostPorts): Promise<Gateway> {
+    const [config, ports] = gatewayOf(id, this.shape, hostPorts);
+    return buildGateway(config, {
+      ...ports,
+      offsiteWorker: this.createOffsiteWorker?.(config, ports, hostPorts.process),
+    });
   }
 
   #buildNode(id: number, hostPorts: HostPorts): Promise<Chunkserver> {

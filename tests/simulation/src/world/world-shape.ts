@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@holdfast/runtime/sim";
+import type { SeededRandom, SimWorld } from "@holdfast/runtime/sim";
 
 /** Parameters of a simulated world, drawn from the seed. */
 export interface WorldShape {
@@ -33,6 +33,8 @@ export interface WorldShape {
   readonly hasRewinds?: boolean;
   /** Whether an administrator changes between replicas and parity, and keeps files in stripes. Default false. */
   readonly hasParity?: boolean;
+  /** Whether a team uses all features on the same files, and the cluster is restored. See `MixedRun`. Default false. */
+  readonly isMixed?: boolean;
   /** Time between two scrubs of replicas, and of tables. Default: a few seconds, so that damage is found during a run. */
   readonly scrubIntervalMs?: number;
   /** The secret that nodes need in order to join. By default, every node may join. */
@@ -83,4 +85,20 @@ export function drawShape(random: SeededRandom): WorldShape {
     hasRewinds: random.chance(0.3),
     hasParity: random.chance(0.2),
   };
+}
+
+/** Seeds from this one on are mixed if they are multiples of `mixedSeedInterval`. Tests depend on the lower seeds. */
+const firstMixedSeed = 1000;
+const mixedSeedInterval = 100;
+
+/** Returns the shape that `runSeed` gives to the world of a seed. */
+export function shapeOf({ seed, random }: SimWorld): WorldShape {
+  const shape = drawShape(random.fork("shape"));
+  if (Number(seed) < firstMixedSeed || Number(seed) % mixedSeedInterval !== 0) return shape;
+  // The team shares and rewinds its own files. A rewind needs a date that is the same on all masters.
+  const people = { clientCount: 2, pauseMsMax: 900, hasSharing: false, hasRewinds: false, hasParity: true };
+  const sizes = { masterCount: 3, chunkSizeBytes: 8 * kibibyte, faultSpanMs: 4000, scrubIntervalMs: 10_000 };
+  // The search of the nodes after a restore takes a thousand calls, and starts again if one of them fails.
+  const breakProbability = Math.min(shape.breakProbability, 0.000_2);
+  return { ...shape, ...people, ...sizes, breakProbability, isMixed: true, clockDriftMax: 0, losesNode: false };
 }
