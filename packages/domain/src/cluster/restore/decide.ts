@@ -8,7 +8,7 @@ import { decidePlaceReplicas } from "../chunks/decide-placed.ts";
 import { decideReplicaReport, type HeldReplica } from "../chunks/decide-replicas.ts";
 import { decideFreeOrphans } from "../chunks/orphans.ts";
 import { copySetKey } from "../chunks/copy-set.ts";
-import { copySetTable, type CopySetRow } from "../chunks/tables.ts";
+import { chunkTable, copySetTable, type CopySetRow } from "../chunks/tables.ts";
 import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { isRestoring, replicationGoalOf } from "./state.ts";
@@ -64,6 +64,9 @@ export function decideStartRestore(tables: TableReader, start: RestoreStart): re
 /**
  * Returns the events that record replicas which were copied back from the snapshot. If a chunk was deleted while it was
  * being copied, its replicas are trimmed instead.
+ *
+ * The request can arrive long after the writes. If a node has reported the chunk in the meantime, some of its replicas
+ * may have been trimmed since, so only the nodes' own reports can confirm them.
  */
 export function decideRestoredReplicas(
   tables: TableReader,
@@ -71,7 +74,11 @@ export function decideRestoredReplicas(
   context: Pick<DecideContext, "term">,
 ): readonly DomainEvent[] {
   const replicas = chunks.flatMap(({ nodeIds, ...replica }) => nodeIds.map((nodeId) => ({ ...replica, nodeId })));
-  const confirmations = [...Map.groupBy(replicas, ({ nodeId }) => nodeId)].flatMap(([nodeId, added]) => [
+  const unreported = replicas.filter(({ chunkId }) => {
+    const row = tables.get(chunkTable, [chunkId]);
+    return row === undefined || (row.confirmedNodeIds.length === 0 && row.stripeId === undefined);
+  });
+  const confirmations = [...Map.groupBy(unreported, ({ nodeId }) => nodeId)].flatMap(([nodeId, added]) => [
     ...decideReplicaReport(
       tables,
       { nodeId, added, corrupt: [], trimmed: [], listed: [], missingChunkIds: [] },

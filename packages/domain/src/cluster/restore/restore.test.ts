@@ -91,6 +91,21 @@ test("a chunk is neither lost nor given up until the restore has ended", () => {
   expect(availabilityOf(second)).toBe("readable");
 });
 
+test("a late confirmation does not bring back a replica that has been trimmed since", () => {
+  const { world, first, confirm } = restoredWorld();
+  const { chunkId, generation } = first;
+  const trim = { chunkId, generation, nodeId: newNodeId, term: 1, reason: "balanced", confirmedNodeIds: [5] };
+  const joined = must(
+    world.history.findLast((event) => event.kind === "nodeJoined"),
+    "a node has joined",
+  );
+  world.fold([{ ...joined, nodeId: 5, nodeUuid: "5".repeat(32) }]);
+  for (const nodeId of [newNodeId, 5]) world.fold([{ kind: "replicaConfirmed", chunkIds: [chunkId], nodeId }]);
+  world.fold([{ kind: "trimOrdered", ...trim }]);
+  world.fold([{ kind: "replicaTrimmed", chunkId, nodeId: newNodeId }]);
+  expect(confirm(first)).not.toContain("replicaConfirmed");
+});
+
 test("the replica of a chunk that was deleted while it was being copied is trimmed", () => {
   const { world, first, purge, confirm } = restoredWorld();
   purge(first);
