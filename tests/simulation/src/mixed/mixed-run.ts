@@ -202,7 +202,6 @@ export class MixedRun {
   /** Checks the files, everybody's access and the health report, once the cluster has recovered from its faults. */
   #check(): Promise<void> {
     return this.#calmly("checking the team's files", async () => {
-      await this.#removeLostNodes();
       await this.#useParity();
       await this.#awaitProtection();
       await this.#awaitTrueHealth();
@@ -229,6 +228,7 @@ export class MixedRun {
   #awaitProtection(): Promise<void> {
     const { checker } = this.#stage;
     return this.#eventually(async () => {
+      await this.#removeLostNodes();
       const flaw = checker.flaws(undefined)[0] ?? shortageOf(await this.#status());
       if (flaw !== undefined) return `not every chunk is protected: ${flaw}`;
       return checker.clusterInfo.stripes.size > 0 ? undefined : "no chunk is in a stripe";
