@@ -15,8 +15,9 @@ const lastingTags = new Set(
     "04 0a 0b 0c 0d 50 67",
     // Chunk ids that gateways have reserved for future uploads.
     "21 22",
-    // Logs of limited length: requests, jobs, restores, recent files, activity, messages, events and former shares.
-    "10 11 a3 c2 c3 e0 16 3f 5a 52 5b 5f 60 61 62 63 64 65 74 75 78 79 f8 9c b4",
+    // Logs of limited length: requests, jobs, restores, recent files and names, activity, messages, events and
+    // former shares.
+    "10 11 a3 c2 c3 e0 16 3f 45 5a 52 5b 5f 60 61 62 63 64 65 74 75 78 79 f8 9c b4",
   ].flatMap((tags) => tags.split(" ").map((tag) => Number.parseInt(tag, 16))),
 );
 
