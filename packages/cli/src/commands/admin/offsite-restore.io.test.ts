@@ -1,5 +1,6 @@
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Caller } from "../../../../gateway/src/fs/caller.ts";
 import { once } from "../../../../gateway/src/fs/limits/incoming-bytes.ts";
@@ -203,4 +204,15 @@ test("a restore that exceeds the quota is refused before anything is stored", as
   expect(code).toBe(6);
   expect(message).toMatch(/needs 527.* storage quota of mia@example.org is free/);
   expect(await topNames()).toEqual(before);
+});
+
+test("the file names that a job has listed are not shown without a recently entered password", async () => {
+  await holdfastOk(`admin offsite browse usb ${mia} /Work`);
+  await cluster.edge.advanceDate(11 * 60_000);
+  const { offsite } = await openSession();
+  const { jobs } = await offsite.listTargets({});
+  expect(jobs.some(({ result }) => Buffer.from(result?.output ?? []).includes("large.raw"))).toBe(false);
+  const jobOf = (kind: JobKind) => offsite.getJob({ jobId: jobs.find((job) => job.kind === kind)?.jobId ?? "" });
+  await expect(jobOf(JobKind.BROWSE)).rejects.toMatchObject({ kind: "passwordNeeded" });
+  await expect(jobOf(JobKind.BACKUP)).resolves.toMatchObject({ job: { state: JobState.SUCCEEDED } });
 });

@@ -2,7 +2,8 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import { GetOffsiteJobRequestSchema, GetOffsiteStateRequestSchema } from "@holdfast/proto/master/v1/offsite";
 import { JobKind, PruneInputSchema } from "@holdfast/proto/offsite/v1/model";
-import type { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
+import type { Job, OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
+import { checkPermission } from "../../auth/policy.ts";
 import type { Handlers } from "../call.ts";
 
 const startableKinds = new Set<JobKind>([
@@ -22,7 +23,8 @@ export const offsiteHandlers: Handlers<typeof OffsiteService> = {
     requires: "administrator",
     async handle(_request, { gateway, scope }) {
       const { listing } = await gateway.masters.offsite.getOffsiteState(create(GetOffsiteStateRequestSchema), scope);
-      return must(listing, "the state has a listing");
+      const { targets, jobs, defaults } = must(listing, "the state has a listing");
+      return { targets, jobs: jobs.map(withoutOutput), defaults };
     },
   },
   addTarget: {
@@ -55,8 +57,12 @@ export const offsiteHandlers: Handlers<typeof OffsiteService> = {
   },
   getJob: {
     requires: "administrator",
-    async handle({ jobId }, { gateway, scope }) {
+    async handle({ jobId }, { gateway, caller, scope }) {
       const { job } = await gateway.masters.offsite.getOffsiteJob(create(GetOffsiteJobRequestSchema, { jobId }), scope);
+      // The result lists other people's files, so reading it needs the same permission as starting the job.
+      const isListing = job?.kind === JobKind.BROWSE && job.result !== undefined;
+      const denial = isListing ? checkPermission("confirmedAdministrator", caller, gateway.clock.wallMs()) : undefined;
+      if (denial !== undefined) throw new HoldfastError(denial.kind, denial.message);
       return { job };
     },
   },
@@ -65,3 +71,7 @@ export const offsiteHandlers: Handlers<typeof OffsiteService> = {
     handle: (request, { execute }) => execute("cancelOffsiteJob", request),
   },
 };
+
+function withoutOutput(job: Job): Job {
+  return job.result === undefined ? job : { ...job, result: { ...job.result, output: new Uint8Array(0) } };
+}

@@ -429,7 +429,7 @@ export const CancelJobResponseSchema: GenMessage<CancelJobResponse> = /*@__PURE_
  */
 export const OffsiteService: GenService<{
   /**
-   * Returns the targets and their jobs. It does not contact any target.
+   * Returns the targets and their jobs, without `JobResult.output`. It does not contact any target.
    *
    * @generated from rpc holdfast.offsite.v1.OffsiteService.ListTargets
    */
@@ -483,7 +483,7 @@ export const OffsiteService: GenService<{
     output: typeof StartJobResponseSchema;
   },
   /**
-   * Errors: notFound. The last 50 jobs that have ended are kept.
+   * Errors: notFound, passwordNeeded (the job has listed a snapshot). The last 50 jobs that have ended are kept.
    *
    * @generated from rpc holdfast.offsite.v1.OffsiteService.GetJob
    */
