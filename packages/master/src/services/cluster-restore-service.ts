@@ -8,6 +8,8 @@ import {
   decideRestoredReplicas,
   grantChunksMax,
   isFileData,
+  listNodes,
+  nodeIntent,
   placementNodes,
   planPlacement,
   type ClusterRestore,
@@ -124,8 +126,8 @@ export function readRestoreProgress(
 }
 
 /**
- * A chunk whose replicas are on offline nodes is not listed. Otherwise, a restart of the restoring machine would
- * download everything again.
+ * A chunk whose replicas are on offline nodes is listed only if they are all marked as failed. Otherwise, a restart of
+ * the restoring machine would download everything again.
  */
 async function listMissingChunks(
   store: KeyValueStore,
@@ -133,13 +135,16 @@ async function listMissingChunks(
   { lastChunkId }: ClusterRestore,
 ): Promise<ListMissingChunksResponse> {
   const page = create(ListMissingChunksResponseSchema);
-  if (firstChunkId > lastChunkId || countWithoutReplicas(readerOf(store)).heldCount === 0) return page;
+  const tables = readerOf(store);
+  const failedIds = listNodes(tables).flatMap(({ nodeId, intent }) => (intent === nodeIntent.failed ? nodeId : []));
+  if (firstChunkId > lastChunkId || failedIds.length + countWithoutReplicas(tables).heldCount === 0) return page;
   let rowCount = 0;
   const range = { prefix: [firstChunkId], through: [lastChunkId], limit: pageRowsMax + 1 } as const;
   for await (const [[id], row] of tableRange(store, chunkTable, range)) {
     const chunkId = BigInt(id);
     if (++rowCount > pageRowsMax) return { ...page, nextChunkId: chunkId };
-    if (!isFileData(row) || row.confirmedNodeIds.length > 0) continue;
+    const counts = (nodeId: number): boolean => row.stripeId !== undefined || !failedIds.includes(nodeId);
+    if (!isFileData(row) || row.confirmedNodeIds.some(counts)) continue;
     const { generation, lengthBytes, sha256, crc32 } = row;
     page.chunks.push({ ...create(MissingChunkSchema, { chunkId, generation, lengthBytes, sha256 }), crc32 });
   }

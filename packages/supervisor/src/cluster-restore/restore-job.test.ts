@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import type { ChunkIdentity, ChunkResult, Snapshot } from "@holdfast/offsite";
 import type { WriteChunkRequest } from "@holdfast/proto/chunk/v1/chunk";
+import { Unreadable } from "@holdfast/proto/model/v1/model";
 import {
   ClusterRestoreProgressSchema,
   MissingChunkSchema,
@@ -17,6 +18,8 @@ class Scene {
   readonly stored = new Map<number, readonly number[]>();
   readonly confirmed = new Set<number>();
   readonly damaged = new Set<number>();
+  /** The chunks whose only replica is on an offline node. */
+  readonly away = new Set<number>();
   /** The chunks that were confirmed when the restore was ended. */
   confirmedAtEnd: readonly number[] | undefined;
   snapshotIds = ["snapshot"];
@@ -68,6 +71,13 @@ class Scene {
     placeMissingChunk: () => ({ places: this.nodeIds.map((nodeId) => ({ nodeId, address: "node:1" })) }),
     confirmRestoredChunks: ({ chunks }: ConfirmRestoredChunksRequest) =>
       chunks.forEach(({ chunkId }) => this.confirmed.add(Number(chunkId))),
+    listUnreadable: () => ({
+      versions: [
+        ...[...this.damaged].map(() => ({ unreadable: Unreadable.RESTORING })),
+        ...[...this.away].map(() => ({ unreadable: Unreadable.AWAY })),
+      ],
+      uploads: [],
+    }),
     endRestore: () => void (this.confirmedAtEnd ??= [...this.confirmed].sort((a, b) => a - b)),
   };
 
@@ -128,6 +138,19 @@ test("a damaged chunk is reported, and all other chunks are restored", async () 
   scene.damaged.add(2);
   expect(await scene.run()).toMatchObject({ hasGaps: true, failure: "The object is damaged." });
   expect(scene.confirmedAtEnd).toEqual([1, 3]);
+});
+
+test("the restore waits for a chunk on an offline node, and copies it again if that node has failed", async () => {
+  const scene = new Scene();
+  scene.confirmed.add(2);
+  scene.away.add(2);
+  scene.onStep = () => {
+    if (scene.stepCount !== 500) return;
+    scene.away.clear();
+    scene.confirmed.delete(2);
+  };
+  expect(await scene.run()).toMatchObject({ hasGaps: false });
+  expect(scene.stored.get(2)).toEqual([2, 2]);
 });
 
 test("the restore does not end while the backup's disk is unplugged", async () => {

@@ -12,6 +12,9 @@ import {
   secondMs,
 } from "@holdfast/base";
 import type { Repository } from "@holdfast/offsite";
+import { listAllUnreadable } from "@holdfast/proto/fsck-paging";
+import { FsckService, ListUnreadableRequestSchema } from "@holdfast/proto/fsck/v1/fsck";
+import { Unreadable } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import {
   ClusterRestoreService,
@@ -85,6 +88,7 @@ export class RestoreJob {
         if (!isReporting) reporting.use(this.#startReporting());
         isReporting = true;
         const result = await this.#copyAll(progress.snapshotId);
+        await this.#requireNoFileAway();
         await this.#end();
         return outcomeOf(result);
       } catch (error) {
@@ -130,6 +134,19 @@ export class RestoreJob {
         `The backup lacks ${counted(result.failedCount, "chunk")}, and does not contain the snapshot ${snapshotId}. Connect the right backup. If that snapshot is permanently lost, start once with --abandon-restore.`,
       );
     }
+  }
+
+  /**
+   * Throws `unavailable` while a file depends on offline nodes. They may never return, and a restore that is complete
+   * does not read the backup again.
+   */
+  async #requireNoFileAway(): Promise<void> {
+    for await (const finding of listUnreadable(this.#options))
+      if ("version" in finding && finding.version.unreadable === Unreadable.AWAY)
+        throw new HoldfastError(
+          "unavailable",
+          "Some files are stored only on offline nodes. Start these nodes. If a node is lost, run `holdfast admin node fail NODE --force`, and its part of the backup is copied again.",
+        );
   }
 
   /** Ends the restore, after which missing chunks count as lost. */
@@ -198,6 +215,17 @@ export class RestoreJob {
         : `The restore is waiting, and will continue automatically. ${now.trouble}`,
     );
   }
+}
+
+/** Yields the file versions and uploads that cannot be read. */
+export function listUnreadable({ leader, signal }: ClusterLink) {
+  return listAllUnreadable(({ cursor }) => {
+    const request = create(ListUnreadableRequestSchema, cursor && { cursor });
+    return leader.call(FsckService, (client, call) => client.listUnreadable(request, call), {
+      signal,
+      timeoutMs: minuteMs,
+    });
+  });
 }
 
 function outcomeOf({ failedCount, failure }: PassResult): RestoreOutcome {
