@@ -47,11 +47,7 @@ export async function findTranslatedHtml(
   path: string,
   language: Language,
 ): Promise<PageFile | undefined> {
-  const file = await findPageFile(files, path.replace(/html$/, `${language}.html`));
-  if (file === undefined) return findPageFile(files, path);
-  // Add the language to the ETag, because two translations are served at the same URL and can have the same size and
-  // modification time.
-  return { ...file, tag: file.tag.replace('"', `"${language}-`) };
+  return (await findPageFile(files, path.replace(/html$/, `${language}.html`))) ?? findPageFile(files, path);
 }
 
 /**

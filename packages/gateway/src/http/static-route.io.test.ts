@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -13,6 +13,7 @@ beforeAll(async () => {
   await mkdir(join(directory, "page/assets/de"), { recursive: true });
   await writeFile(join(directory, "secret.txt"), "secret");
   await writeFile(join(directory, "page/index.html"), "<!doctype html>drive");
+  await writeFile(join(directory, "page/link.html"), "<!doctype html>link");
   await writeFile(join(directory, "page/assets/app-1a2b.js"), "script()");
   await writeFile(join(directory, "page/assets/app-1a2b.js.gz"), gzipSync("script()"));
   await writeFile(join(directory, "page/assets/frame.html"), "<!doctype html>frame");
@@ -57,6 +58,17 @@ test("the language of the request selects the HTML file, and languages share the
   expect(german.headers.get("vary")).toBe("Accept-Language, Cookie");
   expect(await (await get("/assets/de/text-3c4d.js")).text()).toBe("german()");
   expect(await (await get("/assets/de/app-1a2b.js")).text()).toBe("script()");
+});
+
+test("a browser gets the page of an upgrade, even if that page has the same size and modification time", async () => {
+  const file = join(directory, "page/link.html");
+  // A release that is built without Git dates all of its files to 1970.
+  const install = (script: string) => writeFile(file, `<script src="${script}">`).then(() => utimes(file, 0, 0));
+  await install("1a2b.js");
+  const cached = { "If-None-Match": (await get("/link.html")).headers.get("etag") ?? "" };
+  expect((await get("/link.html", cached)).status).toBe(304);
+  await install("3c4d.js");
+  expect(await (await get("/link.html", cached)).text()).toBe('<script src="3c4d.js">');
 });
 
 test("the document frame is sandboxed even when it is opened directly, and may load nothing", async () => {

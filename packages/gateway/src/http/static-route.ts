@@ -1,8 +1,8 @@
+import { hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { crc32 } from "node:zlib";
 import { HoldfastError, isPagePath } from "@holdfast/base";
 import { chooseLanguage } from "@holdfast/i18n";
 import type { Clock } from "@holdfast/runtime";
@@ -78,7 +78,7 @@ export class StaticRoute {
     if (file === undefined) throw notBuilt();
     setPageHeaders(exchange.request, exchange.response);
     exchange.response.setHeader("Cache-Control", "no-store");
-    await sendHtml(exchange, file, page);
+    sendHtml(exchange, file, page.status, await renderHtml(exchange, file, page));
   }
 
   /** Returns the web app's files. The list is refreshed regularly, so that a build that finishes later is found. */
@@ -140,30 +140,31 @@ async function sendPage(exchange: Exchange, file: PageFile, page: PageResponse):
   if (basename(file.diskPath) === "frame.html") setFrameHeaders(response);
   else setPageHeaders(request, response, page.officeOrigin);
   response.setHeader("Cache-Control", "no-cache");
-  const tag = page.head === "" ? file.tag : file.tag.replace('"', `"${crc32(page.head).toString(36)}-`);
+  const html = await renderHtml(exchange, file, page);
+  // The file's own tag is not enough, because the pages of two releases can have the same size and modification time.
+  const tag = `"${hash("sha256", html, "base64url")}"`;
   response.setHeader("ETag", tag);
   const isCached = page.status === 200 && isNotModified(header(request, "if-none-match"), tag);
   if (isCached) return void response.writeHead(304).end();
-  await sendHtml(exchange, file, page);
+  sendHtml(exchange, file, page.status, html);
 }
 
 /**
- * Sends an HTML page with its URLs made relative, because a proxy may serve the web app under a path that the gateway
+ * Returns an HTML page with its URLs made relative, because a proxy may serve the web app under a path that the gateway
  * does not know.
  */
-async function sendHtml(
-  { request, response, url }: Exchange,
-  file: PageFile,
-  { status, head, titleHtml }: PageResponse,
-): Promise<void> {
+async function renderHtml({ url }: Exchange, file: PageFile, { head, titleHtml }: PageAdditions): Promise<Buffer> {
   const levels = url.pathname.split("/").length - 2;
   const top = levels === 0 ? "./" : "../".repeat(levels);
   const built = await readFile(file.diskPath, "utf8");
   const relative = built.replaceAll(/\b(src|href)="\/(?!\/)/g, `$1="${top}`);
   const titled = relative.replace(/(?<=<title>)[^<]*/, (title) => titleHtml ?? title);
-  const text = Buffer.from(titled.replace("</head>", (end) => head + end));
-  response.writeHead(status, { "Content-Type": file.contentType, "Content-Length": text.length });
-  response.end(request.method === "HEAD" ? undefined : text);
+  return Buffer.from(titled.replace("</head>", (end) => head + end));
+}
+
+function sendHtml({ request, response }: Exchange, file: PageFile, status: number, html: Buffer): void {
+  response.writeHead(status, { "Content-Type": file.contentType, "Content-Length": html.length });
+  response.end(request.method === "HEAD" ? undefined : html);
 }
 
 async function sendFile({ request, response }: Exchange, file: PageFile): Promise<void> {
