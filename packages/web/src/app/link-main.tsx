@@ -9,12 +9,14 @@ import { must } from "@holdfast/base";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { LinkPage } from "../features/link/link-page.tsx";
+import { PageFailure } from "../features/link/steps.tsx";
 import { followLink } from "../features/link/visit.ts";
 import { basePath } from "../lib/base-path.ts";
 import { tolerateBrowserTranslation } from "../lib/browser-translation.ts";
 
 const root = createRootRoute({
   component: LinkPage,
+  errorComponent: PageFailure,
   // `?preview=ID` opens a preview of that file on top of the list.
   validateSearch: ({ preview }: Record<string, unknown>) => ({
     preview: Number.isSafeInteger(preview) ? preview : undefined,

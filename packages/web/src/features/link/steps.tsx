@@ -134,3 +134,16 @@ export function VisitFailure({ failure }: { readonly failure: Failure }): ReactN
     </Step>
   );
 }
+
+/** Replaces the page if it cannot be shown, for example because an upgrade has removed one of its scripts. */
+export function PageFailure({ error }: { readonly error: unknown }): ReactNode {
+  return (
+    <div className={styles["frame"]}>
+      <Step icon={CloudAlert} title={explainFailure(error).title}>
+        <Button look="primary" size="large" onClick={() => location.reload()}>
+          {t("Try again")}
+        </Button>
+      </Step>
+    </div>
+  );
+}
