@@ -317,7 +317,14 @@ export class MixedRun {
   /** The trash is not emptied by hand, so it must expire like the history. */
   async #checkSpaceIsFreed(): Promise<void> {
     const { cluster } = this.#stage;
-    for (let passedMs = 0; passedMs < 36 * dayMs; passedMs += longJumpMs) await this.#advanceDate(longJumpMs);
+    const noteIndexes = new Set<number>();
+    cluster.onApplied(({ index, events }) => events.some(({ kind }) => kind === "timeNoted") && noteIndexes.add(index));
+    for (let passedMs = 0; passedMs < 36 * dayMs; passedMs += longJumpMs) {
+      // The leader must record each jump separately, because two of them together would be ignored.
+      const countBefore = noteIndexes.size;
+      await this.#advanceDate(longJumpMs);
+      while (noteIndexes.size === countBefore) await this.#sleep(200);
+    }
     const rootIds = [...this.#team.people.values()].map(({ caller }) => caller.rootEntryId);
     const expectNone = (list: () => readonly string[]): Promise<void> =>
       this.#eventually(async () => (list().length === 0 ? undefined : `space: ${list().slice(0, 20).join(", ")}`));
