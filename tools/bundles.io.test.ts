@@ -46,6 +46,8 @@ it("a server still loads a module on first use after an upgrade has deleted its 
   }
   const loader = path.join(release, "tools/bundles.mjs");
   copyFileSync(new URL("bundles.mjs", import.meta.url), loader);
-  const { stdout, stderr } = spawnSync(process.execPath, ["--import", loader, path.join(release, source)], { env: {} });
+  // On a minimal Linux, Node.js finds libatomic through this variable (tools/launch.mjs).
+  const env = { LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"] };
+  const { stdout, stderr } = spawnSync(process.execPath, ["--import", loader, path.join(release, source)], { env });
   expect(`${stdout.toString()}${stderr.toString()}`).toBe("old mail\n");
 });

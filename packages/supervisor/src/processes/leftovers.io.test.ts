@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -59,7 +59,9 @@ test("a leftover that exits just before it is killed does not fail the start", a
   expect(await readdir(claim.runPath)).not.toContain("gateway-1.pid");
 });
 
-test("without /proc, only a process that `ps` identifies is ours", async () => {
+const hasPs = spawnSync("ps").error === undefined;
+
+test.skipIf(!hasPs)("without /proc, only a process that `ps` identifies is ours", async () => {
   const { dataPath, claim, pid } = await startGateway();
   await claim.release();
   const noProc = path.join(dataPath, "proc");
