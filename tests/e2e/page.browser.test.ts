@@ -15,6 +15,7 @@ import {
   startClusterPage,
   type ClusterPage,
 } from "./src/cluster-page.ts";
+import { makeLink } from "./src/links.ts";
 
 /** Maximum size of the compressed JavaScript for the first view, and of the styles. */
 const driveScriptMaxBytes = 180_000;
@@ -345,6 +346,32 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await page.unrouteAll();
     await retry.click();
     await page.getByRole("grid").waitFor();
+    await context.close();
+  });
+
+  test("a command whose script an upgrade has removed asks the user to reload", async () => {
+    const { context, page } = await shown.enter();
+    await page.route("**/assets/*.js", async (route) => {
+      const response = await route.fetch();
+      await route.fulfill((await response.text()).includes("extractHere") ? { status: 404 } : { response });
+    });
+    await rowOf(page, "project-backup").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Extract here" }).click();
+    await page.getByRole("alert").getByText("Reload the page.").waitFor();
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await context.close();
+  });
+
+  test("Try again recovers when an upgrade has removed a script of a link's page", async () => {
+    const { context, page } = await shown.enter();
+    const link = await makeLink(page, "notes.md");
+    await page.route(`**/assets/${await scriptThatExports("SharedFile")}`, (route) => route.fulfill({ status: 404 }));
+    await page.goto(link.href);
+    const retry = page.getByRole("button", { name: "Try again" });
+    await retry.waitFor();
+    await page.unrouteAll();
+    await retry.click();
+    await page.getByRole("heading", { name: "notes.md" }).waitFor();
     await context.close();
   });
 

@@ -1,8 +1,9 @@
 import { CircleAlert, CircleCheck, Hourglass, X } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
+import { explainFailure } from "../lib/failure.ts";
 import { after } from "../lib/time.ts";
 import { IconButton } from "./button.tsx";
-import { closeToast, undo, useToasts, type Toast } from "./toast-store.ts";
+import { closeToast, showToast, undo, useToasts, type Toast } from "./toast-store.ts";
 import { t } from "../lib/i18n.ts";
 import styles from "./toasts.module.css";
 
@@ -11,6 +12,7 @@ const showMs = 6000;
 /** Shows the current toasts. The parent must be a live region, so that screen readers announce them. */
 export function Toasts(): ReactNode {
   const toasts = useToasts((state) => state.toasts);
+  useEffect(reportMissingScripts, []);
   return (
     <div className={styles["stack"]}>
       {toasts.map((toast) => (
@@ -18,6 +20,26 @@ export function Toasts(): ReactNode {
       ))}
     </div>
   );
+}
+
+/**
+ * Asks the user to reload when a script fails to load and its importer does not handle the error. This happens in a tab
+ * that stays open during an upgrade, where a command would otherwise fail without a message. Returns a function that
+ * stops listening.
+ */
+function reportMissingScripts(): () => void {
+  const listening = new AbortController();
+  const { signal } = listening;
+  const failures = new WeakSet<Error>();
+  const report = ({ reason }: PromiseRejectionEvent): void => {
+    if (!(reason instanceof Error && failures.has(reason))) return;
+    const { title, advice } = explainFailure(reason);
+    const isShown = useToasts.getState().toasts.some(({ text }) => text === title);
+    if (!isShown) showToast(title, { detail: advice, isError: true });
+  };
+  addEventListener("vite:preloadError", ({ payload }) => failures.add(payload), { signal });
+  addEventListener("unhandledrejection", report, { signal });
+  return () => listening.abort();
 }
 
 function ToastCard({ toast }: { readonly toast: Toast }): ReactNode {
