@@ -11,6 +11,7 @@ const patches = allDefects.flatMap((defect) => defect.patches);
 function programOf(source: string): string {
   return JSON.stringify(parseAst(source, { lang: "ts" }), (key, value) => {
     if (key === "start" || key === "end") return undefined;
+    if (typeof value === "bigint") return String(value);
     let chosen = value;
     while (chosen?.type === "ConditionalExpression" && chosen.test.callee?.name === "isPlanted")
       chosen = chosen.alternate;

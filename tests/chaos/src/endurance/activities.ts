@@ -27,7 +27,7 @@ export interface Gateway {
   readonly api: EdgeClient;
   readonly s3: S3Client;
   /** Sends a request with an app password, and returns its body. */
-  dav(method: string, target: string, options?: RequestInit): Promise<Buffer>;
+  dav(method: string, target: string, options?: { body?: BodyInit; headers?: Record<string, string> }): Promise<Buffer>;
 }
 
 interface StoredFile {
@@ -195,12 +195,10 @@ function abandonedTransfers(scratchId: bigint): readonly Activity[] {
     await api.drive.purgeEntry({ entryId });
 
     const leaving = new AbortController();
-    const body = ReadableStream.from(
-      (function* () {
-        for (let count = 0; count < 10; count++) yield randomBytes(500_000);
-        leaving.abort();
-      })(),
-    );
+    let pieceCount = 0;
+    const body = new ReadableStream({
+      pull: (stream) => (pieceCount++ < 10 ? stream.enqueue(randomBytes(500_000)) : leaving.abort()),
+    });
     const headers = { ...headersOf(api), "Content-Length": "9000000" };
     const request = { method: "PUT", body, headers, duplex: "half", signal: leaving.signal };
     await assert.rejects(fetch(`${api.origin}/api/v1/files?parent=${scratchId}&name=${randomUUID()}`, request));

@@ -84,7 +84,7 @@ export const mixedDefects: readonly (Defect & { readonly violation: RegExp })[] 
     patches: [
       {
         file: "packages/chunkserver/src/store/chunk-trash.ts",
-        find: "oldest.trashedAtMs + retentionMs() <= clock.monotonicMs()",
+        find: "trashedAtMs + retentionMs() <= clock.monotonicMs()",
         replace: "false",
       },
     ],

@@ -146,8 +146,8 @@ function expiredOlder(tables: TableReader, lifecycle: ActiveLifecycle, older: No
   const isDeletable = item.entry === undefined || (item.version !== undefined && isDeletableByS3(item.version));
   if (!isDeletable || !isDue(lifecycle, expiryOfNoncurrent(tables, lifecycle, older))) return undefined;
   // If the current version cannot be read, the older ones may be all that is left of the object.
-  const isOfExistingFile = item.version !== undefined && item.entry?.hiddenKey === undefined;
-  if (isOfExistingFile && !isFileReadable(tables, item.version.entryId)) return undefined;
+  const isOfExistingFile = item.entry !== undefined && item.entry.hiddenKey === undefined;
+  if (isOfExistingFile && item.version !== undefined && !isFileReadable(tables, item.version.entryId)) return undefined;
   return { key, versionId: String(item.id) };
 }
 
