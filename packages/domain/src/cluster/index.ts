@@ -186,6 +186,7 @@ export {
   decideEndRestore,
   decideRestoredReplicas,
   decideStartRestore,
+  needsRestoring,
 } from "./restore/decide.ts";
 export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore/state.ts";
 export { decideInitialise, replicationMax } from "./setup/initialise.ts";

@@ -7,8 +7,8 @@ import {
   decideEndRestore,
   decideRestoredReplicas,
   grantChunksMax,
-  isFileData,
   listNodes,
+  needsRestoring,
   nodeIntent,
   placementNodes,
   planPlacement,
@@ -125,10 +125,7 @@ export function readRestoreProgress(
   });
 }
 
-/**
- * A chunk whose replicas are on offline nodes is listed only if they are all marked as failed. Otherwise, a restart of
- * the restoring machine would download everything again.
- */
+/** Returns one page of the chunks that must be copied from the snapshot. */
 async function listMissingChunks(
   store: KeyValueStore,
   firstChunkId: number,
@@ -143,8 +140,7 @@ async function listMissingChunks(
   for await (const [[id], row] of tableRange(store, chunkTable, range)) {
     const chunkId = BigInt(id);
     if (++rowCount > pageRowsMax) return { ...page, nextChunkId: chunkId };
-    const counts = (nodeId: number): boolean => row.stripeId !== undefined || !failedIds.includes(nodeId);
-    if (!isFileData(row) || row.confirmedNodeIds.some(counts)) continue;
+    if (!needsRestoring(row, failedIds)) continue;
     const { generation, lengthBytes, sha256, crc32 } = row;
     page.chunks.push({ ...create(MissingChunkSchema, { chunkId, generation, lengthBytes, sha256 }), crc32 });
   }

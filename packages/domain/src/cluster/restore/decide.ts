@@ -8,7 +8,7 @@ import { decidePlaceReplicas } from "../chunks/decide-placed.ts";
 import { decideReplicaReport, type HeldReplica } from "../chunks/decide-replicas.ts";
 import { decideFreeOrphans } from "../chunks/orphans.ts";
 import { copySetKey } from "../chunks/copy-set.ts";
-import { chunkTable, copySetTable, type CopySetRow } from "../chunks/tables.ts";
+import { chunkTable, copySetTable, isFileData, type ChunkRow, type CopySetRow } from "../chunks/tables.ts";
 import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { isRestoring, replicationGoalOf } from "./state.ts";
@@ -19,6 +19,16 @@ export function countWithoutReplicas(tables: TableReader): Pick<CopySetRow, "hel
     (storageClass) => tables.get(copySetTable, [copySetKey({ nodeIds: [], storageClass })]) ?? [],
   );
   return { heldCount: sumOf(sets, ({ heldCount }) => heldCount), heldBytes: sumOf(sets, ({ heldBytes }) => heldBytes) };
+}
+
+/**
+ * Whether a chunk must be copied from the snapshot. A replica on an offline node counts until that node is marked as
+ * failed, because a restart of the restoring machine would otherwise download everything again. If a member of a stripe
+ * is on a failed node, repair rebuilds it.
+ */
+export function needsRestoring(row: ChunkRow, failedNodeIds: readonly number[]): boolean {
+  const counts = (nodeId: number): boolean => row.stripeId !== undefined || !failedNodeIds.includes(nodeId);
+  return isFileData(row) && !row.confirmedNodeIds.some(counts);
 }
 
 /**

@@ -10,7 +10,7 @@ import { chunkAvailability } from "../chunks/availability.ts";
 import { chunkTable, nodeBucketTable } from "../chunks/tables.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
-import { decideEndRestore, decideRestoredReplicas, decideStartRestore } from "./decide.ts";
+import { decideEndRestore, decideRestoredReplicas, decideStartRestore, needsRestoring } from "./decide.ts";
 import { clusterRestoreTable, isRestoring, replicationGoalOf } from "./state.ts";
 
 const newNodeId = 4;
@@ -89,6 +89,17 @@ test("a chunk is neither lost nor given up until the restore has ended", () => {
   // Another copy of the backup can still provide the chunk.
   confirm(second);
   expect(availabilityOf(second)).toBe("readable");
+});
+
+test("a restored chunk is copied again only if its node has failed", () => {
+  const { world, first, second, confirm } = restoredWorld();
+  const needs = (failedNodeIds: number[]) =>
+    [first, second].map(({ chunkId }) =>
+      needsRestoring(must(world.tables.get(chunkTable, [chunkId]), "the chunk exists"), failedNodeIds),
+    );
+  confirm(first);
+  expect(needs([])).toEqual([false, true]);
+  expect(needs([newNodeId])).toEqual([true, true]);
 });
 
 test("a late confirmation does not bring back a replica that has been trimmed since", () => {
