@@ -355,7 +355,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
       const response = await route.fetch();
       await route.fulfill((await response.text()).includes("extractHere") ? { status: 404 } : { response });
     });
-    await rowOf(page, "project-backup").click({ button: "right" });
+    await rowOf(page, "project-backup.tar.gz").click({ button: "right" });
     await page.getByRole("menuitem", { name: "Extract here" }).click();
     await page.getByRole("alert").getByText("Reload the page.").waitFor();
     await page.unrouteAll({ behavior: "ignoreErrors" });
