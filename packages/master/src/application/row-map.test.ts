@@ -103,6 +103,21 @@ it("shares a value until it is evicted, and charges the same either way", async 
   expect(read()).not.toBe(second);
 });
 
+it("forgets the rows and missing keys that nobody uses any more, long before it is full", async () => {
+  const { store, map } = setUp();
+  map.apply([row(1, "busy"), row(2, "idle")]);
+  await map.write([]);
+  for (const id of [1, 2, 3]) nameIn(map, id);
+  const get = vi.spyOn(store, "get");
+  for (let writeCount = 0; writeCount < 600; writeCount++) {
+    await map.write([]);
+    nameIn(map, 1);
+  }
+  expect(get).not.toHaveBeenCalled();
+  expect([nameIn(map, 2), nameIn(map, 3)]).toEqual(["idle", undefined]);
+  expect(get).toHaveBeenCalledTimes(2);
+});
+
 it.each<[string, (map: RowMap) => Promise<unknown>]>([
   ["a durable write", (map) => map.write([], { isDurable: true })],
   ["a range", dumpRows],

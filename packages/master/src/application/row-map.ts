@@ -19,6 +19,11 @@ const writeDelayMs = 1000;
 const unwrittenRowsMax = 4096;
 const unwrittenBytesMax = 8 * 2 ** 20;
 const defaultMemoryBytesMax = 48 * 2 ** 20;
+/**
+ * A row leaves the map if nobody has used it for this many writes, which take five minutes under a steady load. Otherwise,
+ * the map would fill up with the keys of deleted files, which were looked up once and not found.
+ */
+const idleWritesMax = 300;
 
 export interface RowMapOptions {
   /** The estimated memory above which the oldest rows are evicted. */
@@ -45,6 +50,8 @@ interface Slot {
   proposed: Row | undefined;
   /** Whether a reader has found the row. Most new rows are never read, so they leave the map when they are written. */
   isUsed: boolean;
+  /** The number of writes that the map had made when the key was last read or changed. */
+  touchedAtWrite: number;
 }
 
 type Store = KeyValueStore & { readonly digest?: Pick<TableDigest, "encode"> };
@@ -71,6 +78,7 @@ export class RowMap implements KeyValueStore, ByteView {
   /** Grows whenever the applied rows change. */
   #version = 0;
   #timer: Timer | undefined;
+  #writeCount = 0;
   #runningWriteCount = 0;
   #failure: { readonly thrown: unknown } | undefined;
 
@@ -150,6 +158,7 @@ export class RowMap implements KeyValueStore, ByteView {
         if (!slot.isUsed || slot.bytes === undefined) this.#evict(slot);
       }
       if (batch.length > 0) this.forget();
+      if (++this.#writeCount % idleWritesMax === 0) this.#evictIdleRows();
       await written;
     } catch (thrown) {
       this.#failure ??= { thrown };
@@ -246,9 +255,22 @@ export class RowMap implements KeyValueStore, ByteView {
   #load(key: Uint8Array): Slot {
     const id = keyText(key);
     const known = this.#slots.get(id);
-    if (known !== undefined) return known;
+    const touchedAtWrite = this.#writeCount;
+    if (known !== undefined) {
+      known.touchedAtWrite = touchedAtWrite;
+      return known;
+    }
     const bytes = this.#store.get(key);
-    const slot = { id, key, bytes, value: undefined, unencoded: undefined, proposed: undefined, isUsed: false };
+    const slot = {
+      id,
+      key,
+      bytes,
+      value: undefined,
+      unencoded: undefined,
+      proposed: undefined,
+      isUsed: false,
+      touchedAtWrite,
+    };
     this.#slots.set(id, slot);
     this.#memoryBytes += memoryBytesOf(bytes);
     return slot;
@@ -259,6 +281,11 @@ export class RowMap implements KeyValueStore, ByteView {
     if (this.#memoryBytes <= Math.max(memoryBytesMax, this.#nextEvictionBytes)) return;
     this.shrinkTo(0.9 * memoryBytesMax);
     this.#nextEvictionBytes = 1.1 * this.#memoryBytes;
+  }
+
+  #evictIdleRows(): void {
+    for (const slot of this.#slots.values())
+      if (this.#writeCount - slot.touchedAtWrite > idleWritesMax) this.#evict(slot);
   }
 
   #evict(slot: Slot): void {
