@@ -57,6 +57,8 @@ const exclusive = define("exclusive");
 
 const image = "holdfast:soak";
 const withImage = { needs: "build-image", uses: "docker", environment: { SOAK_IMAGE: image } } as const;
+/** These parts cannot install their S3 clients and servers themselves, because they have no network. */
+const withClients = { needs: "install-clients" } as const;
 
 /** Returns all parts. */
 export function listParts(settings: SoakSettings): readonly Part[] {
@@ -100,16 +102,17 @@ function fixedParts(settings: SoakSettings): readonly Part[] {
   return [
     computing("defects", 10, simulation(settings, "--defects")),
     computing("long-forms", 25, longForms("--sim", "--defect")),
-    waiting("long-io", 8, longForms("--io")),
-    waiting("long-processes", 25, longForms("--process")),
+    waiting("install-clients", 0, [".ci/install-s3-clients", "--soak"], { uses: "downloads", isOnRequest: true }),
+    waiting("long-io", 8, longForms("--io"), withClients),
+    waiting("long-processes", 25, longForms("--process"), withClients),
     waiting("alerts", 12, chaos("--alerts", "--seed", seed)),
     waiting("long-browser", 8, longForms("--browser")),
-    waiting("clients", 12, networkTests("clients.soak")),
-    waiting("s3", 6, networkTests("s3-kills.soak")),
+    waiting("clients", 12, networkTests("clients.soak"), withClients),
+    waiting("s3", 6, networkTests("s3-kills.soak"), withClients),
     waiting("spread", 1, networkTests("spread.soak")),
     waiting("directory", 3, networkTests("samba.soak")),
-    waiting("restore", 8, networkTests("offsite-restore")),
-    waiting("rewind", 8, networkTests("conformance/src/rewind/")),
+    waiting("restore", 8, networkTests("offsite-restore"), withClients),
+    waiting("rewind", 8, networkTests("conformance/src/rewind/"), withClients),
     waiting("encryption", 8, networkTests("src/encryption/")),
     waiting("bit-rot", 12, chaos("--bit-rot", "--seed", seed)),
     waiting("month", 10, chaos("--month")),

@@ -50,7 +50,7 @@ describe("the parts", () => {
   const settings = { seed: 1, minutes: budgetMinutes, folder: "/soak", workerCount: 1, longFormFiles: [] };
 
   test("the shares and estimates of the whole soak fit into its budget on two cores", () => {
-    const parts = listParts(settings).filter(({ name, isOnRequest }) => !isOnRequest || name.startsWith("build-"));
+    const parts = listParts(settings).filter(({ name, isOnRequest }) => !isOnRequest || /^(build|install)-/.test(name));
     const starts = simulate(parts, twoCores);
     const ends = parts.map(({ name, minutes }) => (starts[name] ?? Infinity) + minutes);
     expect(Math.max(...ends)).toBeLessThanOrEqual(budgetMinutes);

@@ -3,7 +3,6 @@
  * also run over HTTPS. If HOLDFAST_WRITE_CLIENT_TABLE=1 is set, the client tables are updated to list the checks that
  * passed in every setup.
  */
-import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -16,8 +15,6 @@ import { writeClientTable, type TableHeading } from "./client-table.ts";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 import { tryClient, versionOf } from "./try-clients.ts";
 import { pgBackRest } from "./s3-pgbackrest.ts";
-
-execFileSync(path.resolve(import.meta.dirname, "../../../../.ci/install-s3-clients"), ["--soak"], { stdio: "inherit" });
 
 const passed: { readonly client: Client; readonly check: string }[] = [];
 
