@@ -33,7 +33,10 @@ export function countLosses(tables: TableReader, nodeId: number, isLeft: (nodeId
     const left = failuresLeft(set, remains);
     // A stripe that still has to be converted to a stronger class cannot be blamed on this node.
     const possible = dependsOnStripe(set) ? (set.stripe?.parityCount ?? 0) : Infinity;
-    if (left < Math.min(possible, failuresWanted(set, replication))) losses.shortCount += set.heldCount;
+    // A stripe that is being dissolved is about to lose its parity, so only the chunks' own replicas count.
+    const isDissolving = set.stripe !== undefined && !dependsOnStripe(set);
+    const lasting = isDissolving ? set.nodeIds.filter(remains).length - 1 : left;
+    if (lasting < Math.min(possible, failuresWanted(set, replication))) losses.shortCount += set.heldCount;
     if (left >= 0 || !mayLoseFiles(set, remains)) continue;
     losses.lastReplicasCount += set.heldCount;
     losses.isLastInStripe ||= set.stripe !== undefined;

@@ -220,6 +220,16 @@ describe("commands for nodes", () => {
     expect(countLosses(world.tables, 1, () => true).shortCount).toBe(0);
   });
 
+  test("keep a node until the members of a dissolving stripe have enough other replicas", () => {
+    const world = new StripeWorld();
+    world.seal();
+    world.report(4, { added: [world.replica(1)] });
+    world.fold({ kind: "stripesDissolving", stripeIds: [3], reason: "deleted" });
+    expect(countLosses(world.tables, 1, () => true)).toMatchObject({ shortCount: 1, lastReplicasCount: 0 });
+    world.report(2, { added: [world.replica(1)] });
+    expect(countLosses(world.tables, 1, () => true).shortCount).toBe(0);
+  });
+
   test("refuse a drain that would leave too few machines for the class", () => {
     const world = new StripeWorld("parity-2");
     const first = decideDrain(world.tables, { nodeId: 1, reason: "" });
