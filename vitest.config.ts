@@ -42,8 +42,11 @@ const common = { isolate: false, experimental, execArgv, setupFiles, exclude };
  */
 const expect = { poll: { timeout: 30_000, interval: 100 } };
 
-/** This timeout only stops a test that hangs. The duration of a pure test depends on the machine's load. */
-const pureTimeoutMs = 1_200_000;
+/** Timeouts only stop tests that hang. In the soak, a test does more work, and shares its cores with other parts. */
+const timeoutFactor = soakSeed === undefined ? 1 : 5;
+
+/** The duration of a pure test depends on the machine's load. */
+const pureTimeoutMs = 1_200_000 * timeoutFactor;
 const pureTimeouts = { testTimeout: pureTimeoutMs, hookTimeout: pureTimeoutMs, expect: { poll: { timeout: 60_000 } } };
 
 /** A test's file suffix selects its project and says which resources it may use (docs/internals/testing.md). */
@@ -66,8 +69,8 @@ export default defineConfig({
           ...common,
           expect,
           include: ["{packages,tests,tools,bench}/**/*.io.test.ts"],
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
+          testTimeout: 120_000 * timeoutFactor,
+          hookTimeout: 120_000 * timeoutFactor,
         },
       },
       {
@@ -96,8 +99,8 @@ export default defineConfig({
           expect,
           include: filePatternsOf(name, tierName).include,
           exclude: [...exclude, ...filePatternsOf(name, tierName).exclude],
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
+          testTimeout: 300_000 * timeoutFactor,
+          hookTimeout: 120_000 * timeoutFactor,
           fileParallelism: false,
         },
       })),
