@@ -23,9 +23,9 @@ const folder = path.resolve(import.meta.dirname, "../../../compose");
 const project = `hf${process.pid}x0`;
 const names = ["machine-1", "machine-2", "machine-3"];
 const portVariables = ["PORT", "SECOND_PORT", "THIRD_PORT", "S3_PORT", "SECOND_S3_PORT", "THIRD_S3_PORT"];
-const program = (await hasCommand(["docker", "compose", "version"])) ? ["docker", "compose"] : ["docker-compose"];
+const program = ["docker", "compose"];
 const missing =
-  (await containersMissing()) ?? ((await hasCommand([...program, "version"])) ? undefined : "needs Docker Compose");
+  (await containersMissing()) ?? ((await hasCommand([...program, "version"])) ? undefined : "needs Docker Compose 2");
 if (missing !== undefined) process.stdout.write(`skipped: the demonstration cluster of compose/ ${missing}\n`);
 
 function isAllWell(overview: GetOverviewResponse): boolean {
