@@ -14,7 +14,6 @@ import {
 import { expect, test } from "vitest";
 
 const three = ["m1", "m2", "m3"];
-const timeout = 900_000;
 
 async function startThree(cluster: SeededCluster): Promise<EdgeClient> {
   for (const number of [1, 2, 3]) cluster.machine(number).start();
@@ -45,7 +44,7 @@ async function loseVolume(cluster: SeededCluster, number: number): Promise<strin
   return oldPath;
 }
 
-test("every machine in turn loses its volume and is replaced", { timeout }, async () => {
+test("every machine in turn loses its volume and is replaced", async () => {
   const cluster = await SeededCluster.prepare(3);
   const client = await startThree(cluster);
   const check = await upload(client);
@@ -93,7 +92,7 @@ test("every machine in turn loses its volume and is replaced", { timeout }, asyn
   await check(cluster.machine(1).origin);
 });
 
-test("a backup key that was not saved survives its machine, until it is deleted", { timeout }, async () => {
+test("a backup key that was not saved survives its machine, until it is deleted", async () => {
   const cluster = await SeededCluster.prepare(3);
   const client = { ...(await startThree(cluster)), origin: cluster.machine(2).origin };
   const filesOf = (name: string): string[] =>
@@ -116,7 +115,7 @@ test("a backup key that was not saved survives its machine, until it is deleted"
   expect(filesOf("backup.key")).toEqual([]);
 });
 
-test("a backup key that was lost with its copies is reported, until there is a new key", { timeout }, async () => {
+test("a backup key that was lost with its copies is reported, until there is a new key", async () => {
   const cluster = await SeededCluster.prepare(3);
   const client = { ...(await startThree(cluster)), origin: cluster.machine(3).origin };
   const copies = [2, 3].map((number) => path.join(cluster.machine(number).dataPath, "backup.key.copy"));
@@ -136,7 +135,7 @@ test("a backup key that was lost with its copies is reported, until there is a n
   await untilKeyProblem("backup_key");
 });
 
-test("a cluster with many small files is recovered from one master", { timeout }, async () => {
+test("a cluster with many small files is recovered from one master", async () => {
   const cluster = await SeededCluster.prepare(3);
   const client = await startThree(cluster);
   const check = await upload(client);
@@ -157,7 +156,7 @@ test("a cluster with many small files is recovered from one master", { timeout }
   await check(recovered.origin, recovered.token);
 });
 
-test("a machine is added, removed, and joins again under its name with a new secret", { timeout }, async () => {
+test("a machine is added, removed, and joins again under its name with a new secret", async () => {
   const cluster = await SeededCluster.prepare(3);
   const client = await startThree(cluster);
   await upload(client);
@@ -185,7 +184,7 @@ test("a machine is added, removed, and joins again under its name with a new sec
   await untilShown(client, "m4 again", (overview) => isComplete([...three, "m4"], overview));
 });
 
-test("an old volume that holds the last replicas is still used after its replacement", { timeout }, async () => {
+test("an old volume that holds the last replicas is still used after its replacement", async () => {
   const cluster = await SeededCluster.prepare(3);
   const client = await startThree(cluster);
   const environment = { HOLDFAST_SERVER: client.origin, HOLDFAST_TOKEN: client.token };
@@ -213,28 +212,24 @@ test("an old volume that holds the last replicas is still used after its replace
   await check(client.origin);
 });
 
-test(
-  "a cluster that was created without seeds adopts them, and its first machine is replaced",
-  { timeout },
-  async () => {
-    const cluster = await SeededCluster.prepare(3);
-    cluster.machine(1).start({
-      environment: {
-        HOLDFAST_SEEDS: "",
-        HOLDFAST_JOIN_SECRET_FILE: "",
-        HOLDFAST_CHUNKSERVERS: "2",
-        HOLDFAST_MASTERS: "1",
-      },
-    });
-    await cluster.machine(1).untilReady();
-    const client = await signIn(cluster.machine(1).origin);
-    const check = await upload(client);
-    await cluster.machine(1).kill();
-    for (const number of [1, 2, 3]) cluster.machine(number).start();
-    await untilShown(client, "three machines", ({ tolerance }) => tolerance?.canLoseAny === true);
-    await loseVolume(cluster, 1);
-    cluster.machine(1).start();
-    await untilShown(client, "a new m1", (overview) => isComplete(three, overview));
-    await check(client.origin);
-  },
-);
+test("a cluster that was created without seeds adopts them, and its first machine is replaced", async () => {
+  const cluster = await SeededCluster.prepare(3);
+  cluster.machine(1).start({
+    environment: {
+      HOLDFAST_SEEDS: "",
+      HOLDFAST_JOIN_SECRET_FILE: "",
+      HOLDFAST_CHUNKSERVERS: "2",
+      HOLDFAST_MASTERS: "1",
+    },
+  });
+  await cluster.machine(1).untilReady();
+  const client = await signIn(cluster.machine(1).origin);
+  const check = await upload(client);
+  await cluster.machine(1).kill();
+  for (const number of [1, 2, 3]) cluster.machine(number).start();
+  await untilShown(client, "three machines", ({ tolerance }) => tolerance?.canLoseAny === true);
+  await loseVolume(cluster, 1);
+  cluster.machine(1).start();
+  await untilShown(client, "a new m1", (overview) => isComplete(three, overview));
+  await check(client.origin);
+});
