@@ -3,6 +3,7 @@
  * also run over HTTPS. If HOLDFAST_WRITE_CLIENT_TABLE=1 is set, the client tables are updated to list the checks that
  * passed in every setup.
  */
+import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
