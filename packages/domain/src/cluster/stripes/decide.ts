@@ -70,7 +70,10 @@ export function decideGrantParity(tables: TableReader, nodeIds: readonly number[
 export function mayJoinStripe(tables: TableReader, { chunkId, nodeId }: KeptChunk, parityCount: number): boolean {
   const row = tables.get(chunkTable, [chunkId]);
   if (row === undefined || parityWantedFor(tables, row) !== parityCount) return false;
-  return row.confirmedNodeIds.includes(nodeId) && tables.get(moveTable, [chunkId]) === undefined;
+  // Only a move that is still copying is waited for. If its source has failed, no trim ever ends it.
+  const move = tables.get(moveTable, [chunkId]);
+  const isCopying = move !== undefined && !row.confirmedNodeIds.includes(move.targetNodeId);
+  return row.confirmedNodeIds.includes(nodeId) && !isCopying;
 }
 
 /**

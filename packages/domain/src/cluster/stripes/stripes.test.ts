@@ -17,6 +17,7 @@ import {
   garbageTable,
   isFileData,
   isHeld,
+  moveTable,
   stripeTable,
 } from "../chunks/tables.ts";
 import { ChunkWorld, chunkSizeBytes, nodeCount, sha256 } from "../chunks/testing/chunk-world.ts";
@@ -103,6 +104,15 @@ describe("sealing", () => {
     const stripe = world.prepare();
     change(world);
     expect(decideSealStripe(world.tables, stripe, world.context)).toEqual([]);
+  });
+
+  test("ends a move whose replica has arrived, because its source may never be trimmed", () => {
+    const world = new StripeWorld();
+    const stripe = world.prepare();
+    world.fold(...decideBeginMoves(world.tables, [{ chunkId: 1, nodeId: 4 }]));
+    world.report(4, { added: [world.replica(1)] });
+    world.fold(...decideSealStripe(world.tables, stripe, world.context));
+    expect([world.confirmed(1), world.memory.count(moveTable)]).toEqual([[1], 0]);
   });
 
   test("is refused if the nodes share a machine", () => {
