@@ -167,7 +167,7 @@ async function uploadDuringRestarts(scene: StripeScene): Promise<void> {
   for (const host of scene.cluster.nodes) {
     host.kill();
     await untilListed(scene, host, "offline");
-    await scene.store([16_384, 16_001]);
+    await scene.store([16_384, 16_001], 0n, host.name);
     await scene.verify();
     host.start();
     await untilListed(scene, host, "online");

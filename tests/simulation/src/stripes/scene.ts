@@ -126,8 +126,11 @@ export class StripeScene {
     }
   }
 
-  /** Stores a file of each size. By default, these are twelve files of two chunks each, all of different lengths. */
-  async store(sizes?: readonly number[], parentId = 0n): Promise<readonly KnownFile[]> {
+  /**
+   * Stores a file of each size, and waits until all chunks are protected `without` a stopped machine. By default, these
+   * are twelve files of two chunks each, all of different lengths.
+   */
+  async store(sizes?: readonly number[], parentId = 0n, without?: string): Promise<readonly KnownFile[]> {
     const { chunkSizeBytes } = this.cluster.shape;
     const stored: KnownFile[] = [];
     for (const lengthBytes of sizes ?? Array.from({ length: 12 }, (_, number) => 2 * chunkSizeBytes - 7 * number)) {
@@ -138,7 +141,7 @@ export class StripeScene {
       stored.push({ name, entryId, versionId, bytes });
     }
     for (const file of stored) this.files.add(file);
-    await this.untilProtected();
+    await this.untilProtected(without);
     return stored;
   }
 
