@@ -119,14 +119,20 @@ test.each(Object.entries(faults))("a backup and its prune lose nothing if %s at 
   const { write, purge, startJob, untilEnded, readNewest, files } = cluster;
   await write(["kept", "changing"], 150_000);
   await untilEnded(await startJob());
-  // A step is a call to the target. The short form tries only one, in the middle of the run.
+  // A step is a call to the target, but a series of reads counts once, because it gets longer with every backup. The
+  // short form tries only one step, in the middle of the run.
   const [firstStep, lastStep] = inject("isSoak") ? [0, Infinity] : [15, 15];
   for (let step = firstStep; step <= lastStep; step++) {
     await purge(["changing"]);
     await write(["changing"], 150_000);
     const jobId = await startJob();
-    let callCount = 0;
-    const gate = await pauseAt(cluster, jobId, () => callCount++ === step);
+    let [stepCount, wasReading] = [0, false];
+    const gate = await pauseAt(cluster, jobId, ({ method, name }) => {
+      const isReading = method === "get" && name.startsWith("objects/");
+      const isNewStep = !isReading || !wasReading;
+      wasReading = isReading;
+      return isNewStep && stepCount++ === step;
+    });
     if (gate === undefined) return expect(step).toBeGreaterThan(30);
     await fault(cluster, gate);
     // A broken target fails the job, and the newest snapshot must be whole even then. Other faults only interrupt it.
