@@ -118,7 +118,15 @@ export const folderIsPurged: Scenario = async (scene) => {
 export const windowPasses: Scenario = async (scene) => {
   const { office } = scene;
   const damaged = await damage(scene);
-  await scene.moveClocks(30 * dayMs - 60_000);
+  // A jump of more than three days would count as an outage, and would not move the window.
+  for (let day = 0; day < 28; day += 2) {
+    await scene.moveClocks(2 * dayMs);
+    // The leader records the date within a second. Until then, the next jump would be added to this one.
+    await scene.sleep(1200);
+  }
+  // The rewind would also stop if its session expired.
+  await office.people.owner.signInAgain();
+  await scene.moveClocks(2 * dayMs - 60_000);
   // The leader needs up to 1.2 seconds to accept the new date, so this rewind has to last longer than the others.
   const rewindId = await startSlowRewind(scene, damaged, 250);
   await scene.moveClocks(120_000);

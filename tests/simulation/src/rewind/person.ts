@@ -16,7 +16,7 @@ const pollMs = 40;
 
 /** A session or an app password, whose requests are retried until they are answered. */
 export class Person {
-  readonly caller: Caller;
+  caller: Caller;
   readonly #deps: PatientCallerDeps;
   readonly #patient: PatientCaller;
   #markerCount = 0;
@@ -48,6 +48,12 @@ export class Person {
     const account = { email: `${name}@example.org`, password: simulatedUser.password };
     await this.call((api) => api.createUser(account));
     return new Person(this.#deps, (await signInAtLast(this.#patient, this.#deps, account)).caller);
+  }
+
+  /** Replaces the session of an account that `addAccount` has created. A session lasts 30 days. */
+  async signInAgain(): Promise<void> {
+    const account = { email: this.caller.email, password: simulatedUser.password };
+    this.caller = (await signInAtLast(this.#patient, this.#deps, account)).caller;
   }
 
   /** Creates an app password that may not delete permanently. */
