@@ -16,14 +16,13 @@ import type { MemoryGuard } from "@holdfast/previews/node";
 import type { Timers } from "@holdfast/runtime";
 import {
   resumeShare,
-  type Backlog,
   type IndexChanges,
   type IndexListener,
   type IndexProgress,
   type IndexQueries,
   type SearchIndex,
 } from "../search-index.ts";
-import { IndexProcess, type IndexCall } from "./index-process.ts";
+import { IndexProcess, type ChangeResult, type IndexCall } from "./index-process.ts";
 import { ProgressFile } from "./progress-file.ts";
 
 /**
@@ -114,8 +113,10 @@ class IndexFolder implements SearchIndex {
     try {
       await removeIndexes(directory, name);
       await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-      for (const file of await readdir(this.#folder))
-        if (/^\d+\.sqlite$/.test(file)) await this.#measure(Number.parseInt(file, 10));
+      for (const file of (await readdir(this.#folder)).filter((one) => /^\d+\.sqlite$/.test(one))) {
+        const found = await stat(path.join(this.#folder, file)).catch(ignoreSystemError);
+        this.#setSize(Number.parseInt(file, 10), found?.size ?? 0);
+      }
     } catch (error) {
       throw new HoldfastError("unavailable", `The search index folder cannot be used: ${String(error)}`, {
         cause: error,
@@ -195,12 +196,14 @@ class IndexFolder implements SearchIndex {
     return done;
   }
 
-  async #change(ownerId: number, name: IndexCall["name"], request: unknown) {
+  async #change(ownerId: number, name: IndexCall["name"], request: unknown): Promise<ChangeResult> {
     const call = { name, request, isNew: !this.#ownerIds.has(ownerId), isChange: true };
-    const backlog = (await this.#call(systemClient, ownerId, call)) as Backlog & { readonly isEmpty: boolean };
-    await this.#measure(ownerId);
-    this.#listener?.onBacklog(ownerId, backlog);
-    return backlog;
+    const result = (await this.#call(systemClient, ownerId, call)) as ChangeResult;
+    // Nothing may be awaited before the listener is told. A query already sees the change, so a search would find no
+    // files waiting for the finished step, know nothing of their next step, and report that the index is complete.
+    this.#setSize(ownerId, result.sizeBytes);
+    this.#listener?.onBacklog(ownerId, result);
+    return result;
   }
 
   async #call(client: ClientId, ownerId: number, call: Omit<IndexCall, "file">): Promise<unknown> {
@@ -227,10 +230,9 @@ class IndexFolder implements SearchIndex {
     await Promise.allSettled([file, `${file}-journal`].map((one) => rm(one, { force: true })));
   }
 
-  async #measure(ownerId: number): Promise<void> {
+  #setSize(ownerId: number, sizeBytes: number): void {
     this.#ownerIds.add(ownerId);
-    const found = await stat(this.#fileOf(ownerId)).catch(ignoreSystemError);
-    if (this.#ownerIds.has(ownerId)) this.#sizesBytes.set(ownerId, found?.size ?? 0);
+    this.#sizesBytes.set(ownerId, sizeBytes);
     this.#usedGauge.set(this.#usedBytes());
   }
 

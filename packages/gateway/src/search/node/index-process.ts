@@ -5,7 +5,7 @@ import type { Logger } from "@holdfast/observability";
 import { heapMebibytesFor } from "@holdfast/previews";
 import { requireStarted, type GuardedProcess, type MemoryGuard } from "@holdfast/previews/node";
 import type { Timer, Timers } from "@holdfast/runtime";
-import type { IndexChanges, IndexQueries } from "../search-index.ts";
+import type { Backlog, IndexChanges, IndexQueries } from "../search-index.ts";
 
 /** A call of a method of `OwnerFile`. */
 export interface IndexCall {
@@ -14,8 +14,14 @@ export interface IndexCall {
   readonly isNew: boolean;
   readonly name: keyof IndexQueries | keyof IndexChanges | "eraseSome";
   readonly request: unknown;
-  /** Whether the call changes the index. If so, its result is the backlog after the call. */
+  /** Whether the call changes the index. If so, its result is a `ChangeResult`. */
   readonly isChange: boolean;
+}
+
+/** The state of an index file after a change. */
+export interface ChangeResult extends Backlog {
+  readonly isEmpty: boolean;
+  readonly sizeBytes: number;
 }
 
 /** The result of a call, or the reason why the file cannot be used. */

@@ -2,12 +2,12 @@
  * The child process that holds the index files. It is separate from the gateway because `node:sqlite` blocks its
  * thread. It exits when the gateway disconnects.
  */
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, statSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import { getPriority, setPriority } from "node:os";
 import path from "node:path";
 import { errorMessageOf } from "@holdfast/base";
-import type { IndexAnswer, IndexCall } from "./index-process.ts";
+import type { ChangeResult, IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
 
 /**
@@ -37,7 +37,7 @@ function answer({ file, isNew, name, request, isChange }: IndexCall): IndexAnswe
     close(file);
     using index = new OwnerFile(file, { isNew });
     index[name](request as never);
-    return { result: index.backlog() };
+    return { result: { ...index.backlog(), sizeBytes: statSync(file).size } satisfies ChangeResult };
   } catch (error) {
     close(file);
     return { failure: errorMessageOf(error) };
