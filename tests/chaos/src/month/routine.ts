@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { copyFile, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { repository, runCommand, testUser, waitFor } from "@holdfast/tests-harness";
+import { ensurePageBuilt } from "../../../../packages/supervisor/src/page-build.ts";
 import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
 
@@ -153,6 +154,8 @@ export async function upgrade(site: Site): Promise<Experience> {
     assert.match(before, place);
     await writeFile(`${next}/${name}`, before.replace(place, text));
   }
+  // Otherwise the first machine would build the web app, which can take longer than the test waits for it to start.
+  await ensurePageBuilt(next, process.execPath, () => undefined);
   return site.users.during(async () => {
     for (const host of site.servers) {
       await host.server.stop();
