@@ -58,13 +58,14 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
   const checks = [checkLimits, checkAccess, checkExposure, checkGuests, checkData, createCommentCheck()];
   checks.push(checkRestrictedChanges, checkCopies, checkRestrictedViews);
   const checkPublic = createPublicCheck(() => coverage.set("a read by an anonymous caller", 1));
-  const checkShares = createShareCheck((covered) => coverage.set(covered, 1));
+  const shareCheck = createShareCheck((covered) => coverage.set(covered, 1));
   let before = takeCensus(world.tables);
   for (let number = 1; number <= commandCount; number++) {
     if (random.chance(0.03)) {
       world.atMs += 2 * 3_600_000;
       // Shares may have expired, which the checks of the next command must not mistake for its effect.
       runControllers(world, ["share-expiry", "carried-shares", "editor-shares"]);
+      shareCheck.forgetRemoved(world);
       before = takeCensus(world.tables);
     }
     const { sender, command } = draw(random, world, before, accepted);
@@ -83,7 +84,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       if (violation !== undefined) throw new Error(violation);
       for (const linkViolation of checkEditorLinks(step, decided.value.events)) throw new Error(linkViolation);
       for (const exposure of checkPublic(step, decided.value.events)) throw new Error(exposure);
-      for (const shareViolation of checkShares(step, decided.value.events)) throw new Error(shareViolation);
+      for (const shareViolation of shareCheck.check(step, decided.value.events)) throw new Error(shareViolation);
       before = step.after;
     } catch (cause) {
       const request = JSON.stringify({ sender: sender.principal, command }, shorten);

@@ -18,7 +18,8 @@ interface Promised {
 
 /**
  * Returns a check that no share outlasts the date that was last requested for it, or the access of the editor who
- * created it. The check is called with the events of the command itself. `note` reports what a run has covered.
+ * created it. The check is called with the events of the command itself. Call `forgetRemoved` if shares may have been
+ * removed between two commands. `note` reports what a run has covered.
  */
 export function createShareCheck(note: (covered: string) => void) {
   const promised = new Map<string, Promised>();
@@ -49,23 +50,35 @@ export function createShareCheck(note: (covered: string) => void) {
     });
   }
 
-  return function* check(step: Step, events: readonly DomainEvent[]): Generator<string> {
+  /** Forgets the shares that no longer exist, so that a new share does not inherit their expiry dates. */
+  function forgetRemoved({ tables, atMs }: Step["world"]): void {
+    for (const [key, share] of promised) {
+      if (tables.get(shareTable, [share.entryId, share.granteeId]) !== undefined) continue;
+      if (isExpired(share, atMs)) note("an expired share");
+      promised.delete(key);
+    }
+  }
+
+  function* check(step: Step, events: readonly DomainEvent[]): Generator<string> {
     const { world, after } = step;
     for (const event of events) yield* follow(step, event);
-    for (const [key, { entryId, granteeId, expiresAtMs, editorId }] of promised) {
-      // The world's time advances with each batch, so the controllers have run slightly earlier.
-      const isExpired = expiresAtMs !== 0 && expiresAtMs < world.atMs - 1000;
-      if (world.tables.get(shareTable, [entryId, granteeId]) === undefined) {
-        if (isExpired) note("an expired share");
-        promised.delete(key);
-        continue;
-      }
-      if (isExpired) yield `the share of entry ${entryId} with ${granteeId} has outlasted its expiry date`;
+    forgetRemoved(world);
+    for (const share of promised.values()) {
+      const { entryId, granteeId, editorId } = share;
+      if (isExpired(share, world.atMs))
+        yield `the share of entry ${entryId} with ${granteeId} has outlasted its expiry date`;
       const entry = after.byId.get(entryId);
       if (editorId === 0 || entry?.isInTrash !== false) continue;
       const mayEditorsLink = world.tables.get(usersTable, [entry.ownerId])?.editorsMayLink === true;
       if (!includesRole(roleOn(entry, editorId), mayEditorsLink ? roles.editor : roles.manager))
         yield `guest ${granteeId} keeps entry ${entryId} although editor ${editorId} has lost access`;
     }
-  };
+  }
+
+  return { check, forgetRemoved };
+}
+
+/** The world's time advances with each batch, so the controllers have run slightly earlier than `atMs`. */
+function isExpired({ expiresAtMs }: Promised, atMs: number): boolean {
+  return expiresAtMs !== 0 && expiresAtMs < atMs - 1000;
 }
