@@ -20,12 +20,18 @@ export function* checkRestrictedChanges({ sender, command, before, after }: Step
 }
 
 /** Nobody copies content that they cannot read. */
-export function* checkCopies({ sender, before, after }: Step): Generator<string> {
+export function* checkCopies({ sender, command, before, after }: Step): Generator<string> {
   if (sender.isAdministrator === true || sender.userId === 0) return;
   const contentsOf = (entries: readonly CountedEntry[]) =>
     new Set(entries.flatMap(({ versions }) => versions.filter(({ sizeBytes }) => sizeBytes > 0).map(contentKeyOf)));
+  // Accepting a folder makes the receiver the owner of the restricted folders in it.
+  const isReceived = ({ entryId, ownerId }: CountedEntry) =>
+    command.kind === "acceptTransfer" && after.byId.get(entryId)?.ownerId !== ownerId;
   const isClosed = (entry: CountedEntry) =>
-    entry.restrictedId !== 0 && roleOn(entry, sender.userId) === 0 && entry.trasherId !== sender.userId;
+    !isReceived(entry) &&
+    entry.restrictedId !== 0 &&
+    roleOn(entry, sender.userId) === 0 &&
+    entry.trasherId !== sender.userId;
   const closed = contentsOf(before.all.filter(isClosed));
   const open = contentsOf(before.all.filter((entry) => !isClosed(entry)));
   for (const content of contentsOf(after.all.filter((entry) => !before.byId.has(entry.entryId) || !isClosed(entry))))
