@@ -9,7 +9,7 @@ import { axeFindings } from "./accessibility.ts";
 import { untilFocused } from "./browser.ts";
 import { collaborator, seedAccount, type ClusterPage } from "./cluster-page.ts";
 import { commentsOf, logoSvg, pinPlace } from "./comments.ts";
-import { choose, press, typeInto, type Input } from "./input.ts";
+import { choose, press, pressMenuItem, typeInto, type Input } from "./input.ts";
 
 interface Way {
   readonly width: number;
@@ -50,7 +50,7 @@ export async function reviewWithClient(shown: ClusterPage, { width, input }: Way
   await press(button(manager, "More actions"), input);
   const chooser = manager.waitForEvent("filechooser");
   // On a phone, the menu also has the actions of the toolbar, so the rare ones are in a submenu.
-  if (input === "touch") await press(manager.getByRole("menuitem", { name: "More" }), input);
+  if (width < 600) await pressMenuItem(manager.getByRole("menuitem", { name: "More" }), input);
   await choose(manager.getByRole("menuitem", { name: "Upload a new version…" }), input);
   await (await chooser).setFiles({ name: "Red.svg", mimeType: "image/svg+xml", buffer: logoSvg("red") });
   await press(button(thread, "Show that version"), input);

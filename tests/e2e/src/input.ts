@@ -27,18 +27,22 @@ export async function press(button: Locator, input: Input): Promise<void> {
   await button.page().keyboard.press("Enter");
 }
 
+/** Presses an item of the menu that is opening. With the keyboard, the item must be reachable with the arrow keys. */
+export async function pressMenuItem(item: Locator, input: Input): Promise<void> {
+  if (input !== "keyboard") return press(item, input);
+  const page = item.page();
+  await page.locator("[role=menu]:focus-within").filter({ has: item }).last().waitFor();
+  for (let count = 0; count < keyPressesMax; count++) {
+    if (await item.evaluate((element) => element === document.activeElement)) break;
+    await page.keyboard.press("ArrowDown");
+  }
+  await item.and(page.locator(":focus")).waitFor();
+  await page.keyboard.press("Enter");
+}
+
 /** Chooses an item of the menu that is opening, and waits until the menu has closed. */
 export async function choose(item: Locator, input: Input): Promise<void> {
-  const page = item.page();
-  if (input === "keyboard") {
-    await page.locator("[role=menu]:focus-within").waitFor();
-    for (let count = 0; count < keyPressesMax; count++) {
-      if (await item.evaluate((element) => element === document.activeElement)) break;
-      await page.keyboard.press("ArrowDown");
-    }
-    await item.and(page.locator(":focus")).waitFor();
-    await page.keyboard.press("Enter");
-  } else await press(item, input);
+  await pressMenuItem(item, input);
   await item.waitFor({ state: "hidden" });
 }
 
