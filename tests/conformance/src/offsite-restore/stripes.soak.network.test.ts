@@ -44,24 +44,28 @@ test("files in stripes survive a lost machine in every kind of backup and restor
   await waitFor("six stripes", () => chunkFiles(cluster, [1, 2, 3]).length === 18, 180_000);
   // Otherwise, the stripes would turn back into replicas on the two machines that are left.
   await holdfast("admin", "repair", "pause");
-  await cluster.machine(3).wipe();
+  // The lost machine must hold data chunks, or nothing would have to be decoded.
+  const [other, lost] = parityFiles(cluster, [2]).length >= parityFiles(cluster, [3]).length ? [2, 3] : [3, 2];
+  const survivors = [1, other];
+  await cluster.machine(lost).wipe();
 
   await holdfast("admin", "offsite", "add", "away", offsite);
   await holdfast("admin", "offsite", "run", "away");
   await holdfast("admin", "fsck");
-  for (const number of [1, 2]) await cluster.machine(number).kill();
-  expect(chunkFiles(cluster, [1, 2])).toHaveLength(12);
-  await checkExports(cluster, files);
+  for (const number of survivors) await cluster.machine(number).kill();
+  expect(chunkFiles(cluster, survivors)).toHaveLength(12);
+  await checkExports(cluster, survivors, files);
 
-  for (const master of globSync(`${folder}/m[12]/master-*`)) rmSync(master, { recursive: true });
+  for (const master of globSync(`${folder}/m[1${other}]/master-*`)) rmSync(master, { recursive: true });
   cluster.machine(1).start({ environment: { HOLDFAST_RESTORE: backup, HOLDFAST_RESTORE_KEY_FILE: keyFile } });
-  cluster.machine(2).start();
+  cluster.machine(other).start();
   await cluster.machine(1).untilReady();
   const restored = await signIn(cluster.machine(1).origin);
   const intact = files.map(() => "intact");
   await expect.poll(() => checkDownloads(restored, files), { timeout: 180_000, interval: 1000 }).toEqual(intact);
   // Stripes wait ten minutes for an offline machine, unless the administrator says that it will not come back.
-  const nodeId = (await restored.admin.getStatus({})).status?.nodes.find(({ name }) => name === "m3")?.nodeId ?? 0;
+  const nodeId =
+    (await restored.admin.getStatus({})).status?.nodes.find(({ name }) => name === `m${lost}`)?.nodeId ?? 0;
   await restored.admin.changeFleet({ command: { command: { case: "failNode", value: { nodeId } } } });
   // The restore has brought back the pause, like every other change.
   await commandsOf(restored, folder)("admin", "repair", "resume");
@@ -70,7 +74,7 @@ test("files in stripes survive a lost machine in every kind of backup and restor
   await commandsOf(restored, folder)("admin", "confirm-original", "--yes");
   await commandsOf(restored, folder)("admin", "fsck", "--give-up", "--include-offline", "--yes");
   expect(await checkDownloads(restored, files)).toEqual(intact);
-  for (const number of [1, 2]) await cluster.machine(number).kill();
+  for (const number of survivors) await cluster.machine(number).kill();
 
   const fresh = await prepareEmptyMachine(path.join(folder, "fresh"));
   fresh.start({
@@ -86,13 +90,23 @@ function chunkFiles(cluster: SeededCluster, numbers: readonly number[]): readonl
   return numbers.flatMap((number) => globSync(`${cluster.machine(number).dataPath}/node-*/chunks/*/*/*`));
 }
 
+/** All data chunks have the same size, and a parity file is larger. */
+function parityFiles(cluster: SeededCluster, numbers: readonly number[]): readonly string[] {
+  const dataBytes = Math.min(...chunkFiles(cluster, [1, 2, 3]).map((file) => statSync(file).size));
+  return chunkFiles(cluster, numbers).filter((file) => statSync(file).size > dataBytes);
+}
+
 /** Exports from the two stopped machines, first as they are, and then with one damaged block in every parity chunk. */
-async function checkExports(cluster: SeededCluster, files: readonly StoredFile[]): Promise<void> {
+async function checkExports(
+  cluster: SeededCluster,
+  numbers: readonly number[],
+  files: readonly StoredFile[],
+): Promise<void> {
   const run = async (name: string, ...flags: readonly string[]) => {
     const target = path.join(cluster.folder, name);
     const result = await cluster.commandLine.run([
       "export",
-      ...[1, 2].map((number) => cluster.machine(number).dataPath),
+      ...numbers.map((number) => cluster.machine(number).dataPath),
       target,
       ...flags,
     ]);
@@ -102,8 +116,7 @@ async function checkExports(cluster: SeededCluster, files: readonly StoredFile[]
   expect(whole).toMatchObject({ code: 0 });
   expect(files.filter(({ name, bytes }) => !readFileSync(path.join(whole.own, name)).equals(bytes))).toEqual([]);
 
-  const sizes = new Map(chunkFiles(cluster, [1, 2]).map((file) => [file, statSync(file).size]));
-  const parity = [...sizes.keys()].filter((file) => sizes.get(file) !== Math.min(...sizes.values()));
+  const parity = parityFiles(cluster, numbers);
   const flip = (): void => {
     for (const file of parity) {
       const bytes = readFileSync(file);
