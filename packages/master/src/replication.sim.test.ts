@@ -149,6 +149,21 @@ describe("balance", () => {
     expect((await fleet.fleet()).balance?.activeMoves).toBe(0n);
     expect(haveAll(fleet, 3)()).toBe(true);
   });
+
+  test("a move is over if its replica takes the place of one on a failed node", async () => {
+    const fleet = new SimFleet(10);
+    await fleet.start(3);
+    await fleet.store(20);
+    const fresh = await fleet.addNode();
+    fresh.fetchMs = 8000;
+    await fleet.cluster.world.runFor(5000);
+    expect((await fleet.fleet()).balance?.activeMoves).toBeGreaterThan(0n);
+    fleet.node(1).kill();
+    fresh.fetchMs = 200;
+    expect(await fleet.until(haveAll(fleet, 3), 120_000)).toBe(true);
+    await fleet.cluster.world.runFor(30_000);
+    expect((await fleet.fleet()).balance?.activeMoves).toBe(0n);
+  });
 });
 
 describe("removal", () => {

@@ -1,4 +1,4 @@
-import { decideCancelMoves } from "@holdfast/domain/cluster";
+import { decideCancelMoves, replicasWanted } from "@holdfast/domain/cluster";
 import { readHousekeeping } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
@@ -7,7 +7,7 @@ import { submitEvents } from "../controller.ts";
 import { fillOf, liveNodeIds, type ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import { remainingMsAt, type SentCopy } from "../replication/memory.ts";
-import { listChunksOf } from "../replication/read-replicas.ts";
+import { listChunksOf, type SeenMove } from "../replication/read-replicas.ts";
 import type { PlannedCopy } from "../replication/copy-command.ts";
 import type { FleetProgress } from "../fleet-progress.ts";
 import type { RepairPlan } from "../repair/plan.ts";
@@ -96,7 +96,8 @@ export class Balancer {
   }
 
   /** Publishes the progress of balancing for the cluster status. */
-  showProgress({ moves, memory }: ClusterView): void {
+  showProgress(clusterView: ClusterView): void {
+    const { memory } = clusterView;
     const { fleetProgress, clock } = this.#options;
     const rate = memory.rate(clock.monotonicMs(), ["balance"]);
     const { plannedMoves, plannedBytes, spreadPerMille, isStuck } = this.#plan;
@@ -106,7 +107,7 @@ export class Balancer {
     const hasWork = plannedMoves > 0 || isStuck;
     fleetProgress.setBalance({
       plannedMoves: BigInt(plannedMoves),
-      activeMoves: BigInt(moves.length),
+      activeMoves: BigInt(movesInProgress(clusterView).length),
       doneMoves: BigInt(memory.doneMoves),
       bytesPerSecond: BigInt(rate.bytesPerSecond),
       remainingMs: BigInt(remainingMsAt(rate, plannedBytes)),
@@ -143,10 +144,11 @@ export class Balancer {
    * Returns the moves in progress. A move lasts until the source node has given up its replica. A new leader does not
    * know the sources of earlier moves, so it assumes that each source is the fullest node holding the chunk.
    */
-  #activeMoves({ nodes, moves, memory }: ClusterView, nowMs: number): readonly ActiveMove[] {
+  #activeMoves(clusterView: ClusterView, nowMs: number): readonly ActiveMove[] {
+    const { nodes, memory } = clusterView;
     const leaves = new Map(memory.active(nowMs).map((replica) => [replica.chunkId, replica.leavingId]));
     const fill = new Map(nodes.map((node) => [node.nodeId, fillOf(node)]));
-    return moves.map(({ chunkId, row, move }) => {
+    return movesInProgress(clusterView).map(({ chunkId, row, move }) => {
       const { targetNodeId: targetId } = move;
       const [fullest = 0] = row.confirmedNodeIds
         .filter((nodeId) => nodeId !== targetId)
@@ -183,6 +185,19 @@ export class Balancer {
     }
     return chosen.filter((replica) => replica.sourceIds.length > 0);
   }
+}
+
+/**
+ * Returns the moves that still have to copy or trim a replica. If one of the chunk's nodes has failed, the new replica
+ * takes its place and nothing is trimmed. The move's row then stays until that node returns or is removed.
+ */
+function movesInProgress({ nodes, moves, cluster }: ClusterView): readonly SeenMove[] {
+  const stayingIds = new Set(nodes.filter(({ stays }) => stays).map(({ nodeId }) => nodeId));
+  return moves.filter(
+    ({ set, move }) =>
+      !set.nodeIds.includes(move.targetNodeId) ||
+      set.nodeIds.filter((nodeId) => stayingIds.has(nodeId)).length > replicasWanted(set, cluster.replication),
+  );
 }
 
 /**
