@@ -17,8 +17,12 @@ export function isLost(tables: TableReader, chunkIds: readonly number[]): boolea
  * of the file, so they must not be deleted to save space.
  */
 export function isFileReadable(tables: TableReader, entryId: number): boolean {
-  const chunkIds = readVersion(tables, tables.get(entryTable, [entryId])?.versionId ?? 0)?.chunkIds ?? [];
-  return !hasChunkThatIs(tables, chunkIds, ["away", "restoring", "lost"]);
+  return !hasChunkThatIs(tables, currentChunkIds(tables, entryId), ["away", "restoring", "lost"]);
+}
+
+/** Returns the chunks of a file's current version. `isFileReadable` reads a row for each of them. */
+export function currentChunkIds(tables: TableReader, entryId: number): readonly number[] {
+  return readVersion(tables, tables.get(entryTable, [entryId])?.versionId ?? 0)?.chunkIds ?? [];
 }
 
 function hasChunkThatIs(tables: TableReader, chunkIds: readonly number[], states: readonly Availability[]): boolean {

@@ -68,8 +68,10 @@ export function decideRoom(
   const chosen = neededBytes > freeableBytesMax ? [] : choose(candidates(tables, request), neededBytes);
   if (bytesOf(chosen) < neededBytes) return quotaRefusal(tables, { ownerId, moreBytes, writer });
   const versions = chosen.flatMap((candidate) => candidate.versions);
-  // Checking every candidate would cost too much for one step, so an unreadable file can leave the account over quota.
-  const isDeletable = ({ entryId }: Version) => entryId === request.save?.entryId || isFileReadable(tables, entryId);
+  // Checking every candidate would cost too much for one step, so the controller checks the rest. An unreadable file can
+  // therefore leave the account over quota.
+  const isReadable = memoised((entryId) => !tables.meter.isSliceFull() && isFileReadable(tables, entryId));
+  const isDeletable = ({ entryId }: Version) => entryId === request.save?.entryId || isReadable(entryId);
   const purges = purgesOfOneBatch(versions.slice(0, purgeBatchCostMax).filter(isDeletable));
   const started = {
     kind: "evictionStarted",
@@ -90,7 +92,8 @@ export function decideContinueEviction(tables: TableReader, dateMs: number): Dec
   const { ownerId, ...writer } = parseEvictingKey(key);
   const neededBytes = bytesOverQuota(tables, ownerId);
   const isSpared = memoised((entryId) => !isFileReadable(tables, entryId));
-  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }, isSpared), neededBytes, purgeBatchCostMax);
+  const isBatchFull = (count: number): boolean => count >= purgeBatchCostMax || tables.meter.isSliceFull();
+  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }, isSpared), neededBytes, isBatchFull);
   const purges = purgesOfOneBatch(chosen.flatMap((candidate) => candidate.versions));
   return { events: purges.length > 0 ? purges : [{ kind: "evictionEnded", ownerId, ...writer }], outcome: {} };
 }
@@ -99,14 +102,18 @@ export function decideContinueEviction(tables: TableReader, dateMs: number): Dec
  * Chooses the candidates to delete. Candidates are taken in order until they free enough space. A candidate is then
  * dropped again if the others free enough space without it.
  */
-function choose(inOrder: Iterable<Candidate>, neededBytes: number, countMax = Infinity): readonly Candidate[] {
+function choose(
+  inOrder: Iterable<Candidate>,
+  neededBytes: number,
+  isBatchFull?: (count: number) => boolean,
+): readonly Candidate[] {
   if (neededBytes <= 0) return [];
   const taken: Candidate[] = [];
   let spareBytes = -neededBytes;
   for (const candidate of inOrder) {
     taken.push(candidate);
     spareBytes += candidate.sizeBytes;
-    if (spareBytes >= 0 || taken.length >= countMax) break;
+    if (spareBytes >= 0 || isBatchFull?.(taken.length) === true) break;
   }
   const chosen: Candidate[] = [];
   for (const candidate of taken.toReversed()) {

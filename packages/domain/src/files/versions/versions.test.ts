@@ -2,9 +2,11 @@ import { asAccount, must } from "@holdfast/base";
 import fc from "fast-check";
 import { beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
-import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
-import { decideContinueEviction } from "../../changes/deletion/eviction.ts";
+import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../../testing/domain-world.ts";
+import { decideContinueEviction, decideRoom } from "../../changes/deletion/eviction.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
+import { sliceCost, StepMeter } from "../../store/step-meter.ts";
+import { readerOf } from "../../store/tables.ts";
 import { entryTable, versionTable } from "../../tree/entries/entries.ts";
 import { recentVersionsMax, thinnedOut } from "../../tree/versions/version-retention.ts";
 import { readVersion, versionsOf, writeVersion } from "../../tree/versions/versions.ts";
@@ -120,6 +122,26 @@ test.each<[string, () => void]>([
     world.fold([{ kind: "replicaLost", chunkIds, nodeId, reason: "corrupt", drillId: 0 }]);
   deleteOlder();
   expect(sizes()).toEqual([1, 2]);
+});
+
+test("an eviction checks only a few large files in each step, and still frees enough space", () => {
+  const [fileCount, largeBytes] = [30, 100 * testChunkSizeBytes];
+  for (let number = 0; number < fileCount; number++)
+    for (const sizeBytes of [1, largeBytes]) {
+      const chunks = world.written(sizeBytes);
+      world.must(commitFile({ userId: 1, parentId: 1, name: `file ${number}`, conflict: 2, sizeBytes, chunks }));
+    }
+  world.must({ kind: "changeUser", userId: 1, quotaBytes: fileCount * largeBytes + 1 });
+  let meter = new StepMeter();
+  const request = { ownerId: 1, writer: { folderId: 0 }, dateMs: world.atMs };
+  const room = decideRoom(readerOf(world.view, meter), request, 1);
+  for (let events = room.ok ? room.value : []; events.length > 0;) {
+    expect(meter.cost).toBeLessThan(2 * sliceCost);
+    world.fold(events);
+    meter = new StepMeter();
+    ({ events } = decideContinueEviction(readerOf(world.view, meter), world.atMs));
+  }
+  expect(world.history.filter(({ kind }) => kind === "versionPurged")).toHaveLength(fileCount - 1);
 });
 
 test("content is compared by the hashes of its chunks, and counts as equal only while the current version has enough replicas", () => {

@@ -1,7 +1,7 @@
 /** Walks through a bucket in slices, and finds the objects, versions and delete markers that have expired. */
 import { takeFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { isFileReadable } from "../../changes/content/lost-content.ts";
+import { currentChunkIds, isFileReadable } from "../../changes/content/lost-content.ts";
 import {
   expiryOfMarker,
   expiryOfNoncurrent,
@@ -16,9 +16,13 @@ import { KeyWalk } from "../objects/key-order.ts";
 import { linesOf } from "../objects/list-versions.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import type { Rule } from "../../tree/buckets/lifecycles.ts";
+import { memoised } from "../../tree/entries/ids.ts";
 import { keptVersionsMax } from "./check-rules.ts";
 
-/** The work of one slice. An item costs 1 for each name in its key, and 1 for every `rulesPerCost` rules. */
+/**
+ * The work of one slice. An item costs 1 for each name in its key, 1 for every `rulesPerCost` rules, and 1 for each chunk
+ * that is checked before it expires.
+ */
 const sliceCostMax = 500;
 const rulesPerCost = 50;
 const sliceExpiredMax = 64;
@@ -73,6 +77,10 @@ export function findExpired(tables: TableReader, lifecycle: ActiveLifecycle, fro
   const walk = new KeyWalk(tables, bucket);
   const expired = [];
   let cost = 0;
+  const isReadable = memoised((entryId) => {
+    cost += currentChunkIds(tables, entryId).length;
+    return isFileReadable(tables, entryId);
+  });
   for (const line of linesOf(tables, request, { bucket, walk, hasHistory: isVersioned })) {
     if (line?.item === undefined) continue;
     const { key, item } = line;
@@ -80,7 +88,7 @@ export function findExpired(tables: TableReader, lifecycle: ActiveLifecycle, fro
     const found =
       within === undefined
         ? expiredNewest(tables, lifecycle, key, item)
-        : expiredOlder(tables, lifecycle, { key, item, replacedAtMs: within.replacedAtMs, newerCount });
+        : expiredOlder(tables, lifecycle, { key, item, replacedAtMs: within.replacedAtMs, newerCount }, isReadable);
     if (found !== undefined) expired.push({ ...found, cursor });
     if (within === undefined) newerCount = 0;
     else if (found === undefined && item.entry !== undefined) newerCount++;
@@ -141,13 +149,18 @@ function expiredNewest(tables: TableReader, lifecycle: ActiveLifecycle, key: str
   return { key, staysRecoverable: expiry?.isMoved === true || hasUnselected };
 }
 
-function expiredOlder(tables: TableReader, lifecycle: ActiveLifecycle, older: Noncurrent): Expired | undefined {
+function expiredOlder(
+  tables: TableReader,
+  lifecycle: ActiveLifecycle,
+  older: Noncurrent,
+  isReadable: (entryId: number) => boolean,
+): Expired | undefined {
   const { key, item } = older;
   const isDeletable = item.entry === undefined || (item.version !== undefined && isDeletableByS3(item.version));
   if (!isDeletable || !isDue(lifecycle, expiryOfNoncurrent(tables, lifecycle, older))) return undefined;
   // If the current version cannot be read, the older ones may be all that is left of the object.
   const isOfExistingFile = item.entry !== undefined && item.entry.hiddenKey === undefined;
-  if (isOfExistingFile && item.version !== undefined && !isFileReadable(tables, item.version.entryId)) return undefined;
+  if (isOfExistingFile && item.version !== undefined && !isReadable(item.version.entryId)) return undefined;
   return { key, versionId: String(item.id) };
 }
 

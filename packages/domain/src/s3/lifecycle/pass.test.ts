@@ -1,7 +1,10 @@
-import { must } from "@holdfast/base";
+import { dayMs, must } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
-import { firstCursor, type Cursor } from "./find-expired.ts";
+import { commitFile, testChunkSizeBytes } from "../../testing/domain-world.ts";
+import { annId, bucket, LifecycleWorld, setLifecycle } from "../../testing/lifecycle-world.ts";
+import { activeLifecycle } from "../../changes/objects/lifecycle-rules.ts";
+import { encodeMetadata } from "../../changes/objects/object-metadata.ts";
+import { findExpired, firstCursor, type Cursor } from "./find-expired.ts";
 import { passToRun, savingPass } from "./pass.ts";
 
 const middle = { prefixIndex: 0, after: "m" };
@@ -36,4 +39,21 @@ test("new rules start a new pass, which the pass of the old rules cannot advance
   world.must(setLifecycle([{ expirationDays: 1 }]));
   expect(saving(199, middle)).toEqual([]);
   expect(onDay(7)).toMatchObject({ cursor: firstCursor });
+});
+
+test("a slice has fewer older versions if their objects are large, because it checks that these can be read", () => {
+  const world = new LifecycleWorld();
+  world.must({ kind: "setVersioning", userId: annId, bucket, versioning: {} });
+  const [sizeBytes, metadata] = [200 * testChunkSizeBytes, encodeMetadata({ headers: [], tags: [], parts: [] })];
+  for (const key of ["a", "b", "c", "d", "e"]) {
+    world.put(key);
+    const object = { bucket, key, etag: "e", metadata };
+    world.must(commitFile({ userId: annId, object, sizeBytes, chunks: world.written(sizeBytes) }));
+  }
+  world.must(setLifecycle([{ noncurrentDays: 1 }]));
+  world.runFor(3 * dayMs);
+  const lifecycle = must(activeLifecycle(world.tables, world.bucketId), "the bucket has rules");
+  expect(findExpired(world.tables, lifecycle, firstCursor).expired).toHaveLength(3);
+  world.applyRules();
+  expect(world.versions()).toHaveLength(5);
 });
