@@ -57,6 +57,24 @@ test("until the checksum is known, only desktop clients see a placeholder, and d
   expect((await account.property("oc:checksums", "", desktop))["/big"]).toBe(checksum);
 });
 
+test.each([
+  new HoldfastError("dataLoss", "The content has been lost."),
+  new HoldfastError("notFound", "A part of the upload is lost.", { reason: "NoSuchUpload" }),
+])("an upload is deleted after the error $kind, so that the client sends its parts again", async (error) => {
+  const account = await SyncAccount.create(edge);
+  const upload = `/remote.php/dav/uploads/${account.id}/transfer`;
+  await account.status("MKCOL", upload);
+  await account.status("PUT", `${upload}/1`, { body: content });
+  const { read } = edge.bytes;
+  edge.bytes.read = () => {
+    throw error;
+  };
+  const headers = { Destination: `${account.root}/big`, "OC-Checksum": `SHA256:${hash("sha256", content)}` };
+  await account.status("MOVE", `${upload}/.file`, { headers });
+  edge.bytes.read = read;
+  expect(await account.status("PUT", `${upload}/2`, { body: content })).toBe(404);
+});
+
 test("a stated checksum that clients do not compare does not hide the SHA-256", async () => {
   const account = await SyncAccount.create(edge);
   await account.store("/file", content);

@@ -175,7 +175,8 @@ interface FailedCommit {
  */
 async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thrown: unknown): Promise<Entry> {
   const { upload, place, target, clientChecksums } = failed;
-  if (isHoldfastError(thrown, "checksumMismatch")) await discardDamaged(request, upload);
+  const isPartLost = isHoldfastError(thrown, "notFound") && thrown.reason === "NoSuchUpload";
+  if (isPartLost || isHoldfastError(thrown, "checksumMismatch", "dataLoss")) await discardDamaged(request, upload);
   if (!isHoldfastError(thrown, "notFound", "versionConflict", "nameTaken")) throw thrown;
   if (await upload.exists())
     throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();
@@ -185,9 +186,9 @@ async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thro
 }
 
 /**
- * Deletes an upload that has a damaged chunk. If the upload were kept, a client that resumes it would find every chunk
- * present and would not send any of them again. A temporary failure is ignored, because the client's next MOVE tries
- * the deletion again.
+ * Deletes an upload that has a damaged or lost chunk. If the upload were kept, a client that resumes it would find every
+ * chunk present and would not send any of them again. A temporary failure is ignored, because the client's next MOVE
+ * tries the deletion again.
  */
 async function discardDamaged({ files }: DavRequest, { name }: NamedUpload): Promise<void> {
   const aborting = files.next().namedUpload(name).abort();
