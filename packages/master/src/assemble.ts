@@ -186,7 +186,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createBackupService(backups, revocations),
     createJobService(jobs),
     createOffsiteJobService({ ...common, ...jobs, backups, timers }),
-    createClusterRestoreService({ ...common, store }),
+    createClusterRestoreService({ ...common, store, copySets }),
     createSupportService(leadership, diagnostics),
     createEncryptionService(common),
     createUnlockService({ store, clock, unlocks: common.unlocks, secrets, recorder: unlockRecorder, members }),

@@ -182,7 +182,7 @@ export {
   isRepairAnnounced,
 } from "./operations/feature.ts";
 export {
-  countWithoutReplicas,
+  assessUnreadable,
   decideEndRestore,
   decideRestoredReplicas,
   decideStartRestore,

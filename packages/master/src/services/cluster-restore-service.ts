@@ -1,18 +1,17 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, ok, secondMs, taskActors } from "@holdfast/base";
 import {
+  assessUnreadable,
   chunkTable,
   clusterRestoreTable,
-  countWithoutReplicas,
   decideEndRestore,
   decideRestoredReplicas,
   grantChunksMax,
-  listNodes,
   needsRestoring,
-  nodeIntent,
   placementNodes,
   planPlacement,
   type ClusterRestore,
+  type CountedSet,
 } from "@holdfast/domain/cluster";
 import { clusterTable, requestInteger } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
@@ -38,6 +37,7 @@ import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { Submitter } from "../application/submission.ts";
+import type { CopySetSource } from "../indexes/copy-set-index.ts";
 import { tableRange } from "../indexes/table-range.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
@@ -45,6 +45,7 @@ import type { RestoreObserver } from "../observed/restore-observer.ts";
 
 interface ClusterRestoreServiceOptions {
   readonly store: KeyValueStore;
+  readonly copySets: CopySetSource;
   readonly submitter: Submitter;
   readonly leadership: Leadership;
   readonly gate: ReadGate;
@@ -57,7 +58,7 @@ const pageRowsMax = 2048;
 
 /** Creates the service through which a supervisor copies the chunks of an off-site snapshot back (ADR 99). */
 export function createClusterRestoreService(options: ClusterRestoreServiceOptions): ServedService {
-  const { store, submitter, leadership, gate, restores } = options;
+  const { store, copySets, submitter, leadership, gate, restores } = options;
   const tables = readerOf(store);
   const requireRestore = (): ClusterRestore => {
     requireLeader(leadership);
@@ -71,12 +72,12 @@ export function createClusterRestoreService(options: ClusterRestoreServiceOption
       requireLeader(leadership);
       await gate.pass({ atLeastIndex: 0, signal });
       restores.note(plainOf(ReportRestoreRequestSchema, request));
-      const progress = readRestoreProgress(tables, restores);
+      const progress = readRestoreProgress(tables, await copySets.sets(), restores);
       return create(ReportRestoreResponseSchema, progress === undefined ? {} : { progress });
     },
     async listMissingChunks({ firstChunkId }, { signal }) {
       await gate.pass({ atLeastIndex: 0, signal });
-      return listMissingChunks(store, requestInteger(firstChunkId, "first_chunk_id"), requireRestore());
+      return listMissingChunks(options, requestInteger(firstChunkId, "first_chunk_id"), requireRestore());
     },
     async placeMissingChunk(request) {
       requireRestore();
@@ -95,7 +96,8 @@ export function createClusterRestoreService(options: ClusterRestoreServiceOption
     },
     async endRestore() {
       requireRestore();
-      await submitter.submit({ actor, decide: (state) => ok({ events: decideEndRestore(state), outcome: {} }) });
+      const sets = await copySets.sets();
+      await submitter.submit({ actor, decide: (state) => ok({ events: decideEndRestore(state, sets), outcome: {} }) });
       return create(EndRestoreResponseSchema);
     },
   });
@@ -104,13 +106,14 @@ export function createClusterRestoreService(options: ClusterRestoreServiceOption
 /** Returns the state of the last restore from an off-site snapshot, or undefined if there has been none. */
 export function readRestoreProgress(
   tables: TableReader,
+  sets: readonly CountedSet[],
   restores: RestoreObserver,
 ): ClusterRestoreProgress | undefined {
   const restore = tables.get(clusterRestoreTable, []);
   if (restore === undefined) return undefined;
   const { snapshotId, snapshotAtMs, startedAtMs, isEnded, totalBytes } = restore;
   const { machineName = "", bytesPerSecond = 0, trouble = "" } = restores.copier() ?? {};
-  const missingBytes = Math.min(totalBytes, countWithoutReplicas(tables).heldBytes);
+  const missingBytes = Math.min(totalBytes, assessUnreadable(tables, sets).missingBytes);
   const isMoving = bytesPerSecond > 0 && trouble === "";
   return messageOf(ClusterRestoreProgressSchema, {
     snapshotId,
@@ -127,20 +130,20 @@ export function readRestoreProgress(
 
 /** Returns one page of the chunks that must be copied from the snapshot. */
 async function listMissingChunks(
-  store: KeyValueStore,
+  { store, copySets }: ClusterRestoreServiceOptions,
   firstChunkId: number,
   { lastChunkId }: ClusterRestore,
 ): Promise<ListMissingChunksResponse> {
-  const page = create(ListMissingChunksResponseSchema);
   const tables = readerOf(store);
-  const failedIds = listNodes(tables).flatMap(({ nodeId, intent }) => (intent === nodeIntent.failed ? nodeId : []));
-  if (firstChunkId > lastChunkId || failedIds.length + countWithoutReplicas(tables).heldCount === 0) return page;
+  const { missingChunkCount, waitsForNodes } = assessUnreadable(tables, await copySets.sets());
+  const page = create(ListMissingChunksResponseSchema, { waitsForNodes });
+  if (firstChunkId > lastChunkId || missingChunkCount === 0) return page;
   let rowCount = 0;
   const range = { prefix: [firstChunkId], through: [lastChunkId], limit: pageRowsMax + 1 } as const;
   for await (const [[id], row] of tableRange(store, chunkTable, range)) {
     const chunkId = BigInt(id);
     if (++rowCount > pageRowsMax) return { ...page, nextChunkId: chunkId };
-    if (!needsRestoring(row, failedIds)) continue;
+    if (!needsRestoring(tables, id)) continue;
     const { generation, lengthBytes, sha256, crc32 } = row;
     page.chunks.push({ ...create(MissingChunkSchema, { chunkId, generation, lengthBytes, sha256 }), crc32 });
   }

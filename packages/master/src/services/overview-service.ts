@@ -64,6 +64,7 @@ export async function readOverviewInput(
   const status = await clusterStatus(signal);
   const rows = listAllMachines(readerOf(store)).filter((row) => !hasLeft(readerOf(store), row));
   const machines = groupByMachine(status, rows, options.machines).map((each) => withEncryption(readerOf(store), each));
+  const sets = await copySets.sets();
   return {
     status,
     machines,
@@ -73,9 +74,9 @@ export async function readOverviewInput(
     ],
     encryption: viewEncryption(readerOf(store), options.unlocks),
     voterIds: raft.status().voters,
-    sets: await copySets.sets(),
+    sets,
     rollback: readerOf(store).get(rollbackTable, []),
-    restore: isRestoring(readerOf(store)) ? readRestoreProgress(readerOf(store), options.restores) : undefined,
+    restore: isRestoring(readerOf(store)) ? readRestoreProgress(readerOf(store), sets, options.restores) : undefined,
     nowMs: clusterClock.wallMs(),
     backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
     backupKeyDownloadedAtMs: readerOf(store).get(backupKeyTable, [])?.downloadedAtMs,

@@ -32,6 +32,8 @@ export interface PassResult {
   /** The number of chunks that the backup could not provide, and the reason for one of them. */
   readonly failedCount: number;
   readonly failure: string;
+  /** Whether some chunks were skipped because they depend on offline nodes. */
+  readonly waitsForNodes: boolean;
 }
 
 interface StoredChunk extends Pick<MissingChunk, "generation" | "lengthBytes"> {
@@ -71,14 +73,14 @@ export class ChunkCopier {
    * or the leader cannot be reached, after the writes in progress have ended.
    */
   async copyMissing(openRepository: () => Promise<Pick<Repository, "readChunks">>): Promise<PassResult> {
-    const result = { copiedCount: 0, failedCount: 0, failure: "" };
+    const result = { copiedCount: 0, failedCount: 0, failure: "", waitsForNodes: false };
     const note = (failure: string | undefined): void => {
       result[failure === undefined ? "copiedCount" : "failedCount"]++;
       result.failure ||= failure ?? "";
     };
     const writes = new TaskPool({ tasksMax: writesMax, heldBytesMax: writingBytesMax });
     await writes.within(async () => {
-      for await (const batch of this.#listMissing())
+      for await (const batch of this.#listMissing(result))
         for await (const { chunk, bytes, error } of (await openRepository()).readChunks(batch)) {
           if (bytes === undefined) note(error.message);
           else await writes.start(chunk.lengthBytes, () => this.#store(chunk, bytes).then(note));
@@ -88,7 +90,7 @@ export class ChunkCopier {
     return result;
   }
 
-  async *#listMissing(): AsyncGenerator<readonly MissingChunk[]> {
+  async *#listMissing(result: { waitsForNodes: boolean }): AsyncGenerator<readonly MissingChunk[]> {
     const { leader, signal } = this.#link;
     const listFrom = (firstChunkId: bigint) => {
       const request = messageOf(ListMissingChunksRequestSchema, { firstChunkId });
@@ -98,6 +100,7 @@ export class ChunkCopier {
     for (let firstChunkId: bigint | undefined = 0n; firstChunkId !== undefined;) {
       const page = await listFrom(firstChunkId);
       batch.push(...page.chunks);
+      result.waitsForNodes ||= page.waitsForNodes;
       firstChunkId = page.nextChunkId;
       if (batch.length >= batchChunksMax) yield batch.splice(0);
     }

@@ -14,7 +14,8 @@ import {
   must,
 } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
-import { FsckService, GetFsckStatusRequestSchema } from "@holdfast/proto/fsck/v1/fsck";
+import { listAllUnreadable } from "@holdfast/proto/fsck-paging";
+import { FsckService, GetFsckStatusRequestSchema, ListUnreadableRequestSchema } from "@holdfast/proto/fsck/v1/fsck";
 import { createLeaderCaller } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
@@ -26,7 +27,7 @@ import type { Roles } from "../machine/roles.ts";
 import type { ClusterLink } from "./chunk-copier.ts";
 import { readRestoreRecord, writeRestoreRecord, type RestoreRecord } from "./find-restore.ts";
 import { openSource, type OpenSource, type RestoreSource } from "./open-source.ts";
-import { listUnreadable, RestoreJob, type RestoreOutcome } from "./restore-job.ts";
+import { RestoreJob, type RestoreOutcome } from "./restore-job.ts";
 
 export interface ContinueOptions {
   readonly data: DataDirectory;
@@ -189,8 +190,10 @@ function connect(
 }
 
 /** Yields a line with the owner and the path of each file version and upload that cannot be read. */
-async function* listUnreadableFiles(link: ClusterLink, waitMsMax = minuteMs): AsyncGenerator<string> {
-  const { leader, timers, signal } = link;
+async function* listUnreadableFiles(
+  { leader, timers, signal }: ClusterLink,
+  waitMsMax = minuteMs,
+): AsyncGenerator<string> {
   // The files on a node that is still starting cannot be read either, although they have been restored.
   for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += pollMs) {
     const request = create(GetFsckStatusRequestSchema);
@@ -198,7 +201,14 @@ async function* listUnreadableFiles(link: ClusterLink, waitMsMax = minuteMs): As
     if (status.awayNodes.length + status.checkingNodes.length === 0) break;
     await timers.sleep(pollMs, signal);
   }
-  for await (const finding of listUnreadable(link)) {
+  const findings = listAllUnreadable(({ cursor }) => {
+    const request = create(ListUnreadableRequestSchema, cursor && { cursor });
+    return leader.call(FsckService, (client, call) => client.listUnreadable(request, call), {
+      signal,
+      timeoutMs: minuteMs,
+    });
+  });
+  for await (const finding of findings) {
     const { ownerEmail, path: filePath } = "version" in finding ? finding.version : finding.upload;
     const note = "upload" in finding ? " (unfinished upload)" : finding.version.isCurrent ? "" : " (older version)";
     // Quoting escapes the control characters that an S3 key may contain.

@@ -2,7 +2,6 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import type { ChunkIdentity, ChunkResult, Snapshot } from "@holdfast/offsite";
 import type { WriteChunkRequest } from "@holdfast/proto/chunk/v1/chunk";
-import { Unreadable } from "@holdfast/proto/model/v1/model";
 import {
   ClusterRestoreProgressSchema,
   MissingChunkSchema,
@@ -33,6 +32,10 @@ class Scene {
   onStep = (): void => undefined;
 
   run() {
+    return this.createJob().run();
+  }
+
+  createJob() {
     const never = () => ({ cancel: () => undefined });
     const options = {
       clusterId: "c",
@@ -47,7 +50,7 @@ class Scene {
       openBackup: () => this.#step(() => ({ repository: this.#repository, [Symbol.dispose]: () => undefined })),
       report: () => undefined,
     };
-    return new RestoreJob(options as unknown as RestoreJobOptions).run();
+    return new RestoreJob(options as unknown as RestoreJobOptions);
   }
 
   async #step<T>(effect: () => T): Promise<T> {
@@ -67,17 +70,11 @@ class Scene {
       chunks: this.chunkIds
         .filter((id) => !this.confirmed.has(id))
         .map((id) => create(MissingChunkSchema, { chunkId: BigInt(id), generation: 1, lengthBytes: id })),
+      waitsForNodes: this.away.size > 0,
     }),
     placeMissingChunk: () => ({ places: this.nodeIds.map((nodeId) => ({ nodeId, address: "node:1" })) }),
     confirmRestoredChunks: ({ chunks }: ConfirmRestoredChunksRequest) =>
       chunks.forEach(({ chunkId }) => this.confirmed.add(Number(chunkId))),
-    listUnreadable: () => ({
-      versions: [
-        ...[...this.damaged].map(() => ({ unreadable: Unreadable.RESTORING })),
-        ...[...this.away].map(() => ({ unreadable: Unreadable.AWAY })),
-      ],
-      uploads: [],
-    }),
     endRestore: () => void (this.confirmedAtEnd ??= [...this.confirmed].sort((a, b) => a - b)),
   };
 
@@ -151,6 +148,13 @@ test("the restore waits for a chunk on an offline node, and copies it again if t
   };
   expect(await scene.run()).toMatchObject({ hasGaps: false });
   expect(scene.stored.get(2)).toEqual([2, 2]);
+});
+
+test("a second backup has not filled all gaps while a chunk depends on an offline node", async () => {
+  const scene = new Scene();
+  scene.confirmed.add(2);
+  scene.away.add(2);
+  expect(await scene.createJob().fillGaps()).toMatchObject({ hasGaps: true });
 });
 
 test("the restore does not end while the backup's disk is unplugged", async () => {

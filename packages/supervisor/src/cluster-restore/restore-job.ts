@@ -12,9 +12,6 @@ import {
   secondMs,
 } from "@holdfast/base";
 import type { Repository } from "@holdfast/offsite";
-import { listAllUnreadable } from "@holdfast/proto/fsck-paging";
-import { FsckService, ListUnreadableRequestSchema } from "@holdfast/proto/fsck/v1/fsck";
-import { Unreadable } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import {
   ClusterRestoreService,
@@ -50,6 +47,8 @@ const retryPauses = { minMs: secondMs, maxMs: 30 * secondMs };
 const speedSamplesMax = 60;
 /** Progress is printed when its percentage has changed, but not more often than the first limit. */
 const printIntervals = { minMs: 4 * secondMs, maxMs: 5 * minuteMs };
+const offlineNodesMessage =
+  "Some files are stored only on offline nodes. Start these nodes. If a node is lost, run `holdfast admin node fail NODE --force`, and its part of the backup is copied again.";
 
 /**
  * The second stage of a restore from an off-site backup, which copies the chunks back while the cluster runs. It keeps
@@ -88,7 +87,8 @@ export class RestoreJob {
         if (!isReporting) reporting.use(this.#startReporting());
         isReporting = true;
         const result = await this.#copyAll(progress.snapshotId);
-        await this.#requireNoFileAway();
+        // Offline nodes may never return, and a restore that is complete does not read the backup again.
+        if (result.waitsForNodes) throw new HoldfastError("unavailable", offlineNodesMessage);
         await this.#end();
         return outcomeOf(result);
       } catch (error) {
@@ -134,19 +134,6 @@ export class RestoreJob {
         `The backup lacks ${counted(result.failedCount, "chunk")}, and does not contain the snapshot ${snapshotId}. Connect the right backup. If that snapshot is permanently lost, start once with --abandon-restore.`,
       );
     }
-  }
-
-  /**
-   * Throws `unavailable` while a file depends on offline nodes. They may never return, and a restore that is complete
-   * does not read the backup again.
-   */
-  async #requireNoFileAway(): Promise<void> {
-    for await (const finding of listUnreadable(this.#options))
-      if ("version" in finding && finding.version.unreadable === Unreadable.AWAY)
-        throw new HoldfastError(
-          "unavailable",
-          "Some files are stored only on offline nodes. Start these nodes. If a node is lost, run `holdfast admin node fail NODE --force`, and its part of the backup is copied again.",
-        );
   }
 
   /** Ends the restore, after which missing chunks count as lost. */
@@ -217,17 +204,6 @@ export class RestoreJob {
   }
 }
 
-/** Yields the file versions and uploads that cannot be read. */
-export function listUnreadable({ leader, signal }: ClusterLink) {
-  return listAllUnreadable(({ cursor }) => {
-    const request = create(ListUnreadableRequestSchema, cursor && { cursor });
-    return leader.call(FsckService, (client, call) => client.listUnreadable(request, call), {
-      signal,
-      timeoutMs: minuteMs,
-    });
-  });
-}
-
-function outcomeOf({ failedCount, failure }: PassResult): RestoreOutcome {
-  return { hasGaps: failedCount > 0, failure, wasEndedElsewhere: false };
+function outcomeOf({ failedCount, failure, waitsForNodes }: PassResult): RestoreOutcome {
+  return { hasGaps: failedCount > 0 || waitsForNodes, failure, wasEndedElsewhere: false };
 }

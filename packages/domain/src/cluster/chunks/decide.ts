@@ -7,7 +7,7 @@ import { clusterTable, nextId, nextIds, type ClusterRecord } from "../../kernel/
 import type { TableReader } from "../../store/tables.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
 import { placementNodes } from "../nodes/placement-nodes.ts";
-import { standingsIn } from "../nodes/standing.ts";
+import { isTrusted, standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import { copySetOf } from "./copy-set.ts";
 import { trimGranted } from "./decide-replicas.ts";
@@ -196,11 +196,6 @@ function checkGrant(tables: TableReader, chunk: WrittenChunk, context: DecideCon
 
 function chunkRejected(message: string): Refused {
   return refuseVerbatim("precondition", message, "ChunksRejected");
-}
-
-function isTrusted(tables: TableReader, nodeId: number): boolean {
-  const intent = tables.get(nodeTable, [nodeId])?.intent;
-  return intent !== nodeIntent.failed && intent !== nodeIntent.removed;
 }
 
 function placedEvent(tables: TableReader, chunk: WrittenChunk): EventOf<"chunkPlaced"> {

@@ -33,6 +33,12 @@ export function isExcused(row: NodeRow): boolean {
   return row.isDown && row.intent === nodeIntent.maintenance;
 }
 
+/** Whether a node has been neither declared failed nor removed. If it is down, it is expected to return. */
+export function isTrusted(tables: TableReader, nodeId: number): boolean {
+  const intent = tables.get(nodeTable, [nodeId])?.intent;
+  return intent !== nodeIntent.failed && intent !== nodeIntent.removed;
+}
+
 /**
  * The functions `replicasCount`, `replicasStay` and `replicasAreReliable`, taking a node id instead of a row. They
  * return false for an unknown node.

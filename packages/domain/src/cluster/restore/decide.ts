@@ -4,12 +4,15 @@ import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { clusterTable, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { unreadableSets } from "../chunks/availability.ts";
 import { decidePlaceReplicas } from "../chunks/decide-placed.ts";
 import { decideReplicaReport, type HeldReplica } from "../chunks/decide-replicas.ts";
 import { decideFreeOrphans } from "../chunks/orphans.ts";
-import { copySetKey } from "../chunks/copy-set.ts";
-import { chunkTable, copySetTable, isFileData, type ChunkRow, type CopySetRow } from "../chunks/tables.ts";
+import { copySetKey, copySetOf, type CountedSet } from "../chunks/copy-set.ts";
+import { failuresLeft } from "../chunks/protection.ts";
+import { chunkTable, copySetTable, isFileData, type CopySetRow } from "../chunks/tables.ts";
 import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
+import { isTrusted } from "../nodes/standing.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { isRestoring, replicationGoalOf } from "./state.ts";
 
@@ -22,13 +25,32 @@ export function countWithoutReplicas(tables: TableReader): Pick<CopySetRow, "hel
 }
 
 /**
- * Whether a chunk must be copied from the snapshot. A replica on an offline node counts until that node is marked as
- * failed, because a restart of the restoring machine would otherwise download everything again. If a member of a stripe
- * is on a failed node, repair rebuilds it.
+ * Whether a chunk must be copied from the snapshot, because it can be neither read nor decoded from its stripe. A replica
+ * on an offline node counts until that node is marked as failed, because a restart of the restoring machine would
+ * otherwise download everything again.
  */
-export function needsRestoring(row: ChunkRow, failedNodeIds: readonly number[]): boolean {
-  const counts = (nodeId: number): boolean => row.stripeId !== undefined || !failedNodeIds.includes(nodeId);
-  return isFileData(row) && !row.confirmedNodeIds.some(counts);
+export function needsRestoring(tables: TableReader, chunkId: number): boolean {
+  const row = tables.get(chunkTable, [chunkId]);
+  const counts = (nodeId: number): boolean => isTrusted(tables, nodeId);
+  if (row === undefined || !isFileData(row) || row.confirmedNodeIds.some(counts)) return false;
+  return failuresLeft(copySetOf(tables, chunkId, row), counts) < 0;
+}
+
+/**
+ * Counts the missing chunks of files, by the rule of `needsRestoring`. Any other unreadable chunk depends on offline
+ * nodes, which have to return or be marked as failed before the restore can end.
+ */
+export function assessUnreadable(
+  tables: TableReader,
+  sets: readonly CountedSet[],
+): { readonly missingChunkCount: number; readonly missingBytes: number; readonly waitsForNodes: boolean } {
+  const unreadable = unreadableSets(tables, sets);
+  const missing = unreadable.filter((set) => failuresLeft(set, (nodeId) => isTrusted(tables, nodeId)) < 0);
+  return {
+    missingChunkCount: sumOf(missing, ({ heldCount }) => heldCount),
+    missingBytes: sumOf(missing, ({ heldBytes }) => heldBytes),
+    waitsForNodes: missing.length < unreadable.length,
+  };
 }
 
 /**
@@ -100,7 +122,7 @@ export function decideRestoredReplicas(
 }
 
 /** Returns the event that ends a running restore. */
-export function decideEndRestore(tables: TableReader): readonly DomainEvent[] {
+export function decideEndRestore(tables: TableReader, sets: readonly CountedSet[]): readonly DomainEvent[] {
   if (!isRestoring(tables)) return [];
-  return [{ kind: "clusterRestoreEnded", missingChunkCount: countWithoutReplicas(tables).heldCount }];
+  return [{ kind: "clusterRestoreEnded", missingChunkCount: assessUnreadable(tables, sets).missingChunkCount }];
 }

@@ -7,6 +7,7 @@ import { entryTable } from "../../tree/entries/entries.ts";
 import { replicationOf } from "../../kernel/state.ts";
 import { parseTableKey } from "../../store/tables.ts";
 import { chunkAvailability } from "../chunks/availability.ts";
+import { copySetOf } from "../chunks/copy-set.ts";
 import { chunkTable, nodeBucketTable } from "../chunks/tables.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
@@ -60,7 +61,16 @@ function restoredWorld(start: Partial<RestoreStart> = {}) {
     world.fold(events);
     return events.map(({ kind }) => kind);
   };
-  return { world, first, second, deleted, purge, availabilityOf, confirm };
+  const endRestore = () => {
+    const sets = [first, second].map(({ chunkId }) => {
+      const row = must(world.tables.get(chunkTable, [chunkId]), "the chunk exists");
+      return { ...copySetOf(world.tables, chunkId, row), key: "", heldCount: 1, heldBytes: row.lengthBytes };
+    });
+    const events = decideEndRestore(world.tables, sets);
+    world.fold(events);
+    return events;
+  };
+  return { world, first, second, deleted, purge, availabilityOf, confirm, endRestore };
 }
 
 test("a restored cluster has none of the old nodes, replicas or garbage", () => {
@@ -74,7 +84,7 @@ test("a restored cluster has none of the old nodes, replicas or garbage", () => 
 });
 
 test("a chunk is neither lost nor given up until the restore has ended", () => {
-  const { world, first, second, availabilityOf, confirm } = restoredWorld();
+  const { world, first, second, availabilityOf, confirm, endRestore } = restoredWorld();
   const giveUp = () =>
     decideGiveUp(world.tables, { versionIds: [second.versionId], uploadChunkIds: [], includeAway: true });
   expect(confirm(first)).toEqual(["replicaPlaced", "replicaConfirmed"]);
@@ -82,24 +92,23 @@ test("a chunk is neither lost nor given up until the restore has ended", () => {
   expect([first, second].map(availabilityOf)).toEqual(["readable", "restoring"]);
   expect(giveUp().events).toEqual([]);
 
-  world.fold(decideEndRestore(world.tables));
-  expect(world.history.at(-1)).toEqual({ kind: "clusterRestoreEnded", missingChunkCount: 1 });
-  expect([isRestoring(world.tables), decideEndRestore(world.tables)]).toEqual([false, []]);
+  expect(endRestore()).toEqual([{ kind: "clusterRestoreEnded", missingChunkCount: 1 }]);
+  expect([isRestoring(world.tables), endRestore()]).toEqual([false, []]);
   expect([availabilityOf(second), giveUp().deletedFileCount]).toEqual(["lost", 1]);
   // Another copy of the backup can still provide the chunk.
   confirm(second);
   expect(availabilityOf(second)).toBe("readable");
 });
 
-test("a restored chunk is copied again only if its node has failed", () => {
-  const { world, first, second, confirm } = restoredWorld();
-  const needs = (failedNodeIds: number[]) =>
-    [first, second].map(({ chunkId }) =>
-      needsRestoring(must(world.tables.get(chunkTable, [chunkId]), "the chunk exists"), failedNodeIds),
-    );
+test("a restored chunk is missing again only if its node has failed", () => {
+  const { world, first, second, confirm, endRestore } = restoredWorld();
+  const needs = () => [first, second].map(({ chunkId }) => needsRestoring(world.tables, chunkId));
   confirm(first);
-  expect(needs([])).toEqual([false, true]);
-  expect(needs([newNodeId])).toEqual([true, true]);
+  world.fold([{ kind: "nodeDown", nodeId: newNodeId, reason: "test", drillId: 0 }]);
+  expect(needs()).toEqual([false, true]);
+  world.fold([{ kind: "nodeFailed", nodeId: newNodeId, reason: "test" }]);
+  expect(needs()).toEqual([true, true]);
+  expect(endRestore()).toEqual([{ kind: "clusterRestoreEnded", missingChunkCount: 2 }]);
 });
 
 test("a late confirmation does not bring back a replica that has been trimmed since", () => {

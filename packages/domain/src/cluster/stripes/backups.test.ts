@@ -12,7 +12,7 @@ import { hasExposedChunks } from "../chunks/orphans.ts";
 import { changeChunk } from "../chunks/replicas.ts";
 import { chunkTable, garbageTable, stripeTable } from "../chunks/tables.ts";
 import { emptyJob, offsiteJobListTable, offsiteJobTable } from "../offsite/jobs.ts";
-import { countWithoutReplicas, decideStartRestore } from "../restore/decide.ts";
+import { assessUnreadable, countWithoutReplicas, decideStartRestore, needsRestoring } from "../restore/decide.ts";
 import { replicationRaised } from "../restore/state.ts";
 import { decideFinishDissolving } from "./decide.ts";
 
@@ -81,6 +81,23 @@ test("orphans are kept while they may be a file's only redundancy", () => {
   expect(isKept()).toBe(false);
   loseParity();
   expect(isKept()).toBe(true);
+});
+
+test("a restore copies a member of a stripe again, once it is certain that the member cannot be decoded", () => {
+  const { world, first, firstRow, loseParity } = stripedWorld();
+  const { tables } = world;
+  const assess = () => ({
+    ...assessUnreadable(tables, [
+      { ...copySetOf(tables, first.chunkId, firstRow()), key: "", heldCount: 1, heldBytes: 1 },
+    ]),
+    isListed: needsRestoring(tables, first.chunkId),
+  });
+  world.fold([{ kind: "nodeFailed", nodeId: 1, reason: "test" }]);
+  expect(assess()).toMatchObject({ waitsForNodes: false, missingChunkCount: 0, isListed: false });
+  world.fold([{ kind: "nodeDown", nodeId: 3, reason: "test", drillId: 0 }]);
+  expect(assess()).toMatchObject({ waitsForNodes: true, missingChunkCount: 0, isListed: false });
+  loseParity();
+  expect(assess()).toMatchObject({ waitsForNodes: false, missingChunkCount: 1, isListed: true });
 });
 
 test.each([
