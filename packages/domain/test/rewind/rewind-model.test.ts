@@ -6,6 +6,7 @@ test("rewinds, previews and undos of random histories agree with full snapshots"
 });
 
 test.each([
+  [24_041, "a folder whose home is gone gets its former name when it makes room for a file"],
   [335_653, "two folders with later work have the same home"],
   [338_130, "a folder was created below one that was in the trash at the date"],
   [357_867, "a folder has swapped places with a parent that was in the trash at the date"],

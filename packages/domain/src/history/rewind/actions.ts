@@ -175,7 +175,7 @@ function renameAside(step: Step, occupant: LocatedEntry, present: Place): boolea
 }
 
 /** Returns an entry's previous place if this rewind made its last move. */
-function placeBeforeOwnMove(step: Step, { placeId = 0 }: EntryRecord): NumberedPlace | undefined {
+export function placeBeforeOwnMove(step: Step, { placeId = 0 }: EntryRecord): NumberedPlace | undefined {
   const former = placeId > step.selection.started.place ? readNumbered(step, placeId) : undefined;
   return former?.deviceId === step.selection.deviceId ? former : undefined;
 }

@@ -10,7 +10,7 @@ import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { isGone, originalLocation } from "../../tree/places/lookup.ts";
 import { presentPlace } from "../../tree/places/places.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
-import { discard, moveBack, restoreImplied, revert } from "./actions.ts";
+import { discard, moveBack, placeBeforeOwnMove, restoreImplied, revert } from "./actions.ts";
 import { bringingBack, hasChanged, type Visited } from "./bring-back.ts";
 import { fateOf, formerRegion, type Fate } from "./fate.ts";
 import { rewindTask } from "./state.ts";
@@ -24,7 +24,7 @@ import {
   type OpenCursor,
   type Step,
 } from "./step.ts";
-import { isSamePlace } from "./trails.ts";
+import { isAway, isSamePlace } from "./trails.ts";
 
 /** Folders that move during the pass add cursors of their own, so the depth limit alone does not bound the cursors. */
 const cursorsMax = 1500;
@@ -114,9 +114,10 @@ function moveHome(step: Step, found: LocatedEntry, fate: Fate): SkipReason | und
   const { home } = fate;
   if (home === undefined || isSamePlace(home, presentPlace(found.entry))) return undefined;
   const failure = moveBack(step, found, home, fate);
+  if (failure !== SkipReason.FOLDER_GONE || found.entry.name !== home.name) return failure;
   // A file that has returned to its S3 key is in a new folder with the path of its home.
-  const isAtKey = fate.isMovedAlready && failure === SkipReason.FOLDER_GONE && found.entry.name === home.name;
-  return isAtKey ? undefined : failure;
+  const former = placeBeforeOwnMove(step, found.entry);
+  return former !== undefined && isAway(former) ? undefined : failure;
 }
 
 /** Returns an entry as it is after `moveHome`, or undefined if it has left the rewind's folder. */
