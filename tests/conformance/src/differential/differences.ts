@@ -133,6 +133,13 @@ export const differences: readonly Difference[] = [
     example: [enableVersioning, put("/a"), ["DELETE /a"], ["GET ?versions"]],
   },
   {
+    request: "Listing with a delimiter, if every object in a folder has been deleted with versioning",
+    holdfast: "The folder is not listed.",
+    minio: "The folder is still a common prefix.",
+    pattern: / CommonPrefixes: none vs <Prefix>deleted\/<\/Prefix>$/,
+    example: [enableVersioning, put("/deleted/a"), ["DELETE /deleted/a"], ["GET ?delimiter=%2F"]],
+  },
+  {
     request: "Reading the tags of the current version, or deleting a missing version",
     holdfast: "The response has `x-amz-version-id`.",
     minio: "The header is missing.",

@@ -64,7 +64,8 @@ async function compare(
   const [ours, theirs] = [new ObservedBucket(holdfast, name), new ObservedBucket(minio, name)];
   const sent: Request[] = [];
   const versions: string[] = [];
-  for (let requests; (requests = await next({ requestCount: sent.length, versions, etagAt: ours.etagAt })).length > 0;)
+  const { etagAt, hasKeys } = ours;
+  for (let requests; (requests = await next({ requestCount: sent.length, versions, etagAt, hasKeys })).length > 0;)
     for (const request of requests) {
       if (!/^(GET|HEAD)/.test(request[0])) await holdfast.send("PUT", `/separators/${sent.length}`);
       const [{ "x-amz-version-id": id }] = await Promise.all([ours.send(request), theirs.send(request)]);

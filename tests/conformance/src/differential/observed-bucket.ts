@@ -54,6 +54,10 @@ export class ObservedBucket {
   readonly etagAt = async (target: string): Promise<string | undefined> =>
     (await this.#client.send("HEAD", `/${this.#name}${this.#filled(target)}`)).headers.etag;
 
+  /** Implements `History.hasKeys`. */
+  readonly hasKeys = async (target: string): Promise<boolean> =>
+    (await this.#client.send("GET", `/${this.#name}${target}`)).all("Key").length > 0;
+
   /** Describes the events of one request. Each event is an aspect of its own. */
   describeEvents(records: readonly EventRecord[]): Observation {
     const observation: Observation = {};

@@ -17,6 +17,7 @@ export const enableVersioning: Request = [
 
 const keys = ["a", "B", "d-1", "d/a", "d/b c", "d/e/f", "d0", "p+q&r", "ä"];
 const paths = keys.map((key) => `/${encodeURIComponent(key).replaceAll("%2F", "/")}`);
+const folderPrefixes = ["d%2F", "d%2Fe%2F"];
 const bodies = ["", "x", "0123456789", "long".repeat(20_000)];
 const etagOf = (body: string) => `"${hash("md5", body)}"`;
 
@@ -33,6 +34,8 @@ export interface History {
   readonly versions: readonly string[];
   /** Returns the ETag of a key or version, or undefined if it is missing. */
   readonly etagAt: (target: string) => Promise<string | undefined>;
+  /** Returns whether a listing, such as "?versions&prefix=a", has any keys. */
+  readonly hasKeys: (target: string) => Promise<boolean>;
 }
 
 /** Returns a DeleteObjects request for these percent-encoded paths. */
@@ -45,7 +48,8 @@ export function deletionOf(targets: readonly string[]): Request {
 
 /**
  * Returns the next request, or the requests of a multipart upload. It never deletes a missing key or copies a multipart
- * object, because the buckets would differ afterwards. `differences.ts` has examples of both.
+ * object, because the buckets would differ afterwards. While a folder has only deleted objects, it never lists current
+ * objects with a delimiter, because MinIO's pages then have an additional item. `differences.ts` has an example of each.
  */
 export async function nextRequests(random: SeededRandom, history: History): Promise<readonly Request[]> {
   for (;;) {
@@ -55,9 +59,16 @@ export async function nextRequests(random: SeededRandom, history: History): Prom
     const requests = randomRequests(random, history);
     const [line = "", { "x-amz-copy-source": source } = {}] = requests[0] ?? [];
     if (/^DELETE [^?]+$/.test(line) && (await history.etagAt(line.slice("DELETE ".length))) === undefined) continue;
+    if (/^GET \?(?!versions).*delimiter/.test(line) && (await hasDeletedFolder(history))) continue;
     if (source === undefined || !(await history.etagAt(source.slice("{bucket}".length)))?.includes("-"))
       return requests;
   }
+}
+
+async function hasDeletedFolder({ hasKeys }: History): Promise<boolean> {
+  for (const prefix of folderPrefixes)
+    if (!(await hasKeys(`?prefix=${prefix}`)) && (await hasKeys(`?versions&prefix=${prefix}`))) return true;
+  return false;
 }
 
 function randomRequests(random: SeededRandom, { requestCount, versions }: History): readonly Request[] {
