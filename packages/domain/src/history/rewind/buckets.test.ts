@@ -61,7 +61,7 @@ test("a folder inside a bucket gets back the objects whose implied folders were 
   remove("in/deep/hidden", "out/hidden");
   world.send({ kind: "emptyTrash" });
   const { entry } = world.ask(asAccount(annId), "resolvePath", { path: "/data/in" });
-  world.rewind({ entryId: Number(entry?.entryId) });
+  expect(world.skipped(world.rewind({ entryId: Number(entry?.entryId) }))).toEqual([]);
   expect(world.tree(entryId)).toEqual(["in/", "in/deep/", "in/deep/hidden=1", "in/kept=1"]);
 });
 
