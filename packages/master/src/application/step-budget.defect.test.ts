@@ -8,8 +8,6 @@ import { FullAccount, sendEveryCommand, sendEveryQuery, storeAccount, type RunSt
 import { TestMaster } from "../testing/test-master.ts";
 import { RowMap } from "./row-map.ts";
 
-const timeout = 900_000;
-
 const withinBudget: RunStep = (name, _meter, step) => {
   try {
     return step();
@@ -18,13 +16,13 @@ const withinBudget: RunStep = (name, _meter, step) => {
   }
 };
 
-describe("on an account that reaches all limits", { timeout }, () => {
+describe("on an account that reaches all limits", () => {
   const store = new RowMap(createMemoryStore());
   let account: FullAccount;
   beforeAll(async () => {
     account = new FullAccount(inject("isSoak") ? 1 : 0.01);
     await storeAccount(account, store);
-  }, timeout);
+  });
 
   it("no command or controller exceeds the budget of a step", () => {
     expect(sendEveryCommand(account, store, withinBudget).size).toBeGreaterThan(85);
@@ -35,13 +33,12 @@ describe("on an account that reaches all limits", { timeout }, () => {
   });
 });
 
-it("notices if lifecycle rules can be nested without a limit", { timeout }, () =>
+it("notices if lifecycle rules can be nested without a limit", () =>
   withPlanted("nestedRulesAreUnlimited", async () => {
     const [account, store] = [new FullAccount(0.001), new RowMap(createMemoryStore())];
     await storeAccount(account, store);
     await expect(sendEveryQuery(account, store, withinBudget)).rejects.toThrow(/getLifecycle .* exceeds the budget/);
-  }),
-);
+  }));
 
 it("stops and refuses a decision that reads without end, even if its rows are cached", async () => {
   const master = new TestMaster();
