@@ -6,6 +6,7 @@ import { commentSearchSet } from "../../src/sharing/comments/search.ts";
 import { commentsOfFile, commentTable, commentUsageOf, threadTable } from "../../src/tree/entries/comments.ts";
 import type { CommentRecord } from "../../src/tree/entries/comments.ts";
 import { entryTable } from "../../src/tree/entries/entries.ts";
+import { isLockedOutGuest } from "../../src/kernel/guests.ts";
 import { usersTable } from "../../src/kernel/users.ts";
 import { idsIn } from "../../src/store/ordered-index.ts";
 import type { TableReader } from "../../src/store/tables.ts";
@@ -73,7 +74,7 @@ function* checkTotals({ world, after }: Step, comments: readonly CountedComment[
       yield `entry ${entryId} is gone or has the wrong number of open threads`;
     const entry = after.byId.get(entryId);
     const viewerId = userIds.find((userId) => roleOn(entry, userId) === roles.viewer);
-    if (viewerId === undefined || entry?.isHidden !== false) continue;
+    if (viewerId === undefined || isLockedOutGuest(world.tables, viewerId) || entry?.isHidden !== false) continue;
     const shown = world.ask(asAccount(viewerId), "getEntry", { entryId: BigInt(entryId) }).entry;
     if (shown?.openThreadCount !== undefined) yield `viewer ${viewerId} learns of the comments on entry ${entryId}`;
   }
