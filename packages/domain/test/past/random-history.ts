@@ -169,8 +169,10 @@ export class RandomHistory {
     const decided = decide(world.tables, command, "userId" in command ? principal : { kind: "cluster" }, world.context);
     if (!decided.ok || decided.value.events.length === 0) return;
     world.apply(decided.value);
-    if (command.kind === "restoreVersion")
-      this.#originalIds.set(decided.value.outcome.versionId ?? 0, this.originalOf(command.versionId));
+    const { versionId = 0 } = decided.value.outcome;
+    // A restore creates no version if the file already has the same bytes.
+    if (command.kind === "restoreVersion" && versionId !== this.present.entries.get(command.entryId)?.versionId)
+      this.#originalIds.set(versionId, this.originalOf(command.versionId));
     if (command.kind === "offerTransfer") {
       this.record({ what: "offer", principal, command });
       for (const receiverId of people)
