@@ -147,6 +147,8 @@ async function waitForReplicas(
   const walker = new StripeWalker();
   const startedAtMs = performance.now();
   for (;;) {
+    // A walk can overlook replicas that move while it runs, so only a walk that starts after the time limit may fail.
+    const isLastWalk = performance.now() - startedAtMs > healTimeoutMs;
     const survey = await walkDisks(options);
     const { sound, faults } = await walker.walk(survey);
     // A stripe must survive as many failures as the replicas that it replaces.
@@ -158,7 +160,7 @@ async function waitForReplicas(
     const missing = findMissingReplicas(survey, unstriped, replication);
     const healedMs = performance.now() - startedAtMs;
     const result = { survey, healedMs, stripes: strong.length, stripedChunks: wanted.length - unstriped.length };
-    if ((missing.length === 0 && survey.bad.length === 0) || healedMs > healTimeoutMs) {
+    if ((missing.length === 0 && survey.bad.length === 0) || isLastWalk) {
       for (const fault of faults) violations.add("wrong parity", fault);
       for (const finding of missing) violations.add("replicas missing", finding);
       for (const { node, file, fault } of survey.bad)
