@@ -24,6 +24,14 @@ const alertMsMax = 3 * minuteMs;
 /** An unconfirmed alert is sent again after a minute, so a duplicate would arrive within this time. */
 const duplicateMsMax = 1.25 * minuteMs;
 
+/** Waits until the masters have recorded every delivery. A fault before that may cause a duplicate, as documented. */
+function waitForConfirmation(session: EdgeSession): Promise<void> {
+  return waitFor("the gateway to confirm its alerts", async () => {
+    const { jobs } = await session.ask(({ gateway, signal }) => gateway.jobs.listGatewayJobs({}, { signal }));
+    return !jobs.some(({ kind }) => kind === "alerts");
+  });
+}
+
 function lastingFaults(cluster: ChaosCluster, session: EdgeSession): readonly LastingFault[] {
   return [
     {
@@ -31,6 +39,7 @@ function lastingFaults(cluster: ChaosCluster, session: EdgeSession): readonly La
       subject: /is offline/,
       inject: () => cluster.kill("node-1"),
       async meanwhile() {
+        await waitForConfirmation(session);
         await rollingRestart(cluster, [(await leaderOf(session)) ?? "master-1"]);
       },
     },
@@ -84,6 +93,7 @@ export async function checkAlerts(seed: number, report: (line: string) => void):
     return `${Math.round((performance.now() - startedAtMs) / 1000)} s`;
   };
   for (const fault of lastingFaults(cluster, session)) {
+    await waitForConfirmation(session);
     await fault.inject();
     const alertDelay = await awaitMail("Warning|Critical", fault);
     await fault.meanwhile?.();

@@ -7,6 +7,7 @@ import { AdminService, DriveService, SessionService } from "@holdfast/proto/driv
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { FleetControlService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
+import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { sha256Of } from "./contents.ts";
@@ -38,6 +39,7 @@ interface Gateway {
   readonly admin: Client<typeof AdminService>;
   readonly control: Client<typeof FleetControlService>;
   readonly fsck: Client<typeof FsckService>;
+  readonly jobs: Client<typeof JobAdminService>;
   readonly overview: Client<typeof OverviewService>;
 }
 
@@ -103,6 +105,7 @@ export class EdgeSession {
         admin: createClient(AdminService, transport),
         control: createClient(FleetControlService, transport),
         fsck: createClient(FsckService, transport),
+        jobs: createClient(JobAdminService, transport),
         overview: createClient(OverviewService, transport),
       };
     });
