@@ -2,7 +2,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { replicationOf } from "../../kernel/state.ts";
 import { holdsFileData } from "../chunks/copy-set.ts";
 import { copySetsOfNode, type NodeCopySet } from "../chunks/node-copy-sets.ts";
-import { dependsOnStripe, failuresLeft, failuresWanted, nodesOf } from "../chunks/protection.ts";
+import { dependsOnStripe, failuresLeft, nodesOf, replicasWanted } from "../chunks/protection.ts";
 
 /** The effect that losing a node would have on the chunks that it helps to protect. */
 export interface NodeLosses {
@@ -10,7 +10,7 @@ export interface NodeLosses {
   readonly replicasCount: number;
   /** The number of chunks of files that could neither be read nor decoded without the node. */
   readonly lastReplicasCount: number;
-  /** The number of the node's chunks that would survive fewer failures than their class promises. */
+  /** The number of the node's chunks that would survive fewer failures than their class or their stripe promises. */
   readonly shortCount: number;
   /** True if some of the chunks in `lastReplicasCount` are members of stripes. */
   readonly isLastInStripe: boolean;
@@ -31,12 +31,12 @@ export function countLosses(tables: TableReader, nodeId: number, isLeft: (nodeId
     if (set.heldCount === 0) continue;
     losses.replicasCount += set.heldCount;
     const left = failuresLeft(set, remains);
-    // A stripe that still has to be converted to a stronger class cannot be blamed on this node.
-    const possible = dependsOnStripe(set) ? (set.stripe?.parityCount ?? 0) : Infinity;
-    // A stripe that is being dissolved is about to lose its parity, so only the chunks' own replicas count.
-    const isDissolving = set.stripe !== undefined && !dependsOnStripe(set);
-    const lasting = isDissolving ? set.nodeIds.filter(remains).length - 1 : left;
-    if (lasting < Math.min(possible, failuresWanted(set, replication))) losses.shortCount += set.heldCount;
+    // A stripe must keep the protection of its parity, even while it waits to be converted to another class.
+    const weakensStripe = left < (set.stripe?.parityCount ?? 0);
+    // A stripe that is being dissolved is about to lose its parity, so its chunks also need their own replicas.
+    const lacksReplicas =
+      !dependsOnStripe(set) && set.nodeIds.filter(remains).length < replicasWanted(set, replication);
+    if (weakensStripe || lacksReplicas) losses.shortCount += set.heldCount;
     if (left >= 0 || !mayLoseFiles(set, remains)) continue;
     losses.lastReplicasCount += set.heldCount;
     losses.isLastInStripe ||= set.stripe !== undefined;

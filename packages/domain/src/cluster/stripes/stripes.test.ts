@@ -230,6 +230,16 @@ describe("commands for nodes", () => {
     expect(countLosses(world.tables, 1, () => true).shortCount).toBe(0);
   });
 
+  test("keep the nodes of a stripe that waits for a weaker class", () => {
+    const world = new StripeWorld("parity-2");
+    world.seal([1, 2], [3, 4]);
+    world.fold({ kind: "storageClassChanged", storageClass: "replicas-2" });
+    const shortCounts = () => [1, 2, 3, 4].map((nodeId) => countLosses(world.tables, nodeId, () => true).shortCount);
+    expect(shortCounts()).toEqual([1, 1, 1, 1]);
+    world.fold({ kind: "stripesDissolving", stripeIds: [3], reason: "deleted" });
+    expect(shortCounts()).toEqual([1, 1, 1, 1]);
+  });
+
   test("keep a node until the members of a dissolving stripe have enough other replicas", () => {
     const world = new StripeWorld();
     world.seal();
