@@ -29,6 +29,24 @@ describe("the data directory", () => {
     expect(await readdir(folder)).toEqual(expect.arrayContaining([...names, "holdfast.json"]));
   });
 
+  it.each(["holdfast.json.tmp", "restore.json.tmp", "restore.json.spare.tmp", "machine.json.tmp", ".probe-7"])(
+    "may contain %s, which a crash during the first start can leave behind",
+    async (name) => {
+      await writeFile(path.join(folder, name), "");
+      await (await claimDataDirectory(folder, wanted)).release();
+      expect(await readdir(folder)).toContain("holdfast.json");
+    },
+  );
+
+  it.each(["thesis.tmp", "join.secret", "holdfast.json.spare"])(
+    "gets no new identity if it contains %s",
+    async (name) => {
+      for (const each of [name, "holdfast.json.tmp"]) await writeFile(path.join(folder, each), "");
+      await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("Nothing was changed");
+      expect(await readdir(folder)).not.toContain("holdfast.json");
+    },
+  );
+
   it("keeps its identity when it is claimed again", async () => {
     const first = await claimDataDirectory(path.join(folder, "a/b"), wanted);
     await first.release();

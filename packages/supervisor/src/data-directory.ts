@@ -58,7 +58,9 @@ export const restoreRecordName = "restore.json";
  * leave them behind, or an administrator can add them for a restore.
  */
 const allowedWithoutIdentity =
-  /^(run|tls|backups|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|restore\.json|node-\d+)(\.spare)?$/;
+  /^(run|tls|backups|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|restore\.json|node-\d+)(\.spare)?(\.tmp)?$/;
+/** The other temporary files that a crash during the first start can leave behind. */
+const unfinishedWrites = /^(holdfast\.json\.tmp|\.probe-\d+)$/;
 
 /**
  * Creates or opens the data directory and locks it for this process. `prepare` runs under the lock, before the identity
@@ -166,7 +168,11 @@ async function refuseForeign(dataPath: string): Promise<void> {
   const names = await readdir(dataPath);
   if (names.length === 0 || names.includes(identityName)) return;
   const foreign = names.filter(
-    (name) => !allowedWithoutIdentity.test(name) && !isVolumeFolder(name) && !isDiskKeyFile(name),
+    (name) =>
+      !allowedWithoutIdentity.test(name) &&
+      !unfinishedWrites.test(name) &&
+      !isVolumeFolder(name) &&
+      !isDiskKeyFile(name),
   );
   if (foreign.length === 0) return;
   if (foreign.includes(dataFolderNames.joinSecret)) throw lostIdentity(path.join(dataPath, identityName), "missing");
