@@ -1,11 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { must, roles } from "@holdfast/base";
+import { must, recentVersionsMax, roles } from "@holdfast/base";
 import { signIn, type EdgeClient } from "@holdfast/tests-harness";
 import { unzipSync } from "fflate";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { recentVersionsMax } from "../../packages/domain/src/tree/versions/version-retention.ts";
 import { Requester } from "../../packages/gateway/src/fs/requester.ts";
 import { quadrants } from "../../packages/previews/src/testing/quadrants.ts";
 import { mustSkipBrowser } from "./src/browser.ts";

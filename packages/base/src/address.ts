@@ -8,3 +8,6 @@ export function splitAddress(address: string): { readonly host: string; readonly
   const colon = address.lastIndexOf(":");
   return { host: address.slice(0, colon).replace(/^\[|\]$/g, ""), port: Number(address.slice(colon + 1)) };
 }
+
+/** A mail server on this port always uses implicit TLS (RFC 8314). */
+export const implicitTlsPort = 465;

@@ -70,7 +70,7 @@ export {
   userActor,
   userIdOfActor,
 } from "./actor.ts";
-export { joinAddress, splitAddress } from "./address.ts";
+export { implicitTlsPort, joinAddress, splitAddress } from "./address.ts";
 export { alertDelayMs, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
 export {
   archiveStem,
@@ -243,25 +243,9 @@ export { nameCollisionKey, portableName } from "./names/portable-name.ts";
 export { describeCheck, describeFailuresLeft, describeReplicas, type ReplicaState } from "./wording/replica-words.ts";
 export { describeRestoreProgress } from "./formats/restore-progress.ts";
 export { ok, refused } from "./result.ts";
-export {
-  bodyBytesMin,
-  filesCountedMax,
-  folderDepthMax,
-  groupCommandsMax,
-  generationMax,
-  grantChunksMax,
-  granteesAtOnceMax,
-  hitsAtOnceMax,
-  listedPartBytes,
-  locatedChunksMax,
-  membersAtOnceMax,
-  membershipsMax,
-  pageKeysMax,
-  passwordCharactersMin,
-  tokenMastersMax,
-  uploadLifetimeMs,
-  uploadPartsMax,
-} from "./limits/request-limits.ts";
+export * from "./limits/request-limits.ts";
+export * from "./limits/text-lengths.ts";
+export * from "./limits/version-limits.ts";
 export { codeLifetimeMs } from "./limits/code-lifetime.ts";
 export { repeatedSignalMs } from "./repeated-signal.ts";
 export { isStoredS3Header, s3ContentHeaders, s3HostId } from "./s3/s3-headers.ts";

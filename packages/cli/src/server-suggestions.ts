@@ -1,3 +1,4 @@
+import { granteesFoundMax } from "@holdfast/base";
 import { childrenOf, filledVirtualFolders, isFolder, markFolder, remotePath } from "./remote-path.ts";
 import { openSession, type Session } from "./session.ts";
 import type { ValueSource } from "./values.ts";
@@ -35,9 +36,6 @@ interface Question {
   readonly positionals: readonly string[];
   readonly signal: AbortSignal;
 }
-
-/** The server returns at most this many grantees, so a list of this length may be incomplete. */
-const granteesFoundMax = 10;
 
 const nameOf = ({ name }: { readonly name: string }): string => name;
 

@@ -3,6 +3,7 @@ import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import {
+  emailBytesMax,
   HoldfastError,
   ignoringCodes,
   isPhoneNumber,
@@ -11,6 +12,7 @@ import {
   normaliseEmail,
   parseObject,
   passwordCharactersMin,
+  utf8Length,
 } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
@@ -48,7 +50,7 @@ export class UserStore {
   /** Adds an account. Errors: `invalidArgument`, `nameTaken` (without `isForced`), `precondition` (malformed file). */
   async add(user: NewStoredUser): Promise<void> {
     const email = normaliseEmail(user.email);
-    if (!/^[^\s@]+@[^\s@]+$/.test(email) || email.length > 254)
+    if (!/^[^\s@]+@[^\s@]+$/.test(email) || utf8Length(email) > emailBytesMax)
       throw new HoldfastError("invalidArgument", `"${user.email}" is not an e-mail address.`);
     if (user.password.length < passwordCharactersMin)
       throw new HoldfastError(

@@ -1,5 +1,5 @@
 /** Limits on requests. The receiving process enforces them, and senders need them in order to stay within them. */
-import { dayMs } from "../durations.ts";
+import { dayMs, minuteMs } from "../durations.ts";
 
 /** The maximum number of group members that one request can add or remove, counting additions and removals together. */
 export const membersAtOnceMax = 250;
@@ -12,6 +12,9 @@ export const membershipsMax = 100;
 
 /** The maximum number of people and groups that one request can share an item with. */
 export const granteesAtOnceMax = 100;
+
+/** The maximum number of people and groups that a search for grantees returns. */
+export const granteesFoundMax = 10;
 
 /** The maximum number of full-text search hits that the masters check in one query. */
 export const hitsAtOnceMax = 20_000;
@@ -42,6 +45,15 @@ export const listedPartBytes = 64;
 
 /** The maximum number of keys in one page of an S3 listing. */
 export const pageKeysMax = 1000;
+
+/** The size limit for a bucket policy, as in Amazon S3. Its patterns and prefixes together have the same limit. */
+export const policyBytesMax = 20 * 1024;
+
+/** The largest difference that S3 allows between a client's clock and the server's clock. */
+export const s3ClockSkewMsMax = 15 * minuteMs;
+
+/** The longest delay that a drill can add to a disk. */
+export const drillDelayMsMax = 10_000;
 
 /** The highest chunk generation that nodes accept. A higher number would not fit into a node's in-memory index. */
 export const generationMax = 2 ** 26 - 1;

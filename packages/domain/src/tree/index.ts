@@ -55,7 +55,6 @@ export { isCancelled, unfinishedTable, uploadMetadataTable, uploadTable } from "
 export { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./usage/usage.ts";
 export { evictableSet } from "./versions/eviction-index.ts";
 export { dueThinningKeys, thinningSet } from "./versions/thinning-index.ts";
-export { recentVersionsMax } from "./versions/version-retention.ts";
 export {
   modificationTime,
   modificationTimeOf,

@@ -1,4 +1,4 @@
-import { HoldfastError, passwordCharactersMin, phrase, type Phrase } from "@holdfast/base";
+import { emailBytesMax, HoldfastError, passwordCharactersMin, phrase, utf8Length, type Phrase } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
 /** Checks a new account password. Errors: invalidArgument. */
@@ -31,15 +31,13 @@ export function checkPassword(password: string): Phrase | undefined {
   return undefined;
 }
 
-const emailCharactersMax = 254;
-
 /**
  * Returns the reason why a string is not a valid e-mail address, or undefined if it looks valid. Only obvious mistakes
  * are refused.
  */
 export function checkEmail(email: string): Phrase | undefined {
   const trimmed = email.trim();
-  if (trimmed.length > emailCharactersMax) return phrase("The e-mail address is too long.");
+  if (utf8Length(trimmed) > emailBytesMax) return phrase("The e-mail address is too long.");
   if (!/^[^\s@]+@[^\s@]+$/.test(trimmed) || hasControlCharacter(trimmed))
     return phrase("This is not a valid e-mail address.");
   return undefined;

@@ -1,13 +1,19 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringPrecondition, phrase, taskActors, type ClientId } from "@holdfast/base";
+import {
+  encodeUtf8,
+  HoldfastError,
+  ignoringPrecondition,
+  linkPasswordCharacters,
+  phrase,
+  taskActors,
+  type ClientId,
+} from "@holdfast/base";
 import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/links";
 import { newRequestId } from "../fs/request-id.ts";
 import { newLinkToken, tokenSha256 } from "./secrets/token.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 const purpose = "link token";
-/** A short password is acceptable, because guesses are rate-limited and also require the link's secret URL. */
-const passwordCharacters = { min: 4, max: 256 } as const;
 
 type LinkSecretsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "random">;
 
@@ -45,7 +51,7 @@ export class LinkSecrets {
    */
   async hashPassword(password: string, client: ClientId): Promise<string> {
     if (password === "") return "";
-    const { min, max } = passwordCharacters;
+    const { min, max } = linkPasswordCharacters;
     const { length } = Array.from(password);
     if (length >= min && length <= max) return this.#deps.hasher.hash(password, client);
     const message = phrase("The link password must have between {min} and {max} characters.", { min, max });

@@ -1,4 +1,4 @@
-import { handledElsewhere, HoldfastError } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, implicitTlsPort } from "@holdfast/base";
 import { logoContentId } from "./branded-email.ts";
 import type { Message, MessageTransport } from "./messages.ts";
 
@@ -21,7 +21,6 @@ export interface SmtpSettings {
 }
 
 const timeoutMs = 10_000;
-const implicitTlsPort = 465;
 /** SMTP reply codes of 500 and above mean that a retry will not help. */
 const firstPermanentFailureCode = 500;
 

@@ -3,7 +3,7 @@
  * region is accepted.
  */
 import { createHmac, hash } from "node:crypto";
-import { secondMs } from "@holdfast/base";
+import { s3ClockSkewMsMax, secondMs } from "@holdfast/base";
 import type { S3Key } from "../auth/s3-keys.ts";
 import { hostNameOf, percentDecoded, percentEncoded, percentEncodedPath } from "./address.ts";
 import { S3Error, type S3ErrorCode } from "./errors.ts";
@@ -12,7 +12,6 @@ import {
   joinedValueOf,
   requireRecent,
   requireUnexpired,
-  skewMsMax,
   unsignedPayload,
   wrongSignature,
   type Claim,
@@ -81,7 +80,7 @@ export function queryClaimV4(parts: SignedParts, nowMs: number): Claim {
   if (Number.isNaN(signedAtMs)) throw new S3Error(code, "X-Amz-Date must look like 20130524T000000Z.");
   if (!/^-?\d+$/.test(expires) || Number(expires) > expiresSecondsMax)
     throw new S3Error(code, `X-Amz-Expires must be a number of at most ${expiresSecondsMax} seconds.`);
-  if (signedAtMs > nowMs + skewMsMax) throw new S3Error("AccessDenied", "Request is not valid yet.");
+  if (signedAtMs > nowMs + s3ClockSkewMsMax) throw new S3Error("AccessDenied", "Request is not valid yet.");
   requireUnexpired(signedAtMs + Number(expires) * secondMs, nowMs);
   const signedHeaders = required("X-Amz-SignedHeaders");
   const isHashSigned = query.has("X-Amz-Content-Sha256") || signedHeaders.includes("x-amz-content-sha256");

@@ -1,6 +1,6 @@
 /** The types and checks that Signature Versions 2 and 4 share. */
 import { timingSafeEqual } from "node:crypto";
-import { minuteMs } from "@holdfast/base";
+import { minuteMs, s3ClockSkewMsMax } from "@holdfast/base";
 import type { S3Key } from "../auth/s3-keys.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
 import type { Address } from "./address.ts";
@@ -38,9 +38,6 @@ export type SignatureChain = (of: "chunk" | "trailer", sha256Hex: string, signat
 /** The value that replaces the hash of an unsigned body. */
 export const unsignedPayload = "UNSIGNED-PAYLOAD";
 
-/** The largest accepted difference between a client's clock and the gateway's clock. */
-export const skewMsMax = 15 * minuteMs;
-
 /** Compares two signatures in constant time. */
 export function isSameSignature(expected: string, stated: string): boolean {
   const [a, b] = [Buffer.from(expected), Buffer.from(stated)];
@@ -63,12 +60,12 @@ export function wrongSignature(fields?: ErrorFields): S3Error {
  */
 export function requireRecent(signedAtMs: number, nowMs: number): void {
   if (Number.isNaN(signedAtMs)) throw new S3Error("AccessDenied", "A signed request needs a valid x-amz-date or Date.");
-  if (Math.abs(nowMs - signedAtMs) <= skewMsMax) return;
-  const message = `The request time differs by more than ${skewMsMax / minuteMs} minutes from the server time, ${new Date(nowMs).toISOString()}. Correct your clock.`;
+  if (Math.abs(nowMs - signedAtMs) <= s3ClockSkewMsMax) return;
+  const message = `The request time differs by more than ${s3ClockSkewMsMax / minuteMs} minutes from the server time, ${new Date(nowMs).toISOString()}. Correct your clock.`;
   throw new S3Error("RequestTimeTooSkewed", message, {
     RequestTime: timeText(signedAtMs),
     ServerTime: timeText(nowMs),
-    MaxAllowedSkewMilliseconds: skewMsMax,
+    MaxAllowedSkewMilliseconds: s3ClockSkewMsMax,
   });
 }
 

@@ -1,8 +1,9 @@
+import { recentVersionsMax } from "@holdfast/base";
 import { decideContinuePurge, freedAtOnceMax, trashCount } from "@holdfast/domain/changes";
 import { chunkTable, decideReplicaReport, decideTrimGarbage, garbageTable, trimTable } from "@holdfast/domain/cluster";
 import { parseTableKey } from "@holdfast/domain/store";
 import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
-import { entryTable, recentVersionsMax, versionTable } from "@holdfast/domain/tree";
+import { entryTable, versionTable } from "@holdfast/domain/tree";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, describe, expect, it } from "vitest";
 import { flushReplicasMax } from "../services/fleet/replica-report-buffer.ts";

@@ -1,4 +1,4 @@
-import { HoldfastError, listWords, safeInteger, splitAddress } from "@holdfast/base";
+import { eventFilterLengthMax, HoldfastError, listWords, safeInteger, splitAddress } from "@holdfast/base";
 import { listAllNodes, listMachines, machineOfNode, nodeByNameTable } from "@holdfast/domain/cluster";
 import { pageLimit, timelineKinds, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
@@ -10,8 +10,6 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import { listBatches } from "../projections/event-log.ts";
 import { byPerson, findTimelineEvents, joinDetails, type TimelineEvent } from "../projections/timeline.ts";
-
-const textLengthMax = 200;
 
 type Page = { readonly beforeIndex: number; readonly eventsMin: number };
 
@@ -70,8 +68,11 @@ function withRepeats({ repeatCount = 0, detail = "", ...event }: Partial<Timelin
 type Filter = (event: TimelineEvent) => boolean;
 
 function filtersOf(tables: TableReader, { kinds, machine, node, text, untilMs }: ListEventsRequest): readonly Filter[] {
-  if ([machine, node, text].some((each) => each.length > textLengthMax || each.includes("\0")))
-    throw new HoldfastError("invalidArgument", `An event filter must be text of at most ${textLengthMax} characters.`);
+  if ([machine, node, text].some((each) => each.length > eventFilterLengthMax || each.includes("\0")))
+    throw new HoldfastError(
+      "invalidArgument",
+      `An event filter must be text of at most ${eventFilterLengthMax} characters.`,
+    );
   if (!kinds.every((kind) => timelineKinds.some((known) => known === kind)))
     throw new HoldfastError(
       "invalidArgument",

@@ -1,4 +1,5 @@
 import {
+  groupNameLengthMax,
   membersAtOnceMax,
   membershipsMax,
   must,
@@ -30,7 +31,6 @@ import { checkPersonName } from "../users/checks.ts";
 /** The maximum number of groups. It is limited because looking up a group by name reads all groups. */
 const groupsMax = 2000;
 const membersMax = 5000;
-const nameLengthMax = 100;
 
 const absentGroup = notFound("group");
 
@@ -175,7 +175,7 @@ export function chooseGroupName(tables: TableReader, wanted: string, ownId?: num
 /** Returns an error message if the name of a group or a team folder is invalid. */
 export function checkGroupName(name: string): Phrase | string | undefined {
   if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "The name can't be empty.";
-  if (name.length > nameLengthMax) return `The name can't be longer than ${nameLengthMax} characters.`;
+  if (name.length > groupNameLengthMax) return `The name can't be longer than ${groupNameLengthMax} characters.`;
   // Normalising also catches characters that only look like "@".
   if (name.normalize("NFKC").includes("@"))
     return 'The name must not contain "@", because it could be mistaken for an e-mail address.';

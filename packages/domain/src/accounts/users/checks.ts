@@ -1,8 +1,6 @@
-import { isContactChannel, isPhoneNumber, phrase, utf8Length, type Phrase } from "@holdfast/base";
+import { emailBytesMax, isContactChannel, isPhoneNumber, phrase, utf8Length, type Phrase } from "@holdfast/base";
 import { isSha256 } from "../../store/key-codec.ts";
 
-/** The maximum length of an e-mail address, in bytes. */
-const emailBytesMax = 254;
 const passwordHashLengthMax = 512;
 /** Matches control characters, and the bidirectional overrides that would reverse the rest of a line in a list. */
 const unshowable = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;

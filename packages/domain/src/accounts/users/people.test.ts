@@ -1,3 +1,4 @@
+import { recentVersionsMax } from "@holdfast/base";
 import { beforeEach, describe, expect, it } from "vitest";
 import { usedBytes } from "../../changes/checks/quota.ts";
 import type { CommandOf, CommandOutcome, DomainCommand } from "../../kernel/commands.ts";
@@ -6,7 +7,6 @@ import { orderedCount } from "../../store/ordered-index.ts";
 import { commitFile, createUser, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import { unindexVersions } from "../../testing/unindex-versions.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { recentVersionsMax } from "../../tree/versions/version-retention.ts";
 import { decideAdoptTrash } from "./remove-user.ts";
 import { sessionsSet } from "./state.ts";
 

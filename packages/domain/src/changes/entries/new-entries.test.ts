@@ -1,4 +1,4 @@
-import { folderDepthMax } from "@holdfast/base";
+import { folderDepthMax, recentVersionsMax } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { beforeEach, describe, expect, it } from "vitest";
 import { chunkTable, garbageTable } from "../../cluster/chunks/tables.ts";
@@ -8,7 +8,6 @@ import { idAtEnd } from "../../store/time-key.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload, testChunkSizeBytes } from "../../testing/domain-world.ts";
 import { childrenSet, entryTable, purgingSet, trashSet } from "../../tree/entries/entries.ts";
 import { childNamed } from "../../tree/places/children.ts";
-import { recentVersionsMax } from "../../tree/versions/version-retention.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 import { decideContinuePurge } from "../deletion/purge.ts";
 

@@ -1,5 +1,5 @@
 /** The rules for versions and delete markers that are imported from another S3 server (ADR 115). */
-import { isRetentionMode, tagsCrc32Of, type AccountPrincipal } from "@holdfast/base";
+import { isRetentionMode, s3ClockSkewMsMax, tagsCrc32Of, type AccountPrincipal } from "@holdfast/base";
 import type { ImportTerms, ListedVersion, ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
@@ -9,7 +9,7 @@ import type { ObjectLock } from "../../tree/entries/entry-record.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { bucketNamed } from "./object-access.ts";
 import { findItem, keyIn, type Item, type KeyInBucket } from "./object-history.ts";
-import { clockSkewMs, isOwnerOf } from "./object-lock.ts";
+import { isOwnerOf } from "./object-lock.ts";
 import { decodeMetadata } from "./object-metadata.ts";
 
 type Terms = PlainOf<ImportTerms>;
@@ -64,7 +64,7 @@ function checkTerms(
   atMs: number,
 ): Refused | undefined {
   // Later versions of a key are dated after the earlier ones, so a time in the future would affect them too.
-  if (originalAtMs > atMs + clockSkewMs)
+  if (originalAtMs > atMs + s3ClockSkewMsMax)
     return invalid("The object's time is in the future. Check the clocks of the source and of Holdfast");
   if ((findItem(tables, place, undefined)?.id ?? 0) === ifNewestId) return undefined;
   return refuse("versionConflict", "The object was changed in Holdfast while it was imported.", "PreconditionFailed");

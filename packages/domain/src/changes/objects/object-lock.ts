@@ -5,11 +5,11 @@
 import {
   dayMs,
   isRetentionMode,
-  minuteMs,
   phrase,
   retentionModes,
   roleOf,
   roles,
+  s3ClockSkewMsMax,
   type AccountPrincipal,
   type Phrase,
 } from "@holdfast/base";
@@ -32,9 +32,6 @@ import { entryKind, type ObjectLock } from "../../tree/entries/entry-record.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { noObjectLock } from "./object-access.ts";
 import type { StoredItem } from "./object-history.ts";
-
-/** Clients compute retention dates with their own clocks, which S3 allows to be off by this much. */
-export const clockSkewMs = 15 * minuteMs;
 
 /** The refusal for a retention or legal hold on a folder. */
 export const folderHasNoLock = invalid('A key that ends with "/" is a folder, which has no versions to lock');
@@ -183,7 +180,8 @@ export function checkStatedLock(
     retainUntilMs <= (lock.retainUntilMs ?? 0) &&
     (retentionMode === retentionModes.governance || lock.retentionMode === retentionModes.compliance);
   if (isWithin(present)) return undefined;
-  const clientAtMs = dateOf(context) + clockSkewMs;
+  // Clients compute retention dates with their own clocks.
+  const clientAtMs = dateOf(context) + s3ClockSkewMsMax;
   const isConsented = isWithin(defaultRetention(versioning, clientAtMs));
   return (
     (isConsented ? undefined : checkBeyondDefault("lock an object beyond the bucket's default retention")) ??

@@ -2,7 +2,7 @@
  * Checks that a new file or version fits within the owner's limits, and chooses which older versions to delete to make
  * room.
  */
-import { must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
+import { must, ok, recentVersionsMax, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
@@ -13,7 +13,7 @@ import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { holdsAppData } from "../../tree/places/app-data.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
-import { pushedOut, recentVersionsMax } from "../../tree/versions/version-retention.ts";
+import { pushedOut } from "../../tree/versions/version-retention.ts";
 import { olderBytesOf, versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { checkQuota, fitsQuota } from "../checks/quota.ts";
 import { decideRoom } from "../deletion/eviction.ts";

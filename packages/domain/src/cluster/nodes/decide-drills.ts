@@ -1,4 +1,4 @@
-import { hourMs, ok } from "@holdfast/base";
+import { drillDelayMsMax, hourMs, ok } from "@holdfast/base";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
@@ -25,7 +25,6 @@ const drillKinds = new Map<number, StoredDrillKind>([
 ]);
 const durationMsMin = 5000;
 const durationMsMax = hourMs;
-const delayMsMax = 10_000;
 
 type StartDrill = AdminCommandOf<"startDrill">;
 
@@ -50,7 +49,7 @@ export function decideStartDrill(tables: TableReader, wanted: WantedDrill, conte
   if (durationMs < durationMsMin || durationMs > durationMsMax)
     return refuse("invalidArgument", "A drill must last between 5 s and 1 hour.");
   const isSlow = drillKind === "slow";
-  if (isSlow && (delayMs < 1 || delayMs > delayMsMax))
+  if (isSlow && (delayMs < 1 || delayMs > drillDelayMsMax))
     return refuse("invalidArgument", "The delay of a slow disk must be between 1 ms and 10 s.");
   const obstacle = obstacleOf(tables, { nodeId, name: found.value.name, drillKind }, context);
   if (obstacle !== undefined) return obstacle;

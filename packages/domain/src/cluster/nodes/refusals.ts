@@ -1,4 +1,4 @@
-import { ok, type Result } from "@holdfast/base";
+import { ok, reasonLengthMax, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -32,8 +32,6 @@ export function replicasText(count: number): string {
 function groupDigits(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, "\u202f");
 }
-
-const reasonLengthMax = 200;
 
 /** Returns an error message if text that an administrator entered is invalid, or undefined if it is valid. */
 export function flawOfText(text: string, what: string): string | undefined {

@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError, ok, phrase, type AccountPrincipal } from "@holdfast/base";
+import {
+  formatBytes,
+  HoldfastError,
+  ok,
+  phrase,
+  pinnedVersionsMax,
+  versionNameLengthMax,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/versions";
 import { VersionSchema } from "@holdfast/proto/model/v1/model";
@@ -61,13 +69,6 @@ import { noteSave } from "../recent/list.ts";
 import { saveActivity } from "./activity.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
 
-/**
- * The maximum number of pinned versions of one file. It is well below `recentVersionsMax`, so that there is always room
- * for recent versions.
- */
-export const pinnedVersionsMax = 20;
-const nameLengthMax = 100;
-
 interface FileVersion extends LocatedEntry {
   readonly version: Version;
 }
@@ -128,9 +129,9 @@ function decidePinVersion(
 ): DecideResult {
   const { entryId, versionId, isKept } = command;
   const name = isKept ? (command.name ?? version.name) : "";
-  if (name.length > nameLengthMax || /\p{Cc}/u.test(name))
+  if (name.length > versionNameLengthMax || /\p{Cc}/u.test(name))
     return invalid(
-      phrase("The name of a version must be one line of at most {limit} characters.", { limit: nameLengthMax }),
+      phrase("The name of a version must be one line of at most {limit} characters.", { limit: versionNameLengthMax }),
     );
   if (writer.restrictedWriterId !== undefined && version.name !== "" && name !== version.name)
     return refuse(

@@ -1,4 +1,4 @@
-import { asAccount, must } from "@holdfast/base";
+import { asAccount, must, pinnedVersionsMax, recentVersionsMax } from "@holdfast/base";
 import fc from "fast-check";
 import { beforeEach, expect, test } from "vitest";
 import { decideContinueEviction, decideRoom } from "../../changes/deletion/eviction.ts";
@@ -8,9 +8,8 @@ import { readerOf } from "../../store/tables.ts";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../../testing/domain-world.ts";
 import { entryTable, versionTable } from "../../tree/entries/entries.ts";
-import { recentVersionsMax, thinnedOut } from "../../tree/versions/version-retention.ts";
+import { thinnedOut } from "../../tree/versions/version-retention.ts";
 import { readVersion, versionsOf, writeVersion } from "../../tree/versions/versions.ts";
-import { pinnedVersionsMax } from "./feature.ts";
 import { decideThinVersions } from "./thinning.ts";
 
 const dayMs = 86_400_000;

@@ -1,4 +1,12 @@
-import { must, ok, phrase, wildcardLengthMax, wildcardLengthOf, type AccountPrincipal } from "@holdfast/base";
+import {
+  must,
+  ok,
+  phrase,
+  policyBytesMax,
+  wildcardLengthMax,
+  wildcardLengthOf,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import { PublicSource } from "@holdfast/proto/model/v1/link";
 import { bucketNamed } from "../../changes/objects/object-access.ts";
 import { objectNamed } from "../../changes/objects/object-history.ts";
@@ -30,16 +38,13 @@ import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { readVersion, writeVersion } from "../../tree/versions/versions.ts";
 import { hasPublicAcl, resolvePublicBucket } from "./public-access.ts";
 
-/** The size limit for a policy, as in Amazon S3. Its patterns and prefixes together have the same limit. */
-const policyLengthMax = 20 * 1024;
-
 function decideSetBucketPolicy(
   tables: TableReader,
   { bucket: name, policy, readPatterns, listPrefixes, denials }: CommandOf<"setBucketPolicy">,
   context: Publishing,
 ): DecideResult {
   const patterns = [...readPatterns, ...(denials?.readPatterns ?? [])];
-  if (Math.max(policy.length, [...patterns, ...listPrefixes].join().length) > policyLengthMax)
+  if (Math.max(policy.length, [...patterns, ...listPrefixes].join().length) > policyBytesMax)
     return refuse("tooLarge", "A bucket policy can have at most 20 KiB.");
   if (wildcardLengthOf(patterns) > wildcardLengthMax)
     return refuse(

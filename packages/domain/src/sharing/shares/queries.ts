@@ -1,5 +1,13 @@
 /** The queries that list shares, and that suggest people and groups to share with. */
-import { includesRole, reachesEntry, roleOf, roles, teamFoldersId, type AccountPrincipal } from "@holdfast/base";
+import {
+  granteesFoundMax,
+  includesRole,
+  reachesEntry,
+  roleOf,
+  roles,
+  teamFoldersId,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import {
   FindGranteesResponseSchema,
   ListHeldSharesResponseSchema,
@@ -31,8 +39,6 @@ import { firstIds } from "../../tree/entries/ids.ts";
 import { isNamed, listReceived } from "../../tree/listings/received-listing.ts";
 import { receivedEntries, shownEntry } from "../../tree/listings/shown.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-
-const suggestionsMax = 10;
 
 interface Asker extends Pick<QueryContext, "derive"> {
   readonly account: AccountPrincipal;
@@ -135,7 +141,7 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
     const isOthersGuest = profile.isGuest === true && personOf(tables, id)?.invitedById !== account.userId;
     if (isOthersGuest && id !== namedId) continue;
     const isMatch = fold(profile.email).startsWith(wanted) || ` ${fold(profile.name)}`.includes(` ${wanted}`);
-    if ((isMatch || id === namedId) && grantees.push(profile) === suggestionsMax) break;
+    if ((isMatch || id === namedId) && grantees.push(profile) === granteesFoundMax) break;
   }
   return messageOf(FindGranteesResponseSchema, { grantees });
 }

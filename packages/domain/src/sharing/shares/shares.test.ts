@@ -1,5 +1,5 @@
 /** "Rule N" refers to the numbered rules of ADR 46. */
-import { asAccount, must, roles, sharedWithMeId } from "@holdfast/base";
+import { asAccount, must, recentVersionsMax, roles, sharedWithMeId } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -11,7 +11,6 @@ import { stepEntriesMax } from "../../files/copy/step.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
-import { recentVersionsMax } from "../../tree/versions/version-retention.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
 const [secretId, tripsId, innerId, fileId] = [4, 5, 6, 7] as const;

@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { must, recentVersionsMax } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { usedBytes } from "../../changes/checks/quota.ts";
@@ -7,13 +7,7 @@ import { decideThinVersions } from "../../files/versions/thinning.ts";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../testing/domain-world.ts";
 import { childNamed } from "../places/children.ts";
-import {
-  pushedOut,
-  recentVersionsMax,
-  sessionBoundariesMax,
-  type DatedVersion,
-  type Writer,
-} from "./version-retention.ts";
+import { pushedOut, sessionBoundariesMax, type DatedVersion, type Writer } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];

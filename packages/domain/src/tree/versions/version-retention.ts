@@ -1,4 +1,4 @@
-import { dayMs, hourMs, type AccountPrincipal } from "@holdfast/base";
+import { dayMs, hourMs, recentVersionsMax, type AccountPrincipal } from "@holdfast/base";
 import { writerIdOf } from "../../kernel/writer-ids.ts";
 import type { Version } from "./versions.ts";
 
@@ -18,11 +18,6 @@ export function isDispensable({ isKept, listedAs }: DatedVersion): boolean {
  * also protected from being deleted to free up space.
  */
 export const protectedMs = 30 * dayMs;
-
-/**
- * The maximum number of versions that are kept for each writer of a file, not counting the last version of each hour.
- */
-export const recentVersionsMax = 32;
 
 /** The maximum number of session boundaries that each writer of a file keeps in addition to `recentVersionsMax`. */
 export const sessionBoundariesMax = 100;

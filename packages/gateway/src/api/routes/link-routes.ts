@@ -1,6 +1,15 @@
 /** The routes that exist only for public links. See docs/reference/http-api.md. */
 import { create, fromJsonString, toJson } from "@bufbuild/protobuf";
-import { escapeHtml, formatBytes, HoldfastError, isHoldfastError, must, phrase, type Phrase } from "@holdfast/base";
+import {
+  escapeHtml,
+  formatBytes,
+  HoldfastError,
+  isHoldfastError,
+  must,
+  phrase,
+  senderNameLengthMax,
+  type Phrase,
+} from "@holdfast/base";
 import { translatePhrase, type Language } from "@holdfast/i18n";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
@@ -21,7 +30,6 @@ import { getContent } from "./download-route.ts";
 import { getThumbnail } from "./thumbnail-route.ts";
 
 const visitBytesMax = 8192;
-const senderNameLengthMax = 100;
 
 /** Reads the visitor's cookie, password, IP address and user agent from a request. */
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {

@@ -1,12 +1,10 @@
 /** Serves bucket policies, which can make a bucket or some of its prefixes public (ADR 113). */
+import { policyBytesMax } from "@holdfast/base";
 import { readWholeBody } from "../body.ts";
 import { S3Error } from "../errors.ts";
 import type { S3Request } from "../request.ts";
 import { field, sendDocument, sendEmpty } from "../xml.ts";
 import { parsePolicy } from "./policy-document.ts";
-
-/** The size limit for a policy, as in Amazon S3. */
-const policyBytesMax = 20 * 1024;
 
 /** Serves GetBucketPolicy, which returns the policy exactly as it was sent. Errors: NoSuchBucketPolicy. */
 export async function getBucketPolicy({ address, files, response }: S3Request): Promise<void> {

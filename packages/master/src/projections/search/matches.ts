@@ -1,4 +1,4 @@
-import { decodeFileTime, fileKinds, HoldfastError, safeInteger } from "@holdfast/base";
+import { decodeFileTime, emailBytesMax, fileKinds, HoldfastError, safeInteger } from "@holdfast/base";
 import type { SortedRow } from "@holdfast/domain/files";
 import { accountByEmail } from "@holdfast/domain/kernel";
 import { authorSetter, readWireEntry } from "@holdfast/domain/tree";
@@ -13,7 +13,6 @@ import type { SearchScope } from "./search-scope.ts";
 const charactersPerName = 8;
 /** The number of compared characters that cost as much as reading a row. */
 const charactersPerRow = 128;
-const emailLengthMax = 255;
 
 /** The part of the name index that a search examines. */
 interface Candidates {
@@ -83,7 +82,7 @@ function rowReader({ tables, treeBytesOf }: SearchScope, { order, newest, filter
 /** Returns the test for the person who last changed a file. It reads the tables, so it comes after all other tests. */
 function authorTest({ tables }: SearchScope, { filter }: SearchRequest): (entryId: number) => boolean {
   if (filter?.changedByEmail === undefined) return () => true;
-  const userId = accountByEmail(tables, filter.changedByEmail.slice(0, emailLengthMax))?.userId;
+  const userId = accountByEmail(tables, filter.changedByEmail.slice(0, emailBytesMax + 1))?.userId;
   const setAuthor = authorSetter(tables);
   return (entryId) => {
     const entry = readWireEntry(tables, entryId);

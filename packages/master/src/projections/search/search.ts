@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { decodeFileTime, fileKinds, HoldfastError, phrase } from "@holdfast/base";
+import { decodeFileTime, fileKinds, HoldfastError, phrase, searchLengthMax } from "@holdfast/base";
 import { sortedPage, type SortedPage, type SortedRow } from "@holdfast/domain/files";
 import { mapInSlices, pageLimit, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
@@ -19,7 +19,6 @@ import type { NameIndex } from "./name-index.ts";
 import { exactTest } from "./name-tests.ts";
 import { searchScope, type Asker, type SearchScope } from "./search-scope.ts";
 
-const textLengthMax = 255;
 /** A cursor is an entry id plus one. This value is added to it once the exact matches have ended. */
 const firstLooseCursor = 2n ** 62n;
 /** No entry id is below this cursor, so it comes after all exact and loose matches. */
@@ -35,10 +34,10 @@ export function* search(
   request: SearchRequest,
   asker: Asker,
 ): Slices<SearchResponse> {
-  if (request.text.length > textLengthMax)
+  if (request.text.length > searchLengthMax)
     throw new HoldfastError(
       "invalidArgument",
-      phrase("A search can have at most {count} characters.", { count: textLengthMax }),
+      phrase("A search can have at most {count} characters.", { count: searchLengthMax }),
     );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const scope = yield* searchScope(tables, names, asker, request.filter?.folderId ?? request.newest?.belowFolderId);

@@ -1,4 +1,4 @@
-import { commentLimits } from "@holdfast/base";
+import { commentLimits, senderNameLengthMax } from "@holdfast/base";
 import { useEffect, useId, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { flushSync } from "react-dom";
 import { isLinkPage } from "../../lib/base-path.ts";
@@ -158,7 +158,7 @@ function VisitorName(): ReactNode {
       autoComplete="name"
       defaultValue={name}
       autoFocus={name !== ""}
-      maxLength={100}
+      maxLength={senderNameLengthMax}
       pattern=".*\S.*"
       required
     />

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { handledElsewhere } from "@holdfast/base";
+import { handledElsewhere, senderNameLengthMax } from "@holdfast/base";
 import { EntryKind, EntrySchema } from "@holdfast/proto/model/v1/model";
 import { Check, Upload } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
@@ -54,7 +54,7 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
             ref={nameInput}
             id="sender"
             autoComplete="name"
-            maxLength={100}
+            maxLength={senderNameLengthMax}
             defaultValue={initialName}
             onBlur={({ target }) => target.value.trim() !== link.senderName && void saveSenderName()}
           />

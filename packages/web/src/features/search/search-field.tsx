@@ -1,3 +1,4 @@
+import { searchLengthMax } from "@holdfast/base";
 import { useNavigate, useRouter, useRouterState } from "@tanstack/react-router";
 import { Search } from "lucide-react";
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
@@ -63,7 +64,7 @@ export function SearchField(): ReactNode {
         placeholder={t("Search your files")}
         autoComplete="off"
         spellCheck={false}
-        maxLength={255}
+        maxLength={searchLengthMax}
         value={typed ?? urlText ?? ""}
         onChange={(event) => change(event.target.value)}
         onKeyDown={onKeyDown}

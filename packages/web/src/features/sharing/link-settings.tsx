@@ -1,4 +1,5 @@
 /** The settings of a public link. Each setting is a button that opens a small form. */
+import { linkPasswordCharacters } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
 import { CalendarDays, Check, HardDrive, LockKeyhole, MessageSquare, Users } from "lucide-react";
@@ -155,8 +156,8 @@ export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode 
       input={{
         type: "password",
         autoComplete: "new-password",
-        minLength: 4,
-        maxLength: 256,
+        minLength: linkPasswordCharacters.min,
+        maxLength: linkPasswordCharacters.max,
         onChange: ({ target }) => setPassword(target.value),
       }}
       onSave={() => onSave(password)}

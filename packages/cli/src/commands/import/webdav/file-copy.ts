@@ -1,6 +1,15 @@
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { counted, ignoringKinds, isHoldfastError, must, packedFileBytesMax } from "@holdfast/base";
+import {
+  counted,
+  ignoringKinds,
+  isHoldfastError,
+  must,
+  packedFileBytesMax,
+  pinnedVersionsMax,
+  recentVersionsMax,
+  versionNameLengthMax,
+} from "@holdfast/base";
 import { formatTime } from "../../../output.ts";
 import type { FileProgress } from "../../../progress.ts";
 import { readerOfStream } from "../../../transfer/byte-reader.ts";
@@ -18,8 +27,7 @@ import { reasons } from "./reasons.ts";
 import { versionsOf, type SourceVersion } from "./source.ts";
 
 /** Holdfast keeps this many recent or pinned versions of a file (docs/reference/file-rules.md). */
-const versionsMax = { copy: 32, pin: 20 } as const;
-const versionNameLengthMax = 100;
+const versionsMax = { copy: recentVersionsMax, pin: pinnedVersionsMax };
 /** How often a file is downloaded if it changes during every download. */
 const attemptsMax = 3;
 

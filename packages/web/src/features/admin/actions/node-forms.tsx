@@ -1,4 +1,12 @@
-import { dayMs, hourMs, minuteMs, secondMs } from "@holdfast/base";
+import {
+  dayMs,
+  drillDelayMsMax,
+  hourMs,
+  minuteMs,
+  nodeLabelLengthMax,
+  reasonLengthMax,
+  secondMs,
+} from "@holdfast/base";
 import { drillKinds, drillWords, type DrillWord } from "@holdfast/proto/fleet-words";
 import { useState, type ReactNode } from "react";
 import { admin, type FleetCommand } from "../admin-client.ts";
@@ -26,9 +34,6 @@ const drillTimes = [
   [5 * minuteMs, "5 minutes"],
   [10 * minuteMs, "10 minutes"],
 ] as const;
-const reasonLengthMax = 200;
-const labelLengthMax = 64;
-const drillDelayMsMax = 10_000;
 
 /** Starts moving all replicas off a node. */
 export function DrainForm({ node }: NodeFormProps): ReactNode {
@@ -154,8 +159,8 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
       done={`The zone and rack of ${node.name} were saved`}
     >
       <div className={styles.pair}>
-        <TextField label="Zone" value={zone} maxLength={labelLengthMax} onChange={setZone} />
-        <TextField label="Rack" value={rack} maxLength={labelLengthMax} onChange={setRack} />
+        <TextField label="Zone" value={zone} maxLength={nodeLabelLengthMax} onChange={setZone} />
+        <TextField label="Rack" value={rack} maxLength={nodeLabelLengthMax} onChange={setRack} />
       </div>
     </CommandForm>
   );

@@ -1,3 +1,4 @@
+import { searchLengthMax } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
 import { ChartNoAxesGantt, Folder, HardDrive, Search, Server } from "lucide-react";
 import { useId, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
@@ -64,7 +65,7 @@ export function AdminSearch(): ReactNode {
           placeholder={isNarrow ? "Machines, files, events" : "Search machines, files, events"}
           autoComplete="off"
           spellCheck={false}
-          maxLength={255}
+          maxLength={searchLengthMax}
           value={text}
           onChange={(event) => change(event.target.value)}
           onKeyDown={onKeyDown}

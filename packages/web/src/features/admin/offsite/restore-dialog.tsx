@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, nameBytesMax } from "@holdfast/base";
 import type { SnapshotItem } from "@holdfast/proto/offsite/v1/folder_restore";
 import { useState, type ReactNode } from "react";
 import { formatItems } from "../../../lib/format.ts";
@@ -56,7 +56,7 @@ export function RestoreDialog({ place, item, isOwnerDeleted, onStarted, onClose 
       <Field
         label="Name of the new folder"
         placeholder="Optional"
-        maxLength={255}
+        maxLength={nameBytesMax}
         hint="By default, the name ends with “restored” and the date of the snapshot."
         value={folderName}
         onChange={({ target }) => setFolderName(target.value)}

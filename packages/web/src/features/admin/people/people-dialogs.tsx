@@ -1,4 +1,4 @@
-import { findByEmail } from "@holdfast/base";
+import { findByEmail, groupNameLengthMax } from "@holdfast/base";
 import { useId, useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
 import { formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate, formatItems } from "../../../lib/format.ts";
@@ -134,7 +134,7 @@ function GroupField(): ReactNode {
       label="Group"
       name="group"
       placeholder="None"
-      maxLength={100}
+      maxLength={groupNameLengthMax}
       hint="Choose a group, or enter a new name to create one."
       suggestions={groups.map(({ name }) => ({ value: name, label: name }))}
     />

@@ -1,3 +1,4 @@
+import { implicitTlsPort } from "@holdfast/base";
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
 import { useEffect, useState, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
@@ -15,7 +16,6 @@ import pages from "../parts/pages.module.css";
 import { Setting } from "./setting.tsx";
 import styles from "./settings.module.css";
 
-const implicitTlsPort = 465;
 const emptyFields = { host: "", port: "587", user: "", password: "", sender: "", isImplicitTls: false };
 type Fields = typeof emptyFields;
 

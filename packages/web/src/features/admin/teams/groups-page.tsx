@@ -1,3 +1,4 @@
+import { groupNameLengthMax } from "@holdfast/base";
 import type { Group } from "@holdfast/proto/master/v1/teams";
 import { Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
@@ -72,7 +73,7 @@ function NameDialog({ group, onClose }: { readonly group?: Group; readonly onClo
         label="Name"
         name="name"
         defaultValue={group?.name}
-        maxLength={100}
+        maxLength={groupNameLengthMax}
         required
         hint="All users can see this name."
       />

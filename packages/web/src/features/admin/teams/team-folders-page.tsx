@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, includesRole, listWords, roles } from "@holdfast/base";
+import { formatBytes, groupNameLengthMax, HoldfastError, includesRole, listWords, roles } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { useNavigate } from "@tanstack/react-router";
 import { Plus } from "lucide-react";
@@ -104,7 +104,7 @@ function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamD
   const [title, verb] = team === undefined ? ["New team folder", "Create team folder"] : [team.name, "Save"];
   return (
     <FormDialog title={title} verb={verb} save={save} onClose={onClose}>
-      <Field label="Name" name="name" defaultValue={team?.name} maxLength={100} required />
+      <Field label="Name" name="name" defaultValue={team?.name} maxLength={groupNameLengthMax} required />
       <Field
         label="Storage quota (GB)"
         name="quota"

@@ -1,3 +1,4 @@
+import { eventFilterLengthMax } from "@holdfast/base";
 import { useId, useState, type ReactNode } from "react";
 import { formatClock } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -76,7 +77,7 @@ function Filters(): ReactNode {
         type="search"
         aria-label="Filter events"
         placeholder="Filter events"
-        maxLength={200}
+        maxLength={eventFilterLengthMax}
         value={text}
         onChange={(event) => setText(event.target.value)}
       />

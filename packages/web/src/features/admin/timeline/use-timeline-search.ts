@@ -1,3 +1,4 @@
+import { eventFilterLengthMax } from "@holdfast/base";
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { after } from "../../../lib/time.ts";
@@ -7,7 +8,6 @@ import { after } from "../../../lib/time.ts";
  * times.
  */
 const timeMsMax = 2 ** 45;
-const textLengthMax = 200;
 const draftDelayMs = 250;
 
 /** Returns the timeline's validated URL parameters, and a function that changes some of them. */
@@ -34,7 +34,7 @@ export function useTimelineSearch() {
  */
 function textOf(value: unknown): string | undefined {
   if (typeof value !== "string" && typeof value !== "number") return undefined;
-  return String(value).slice(0, textLengthMax) || undefined;
+  return String(value).slice(0, eventFilterLengthMax) || undefined;
 }
 
 /**

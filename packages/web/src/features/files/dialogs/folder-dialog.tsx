@@ -1,3 +1,4 @@
+import { searchLengthMax } from "@holdfast/base";
 import { FolderPlus } from "lucide-react";
 import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
@@ -86,7 +87,7 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
         className={styles.input}
         aria-label={t("Search folders")}
         placeholder={t("Search folders")}
-        maxLength={255}
+        maxLength={searchLengthMax}
         spellCheck={false}
         value={typed}
         onChange={(event) => setTyped(event.target.value)}

@@ -1,3 +1,4 @@
+import { versionNameLengthMax } from "@holdfast/base";
 import { useRef, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -34,7 +35,7 @@ export function VersionNameDialog({ dialog }: VersionNameDialogProps): ReactNode
           className={styles.input}
           defaultValue={dialog.name}
           aria-label={t("Version name")}
-          maxLength={100}
+          maxLength={versionNameLengthMax}
           onFocus={(event) => event.target.select()}
         />
         <p role="alert" className={styles.problem}>
