@@ -18,15 +18,8 @@ export { decideDropDamaged } from "./chunks/decide-damaged.ts";
 export { decideForgetReplicas } from "./chunks/decide-forget.ts";
 export { decideBeginMoves, decideCancelMoves } from "./chunks/decide-moves.ts";
 export { decidePlaceReplicas } from "./chunks/decide-placed.ts";
-export {
-  decideReplicaReport,
-  decideTrimExtra,
-  decideTrimGarbage,
-  trimGranted,
-  type HeldReplica,
-  type ReplicaReport,
-  type TrimReason,
-} from "./chunks/decide-replicas.ts";
+export { decideReplicaReport, type HeldReplica, type ReplicaReport } from "./chunks/decide-replicas.ts";
+export { decideTrimExtra, decideTrimGarbage, trimGranted, type TrimReason } from "./chunks/decide-trims.ts";
 export { decideGrantChunks, decideReleaseChunks } from "./chunks/decide.ts";
 export { countHealth } from "./chunks/health.ts";
 export { copySetsOfNode, countHeldReplicas, noteCopySet } from "./chunks/node-copy-sets.ts";
@@ -83,15 +76,13 @@ export { ChunkWorld } from "./chunks/testing/chunk-world.ts";
 export { MemoryTables } from "./chunks/testing/memory-tables.ts";
 export { decideRefuseUnlock, decideUnattended, decideUnlockNote, type UnlockNote } from "./encryption/decide.ts";
 export { judgeUnlock } from "./encryption/judge-unlock.ts";
+export { isBackupKeyConfirmed, isBackupKeySaved, readEncryptionSettings } from "./encryption/settings.ts";
 export {
   encryptionOf,
   findMachineByToken,
   hasUnlockSecret,
-  isBackupKeyConfirmed,
-  isBackupKeySaved,
   isEncrypted,
   isEncryptionInUse,
-  readEncryptionSettings,
   readEncryptionStatus,
   type MachineEncryptionRow,
 } from "./encryption/state.ts";

@@ -1,7 +1,7 @@
 /** Stores content as a new file, or as a new version if a file with the same name already exists. */
 import { crc32OfSmall, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import { trimGranted } from "../../cluster/chunks/decide-replicas.ts";
+import { trimGranted } from "../../cluster/chunks/decide-trims.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decideDropDamaged } from "./decide-damaged.ts";
-import { decideTrimExtra, decideTrimGarbage } from "./decide-replicas.ts";
+import { decideTrimExtra, decideTrimGarbage } from "./decide-trims.ts";
 import { chunkTable, corruptTable, isHeld } from "./tables.ts";
 import { ChunkWorld, nodeCount } from "./testing/chunk-world.ts";
 

@@ -1,7 +1,7 @@
 import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { trimIfProtected } from "./decide-replicas.ts";
+import { trimIfProtected } from "./decide-trims.ts";
 import { chunkTable, isTrimPending } from "./tables.ts";
 
 /**

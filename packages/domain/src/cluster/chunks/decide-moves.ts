@@ -6,7 +6,7 @@ import { machinesIn } from "../nodes/placement-nodes.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { copySetOf } from "./copy-set.ts";
 import { decidePlaceReplicas, type WantedReplica } from "./decide-placed.ts";
-import { trimIfProtected } from "./decide-replicas.ts";
+import { trimIfProtected } from "./decide-trims.ts";
 import { addsSpread, isFullyProtected } from "./protection.ts";
 import { chunkTable, memberIdsOf, moveTable, stripeTable } from "./tables.ts";
 

@@ -10,7 +10,7 @@ import { placementNodes } from "../nodes/placement-nodes.ts";
 import { isTrusted, standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import { copySetOf } from "./copy-set.ts";
-import { trimGranted } from "./decide-replicas.ts";
+import { trimGranted } from "./decide-trims.ts";
 import { planPlacement } from "./placement/plan.ts";
 import { failuresLeft, withoutReplica } from "./protection.ts";
 import { chunkTable, isCompactable, grantedTable } from "./tables.ts";

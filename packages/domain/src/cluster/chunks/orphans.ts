@@ -5,7 +5,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { holdsFileData, type CountedSet } from "./copy-set.ts";
-import { trimOf } from "./decide-replicas.ts";
+import { trimOf } from "./decide-trims.ts";
 import { failuresLeft, failuresWanted } from "./protection.ts";
 import { chunkTable, grantedTable, isTrimPending } from "./tables.ts";
 

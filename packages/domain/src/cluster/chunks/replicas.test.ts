@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { decideDropDamaged } from "./decide-damaged.ts";
-import { decideTrimExtra, decideTrimGarbage } from "./decide-replicas.ts";
+import { decideTrimExtra, decideTrimGarbage } from "./decide-trims.ts";
 import { decideReleaseChunks, decideReportBadReplica, grantLifetimeMs } from "./decide.ts";
 import {
   chunkTable,

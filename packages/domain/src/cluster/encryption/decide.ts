@@ -6,7 +6,8 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable, findAnyMachine, findMachine } from "../machines/state.ts";
-import { confirmedRecipientOf, encryptionOf, isEncrypted, readEncryptionSettings, type Unattended } from "./state.ts";
+import { confirmedRecipientOf, readEncryptionSettings, type Unattended } from "./settings.ts";
+import { encryptionOf, isEncrypted } from "./state.ts";
 
 const limitMsMax = 30 * dayMs;
 /** Several masters note the same unlock. Their notes count as one if they are at most this far apart. */

@@ -15,7 +15,8 @@ import { decideReport } from "../machines/decide-report.ts";
 import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
 import { decideRefuseUnlock, decideUnattended, decideUnlockNote } from "./decide.ts";
 import { judgeUnlock, type UnlockEvidence } from "./judge-unlock.ts";
-import { encryptionOf, findMachineByToken, isBackupKeySaved, readEncryptionStatus } from "./state.ts";
+import { isBackupKeySaved } from "./settings.ts";
+import { encryptionOf, findMachineByToken, readEncryptionStatus } from "./state.ts";
 
 const [firstKey = "", secondKey = ""] = ["a", "b"].map((letter) => `age1${letter.repeat(58)}`);
 const tokenSha256 = new Uint8Array(32).fill(9);

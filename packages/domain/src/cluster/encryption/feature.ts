@@ -13,13 +13,8 @@ import { clusterEpoch } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findAnyMachine } from "../machines/state.ts";
 import { isUnlocking } from "./decide.ts";
-import {
-  changeEncryption,
-  encryptionSettingsTable,
-  readEncryptionSettings,
-  readEncryptionStatus,
-  revokeUnlockSecret,
-} from "./state.ts";
+import { encryptionSettingsTable, readEncryptionSettings } from "./settings.ts";
+import { changeEncryption, readEncryptionStatus, revokeUnlockSecret } from "./state.ts";
 
 /** If an unlock is recorded more than this long after it happened, the timeline also states the delay. */
 const noteDelayMs = 15_000;

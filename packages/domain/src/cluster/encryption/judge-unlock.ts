@@ -1,4 +1,3 @@
-/** The rule that decides whether a locked machine receives its unlock secret (ADR 101). */
 import {
   RequestUnlockResponse_Verdict as Verdict,
   UnattendedUnlock_Mode as Mode,
@@ -6,7 +5,9 @@ import {
 import type { TableReader } from "../../store/tables.ts";
 import type { MachineRow } from "../machines/state.ts";
 import { intentDetailsTable, nodeIntent, nodeTable } from "../nodes/tables.ts";
-import { hasUnlockSecret, readEncryptionSettings } from "./state.ts";
+/** The rule that decides whether a locked machine receives its unlock secret (ADR 101). */
+import { readEncryptionSettings } from "./settings.ts";
+import { hasUnlockSecret } from "./state.ts";
 
 /** What one master knows about a machine from its own memory. */
 export interface UnlockEvidence {

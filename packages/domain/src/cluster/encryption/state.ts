@@ -1,13 +1,12 @@
 /** What the masters know about the encryption of each machine (ADR 101). */
-import { equalBytes, minuteMs } from "@holdfast/base";
-import { Protection, UnattendedUnlock_Mode, type UnlockOutcome } from "@holdfast/proto/encryption/v1/encryption";
-import type { EventOf } from "../../kernel/events.ts";
+import { equalBytes } from "@holdfast/base";
+import { Protection, type UnlockOutcome } from "@holdfast/proto/encryption/v1/encryption";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { clusterEpoch } from "../../kernel/state.ts";
 import { uint32Part } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, enumeration, flag, listOf, record, text, uint } from "../../store/value-codec.ts";
-import { backupKeyTable, listAllMachines, listMachines, type MachineRow } from "../machines/state.ts";
+import { listAllMachines, listMachines, type MachineRow } from "../machines/state.ts";
 import { listNodes } from "../nodes/tables.ts";
 
 export interface MachineEncryptionRow {
@@ -67,44 +66,6 @@ const emptyRow: MachineEncryptionRow = {
   notedAtMs: 0,
 };
 
-/** When machines are unlocked without approval. */
-export type Unattended = Omit<EventOf<"unattendedUnlockChanged">, "kind">;
-
-interface EncryptionSettings extends Unattended {
-  /** The public key of the last backup key that an administrator has entered. */
-  readonly confirmedRecipient: string;
-  /** The epoch in which a machine reported that key. */
-  readonly confirmedIdFloor: number;
-}
-
-/** The cluster's settings for encryption. The table has at most one row. */
-export const encryptionSettingsTable = defineTable({
-  name: "encryptionSettings",
-  tag: 0xc9,
-  keyParts: [],
-  value: record<EncryptionSettings>({
-    mode: enumeration(),
-    limitMs: uint,
-    confirmedRecipient: text,
-    confirmedIdFloor: uint,
-  }),
-});
-
-/** Returns the settings, or their defaults. */
-export function readEncryptionSettings(tables: TableReader): EncryptionSettings {
-  const unattended = { mode: UnattendedUnlock_Mode.UNSPECIFIED, limitMs: 30 * minuteMs };
-  return tables.get(encryptionSettingsTable, []) ?? { ...unattended, confirmedRecipient: "", confirmedIdFloor: 0 };
-}
-
-/**
- * Returns the public key of the backup key that an administrator is known to have, or an empty string. A confirmation
- * from an earlier epoch does not count, because a restore may have brought back a key that has been lost since.
- */
-export function confirmedRecipientOf(tables: TableReader): string {
-  const { confirmedRecipient, confirmedIdFloor } = readEncryptionSettings(tables);
-  return confirmedIdFloor === clusterEpoch(tables) ? confirmedRecipient : "";
-}
-
 /** Returns a machine's row, or a row without any encryption. */
 export function encryptionOf(tables: TableReader, machineId: number): MachineEncryptionRow {
   return tables.get(machineEncryptionTable, [machineId]) ?? emptyRow;
@@ -144,19 +105,6 @@ export function findMachineByToken(tables: TableReader, tokenSha256: Uint8Array)
 /** Whether Holdfast manages the disk key of any machine. */
 export function isEncryptionInUse(tables: TableReader): boolean {
   return listMachines(tables).some(({ machineId }) => encryptionOf(tables, machineId).hasDiskKey);
-}
-
-/** Whether an administrator has entered the current backup key on an encrypted machine. */
-export function isBackupKeyConfirmed(tables: TableReader): boolean {
-  return tables.get(backupKeyTable, [])?.recipient === confirmedRecipientOf(tables);
-}
-
-/**
- * Whether it is safe to depend on the current backup key alone. An administrator must have entered it, and must also
- * have deleted it from the cluster, because they may have read it from that very file.
- */
-export function isBackupKeySaved(tables: TableReader): boolean {
-  return isBackupKeyConfirmed(tables) && tables.get(backupKeyTable, [])?.holderId === 0;
 }
 
 /** Whether this protection means that the data is encrypted. */

@@ -5,7 +5,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { clusterClassOf, nextId, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { copySetOf } from "../chunks/copy-set.ts";
-import { relianceIn, trimOf } from "../chunks/decide-replicas.ts";
+import { relianceIn, trimOf } from "../chunks/decide-trims.ts";
 import { grantLifetimeMs } from "../chunks/decide.ts";
 import { replicasWanted } from "../chunks/protection.ts";
 import {

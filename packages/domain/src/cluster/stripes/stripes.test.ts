@@ -8,7 +8,7 @@ import { chunkAvailability } from "../chunks/availability.ts";
 import { copySetKey, copySetOf } from "../chunks/copy-set.ts";
 import { decideDropDamaged } from "../chunks/decide-damaged.ts";
 import { decideBeginMoves } from "../chunks/decide-moves.ts";
-import { decideTrimExtra, decideTrimGarbage } from "../chunks/decide-replicas.ts";
+import { decideTrimExtra, decideTrimGarbage } from "../chunks/decide-trims.ts";
 import { failuresLeft } from "../chunks/protection.ts";
 import {
   chunkTable,

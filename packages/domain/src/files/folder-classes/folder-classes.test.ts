@@ -1,6 +1,6 @@
 import { dayMs, must } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import { decideTrimExtra } from "../../cluster/chunks/decide-replicas.ts";
+import { decideTrimExtra } from "../../cluster/chunks/decide-trims.ts";
 import { readConversion } from "../../cluster/stripes/tables.ts";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import { ClassWorld, fleetCommand, folderClassRequest } from "../../testing/class-world.ts";
