@@ -131,6 +131,7 @@ export { roomForFiles, roomForUploads } from "./nodes/room.ts";
 export { freeBytesAmong, shareDisks } from "./nodes/shared-disks.ts";
 export {
   isExcused,
+  isFailedOrRemoved,
   readStandings,
   replicasCount,
   replicasStay,

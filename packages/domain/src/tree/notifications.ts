@@ -21,7 +21,7 @@ export interface StoredNotification {
   readonly datedAtMs: number;
   /** Identifies who caused the notification (see `activity/log/actors.ts`). */
   readonly actorId: number;
-  /** The name that a link visitor entered, if the actor is a visitor. A warning stores its id here. */
+  /** The name that a link's visitor entered. For other actors, this is `Notice.detail` as text, or empty. */
   readonly sender: string;
   readonly entryId: number;
   readonly role: Role;

@@ -61,7 +61,7 @@ function isAllowed(step: Step, was: CountedComment | undefined, is: CountedComme
   const mayComment = isVisitor
     ? linkId === principal.linkId && readLink(world.tables, linkId)?.allowsComments === true
     : includesRole(role, roles.commenter);
-  const isOwn = isVisitor ? writer.visitorId === principal.commentAuthorId : writer.userId === sender.userId;
+  const isOwn = isVisitor ? writer.visitorId === principal.commentAuthorId : writer.principalId === sender.userId;
   const isModerator = includesRole(role, roles.manager) && !sender.isRestricted;
   return mayComment && (isOwn || was?.text === is?.text || (is === undefined && isModerator));
 }

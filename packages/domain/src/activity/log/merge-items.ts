@@ -74,7 +74,7 @@ function mergedAt(items: readonly ActivityItem[], position: number, next: Activi
     lastFileId: next.lastFileId || item.lastFileId,
     count: item.count + 1,
     folderCount: item.folderCount + next.folderCount,
-    datedAtMs: next.datedAtMs,
+    lastDatedAtMs: next.lastDatedAtMs,
     sequence: next.sequence,
   });
 }

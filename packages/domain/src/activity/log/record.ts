@@ -92,12 +92,12 @@ function store(tables: Tables, action: AttributedAction, context: EvolveContext,
 }
 
 function newRow({ kind, sender = "", changerId, deviceId }: AttributedAction, item: ActivityItem): ActivityRow {
-  const { atMs, datedAtMs } = item;
-  const firstDatedAtMs = changerId === undefined || datedAtMs === atMs ? undefined : datedAtMs;
+  const { firstAtMs, lastDatedAtMs } = item;
+  const firstDatedAtMs = changerId === undefined || lastDatedAtMs === firstAtMs ? undefined : lastDatedAtMs;
   return {
     kind: kind.name,
-    firstAtMs: atMs,
-    lastAtMs: atMs,
+    firstAtMs,
+    lastAtMs: firstAtMs,
     sender,
     items: [item],
     changerId,
@@ -130,8 +130,8 @@ function itemOf(action: AttributedAction, context: EvolveContext, sequence: numb
     sourceSharedIds: source?.sharedIds ?? [],
     otherPartyId: action.otherPartyId ?? 0,
     role: action.role ?? 0,
-    atMs: context.atMs,
-    datedAtMs: dateOf(context),
+    firstAtMs: context.atMs,
+    lastDatedAtMs: dateOf(context),
     sequence,
   };
 }

@@ -66,7 +66,7 @@ export function lineOf(
   };
   return {
     kind: kind.name,
-    atMs: Math.max(...items.map(({ datedAtMs }) => datedAtMs)),
+    atMs: Math.max(...items.map(({ lastDatedAtMs }) => lastDatedAtMs)),
     ...sentenceFields(
       tables,
       { actorId, sender: isThroughLink ? row.sender : ruleAuthorOf(tables, group, reader.userId) },

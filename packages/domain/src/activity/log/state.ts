@@ -38,9 +38,9 @@ export interface ActivityItem {
   /** The role that the grantee was given, or 0 if the action gave no role. */
   readonly role: Role;
   /** Leader time of the first action. */
-  readonly atMs: number;
+  readonly firstAtMs: number;
   /** The date that is shown for the last action. */
-  readonly datedAtMs: number;
+  readonly lastDatedAtMs: number;
   /** The position of the last action among all actions in this owner's files. */
   readonly sequence: number;
 }
@@ -110,8 +110,8 @@ export const activityTable = defineTable({
         sourceSharedIds: listOf(uint),
         otherPartyId: uint,
         role: enumeration(),
-        atMs: uint,
-        datedAtMs: uint,
+        firstAtMs: uint,
+        lastDatedAtMs: uint,
         sequence: uint,
       }),
     ),

@@ -130,9 +130,9 @@ export class ActivityFilter {
   }
 
   /** Returns whether the reader was the owner, or held a share of one of these entries, at the time of an action. */
-  #hadAccess({ grantsAccess }: ActivityKind, { atMs }: ActivityItem, sharedIds: readonly number[]): boolean {
+  #hadAccess({ grantsAccess }: ActivityKind, { firstAtMs }: ActivityItem, sharedIds: readonly number[]): boolean {
     // A grantee sees the action that created their share, but nothing else from the same millisecond.
-    const beforeMs = grantsAccess === true ? atMs + 1 : atMs;
+    const beforeMs = grantsAccess === true ? firstAtMs + 1 : firstAtMs;
     const roleThen = (id: number) => {
       const share = this.#shareOn(id);
       return share !== undefined && share.atMs < beforeMs ? share.role : undefined;
@@ -177,5 +177,5 @@ function isAmongAdded(
  */
 function narrowToFile(item: ActivityItem, { entryId, entry }: LocatedEntry): ActivityItem {
   const name = entryId === item.entryId ? item.name : entry.name;
-  return { ...item, entryId, name, count: 1, folderCount: 0, datedAtMs: entry.createdAtMs, sequence: 0 };
+  return { ...item, entryId, name, count: 1, folderCount: 0, lastDatedAtMs: entry.createdAtMs, sequence: 0 };
 }

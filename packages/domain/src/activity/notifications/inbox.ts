@@ -15,7 +15,7 @@ import { holderOf } from "../../tree/access/held-shares.ts";
 import { entryWithFolderPath } from "../../tree/listings/shown.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "../../tree/notifications.ts";
 import { asSession } from "../../tree/places/team-folders.ts";
-import { clusterActorId, sentenceFields } from "../log/actors.ts";
+import { clusterActorId, sentenceFields, visitorActorId } from "../log/actors.ts";
 import { readAlerts, receivesAlerts } from "./alerts.ts";
 
 /** The maximum number of notifications that an inbox stores, and that a person is shown. */
@@ -78,8 +78,8 @@ function receivedBy(tables: TableReader, kinds: NotificationKinds, readerId: num
     for (const stored of tables.get(inboxTable, [recipientId])?.notifications ?? []) {
       const kind = must(kinds.get(stored.kind), "every stored kind of notification is declared");
       const isOwnAction = stored.actorId === readerId && kind.notifiesActor !== true;
-      if (stored.atMs >= joinedAtMs && !isOwnAction)
-        received.push({ ...stored, detail: Number(stored.sender), kind, readerId, recipientId });
+      const detail = stored.actorId === visitorActorId ? 0 : Number(stored.sender);
+      if (stored.atMs >= joinedAtMs && !isOwnAction) received.push({ ...stored, detail, kind, readerId, recipientId });
     }
   return received.sort(newestFirst);
 }

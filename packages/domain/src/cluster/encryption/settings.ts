@@ -37,17 +37,18 @@ export function readEncryptionSettings(tables: TableReader): EncryptionSettings 
 }
 
 /**
- * Returns the public key of the backup key that an administrator is known to have, or an empty string. A confirmation
- * from an earlier epoch does not count, because a restore may have brought back a key that has been lost since.
+ * Returns the public key of the backup key that an administrator is known to have, if any. A confirmation from
+ * an earlier epoch does not count, because a restore may have brought back a key that has been lost since.
  */
-export function confirmedRecipientOf(tables: TableReader): string {
+export function confirmedRecipientOf(tables: TableReader): string | undefined {
   const { confirmedRecipient, confirmedIdFloor } = readEncryptionSettings(tables);
-  return confirmedIdFloor === clusterEpoch(tables) ? confirmedRecipient : "";
+  return confirmedRecipient !== "" && confirmedIdFloor === clusterEpoch(tables) ? confirmedRecipient : undefined;
 }
 
 /** Whether an administrator has entered the current backup key on an encrypted machine. */
 export function isBackupKeyConfirmed(tables: TableReader): boolean {
-  return tables.get(backupKeyTable, [])?.recipient === confirmedRecipientOf(tables);
+  const confirmed = confirmedRecipientOf(tables);
+  return confirmed !== undefined && confirmed === tables.get(backupKeyTable, [])?.recipient;
 }
 
 /**

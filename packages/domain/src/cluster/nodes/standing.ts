@@ -6,7 +6,7 @@ import { listAllNodes, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
  * removed.
  */
 export function replicasCount(row: NodeRow): boolean {
-  return !row.isDown && row.intent !== nodeIntent.failed && row.intent !== nodeIntent.removed;
+  return !row.isDown && !isFailedOrRemoved(row);
 }
 
 /**
@@ -33,10 +33,14 @@ export function isExcused(row: NodeRow): boolean {
   return row.isDown && row.intent === nodeIntent.maintenance;
 }
 
+/** Whether a node has been declared failed or has been removed. */
+export function isFailedOrRemoved(row: NodeRow | undefined): boolean {
+  return row?.intent === nodeIntent.failed || row?.intent === nodeIntent.removed;
+}
+
 /** Whether a node has been neither declared failed nor removed. If it is down, it is expected to return. */
 export function isTrusted(tables: TableReader, nodeId: number): boolean {
-  const intent = tables.get(nodeTable, [nodeId])?.intent;
-  return intent !== nodeIntent.failed && intent !== nodeIntent.removed;
+  return !isFailedOrRemoved(tables.get(nodeTable, [nodeId]));
 }
 
 /**

@@ -24,7 +24,7 @@ export const offerUndo: OfferUndo = (tables, { account, found, nowMs }) => {
     if (!mayRewind || ownerId !== found.ownerId) return {};
     if (kind.undo === "rewind") {
       const rewind = rewinds.find(
-        ({ userId, startedAtMs }) => userId === actorId && startedAtMs === items[0]?.datedAtMs,
+        ({ userId, startedAtMs }) => userId === actorId && startedAtMs === items[0]?.lastDatedAtMs,
       );
       if (rewind === undefined || !visibleRewind(tables, account, rewind).ok) return {};
       return canUndo(tables, rewind, { account, nowMs })
@@ -44,7 +44,7 @@ export const offerUndo: OfferUndo = (tables, { account, found, nowMs }) => {
 function* termsOfLine(
   tables: TableReader,
   { kind, row, items }: ItemGroup,
-  subjectId: number,
+  listedEntryId: number,
 ): Slices<Omit<Terms, "entryId"> | undefined> {
   const { changerId: userId, deviceId = 0, firstDatedAtMs = row.firstAtMs } = row;
   const undoable = yield* mapInSlices(items, (item) =>
@@ -57,8 +57,8 @@ function* termsOfLine(
   return {
     // An item that combines several actions does not store the date of the first one. It is the row's only item for
     // that entry or folder, so the start of the row selects the same actions.
-    fromMs: Math.min(...undoable.map(({ count, datedAtMs }) => (count === 1 ? datedAtMs : firstDatedAtMs))),
-    toMs: Math.max(...undoable.map(({ datedAtMs }) => datedAtMs)) + 1,
+    fromMs: Math.min(...undoable.map(({ count, lastDatedAtMs }) => (count === 1 ? lastDatedAtMs : firstDatedAtMs))),
+    toMs: Math.max(...undoable.map(({ lastDatedAtMs }) => lastDatedAtMs)) + 1,
     changer: { userId, deviceId },
     keepsNew: false,
     filter: {
@@ -66,8 +66,8 @@ function* termsOfLine(
       entryIds: [...new Set(named.map(({ entryId }) => entryId))],
       addedToIds: [...new Set(undoable.filter(isRange).map(({ folderId }) => folderId))],
       // A line with a counter has all the actions of its row that happened in the listed folder.
-      withinId: undoable.some(isCounter) ? subjectId : 0,
-      subjectId: isSingle ? must(named[0], "it is named").entryId : subjectId,
+      withinId: undoable.some(isCounter) ? listedEntryId : 0,
+      subjectId: isSingle ? must(named[0], "it is named").entryId : listedEntryId,
     },
   };
 }

@@ -52,14 +52,15 @@ const asMember: Resource<Omit<Commenter, "found">> = (tables, principal) => {
   const account = ownAccount(tables, principal);
   if (!account.ok) return account;
   const { userId } = account.value;
-  return ok({ principal: account.value, writer: { userId, visitorId: 0, visitorName: "" }, chargedUserId: userId });
+  const writer = { principalId: userId, visitorId: 0, visitorName: "" };
+  return ok({ principal: account.value, writer, chargedUserId: userId });
 };
 
 function asVisitor(tables: TableReader, principal: LinkPrincipal): Result<Omit<Commenter, "found">, Refusal> {
   const { linkId, commentAuthorId = 0, senderName } = principal;
   const link = readLink(tables, linkId);
   if (link?.allowsComments !== true) return refuse("denied", phrase("This link does not allow comments."));
-  const writer = { userId: linkId, visitorId: commentAuthorId, visitorName: senderName };
+  const writer = { principalId: linkId, visitorId: commentAuthorId, visitorName: senderName };
   return ok({ principal, writer, chargedUserId: link.userId });
 }
 
@@ -100,7 +101,7 @@ export function isVisitor({ visitorId }: Writer): boolean {
 
 /** Returns whether a stored writer is the commenter. A visitor stays the same person after entering another name. */
 export function isOwnWriter({ writer }: Commenter, other: Writer): boolean {
-  return writer.userId === other.userId && writer.visitorId === other.visitorId;
+  return writer.principalId === other.principalId && writer.visitorId === other.visitorId;
 }
 
 /**

@@ -156,12 +156,12 @@ function addToTotals(tables: Tables, entryId: number, comment: CommentRecord, si
     tables.set(commentUsageTable, [id], { ...usage, ...totals });
   };
   addToUsage(comment.chargedUserId, isVisitor(comment.writer) ? bytes : 0);
-  if (isVisitor(comment.writer)) addToUsage(comment.writer.userId, 0);
+  if (isVisitor(comment.writer)) addToUsage(comment.writer.principalId, 0);
 }
 
 /** Counts one change against the rate limit of an account or a link. */
-function countChange(tables: Tables, { userId }: Writer, { atMs }: EvolveContext): void {
-  const usage = commentUsageOf(tables, userId);
+function countChange(tables: Tables, { principalId }: Writer, { atMs }: EvolveContext): void {
+  const usage = commentUsageOf(tables, principalId);
   const busyUntilMs = Math.max(usage.busyUntilMs, atMs) + commentRate.intervalMs;
-  tables.set(commentUsageTable, [userId], { ...usage, busyUntilMs });
+  tables.set(commentUsageTable, [principalId], { ...usage, busyUntilMs });
 }

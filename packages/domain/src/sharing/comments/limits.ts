@@ -31,7 +31,8 @@ export function commentBytes({ text, writer }: Pick<CommentRecord, "text" | "wri
 /** Returns a refusal if an account, or the visitors of a link together, have changed comments too quickly. */
 export function checkRate(tables: TableReader, { writer }: Commenter, atMs: number): Refused | undefined {
   const { intervalMs, burstMax } = commentRate;
-  if (commentUsageOf(tables, writer.userId).busyUntilMs + intervalMs <= atMs + burstMax * intervalMs) return undefined;
+  if (commentUsageOf(tables, writer.principalId).busyUntilMs + intervalMs <= atMs + burstMax * intervalMs)
+    return undefined;
   return refuse("tooBusy", phrase("Too many comments were sent in a short time. Wait a minute and try again."));
 }
 

@@ -130,7 +130,7 @@ function describeAuthor(tables: TableReader, reader: Commenter, writer: Writer) 
 /** Describes an author in full, including an account's id and e-mail address. */
 function identifyAuthor(tables: TableReader, writer: Writer) {
   if (isVisitor(writer)) return { kind: CommentAuthorKind.VISITOR, name: writer.visitorName, isGuest: false };
-  const { userId } = writer;
+  const userId = writer.principalId;
   const person = personOf(tables, userId);
   if (person === undefined) return { kind: CommentAuthorKind.DELETED_ACCOUNT, name: "", isGuest: false };
   const { name, email } = person;

@@ -48,7 +48,7 @@ export function* listMentionable(
   text: string,
 ): Slices<ListMentionablePeopleResponse> {
   const wanted = fold(text.trim());
-  const examinedIds = new Set([commenter.writer.userId]);
+  const examinedIds = new Set([commenter.writer.principalId]);
   const people = [];
   const candidates = mayListShares(tables, commenter) ? peopleWithShares : knownPeople;
   for (const userId of candidates(tables, commenter)) {
@@ -76,11 +76,11 @@ function* peopleWithShares(tables: TableReader, { found }: Commenter): Generator
 function* knownPeople(tables: TableReader, { found, writer }: Commenter): Generator<number> {
   const { entryId, ownerId, sharedIds } = found;
   yield ownerId;
-  for (const sharedId of sharedIds) yield tables.get(shareTable, [sharedId, writer.userId])?.grantedById ?? 0;
+  for (const sharedId of sharedIds) yield tables.get(shareTable, [sharedId, writer.principalId])?.grantedById ?? 0;
   for (const threadId of commentsOfFile(tables, entryId).threadIds) {
     const thread = must(tables.get(threadTable, [entryId, threadId]), "a listed thread exists");
     for (const comment of commentsOf(tables, entryId, thread))
-      yield* [comment.writer.userId, ...comment.mentionedUserIds];
+      yield* [comment.writer.principalId, ...comment.mentionedUserIds];
   }
 }
 
@@ -90,11 +90,11 @@ export function participantsOf(
   { found, writer }: Commenter,
   comments: readonly CommentRecord[],
 ): readonly number[] {
-  const authorIds = comments.map((comment) => comment.writer.userId);
+  const authorIds = comments.map((comment) => comment.writer.principalId);
   const userIds = new Set([...authorIds, ...comments.flatMap(({ mentionedUserIds }) => mentionedUserIds)]);
   const participantIds: number[] = [];
   for (const userId of userIds) {
-    if (userId === writer.userId || !seesComments(tables, userId, found.entryId)) continue;
+    if (userId === writer.principalId || !seesComments(tables, userId, found.entryId)) continue;
     if (participantIds.push(userId) === recipientsMax) break;
   }
   return participantIds;
@@ -111,6 +111,6 @@ export function responsibleFor(tables: TableReader, { found, writer, chargedUser
   const isUploaderKnown = uploaderId !== undefined && seesComments(tables, uploaderId, entryId);
   const ids = new Set(isUploaderKnown ? [uploaderId] : representativesOf(tables, ownerId));
   if (personOf(tables, chargedUserId) !== undefined) ids.add(chargedUserId);
-  ids.delete(writer.userId);
+  ids.delete(writer.principalId);
   return [...ids];
 }

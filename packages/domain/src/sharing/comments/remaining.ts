@@ -23,7 +23,7 @@ export function remainingComments(tables: TableReader, notice: AddressedNotice):
     for (const commentId of tables.get(threadTable, [entryId, threadId])?.commentIds.toReversed() ?? []) {
       const { writer } = must(tables.get(commentTable, [entryId, commentId]), "a thread's comments exist");
       const isByVisitor = actorId === visitorActorId && writer.visitorName === sender;
-      if (isVisitor(writer) ? isByVisitor : writer.userId === actorId) foundCount++;
+      if (isVisitor(writer) ? isByVisitor : writer.principalId === actorId) foundCount++;
       if (foundCount === count || ++examinedCount === examinedCommentsMax) return count;
     }
   return foundCount;
@@ -38,7 +38,7 @@ export function quoteComment(
   const text = commentIds
     .slice(-examinedCommentsMax)
     .flatMap((commentId) => tables.get(commentTable, [entryId, commentId]) ?? [])
-    .filter(({ writer }) => (isVisitor(writer) ? actor === undefined : writer.userId === actor?.id))
+    .filter(({ writer }) => (isVisitor(writer) ? actor === undefined : writer.principalId === actor?.id))
     .findLast(({ createdAtMs, editedAtMs }) => createdAtMs === atMs || editedAtMs === atMs)?.text;
   return text !== undefined && text.length > quoteLengthMax ? `${text.slice(0, quoteLengthMax).toWellFormed()}…` : text;
 }

@@ -22,7 +22,7 @@ export type ArchivedThread = NonNullable<EventOf<"threadRestored">["thread"]>;
  */
 export function archivedThreadsOf(tables: TableReader, entryId: number, keepsAccounts: boolean): ArchivedThread[] {
   const archived = (writer: typeof nobody) =>
-    keepsAccounts && writer.visitorId === 0 ? writer : { ...writer, userId: 0 };
+    keepsAccounts && writer.visitorId === 0 ? writer : { ...writer, principalId: 0 };
   return commentsOfFile(tables, entryId).threadIds.map((threadId) => {
     const thread = must(tables.get(threadTable, [entryId, threadId]), "a listed thread exists");
     const comments = commentsOf(tables, entryId, thread).map((comment) => ({

@@ -1,7 +1,7 @@
 import type { DomainEvent } from "../../kernel/events.ts";
 
 const thread = { entryId: 3, threadId: 1, linkId: 5 };
-const writer = { userId: 5, visitorId: 77, visitorName: "Kim" };
+const writer = { principalId: 5, visitorId: 77, visitorName: "Kim" };
 const content = { text: "Bigger, please", searchFilter: new Uint8Array(32).fill(1), mentionedUserIds: [2] };
 
 /** One sample of each event about comments. */

@@ -13,9 +13,9 @@ import { blob, listOf, nested, record, text, uint } from "../../store/value-code
 export type Writer = PlainOf<CommentWriter>;
 
 /** The value of `ThreadRecord.resolver` while a thread is open. */
-export const nobody: Writer = { userId: 0, visitorId: 0, visitorName: "" };
+export const nobody: Writer = { principalId: 0, visitorId: 0, visitorName: "" };
 
-const writerField = nested<Writer>({ userId: uint, visitorId: uint, visitorName: text });
+const writerField = nested<Writer>({ principalId: uint, visitorId: uint, visitorName: text });
 
 /** One comment or reply. See `holdfast.events.v1.CommentAdded`. */
 export interface CommentRecord {

@@ -1,6 +1,6 @@
 /** What the leader tells a machine about the connections between it and the other machines. */
 import { adviceText } from "@holdfast/base";
-import { nodeIntent, nodeTable, type MachineRow, type NodeRow } from "@holdfast/domain/cluster";
+import { isFailedOrRemoved, nodeTable, type MachineRow, type NodeRow } from "@holdfast/domain/cluster";
 import type { TableReader } from "@holdfast/domain/store";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { checkOutgoing, checkReachable } from "../overview/connection-problems.ts";
@@ -8,7 +8,7 @@ import { checkOutgoing, checkReachable } from "../overview/connection-problems.t
 function runningNodes(tables: TableReader, observer: FleetObserver, nodeIds: readonly number[]): readonly NodeRow[] {
   return nodeIds
     .flatMap((nodeId) => (observer.isHeard(nodeId) ? (tables.get(nodeTable, [nodeId]) ?? []) : []))
-    .filter(({ intent }) => intent !== nodeIntent.failed && intent !== nodeIntent.removed);
+    .filter((row) => !isFailedOrRemoved(row));
 }
 
 /** Whether one of these nodes is running, but no other machine has connected to it yet. */

@@ -42,10 +42,10 @@ function findIndispensable<Group>(
     .filter(({ unreachableReason }) => unreachableReason === "");
   const readable = readableNodes(view);
   const writableIds = new Set(readable.filter(isWritable).map(({ nodeId }) => nodeId));
-  const lastHolders = findLastHolders(view, readable, groupOf);
+  const neededForReads = findGroupsNeededForReads(view, readable, groupOf);
   const gateways = new Set(servingGateways(machines, view.reachability).map(groupOf));
   const outageOf = (group: Group, members: readonly Machine[]): Outage | undefined => {
-    if (lastHolders.has(group)) return "filesUnreadable";
+    if (neededForReads.has(group)) return "filesUnreadable";
     const masterIds = members.flatMap((machine) => machine.masterIds);
     const votesLeft = voters.filter(({ masterId }) => !masterIds.includes(masterId)).length;
     if (votesLeft < voters.length && 2 * votesLeft <= voterIds.length) return "majorityLost";
@@ -75,43 +75,45 @@ function isWritable({ intent, diskState }: Node): boolean {
 }
 
 /** Returns the groups without which at least one chunk that is readable now could neither be read nor decoded. */
-function findLastHolders<Group>(
+function findGroupsNeededForReads<Group>(
   { machines, sets }: OverviewInput,
   readable: readonly Node[],
   groupOf: (machine: Machine) => Group,
 ): ReadonlySet<Group> {
-  const ownerOf = new Map(machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)));
-  const holderOf = new Map(readable.map(({ nodeId }) => [nodeId, ownerOf.get(nodeId)]));
-  const lastHolders = new Set<Group>();
-  const isUp = (nodeId: number): boolean => holderOf.has(nodeId);
+  const groupOfNode = new Map(
+    machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)),
+  );
+  const groupOfReadable = new Map(readable.map(({ nodeId }) => [nodeId, groupOfNode.get(nodeId)]));
+  const needed = new Set<Group>();
+  const isUp = (nodeId: number): boolean => groupOfReadable.has(nodeId);
   for (const set of sets) {
     if (set.heldCount === 0 || !holdsFileData(set)) continue;
     if (set.stripe === undefined) {
-      const holder = onlyHolder(set.nodeIds, holderOf);
-      if (holder !== undefined) lastHolders.add(holder);
+      const group = onlyGroup(set.nodeIds, groupOfReadable);
+      if (group !== undefined) needed.add(group);
     } else if (failuresLeft(set, isUp) >= 0) {
-      for (const holder of nodesOf(set).map((nodeId) => holderOf.get(nodeId))) {
-        if (holder === undefined || lastHolders.has(holder)) continue;
-        if (failuresLeft(set, (nodeId) => isUp(nodeId) && holderOf.get(nodeId) !== holder) < 0) lastHolders.add(holder);
+      for (const group of nodesOf(set).map((nodeId) => groupOfReadable.get(nodeId))) {
+        if (group === undefined || needed.has(group)) continue;
+        if (failuresLeft(set, (nodeId) => isUp(nodeId) && groupOfReadable.get(nodeId) !== group) < 0) needed.add(group);
       }
     }
   }
-  return lastHolders;
+  return needed;
 }
 
 /**
  * Returns the group that holds all readable replicas, or undefined if no single group does. This function runs for
  * every copy set, so it avoids allocating memory.
  */
-function onlyHolder<Group>(
+function onlyGroup<Group>(
   nodeIds: readonly number[],
-  holderOf: ReadonlyMap<number, Group | undefined>,
+  groupOfReadable: ReadonlyMap<number, Group | undefined>,
 ): Group | undefined {
   let only: Group | undefined;
   for (const nodeId of nodeIds) {
-    const holder = holderOf.get(nodeId);
-    only ??= holder;
-    if (holder !== undefined && holder !== only) return undefined;
+    const group = groupOfReadable.get(nodeId);
+    only ??= group;
+    if (group !== undefined && group !== only) return undefined;
   }
   return only;
 }

@@ -34,13 +34,13 @@ const indexGaps: Partial<Record<IndexState, string>> = {
 export function PhotosPage(): ReactNode {
   return (
     <Sheet title={pageTitle(t("Photos"))} lead={<SheetTitle>{t("Photos")}</SheetTitle>}>
-      <Timeline folderId={0} />
+      <Timeline />
     </Sheet>
   );
 }
 
-/** Shows the photos and videos below a folder by date. Pass the folder's id as the `key`. */
-export function Timeline({ folderId }: { readonly folderId: number }): ReactNode {
+/** Shows the photos and videos below a folder, or all of them, by date. Pass the folder's id as the `key`. */
+export function Timeline({ folderId }: { readonly folderId?: number }): ReactNode {
   const { loaded, indexState = IndexState.UNSPECIFIED, years, failure, load, retry, jumpTo } = usePhotos(folderId);
   const tick = useDrive((state) => state.tick);
   // The server does not know the viewer's time zone, so its order can differ slightly.
@@ -108,7 +108,7 @@ function infoOf(photo: Photo | undefined): RowInfo | undefined {
 }
 
 /** Fills a map with the whole timeline, and returns the ids. */
-async function loadAll(folderId: number, all: Map<number, Photo>): Promise<number[]> {
+async function loadAll(folderId: number | undefined, all: Map<number, Photo>): Promise<number[]> {
   const photos: Photo[] = [];
   for (let hasMore = true; hasMore;) {
     const page = await loadPage(folderId, { after: photos.at(-1) });

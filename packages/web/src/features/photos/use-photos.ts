@@ -16,9 +16,13 @@ const reloadEveryMs = { photos: 500, years: 3000 };
 const pollEveryMs = { incomplete: 1500, link: 20_000 };
 
 /** Loads a page, and puts its entries into the drive store. The server's errors are passed on. */
-export async function loadPage(folderId: number, { after, isAscending = false }: PageRequest, generation = 0) {
+export async function loadPage(
+  folderId: number | undefined,
+  { after, isAscending = false }: PageRequest,
+  generation = 0,
+) {
   const position = after && { afterTimeMs: BigInt(after.timeMs), afterId: BigInt(after.id) };
-  const page = await photoClient.listPhotos({ folderId: BigInt(folderId), isAscending, ...position });
+  const page = await photoClient.listPhotos({ folderId: BigInt(folderId ?? 0), isAscending, ...position });
   storeEntries(
     page.photos.flatMap(({ entry, pairedEntry }) => [entry ?? [], pairedEntry ?? []].flat().map(entryFromWire)),
   );
@@ -48,10 +52,10 @@ interface State {
 }
 
 /**
- * Loads the timeline of a folder, or of all files if `folderId` is 0, and follows changes. Call `load` in an effect
+ * Loads the timeline of a folder, or of all files if `folderId` is undefined, and follows changes. Call `load` in an effect
  * after each render, with the ids of the photos on or near the screen.
  */
-export function usePhotos(folderId: number) {
+export function usePhotos(folderId: number | undefined) {
   const [{ start, loaded, indexState, isLoading = false, failed }, setState] = useState<State>({ start: {} });
   const [pollCount, setPollCount] = useState(0);
   const poll = () => setPollCount((count) => count + 1);
@@ -69,7 +73,7 @@ export function usePhotos(folderId: number) {
   }, [isIncomplete]);
   const years = useQuery({
     queryKey: ["photoYears", folderId],
-    queryFn: ({ signal }) => photoClient.listPhotoYears({ folderId: BigInt(folderId) }, { signal }),
+    queryFn: ({ signal }) => photoClient.listPhotoYears({ folderId: BigInt(folderId ?? 0) }, { signal }),
   });
   useRefetchOnChange(years, useThrottled(generation, reloadEveryMs.years));
 
