@@ -67,7 +67,7 @@ export function describeUpload(tables: TableReader, chunkId: number): readonly U
   return [
     create(UnreadableUploadSchema, {
       uploadId: row.holderUploadId,
-      ownerEmail: userName(tables, resolveOwnerId(tables, upload.uploaderId).ownerId),
+      ownerEmail: userName(tables, resolveOwnerId(tables, upload.receiverId ?? upload.uploaderId).ownerId),
       path: pathOf([upload, ...lineageOf(tables, upload.parentId)]),
       unreadable: unreadableToWire[chunkAvailability(tables, chunkId, row)],
       chunkId: BigInt(chunkId),

@@ -10,6 +10,7 @@ import type { UnreadableCursor } from "@holdfast/proto/fsck/v1/fsck";
 import { expect, it } from "vitest";
 import { applyWithoutLog } from "../../recovery/offline-master.ts";
 import { TestMaster } from "../../testing/test-master.ts";
+import { describeUpload } from "./describe-unreadable.ts";
 import { listUnreadable } from "./list-unreadable.ts";
 import { whyOrphansAreKept, type OrphansView } from "./orphans-kept.ts";
 
@@ -77,6 +78,19 @@ it("lists every unreadable version once, in short pages, also for a chunk with m
     { path: "/saved", ownerEmail: "ann@example.org" },
   ]);
   expect(pauseCount).toBeGreaterThan(1);
+});
+
+it("lists a visitor's upload under the owner of its folder", () => {
+  const { world, userId, rootId, lose } = cluster();
+  const [uploadId, chunks] = ["a".repeat(32), world.written(10)];
+  world.must(startUpload({ uploadId, userId, parentId: rootId }));
+  const part = { part: 0, chunks, lengthBytes: 10, sha256: new Uint8Array(32) };
+  world.must({ kind: "storeUploadPart", uploadId, userId, ...part });
+  const upload = must(world.tables.get(uploadTable, [uploadId]), "it was started");
+  world.tables.set(uploadTable, [uploadId], { ...upload, uploaderId: 99, receiverId: userId });
+  const { chunkId } = must(chunks[0], "it was written");
+  lose([chunkId]);
+  expect(describeUpload(world.tables, chunkId)).toMatchObject([{ ownerEmail: "ann@example.org" }]);
 });
 
 it("deletes only the requested versions that are unreadable, and keeps a file's readable versions", () => {
