@@ -6,7 +6,7 @@ import { joinBytes, mebibyte } from "@holdfast/base";
 import type { BytePlan } from "./byte-plan.ts";
 import { bytesAt, viewOf } from "./bytes.ts";
 
-/** A chain of sectors is cut off at this length, because the chains of a damaged file can be circular. */
+/** A longer chain of sectors is refused, because the chains of a damaged file can be circular. */
 const chainBytesMax = 2 * mebibyte;
 const lastSectorNumber = 0xff_ff_ff_fa;
 /** The header lists this many sectors of the allocation table. A chain of further sectors lists the others. */
@@ -56,7 +56,8 @@ function chainReader(header: DataView): (first: number) => BytePlan<Uint8Array> 
   }
   return function* (first) {
     const pieces: Uint8Array[] = [];
-    for (let number = first; number <= lastSectorNumber && pieces.length * sectorBytes < chainBytesMax;) {
+    for (let number = first; number <= lastSectorNumber;) {
+      if (pieces.length * sectorBytes >= chainBytesMax) throw new RangeError("a chain of sectors is too long");
       const sector = yield* read(number);
       pieces.push(bytesAt(sector, 0, sector.byteLength));
       const table = yield* readTableSector(Math.floor(number / numbersPerSector));

@@ -64,3 +64,8 @@ test.each([
 ])("%s without an image has no thumbnail", async (name, bytes) => {
   expect(await make(fileInMemory(name, bytes), "small")).toBeUndefined();
 });
+
+test("a Revit preview that is too long to be read completely is refused", async () => {
+  const bytes = revitOf({ "RevitPreview4.0": Buffer.concat([png, Buffer.alloc(3_000_000)]) });
+  await expect(make(fileInMemory("house.rvt", bytes), "small")).rejects.toThrow("too long");
+});

@@ -120,28 +120,16 @@ export const backupSnapshots = defineCommand({
     }));
     output.document({ snapshots: listed, snapshotCount, unreadableSnapshotIds });
     if (contents === undefined) return output.note("The target has not been read yet. Add --refresh to read it now.");
-    const rows = listed.map(
-      ({
-        snapshotId,
-        createdAt,
-        fileCount,
-        fileBytes,
-        uploadedBytes,
-        isComplete,
-        isDamaged,
-        isDiverged,
-        isForeign,
-      }) => [
-        snapshotId.slice(0, shownIdLength),
-        formatTime(Date.parse(createdAt)),
-        String(fileCount),
-        formatBytes(Number(fileBytes)),
-        formatBytes(Number(uploadedBytes)),
-        [!isComplete && "incomplete", isDamaged && "damaged", isDiverged && "diverged", isForeign && "never expires"]
-          .filter((note) => note !== false)
-          .join(", "),
-      ],
-    );
+    const rows = listed.map(({ isComplete, isDamaged, isDiverged, isForeign, ...snapshot }) => [
+      snapshot.snapshotId.slice(0, shownIdLength),
+      formatTime(Date.parse(snapshot.createdAt)),
+      String(snapshot.fileCount),
+      formatBytes(Number(snapshot.fileBytes)),
+      formatBytes(Number(snapshot.uploadedBytes)),
+      [!isComplete && "incomplete", isDamaged && "damaged", isDiverged && "diverged", isForeign && "never expires"]
+        .filter((note) => note !== false)
+        .join(", "),
+    ]);
     const unreadable = unreadableSnapshotIds.map((id) => [
       id.slice(0, shownIdLength),
       "unknown",
@@ -152,5 +140,7 @@ export const backupSnapshots = defineCommand({
     ]);
     if (rows.length + unreadable.length === 0) return output.line(`${name} has no snapshots yet.`);
     output.line(formatTable(["ID", "TIME", "FILES", "SIZE", "UPLOADED", "NOTES"], [...rows, ...unreadable]));
+    if (contents.snapshotCount > rows.length)
+      output.note(`Only the newest ${rows.length} of the ${contents.snapshotCount} snapshots are listed.`);
   },
 });

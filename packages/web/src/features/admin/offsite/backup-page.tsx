@@ -89,11 +89,12 @@ function TargetCard({ target, allJobs }: { readonly target: Target; readonly all
   const oldest = snapshots.findLast(
     (snapshot) => !snapshot.isForeign && snapshotVerdict(snapshot, target.status).tone === "ok",
   );
+  const atLeast = snapshots.length < (snapshotCount ?? 0) ? "at least " : "";
   const facts = [
     placeText(settings),
     snapshotCount !== undefined && formatItems(snapshotCount, "snapshot"),
     storedBytes !== undefined && `${formatBytes(Number(storedBytes))} used on the target`,
-    oldest !== undefined && `restores go back to ${formatDate(Number(oldest.createdAtMs))}`,
+    oldest !== undefined && `restores go back ${atLeast}to ${formatDate(Number(oldest.createdAtMs))}`,
   ];
   return (
     <section className={styles.target} aria-label={name}>
