@@ -52,16 +52,16 @@ export function SettingForm(props: SettingFormProps): ReactNode {
   const id = useId();
   const form = useRef<HTMLFormElement>(null);
   const [isTyped, setTyped] = useState(false);
-  const { isAsking, ask, proceed } = useUnsavedQuestion(isUnsaved);
-  useEffect(() => void (isAsking && form.current?.querySelector("input")?.focus()), [isAsking]);
-  const finish = () => {
-    onClose();
-    proceed();
-  };
   const { mutate, error, isPending } = useMutation({
     mutationFn: (action: () => Promise<unknown>) => action(),
     onSuccess: finish,
   });
+  const { isAsking, ask, proceed } = useUnsavedQuestion(isUnsaved, isPending);
+  useEffect(() => void (isAsking && form.current?.querySelector("input")?.focus()), [isAsking]);
+  function finish(): void {
+    onClose();
+    proceed();
+  }
   const leave: LeaveForm = (action) => (isTyped && isUnsaved ? ask(action) : action());
   useImperativeHandle(props.leave, () => leave);
   const Input = input.type === "password" ? PasswordInput : "input";
@@ -105,13 +105,11 @@ export function SettingForm(props: SettingFormProps): ReactNode {
 }
 
 /** Holds back actions while a value is unsaved. `proceed` runs the last action that was held back. */
-function useUnsavedQuestion(isUnsaved: boolean) {
-  const [isAsked, setAsked] = useState(false);
-  const held = useRef<() => void>(undefined);
-  const [ask] = useState(() => (action: () => void) => {
-    held.current = action;
-    setAsked(true);
-  });
+function useUnsavedQuestion(isUnsaved: boolean, isSaving: boolean) {
+  const [held, setHeld] = useState<() => void>();
+  const [ask] = useState(() => (action: () => void) => setHeld(() => action));
+  // The user has typed the saved value again, so the question no longer applies.
+  if (held !== undefined && !isUnsaved && !isSaving) setHeld(undefined);
   useEffect(() => (isUnsaved ? holdUnsavedInput(ask) : undefined), [isUnsaved, ask]);
   useBlocker({
     disabled: !isUnsaved,
@@ -120,5 +118,5 @@ function useUnsavedQuestion(isUnsaved: boolean) {
       return true;
     },
   });
-  return { isAsking: isAsked && isUnsaved, ask, proceed: () => held.current?.() };
+  return { isAsking: held !== undefined && isUnsaved, ask, proceed: () => held?.() };
 }
