@@ -1,6 +1,7 @@
 import { encodingNames, type Encoding } from "@holdfast/text";
 import { lazy, memo, Suspense, useDeferredValue, useImperativeHandle, useRef, useState } from "react";
 import type { ReactNode } from "react";
+import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -108,7 +109,7 @@ function saveStatusOf({ isSaving, isChanged }: Editing): string {
 }
 
 function describeFormat({ encoding, hasBom, lineEnd }: Draft["format"]): string {
-  const name = encodingNames[encoding];
+  const name = encodingLabel(encodingNames[encoding]);
   return `${hasBom ? t("{encoding} with BOM", { encoding: name }) : name} · ${lineEndNames[lineEnd]}`;
 }
 

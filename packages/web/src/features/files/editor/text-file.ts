@@ -1,7 +1,8 @@
-/** Reads the versions of a text file that the editor needs. */
 import { HoldfastError } from "@holdfast/base";
 import { encodingNames, type Encoding } from "@holdfast/text";
 import { versionUrl } from "../../../lib/addresses.ts";
+/** Reads the versions of a text file that the editor needs. */
+import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { fetchFromGateway } from "../preview/documents/fetch-from-gateway.ts";
@@ -27,7 +28,7 @@ export async function openDraft(entryId: number, encoding: Encoding): Promise<Dr
       "invalidArgument",
       t(
         "Parts of the file are not valid {encoding}, so saving it would damage them. Choose another encoding in the viewer.",
-        { encoding: encodingNames[encoding] },
+        { encoding: encodingLabel(encodingNames[encoding]) },
       ),
     );
   return { ...file, ...parsed };

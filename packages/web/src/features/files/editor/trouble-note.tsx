@@ -1,5 +1,6 @@
 import { encodingNames } from "@holdfast/text";
 import { lazy, Suspense, useState, type ReactNode } from "react";
+import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { saveFile } from "../../../ui/saving/save-file.ts";
@@ -42,7 +43,7 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
   const text =
     trouble.kind === "encoding"
       ? t("Your changes were not saved, because the text contains characters that {encoding} doesn’t support.", {
-          encoding: encodingNames[draft.format.encoding],
+          encoding: encodingLabel(encodingNames[draft.format.encoding]),
         })
       : explainSaveProblem(trouble);
   return (

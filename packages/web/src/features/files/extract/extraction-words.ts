@@ -6,6 +6,7 @@ import {
   type ExtractionNotice,
 } from "@holdfast/proto/extraction/v1/model";
 import { encodingNames } from "@holdfast/text";
+import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 
@@ -26,7 +27,9 @@ const labels: Readonly<Record<NameEncoding, string>> = {
 
 /** The display name of each encoding for file names, in the order of a menu. */
 export const nameEncodingLabels: ReadonlyMap<string, string> = new Map(
-  nameEncodings.toSorted((one, other) => labels[one].localeCompare(labels[other])).map((one) => [one, labels[one]]),
+  nameEncodings
+    .map((one) => [one, encodingLabel(labels[one])] as const)
+    .sort(([, one], [, other]) => one.localeCompare(other)),
 );
 
 /** Whether an extraction has not ended yet. */
@@ -100,7 +103,10 @@ export function remarksOf({ progress, notices }: Extraction): readonly string[] 
 
 /** Says what happened to an item. */
 export function noticeText({ reason, newName: name, encoding = "" }: ExtractionNotice): string {
-  const texts: Readonly<Partial<Record<NoticeReason, string>>> = {
+  const unsupported = t("Skipped, because its format is not supported. Download the archive to open it.");
+  const texts: Readonly<Record<NoticeReason, string>> = {
+    [NoticeReason.UNSPECIFIED]: unsupported,
+    [NoticeReason.UNSUPPORTED]: unsupported,
     [NoticeReason.NAME_TAKEN]: t("Saved as “{name}”, because a different item has this name.", { name }),
     [NoticeReason.NAME_INVALID]: t("Saved as “{name}”, because this name is not allowed.", { name }),
     [NoticeReason.LINK]: t("Skipped, because it is a link."),
@@ -119,5 +125,6 @@ export function noticeText({ reason, newName: name, encoding = "" }: ExtractionN
       "No photo date was applied, because the export’s dates are missing, unreadable or ambiguous.",
     ),
   };
-  return texts[reason] ?? t("Skipped, because its format is not supported. Download the archive to open it.");
+  // A newer gateway can send a reason that this build does not know.
+  return texts[reason] ?? unsupported;
 }

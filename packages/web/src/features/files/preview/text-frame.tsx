@@ -1,5 +1,6 @@
 import { encodingNames, encodings, type Encoding } from "@holdfast/text";
 import type { ReactNode } from "react";
+import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import { EditButton } from "../editor/edit-button.tsx";
 import type { DriveEntry } from "../model/entry.ts";
@@ -34,7 +35,7 @@ export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): R
               <select value={encoding} onChange={({ target }) => chooseEncoding(target.value as Encoding)}>
                 {encodings.map((one) => (
                   <option key={one} value={one}>
-                    {encodingNames[one]}
+                    {encodingLabel(encodingNames[one])}
                   </option>
                 ))}
               </select>
