@@ -50,6 +50,7 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
   },
   grantee: async ({ session, typed, signal }) => {
     const { grantees } = await session.shares.findGrantees({ text: typed }, { signal });
+    // A list of the maximum length may be incomplete.
     return grantees.length < granteesFoundMax ? grantees.map(({ email, name }) => email || name) : [];
   },
   received: (question) => receivedNames(question, false),

@@ -27,8 +27,6 @@ export async function reportSkippedShares(
     output.note(`skipped: ${path} (${reason === "teamFolder" ? "team folder" : "shared with you"})`);
   if (skipped.length === 0) return;
   const folders = [...new Set(skipped.map(({ path }) => `"${splitPath(path).folder}"`))].toSorted().join(" ");
-  const explanation = isRoot
-    ? '"/" contains only your own files.'
-    : `"/${sharedWithMeName}" does not contain team folders.`;
-  output.note(`${explanation} To download these too, run: holdfast get -r ${folders} FOLDER`);
+  const cause = isRoot ? '"/" contains only your own files.' : `"/${sharedWithMeName}" does not contain team folders.`;
+  output.note(`${cause} To download these too, run: holdfast get -r ${folders} FOLDER`);
 }

@@ -1,4 +1,4 @@
-import { nodeLabelLengthMax } from "@holdfast/base";
+import { labelLengthMax } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, notInitialised, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
@@ -8,7 +8,7 @@ import { checkReplication } from "../setup/initialise.ts";
 import { findNode } from "./refusals.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
-const labelPattern = new RegExp(`^[A-Za-z0-9._-]{0,${nodeLabelLengthMax}}$`);
+const labelPattern = new RegExp(`^[A-Za-z0-9._-]{0,${labelLengthMax}}$`);
 
 /** Changes a node's zone and rack. Errors: `notFound`, `precondition` (removed), `invalidArgument`. */
 export function decideLabel(tables: TableReader, request: AdminCommandOf<"labelNode">): DecideResult {
@@ -18,7 +18,7 @@ export function decideLabel(tables: TableReader, request: AdminCommandOf<"labelN
   if (!labelPattern.test(zone) || !labelPattern.test(rack)) {
     return refuse(
       "invalidArgument",
-      `A zone or rack name can have at most ${nodeLabelLengthMax} letters, digits, dots, dashes or underscores.`,
+      `A zone or rack name can have at most ${labelLengthMax} letters, digits, dots, dashes or underscores.`,
     );
   }
   if (found.value.zone === zone && found.value.rack === rack) return unchanged;

@@ -5,6 +5,7 @@ import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import { defineCommand, defineEvent, defineQuery, defineReaction, unannounced } from "../../kernel/feature.ts";
 import { decided, notFound } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
+import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, trashableEntry } from "../../tree/access/access.ts";
 import { recordTombstone } from "../../tree/past/tombstones.ts";
@@ -22,7 +23,7 @@ function decideSyncProgress(
   { account: { userId }, atMs }: DecideContext & { readonly account: AccountPrincipal },
 ): DecideResult {
   const { tokenSha256, runIndex, changedFolderId, pairingKey, clearedIndex, waitingFolderId, relistsWaiting } = command;
-  const password = tokenSha256.length === 32 ? tables.get(appPasswordTable, [tokenSha256]) : undefined;
+  const password = isSha256(tokenSha256) ? tables.get(appPasswordTable, [tokenSha256]) : undefined;
   if (password?.userId !== userId) return notFound("appPassword");
   const hasEarlierRuns = password.firstSync !== undefined && atMs - password.createdAtMs > newPasswordMsMax;
   const progress = { runIndex, versionIds: command.versionIds.slice(-versionIdsMax), changedFolderId };

@@ -82,6 +82,7 @@ function rowReader({ tables, treeBytesOf }: SearchScope, { order, newest, filter
 /** Returns the test for the person who last changed a file. It reads the tables, so it comes after all other tests. */
 function authorTest({ tables }: SearchScope, { filter }: SearchRequest): (entryId: number) => boolean {
   if (filter?.changedByEmail === undefined) return () => true;
+  // The extra character keeps an address that is too long from matching an account.
   const userId = accountByEmail(tables, filter.changedByEmail.slice(0, emailBytesMax + 1))?.userId;
   const setAuthor = authorSetter(tables);
   return (entryId) => {

@@ -80,10 +80,8 @@ function findGroupsNeededForReads<Group>(
   readable: readonly Node[],
   groupOf: (machine: Machine) => Group,
 ): ReadonlySet<Group> {
-  const groupOfNode = new Map(
-    machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)),
-  );
-  const groupOfReadable = new Map(readable.map(({ nodeId }) => [nodeId, groupOfNode.get(nodeId)]));
+  const groups = new Map(machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)));
+  const groupOfReadable = new Map(readable.map(({ nodeId }) => [nodeId, groups.get(nodeId)]));
   const needed = new Set<Group>();
   const isUp = (nodeId: number): boolean => groupOfReadable.has(nodeId);
   for (const set of sets) {

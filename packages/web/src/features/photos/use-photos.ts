@@ -52,8 +52,8 @@ interface State {
 }
 
 /**
- * Loads the timeline of a folder, or of all files if `folderId` is undefined, and follows changes. Call `load` in an effect
- * after each render, with the ids of the photos on or near the screen.
+ * Loads the timeline of a folder, or of all files if `folderId` is undefined, and follows changes. Call `load` in an
+ * effect after each render, with the ids of the photos on or near the screen.
  */
 export function usePhotos(folderId: number | undefined) {
   const [{ start, loaded, indexState, isLoading = false, failed }, setState] = useState<State>({ start: {} });

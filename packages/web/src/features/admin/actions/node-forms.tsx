@@ -1,12 +1,4 @@
-import {
-  dayMs,
-  drillDelayMsMax,
-  hourMs,
-  minuteMs,
-  nodeLabelLengthMax,
-  reasonLengthMax,
-  secondMs,
-} from "@holdfast/base";
+import { dayMs, drillDelayMsMax, hourMs, labelLengthMax, minuteMs, reasonLengthMax, secondMs } from "@holdfast/base";
 import { drillKinds, drillWords, type DrillWord } from "@holdfast/proto/fleet-words";
 import { useState, type ReactNode } from "react";
 import { admin, type FleetCommand } from "../admin-client.ts";
@@ -159,8 +151,8 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
       done={`The zone and rack of ${node.name} were saved`}
     >
       <div className={styles.pair}>
-        <TextField label="Zone" value={zone} maxLength={nodeLabelLengthMax} onChange={setZone} />
-        <TextField label="Rack" value={rack} maxLength={nodeLabelLengthMax} onChange={setRack} />
+        <TextField label="Zone" value={zone} maxLength={labelLengthMax} onChange={setZone} />
+        <TextField label="Rack" value={rack} maxLength={labelLengthMax} onChange={setRack} />
       </div>
     </CommandForm>
   );

@@ -1,4 +1,4 @@
-import { hourMs, nodeLabelLengthMax } from "@holdfast/base";
+import { hourMs, labelLengthMax } from "@holdfast/base";
 import type { CreateJoinTokenResponse } from "@holdfast/proto/drive/v1/drive";
 import { useState, type ReactNode } from "react";
 import { problemOf, useMutation } from "../../../lib/query.ts";
@@ -184,7 +184,7 @@ function ZoneField({ zone, onChange }: { zone: string; onChange: (zone: string) 
       <input
         className={form.input}
         aria-label="Zone"
-        maxLength={nodeLabelLengthMax}
+        maxLength={labelLengthMax}
         placeholder={zones.length === 0 ? "house, office, …" : "New zone"}
         value={zone}
         onChange={(event) => onChange(event.target.value.trim())}
