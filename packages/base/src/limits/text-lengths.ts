@@ -1,16 +1,18 @@
-/** The maximum lengths of texts that people enter. Servers enforce them, and forms stay within them. */
-
+/** The maximum length of an e-mail address. */
 export const emailBytesMax = 254;
 /** A short password is acceptable, because guesses are rate-limited and also require the link's secret URL. */
 export const linkPasswordCharacters = { min: 4, max: 256 } as const;
-/** This also applies to the names of team folders. */
+/** The maximum length of the name of a group or a team folder. */
 export const groupNameLengthMax = 100;
-/** This applies to the name that the visitor of a link enters. */
+/** The maximum length of the name that a link's visitor enters. */
 export const senderNameLengthMax = 100;
+/** The maximum length of the name of a pinned version. */
 export const versionNameLengthMax = 100;
+/** The maximum length of a search for files. */
 export const searchLengthMax = 255;
+/** The maximum length of each filter of the event log. */
 export const eventFilterLengthMax = 200;
-/** This applies to the names of zones and racks. */
+/** The maximum length of a node's zone or rack. */
 export const labelLengthMax = 63;
-/** This applies to the reason that an administrator gives for a change to a node. */
+/** The maximum length of the reason that an administrator gives for a change to a node. */
 export const reasonLengthMax = 200;

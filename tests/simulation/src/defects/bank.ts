@@ -125,11 +125,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "deadReplicaCounts",
     what: "replicas on dead nodes count as live",
     patches: [
-      inDomain(
-        "cluster/nodes/standing.ts",
-        "!row.isDown && row.intent !== nodeIntent.failed",
-        "row.intent !== nodeIntent.failed",
-      ),
+      inDomain("cluster/nodes/standing.ts", "!row.isDown && !isFailedOrRemoved(row)", "!isFailedOrRemoved(row)"),
     ],
   },
   {

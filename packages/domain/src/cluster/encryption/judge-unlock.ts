@@ -1,3 +1,4 @@
+/** The rule that decides whether a locked machine receives its unlock secret (ADR 101). */
 import {
   RequestUnlockResponse_Verdict as Verdict,
   UnattendedUnlock_Mode as Mode,
@@ -5,7 +6,6 @@ import {
 import type { TableReader } from "../../store/tables.ts";
 import type { MachineRow } from "../machines/state.ts";
 import { intentDetailsTable, nodeIntent, nodeTable } from "../nodes/tables.ts";
-/** The rule that decides whether a locked machine receives its unlock secret (ADR 101). */
 import { readEncryptionSettings } from "./settings.ts";
 import { hasUnlockSecret } from "./state.ts";
 

@@ -1,7 +1,7 @@
+/** Reads the versions of a text file that the editor needs. */
 import { HoldfastError } from "@holdfast/base";
 import { encodingNames, type Encoding } from "@holdfast/text";
 import { versionUrl } from "../../../lib/addresses.ts";
-/** Reads the versions of a text file that the editor needs. */
 import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import type { DriveEntry } from "../model/entry.ts";
