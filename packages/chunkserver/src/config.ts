@@ -68,7 +68,7 @@ export const chunkserverDefaults = {
     bytesPerSecondMin: mebibyte,
     foregroundCountMax: 4,
     idleMs: secondMs,
-    againAfterMs: dayMs,
+    sessionIntervalMs: dayMs,
     saveIntervalMs: 30 * secondMs,
   },
   replicate: {
@@ -91,7 +91,7 @@ export const chunkserverDefaults = {
 /** Settings for a scrubber that reads every replica once in `periodMs`. */
 export function scrubPolicyFor(periodMs: number): ScrubPolicy {
   const { scrub } = chunkserverDefaults;
-  return { ...scrub, periodMs, againAfterMs: Math.min(scrub.againAfterMs, periodMs / 2) };
+  return { ...scrub, periodMs, sessionIntervalMs: Math.min(scrub.sessionIntervalMs, periodMs / 2) };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { HoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Random, Rest, Timers } from "@holdfast/runtime";
 import type { NodeDisksPorts } from "./disks/node-disks.ts";
 
 /** Shown to administrators, so that they can tell machines apart. */
@@ -17,6 +17,8 @@ export interface ChunkserverPorts extends NodeDisksPorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
+  /** If it is absent, the node never rests. */
+  readonly rest?: Rest | undefined;
   readonly network: Network;
   readonly logger: Logger;
   readonly metrics: Metrics;

@@ -9,6 +9,7 @@ import {
 } from "@holdfast/proto/chunk/v1/chunk";
 import { ChunkParityService } from "@holdfast/proto/chunk/v1/stripe";
 import { serve, type Listener } from "@holdfast/rpc";
+import { AgreedRest, neverRests, type RestState } from "@holdfast/runtime";
 import type { ChunkserverConfig } from "./config.ts";
 import { DiskWatch } from "./disks/disk-watch.ts";
 import { failHungWrites } from "./disks/hung-writes.ts";
@@ -56,6 +57,9 @@ export interface Chunkserver {
   stop(): Promise<void>;
 }
 
+/** The ports as the parts of a node see them. A node rests only while its machine and the masters do. */
+type NodePorts = Omit<ChunkserverPorts, "rest"> & { readonly rest: RestState };
+
 /**
  * Starts a chunkserver. If a step fails, the steps before it are undone. Errors: wrongCluster, precondition
  * (directory in use, disks not mounted, port taken, identity missing), diskFailed.
@@ -83,6 +87,7 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
     leaderTrashRetentionMs: () => leaderTrashRetentionMs,
   });
   const meter = new LatencyMeter(clock);
+  meter.onRequest(() => realPorts.rest?.keepAwake());
   const background = new MeasuredStore(store, { meter, clock, isTimed: false });
   const throttle = new CopyThrottle({ ...ports, meter, store, policy: config.replicate.throttle });
   throttle.start();
@@ -142,13 +147,14 @@ function wrapPorts(config: ChunkserverConfig, realPorts: ChunkserverPorts, clean
   const watched = failHungWrites(realPorts.disk, realPorts.timers, dataDirectories);
   cleanup.defer(watched.stop);
   const drills = new Drills({ ...realPorts, disk: watched.disk, dataDirectories });
-  return { drills, ports: { ...realPorts, disk: drills.disk, network: drills.network } };
+  const rest = cleanup.use(new AgreedRest(realPorts.clock, realPorts.rest ?? neverRests));
+  return { drills, ports: { ...realPorts, disk: drills.disk, network: drills.network, rest } };
 }
 
 /** Creates the parts that read from other nodes in order to store replicas and parity. They share one rate limit. */
 function createFetchers(
   { replicate: limits }: ChunkserverConfig,
-  deps: ChunkserverPorts &
+  deps: NodePorts &
     Pick<ReplicatorOptions, "store" | "throttle" | "listener"> & {
       readonly node: () => NodeInfo;
       readonly leaderAddress: () => string | undefined;
@@ -163,7 +169,7 @@ function createFetchers(
 /** Opens the store on the usable disks, and watches the disks as soon as one of them does not work. */
 async function openStore(
   config: ChunkserverConfig,
-  ports: ChunkserverPorts,
+  ports: NodePorts,
   deps: Required<
     Pick<FileChunkStoreOptions, "listener" | "clusterId" | "isSwapped" | "hasCurrentFormat" | "leaderTrashRetentionMs">
   > & { readonly disks: NodeDisks; readonly cleanup: AsyncDisposableStack },
@@ -194,7 +200,7 @@ function dataDirectoriesOf(config: ChunkserverConfig): readonly string[] {
 /** Locks the usable data directories and reads the node's identity. */
 async function claimDirectories(
   config: ChunkserverConfig,
-  ports: ChunkserverPorts,
+  ports: NodePorts,
   cleanup: AsyncDisposableStack,
 ): Promise<{
   readonly disks: NodeDisks;
@@ -227,7 +233,7 @@ async function claimDirectories(
 /** Collects the information about this process that is included in every heartbeat. */
 function senderOf(
   config: ChunkserverConfig,
-  ports: ChunkserverPorts,
+  ports: NodePorts,
   { listener, identity }: { readonly listener: Listener; readonly identity: NodeIdentity },
 ): ReportSender {
   const host = ports.hostIdentity();
@@ -263,7 +269,7 @@ function createStatusMetrics(metrics: Metrics, store: ChunkStore): () => void {
 
 function listen(
   config: ChunkserverConfig,
-  ports: ChunkserverPorts,
+  ports: NodePorts,
   deps: {
     readonly store: ChunkStore;
     readonly node: () => NodeInfo;

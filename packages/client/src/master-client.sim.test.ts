@@ -59,6 +59,7 @@ async function withMasters(
       } as unknown as ServiceHandlers<typeof QueryService>;
       const watch: ServiceHandlers<typeof WatchService> = {
         claimGatewayName: () => expect.unreachable("the client claims no name"),
+        keepAwake: () => expect.unreachable("the client claims no name"),
         async *watch(request, { signal }) {
           if (request.fromIndex === silentIndex && name === "m2")
             await new Promise((end) => signal.addEventListener("abort", end));

@@ -1,6 +1,13 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
-import { decodePhrase, errorReasonOf, HoldfastError, must, tinyFileBytesMax } from "@holdfast/base";
+import {
+  decodePhrase,
+  errorReasonOf,
+  HoldfastError,
+  ignoreHoldfastError,
+  must,
+  tinyFileBytesMax,
+} from "@holdfast/base";
 import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
@@ -21,10 +28,11 @@ import { OffsiteJobService } from "@holdfast/proto/master/v1/offsite";
 import type { Principal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
-import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
+import { KeepAwakeRequestSchema, WatchService, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
+import type { Clock, Rest } from "@holdfast/runtime";
 import { CommandCaller } from "./command-caller.ts";
 import { isFollowerQuery, OwnMaster } from "./own-master.ts";
 import type { RequestScope } from "./request-scope.ts";
@@ -90,6 +98,8 @@ export interface MasterClient {
    * `BackupService` are passed on.
    */
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Keeps the cluster awake for a few seconds, because an administrator is watching it. Calling it often is cheap. */
+  keepAwake(): void;
   /** Ends the client's background checks. */
   stop(): void;
 }
@@ -100,6 +110,7 @@ export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeadin
   readonly timeoutMs?: number;
   /** Returns the addresses of the masters that run on this machine. By default there are none. */
   readonly ownAddresses?: () => readonly string[];
+  readonly rest?: Rest | undefined;
 }
 
 /**
@@ -110,6 +121,7 @@ export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeadin
 const commandTimeoutMs = 40_000;
 const queryTimeoutMsDefault = 15_000;
 const leaderProbeTimeoutMs = 1000;
+const keepAwakeIntervalMs = 2000;
 /** How long the master on this machine may work on a query before the leader is asked instead. */
 const ownQueryTimeoutMs = 5000;
 
@@ -120,6 +132,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
   const { network, ownAddresses = () => [] } = options;
   const own = new OwnMaster({ ...options, ownAddresses, caller });
   const commandCall = ({ requestId, signal, span, retryForMs: timeoutMs = commandTimeoutMs }: RequestScope) => {
+    options.rest?.keepAwake();
     own.noteActivity();
     return { timeoutMs, requestId, signal, span };
   };
@@ -149,7 +162,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         if (answer.case === "done") stagedBytesMax = answer.value.stagedBytesMax ?? stagedBytesMax;
       return answers.map(resultOf);
     },
-    queries: ownQueriesFirst(leaderQueries(QueryService, caller, timeoutMs), own, network),
+    queries: ownQueriesFirst(leaderQueries(QueryService, caller, timeoutMs), own, options),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
     control: leaderQueries(FleetControlService, caller, timeoutMs),
     history: leaderQueries(HistoryService, caller, timeoutMs),
@@ -164,6 +177,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         network.client(OffsiteJobService, caller.leaderAddress()).readSnapshot(request, call),
     },
     watch: (fromIndex, signal) => watchChanges({ caller, own, network }, fromIndex, signal),
+    keepAwake: keepingAwake(caller, options.clock),
     stop: () => own.stop(),
     async *backup(recipient, signal) {
       const client = network.client(BackupService, caller.leaderAddress());
@@ -172,8 +186,22 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
   };
 }
 
+/** Implements `MasterClient.keepAwake`. A failure only makes the figures that administrators see a little older. */
+function keepingAwake(caller: LeaderCaller, clock: Clock): () => void {
+  let askedAtMs = Number.NEGATIVE_INFINITY;
+  return () => {
+    if (clock.monotonicMs() - askedAtMs < keepAwakeIntervalMs) return;
+    askedAtMs = clock.monotonicMs();
+    caller
+      .call(WatchService, (client, call) => client.keepAwake(create(KeepAwakeRequestSchema), call), {
+        timeoutMs: leaderProbeTimeoutMs,
+      })
+      .catch(ignoreHoldfastError);
+  };
+}
+
 async function isLeading(network: Network, address: string): Promise<boolean> {
-  const request = create(GetMasterStatusRequestSchema);
+  const request = create(GetMasterStatusRequestSchema, { seeksLeader: true });
   return (await network.client(QueryService, address).getMasterStatus(request, { timeoutMs: leaderProbeTimeoutMs }))
     .isReadyLeader;
 }
@@ -214,7 +242,11 @@ function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, 
 }
 
 /** The fields of queries and their answers that decide which master may be asked. */
-type QueryMessage = Message & { readonly atLeastIndex?: bigint; readonly snapshotId?: bigint };
+type QueryMessage = Message & {
+  readonly atLeastIndex?: bigint;
+  readonly snapshotId?: bigint;
+  readonly principal?: Principal;
+};
 
 /** The number of unfinished listings to remember. The leader itself keeps fewer snapshots. */
 const leaderSnapshotsMax = 64;
@@ -223,7 +255,7 @@ const leaderSnapshotsMax = 64;
 function ownQueriesFirst(
   atLeader: ServiceClient<typeof QueryService>,
   own: OwnMaster,
-  network: Network,
+  { network, rest }: Pick<MasterClientOptions, "network" | "rest">,
 ): ServiceClient<typeof QueryService> {
   const methods = { ...atLeader } as unknown as Record<string, UnaryCall>;
   /** The snapshots of the listings that the leader is answering. The other pages must come from the same snapshots. */
@@ -236,6 +268,8 @@ function ownQueriesFirst(
       return must(client[name], "a client has every method of its service")(request, call);
     };
     methods[name] = async (request: QueryMessage, options = {}) => {
+      // A long download is only one request, but it keeps checking its access.
+      if (request.principal !== undefined) rest?.keepAwake();
       // With `atLeastIndex`, any master would answer without a lease, even if it has been cut off for a long time.
       const needsLeader = leaderSnapshots.delete(request.snapshotId) || (request.atLeastIndex ?? 0n) > 0n;
       const ownAnswer = needsLeader ? undefined : await own.ask((address) => askOwn(address, request, options));

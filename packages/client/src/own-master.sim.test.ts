@@ -36,6 +36,7 @@ async function begin(ownAddresses = ["m2:6000"]) {
     } as unknown as ServiceHandlers<typeof QueryService>;
     const watch: ServiceHandlers<typeof WatchService> = {
       claimGatewayName: () => expect.unreachable("the client claims no name"),
+      keepAwake: () => expect.unreachable("the client claims no name"),
       async *watch({ fromIndex }, { signal }) {
         watched.push(id);
         if (fromIndex === 0n) yield create(WatchResponseSchema, { index: 1n });

@@ -3,7 +3,7 @@ import { HoldfastError, ignoreHoldfastError, InFlightSet, isHoldfastError } from
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { LeaderCaller, Network } from "@holdfast/rpc";
-import type { Clock, Timer, Timers } from "@holdfast/runtime";
+import type { Clock, RestState, Timer, Timers } from "@holdfast/runtime";
 
 /**
  * The queries that only the leader answers. They need what the leader has observed about the nodes, describe the
@@ -49,6 +49,8 @@ export interface OwnMasterOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly timers: Timers;
+  /** While the machine rests, its master is not current, so the leader is asked instead. */
+  readonly rest?: RestState | undefined;
 }
 
 /**
@@ -100,6 +102,7 @@ export class OwnMaster {
    * query's own errors, such as `notFound`, and `cancelled`.
    */
   async ask<T>(query: (address: string) => Promise<T>): Promise<T | undefined> {
+    if (this.#options.rest?.isResting === true) return undefined;
     this.noteActivity();
     const address = this.#address();
     if (address === undefined || this.#hasFailed) return undefined;
@@ -139,9 +142,10 @@ export class OwnMaster {
   }
 
   async #check(): Promise<void> {
-    const { network, clock, timers } = this.#options;
+    const { network, clock, timers, rest } = this.#options;
     const address = this.#address();
-    const isActive = this.#attempts.size > 0 || clock.monotonicMs() - this.#activeAtMs < idleAfterMs;
+    const isInUse = rest?.isResting !== true && clock.monotonicMs() - this.#activeAtMs < idleAfterMs;
+    const isActive = this.#attempts.size > 0 || isInUse;
     this.#isChecking = address !== undefined && isActive && !this.#isStopped;
     if (address === undefined || !this.#isChecking) return this.#watch(undefined);
     const status = await network

@@ -12,11 +12,12 @@ import {
   createNodeTimers,
   defineProgram,
   followAddresses,
+  installation,
+  processRest,
   readMemoryLimit,
   readVersion,
   runMain,
   shownHost,
-  installation,
 } from "@holdfast/runtime/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
 import { createOutboxFile } from "./admin/node/outbox-file.ts";
@@ -236,7 +237,7 @@ export const program = defineProgram({
   start: async (values, logger) => {
     await using cleanup = new AsyncDisposableStack();
     const metrics = createMetrics();
-    const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
+    const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom(), rest: processRest };
     const tracer = await openTracing({ ...ports, role: "gateway", name: values.name });
     cleanup.defer(() => tracer?.stop());
     const known = cleanup.use(followCluster(values));

@@ -3,7 +3,7 @@ import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/
 import type { Logger, Metrics } from "@holdfast/observability";
 import { noThumbnails, type Thumbnails } from "@holdfast/previews";
 import type { Network } from "@holdfast/rpc";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Random, Rest, Timers } from "@holdfast/runtime";
 import { createClusterMetrics } from "./admin/cluster-metrics.ts";
 import { ClusterOrigin } from "./admin/cluster-origin.ts";
 import { createFleet } from "./admin/fleet.ts";
@@ -78,6 +78,8 @@ export interface GatewayDeps {
   /** Returns how long the event loop has been busy. Undefined in the simulator, where work takes no time. */
   readonly busyMs?: () => number;
   readonly timers: Timers;
+  /** If it is absent, the gateway never rests. */
+  readonly rest?: Rest | undefined;
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -140,6 +142,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const stopping = new AbortController();
   const branding = new StoredBranding({ ...deps, signal: stopping.signal });
   feed.listen((message) => {
+    deps.rest?.keepAwake();
     cache.onChange(message);
     statusFeed.onChange(message);
     branding.onChange(message);
@@ -288,7 +291,7 @@ function createSignIn(
   const transports = deps.messageTransports ?? {};
   const messages = createMessages({ ...deps, storedMailServer, clusterOrigin, transports, outbox, addBranding });
   const attempts = createAttempts({ masters, timers, random });
-  const uses = new CredentialUses({ masters, clock, random, logger });
+  const uses = new CredentialUses(deps);
   const directorySync = deps.directory && new DirectorySync(deps.directory, deps);
   const services = { hasher, attempts, pace, encryptor, messages, cache, uses, readiness, directorySync };
   const sessionsDeps = { ...services, masters, clock, random, logger };
@@ -326,7 +329,7 @@ function assembleFiles(
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
-  const { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index } = gatewayDeps;
+  const { masters, bytes, clock, timers, rest, random, logger, metrics, thumbnails, searchIndex: index } = gatewayDeps;
   const deps = createFileSystemDeps(config, {
     ...gatewayDeps,
     feed,
@@ -351,7 +354,7 @@ function assembleFiles(
       return files(caller, scope);
     },
     early,
-    indexer: index && thumbnails && new Indexer({ ...deps, ...ownBudgets, index, thumbnails, pace, metrics }),
+    indexer: index && thumbnails && new Indexer({ ...deps, ...ownBudgets, index, thumbnails, pace, metrics, rest }),
     archives: createArchives(deps),
     hasher: new FileHasher({ ...deps, ...ownBudgets, gatewayName: config.name, pace }),
     startHash: bytes.startHash,

@@ -1,10 +1,11 @@
-import { isHoldfastError, masterReserveBytesDefault, taskActors } from "@holdfast/base";
+import { featureLevels, isHoldfastError, masterReserveBytesDefault, taskActors } from "@holdfast/base";
 import { formatOfLevel } from "@holdfast/catalogue/format";
+import { areAllNodesDown } from "@holdfast/domain/cluster";
 import { planInPlace } from "@holdfast/domain/files";
-import { needsUpgrade } from "@holdfast/domain/kernel";
+import { hasLevel, needsUpgrade } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { resolveSettings } from "@holdfast/raft";
-import { Semaphore } from "@holdfast/runtime";
+import { neverRests, Semaphore } from "@holdfast/runtime";
 import { CommandHandler } from "./application/command-handler.ts";
 import { CommitTimes } from "./application/commit-times.ts";
 import { readProgress } from "./application/fold-entry.ts";
@@ -27,6 +28,7 @@ import { presetInForce, type PresetInForce } from "./controllers/preset-in-force
 import { RepairProgress } from "./controllers/repair/progress.ts";
 import { ReplicaSearch } from "./controllers/replica-search/replica-search.ts";
 import { StagingController } from "./controllers/staging/staging-controller.ts";
+import { TimeRecorder } from "./controllers/time-recorder.ts";
 import type { Common, Core, MasterDeps } from "./deps.ts";
 import { DiskGuard } from "./disk-guard.ts";
 import { feedApplied } from "./feed-applied.ts";
@@ -73,7 +75,7 @@ export function assemble(core: Core): MasterDeps {
   const { config, ports, store, digests, stateMachine } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);
-  const { clusterClock, leadership, observer, machines, staging, rollbackGuard } = common;
+  const { clusterClock, leadership, observer, machines, staging, rollbackGuard, rest, timeRecorder } = common;
   const joinGate = createJoinGate(config.joinSecret);
   const masterAddresses = () => listMembers(config, core.raft).map(({ address }) => address);
   const fleet = createFleet({ ...common, store, digests, joinGate, masterAddresses, timers, logger });
@@ -84,7 +86,7 @@ export function assemble(core: Core): MasterDeps {
   const fleetProgress = new FleetProgress();
   const clocks = compareClocks(core, clusterClock);
   const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
-  const guard = new DiskGuard({ ...ports, path: config.data, reserveBytes });
+  const guard = new DiskGuard({ ...ports, rest, path: config.data, reserveBytes });
   const { auditor, upkeep } = checkTables(core, guard, common);
   const views = viewMasters(core, { ...common, clocks, guard, auditor });
   const sendCommand: Fleet["sendCommand"] = (nodeId, command) => fleet.sendCommand(nodeId, command);
@@ -93,8 +95,9 @@ export function assemble(core: Core): MasterDeps {
   const { services, history, listings, unlockRecorder } = assembleServices(core, common, parts, search);
   return {
     services,
-    controllers: createRunner(core, { ...common, ...parts }, [...controllers, search, staging]),
+    controllers: createRunner(core, { ...common, ...parts }, [...controllers, search, staging, timeRecorder]),
     staging,
+    timeRecorder,
     fleet,
     feed,
     listings,
@@ -145,6 +148,7 @@ function assembleControllers({ config, ports, store, copySets, raft }: Core, com
     search,
     clock,
     timers,
+    rest: raft.rest,
     network,
     logger,
     metrics,
@@ -208,6 +212,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
       log: raft,
       recentDigests: core.recentDigests,
       random,
+      timers,
     }),
     historyService,
     fleet.service,
@@ -218,17 +223,18 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
 }
 
 /** Returns false while a damaged row is being repaired. An error in Raft's loop would end the process instead. */
-function mayGrantLeases(isHolding: () => boolean): boolean {
+function unlessDamaged(condition: () => boolean): boolean {
   try {
-    return !isHolding();
+    return condition();
   } catch (error) {
     if (isHoldfastError(error, "unavailable")) return false;
     throw error;
   }
 }
 
-function observeIdentities(raft: Core["raft"], { clock }: Core["ports"]): IdentityObserver {
-  const identities = new IdentityObserver(clock);
+function observeIdentities(raft: Core["raft"], { clock, rest }: Core["ports"]): IdentityObserver {
+  const identities = new IdentityObserver(clock, rest);
+  raft.rest.onWake(() => identities.noteWake());
   raft.subscribe((event) => {
     if (event.kind === "readyToLead") identities.restart();
     if (event.kind === "duplicateRefused") identities.noteDuplicate(event.duplicate);
@@ -252,10 +258,17 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const accessIndex = followAccessIndex(stateMachine);
   const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit, accessIndex });
   const isHolding = (): boolean => rollbackGuard.isHolding || needsUpgrade(tables);
-  raft.grantLeasesWhile(() => mayGrantLeases(isHolding));
+  raft.grantLeasesWhile(() => unlessDamaged(() => !isHolding()));
+  raft.restWhile(() => unlessDamaged(() => !isHolding() && hasLevel(tables, featureLevels.second)));
+  const machineRest = ports.rest ?? neverRests;
+  stateMachine.onWritten(() => machineRest.noteWork());
+  const timeRecorder = new TimeRecorder({ store, submitter: { submit }, clock, rest: raft.rest });
+  stateMachine.onApplied(({ events }) => timeRecorder.noteApplied(events));
+  stateMachine.onReplaced(() => timeRecorder.noteReplaced());
   const submitter: CommandHandler = new CommandHandler({
     // The setup task performs the upgrade.
     isHolding: (actor) => (actor === taskActors.setup ? rollbackGuard.isHolding : isHolding()),
+    beforeSubmit: () => void timeRecorder.catchUp(),
     commitTimes,
     raft,
     store,
@@ -266,10 +279,13 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     observedNodes: () => observer.observedNodes(),
     writeCopiesMin,
   });
-  const machines = new MachineObserver(ports.clock);
+  const machines = new MachineObserver(ports.clock, (machineId) => areAllNodesDown(tables, machineId));
   return {
     clusterClock,
     clock,
+    rest: raft.rest,
+    machineRest,
+    timeRecorder,
     preset,
     leadership: leadershipOf(raft, isHolding),
     observer,
@@ -330,6 +346,7 @@ function checkTables(core: Core, guard: DiskGuard, { rollbackGuard }: Common) {
   const upkeep = new TableUpkeep({
     ...ports,
     ...core,
+    rest: raft.rest,
     raftSettings: resolveSettings(config.raft),
     scrubIntervalMsMin: config.tableScrubIntervalMsMin,
     isDiskLow: () => guard.isLow(),
@@ -345,5 +362,5 @@ function compareClocks({ config, ports, raft }: Core, clusterClock: ClusterClock
     return voters.length === 1 && voters[0] === self.id;
   };
   const peers = () => (isOnlyVoter() ? [] : others());
-  return new ClockComparison({ ...ports, self: self.id, peers, machine: ports.clock, clusterClock });
+  return new ClockComparison({ ...ports, rest: raft.rest, self: self.id, peers, machine: ports.clock, clusterClock });
 }

@@ -4,6 +4,7 @@ import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { RaftNode, RaftPorts } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
+import type { Rest, RestState } from "@holdfast/runtime";
 import type { CommandHandler } from "./application/command-handler.ts";
 import type { CommitTimes } from "./application/commit-times.ts";
 import type { LogClock } from "./application/log-clock.ts";
@@ -22,6 +23,7 @@ import type { MasterConfig } from "./config.ts";
 import type { ControllerRunner } from "./controllers/controller.ts";
 import type { PresetInForce } from "./controllers/preset-in-force.ts";
 import type { StagingController } from "./controllers/staging/staging-controller.ts";
+import type { TimeRecorder } from "./controllers/time-recorder.ts";
 import type { DiskGuard } from "./disk-guard.ts";
 import type { CopySetIndex } from "./indexes/copy-set-index.ts";
 import type { NodeDigests } from "./indexes/node-digests.ts";
@@ -82,6 +84,10 @@ export interface Core {
 export interface Common {
   readonly clusterClock: ClusterClock;
   readonly clock: LogClock;
+  /** The masters rest together. To wake them, use `machineRest`. */
+  readonly rest: RestState;
+  readonly machineRest: Rest;
+  readonly timeRecorder: TimeRecorder;
   /** Returns the current preset. It is read from the given tables, or by default from the tables of the applied log. */
   readonly preset: (tables?: TableReader) => PresetInForce;
   readonly leadership: Leadership;
@@ -109,6 +115,7 @@ export interface MasterDeps {
   readonly services: Parameters<Network["listen"]>[1];
   readonly controllers: ControllerRunner;
   readonly staging: StagingController;
+  readonly timeRecorder: TimeRecorder;
   readonly fleet: Fleet;
   readonly feed: ChangeFeed;
   readonly listings: ListingSnapshots;

@@ -1,7 +1,7 @@
 import { howToMakeRoom, isHoldfastError, joinSentences, masterReserveBytes, phrase } from "@holdfast/base";
 import { refuseVerbatim } from "@holdfast/domain/kernel";
 import type { Logger } from "@holdfast/observability";
-import { alignedInterval, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
+import { alignedInterval, type Clock, type Disk, type RestState, type Timer, type Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
 
 /** The disk is polled, because other programs can fill it without any notification. */
@@ -16,6 +16,7 @@ export interface DiskGuardOptions {
   readonly disk: Disk;
   readonly timers: Timers;
   readonly clock: Clock;
+  readonly rest?: RestState;
   readonly logger: Logger;
   readonly path: string;
   /** Clients' changes are refused while less space than this is free. */

@@ -17,12 +17,13 @@ import {
   createNodeDisk,
   createNodeRandom,
   createNodeTimers,
+  defineProgram,
   defineSettings,
   followAddresses,
   openLevelStore,
   probeLevelStore,
+  processRest,
   removeLevelStore,
-  defineProgram,
   runMain,
   type SettingsOf,
 } from "@holdfast/runtime/node";
@@ -110,7 +111,7 @@ export const program = defineProgram({
     const timers = createNodeTimers();
     const random = createNodeRandom();
     const metrics = createMetrics();
-    const basics = { clock, timers, random, logger, metrics };
+    const basics = { clock, timers, rest: processRest, random, logger, metrics };
     const tracer = await openTracing({ role: "master", name: values.name, ...basics });
     cleanup.defer(() => tracer?.stop());
     const certificates = await openCertificates(config, values.authorityFile, { clock, timers, logger });

@@ -39,6 +39,8 @@ export function recordHistory(
   const alerts = new AlertMonitor({ ...deps, store: core.store, timers: ports.timers });
   const history = new History({
     ...ports,
+    rest: raft.rest,
+    appliedIndex: () => stateMachine.appliedIndex(),
     data: config.data,
     clock: deps.clusterClock,
     leadership,

@@ -183,6 +183,8 @@ async function startMaster(
   const stop = async (): Promise<void> => {
     unsubscribe();
     deps.controllers.stop();
+    const recording = deps.timeRecorder.catchUp();
+    if (recording !== undefined) await Promise.race([recording, ports.timers.sleep(stopGraceMs)]);
     deps.staging.stop();
     deps.fleet.endLeadership();
     deps.feed.close();

@@ -1,7 +1,7 @@
 import type { Duplicate, HoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network, ServedService } from "@holdfast/rpc";
-import type { Clock, Disk, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Disk, Random, Rest, RestState, Timers } from "@holdfast/runtime";
 import type { ReadRange } from "./core/output.ts";
 import type { PeerView } from "./core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "./core/types.ts";
@@ -58,6 +58,8 @@ export interface RaftPorts {
   readonly network: Network;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** If it is absent, this node never rests, and so neither does its group. */
+  readonly rest?: Rest | undefined;
 }
 
 /** A committed application entry. */
@@ -329,8 +331,8 @@ export interface RaftNode {
    */
   readAsFollower(): Promise<void>;
   /**
-   * Whether this node's state is at most about half a second old. This is false on a member that is cut off or cannot
-   * keep up. It is an estimate for choosing a member, and does not make a read linearizable.
+   * Whether this node's state is at most about half a second old. This is false on a follower that rests, is cut off or
+   * cannot keep up. It is an estimate for choosing a member, and does not make a read linearizable.
    */
   isCurrent(): boolean;
   /**
@@ -338,6 +340,10 @@ export interface RaftNode {
    * sometimes refuses reads on the leader. Leases that were already granted end within one lease period.
    */
   grantLeasesWhile(isAllowed: () => boolean): void;
+  /** Whether the group rests, which it does while all members are up to date and their machines rest (ADR 160). */
+  readonly rest: RestState;
+  /** Sets a further condition under which this node, as the leader, lets the group rest. */
+  restWhile(isAllowed: () => boolean): void;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void>;
   /**

@@ -22,6 +22,8 @@ export type { DirectoryLock, Disk, DiskFile, DiskSpace, DiskStat } from "./ports
 export type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "./ports/key-value-store.ts";
 export type { Random } from "./ports/random.ts";
 export type { Timer, Timers } from "./ports/timers.ts";
+export type { Rest, RestState } from "./ports/rest.ts";
+export { AgreedRest, MachineRest, neverRests, restHeartbeatMs, restIntervalMs, untilRestTickMs } from "./rest.ts";
 export { RecurringWork } from "./recurring-work.ts";
 export { Semaphore } from "./semaphore.ts";
 export { replaceFile } from "./replace-file.ts";

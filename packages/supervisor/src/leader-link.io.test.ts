@@ -30,6 +30,7 @@ async function connect(cleanup: AsyncDisposableStack) {
   cleanup.defer(() => network.close());
   const service = serve(MachineService, {
     checkMove: () => expect.unreachable("the machine has not moved"),
+    awaitWake: () => expect.unreachable("the machine has not moved"),
     report: async () => create(ReportResponseSchema),
     async *fetchSegment({ atLeastIndex }) {
       const { headerId = "", hasDiverged = false } = atLeastIndex > 0n ? local : {};

@@ -14,6 +14,7 @@ import {
 import {
   AnnounceStopRequestSchema,
   AwaitRevocationRequestSchema,
+  AwaitWakeRequestSchema,
   CheckMoveRequestSchema,
   FetchBackupRequestSchema,
   type FetchBackupResponse,
@@ -36,6 +37,8 @@ export type MachineReport = Omit<MessageInitShape<typeof ReportRequestSchema>, "
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
+  /** Announces a rest to the master that responded to the last report, and resolves when the next report is due. */
+  awaitWake(signal: AbortSignal): Promise<void>;
   prepareJoin(credential: string, signal: AbortSignal): Promise<PrepareJoinResponse>;
   /** Has the leader issue a join token for a new machine. It gives up after a few seconds without a leader. */
   invite(invitation: {
@@ -74,7 +77,7 @@ export interface LeaderLink {
 }
 
 /**
- * The leader ends each `AwaitRevocation` call within a minute, so a longer wait means that the connection is broken.
+ * The leader ends each call of `AwaitRevocation` or `AwaitWake` within a minute, so a longer wait means that the connection is broken.
  */
 const archiveTimeoutMs = 70_000;
 /** Long enough to skip one master that is offline. A machine's stop takes this much longer if there is no leader. */
@@ -131,6 +134,9 @@ export function openLeaderLink(
       }
       responding = caller.leaderAddress();
       return answer;
+    },
+    async awaitWake(signal) {
+      await leader().awaitWake(create(AwaitWakeRequestSchema, { secret }), { signal, timeoutMs: archiveTimeoutMs });
     },
     prepareJoin(credential, signal) {
       const request = create(PrepareJoinRequestSchema, { credential });

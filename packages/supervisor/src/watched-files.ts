@@ -1,5 +1,6 @@
 import { watch, type FSWatcher } from "node:fs";
 import { errorCodeOf } from "@holdfast/base";
+import { processRest } from "@holdfast/runtime/node";
 
 /**
  * Cached results expire after this time, because some file systems accept watchers but never notify them of changes.
@@ -9,7 +10,7 @@ const ageMsMax = 10_000;
 /**
  * Caches data that was read from a set of folders until the system reports a change in one of them. The supervisor's
  * report to the leader, which is sent every second, therefore needs no disk reads. If the folders cannot be watched,
- * nothing is cached.
+ * nothing is cached. A change also wakes the machine, so that it is reported promptly.
  */
 export class WatchedFiles implements Disposable {
   readonly #folders: () => readonly string[];
@@ -65,6 +66,7 @@ export class WatchedFiles implements Disposable {
   #restartWatchers(): void {
     const onChange = (): void => {
       this.#changeCount++;
+      processRest.keepAwake();
       this.#forget();
     };
     this.#forget();

@@ -1,6 +1,7 @@
 import { AsyncQueue, bucketCount } from "@holdfast/base";
 import type { HeartbeatRequest, ProbeResults } from "@holdfast/proto/master/v1/nodes";
-import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
+import { alignedInterval, restHeartbeatMs, untilRestTickMs } from "@holdfast/runtime";
+import type { AgreedRest, Clock, Timer, Timers } from "@holdfast/runtime";
 import type { Drills } from "../drills/drills.ts";
 import type { HighestTerm } from "../identity/highest-term.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
@@ -34,6 +35,7 @@ export interface ReportIntervals {
 export interface ReportStreamOptions {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: AgreedRest;
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
   readonly term: HighestTerm;
@@ -79,7 +81,12 @@ export class ReportStream {
     const { timers, intervals, deltas, cancel } = this.#options;
     deltas.startStream();
     this.#report();
-    this.#intervalTimer = alignedInterval(this.#options, intervals.reportIntervalMs, () => this.#report());
+    this.#intervalTimer = alignedInterval(
+      this.#options,
+      intervals.reportIntervalMs,
+      () => this.#report(),
+      restHeartbeatMs,
+    );
     this.#welcomeTimeout = timers.after(intervals.welcomeTimeoutMs, () => cancel.abort());
   }
 
@@ -89,6 +96,7 @@ export class ReportStream {
     this.#changeTimer?.cancel();
     this.#welcomeTimeout?.cancel();
     this.requests.end();
+    this.#options.rest.setAgreed(false);
   }
 
   /**
@@ -148,6 +156,12 @@ export class ReportStream {
     return listed;
   }
 
+  /** See `HeartbeatRequest.rest_ms`. */
+  #restMs(): number {
+    const { rest, clock, intervals } = this.#options;
+    return rest.isResting ? Math.max(0, untilRestTickMs(clock, restHeartbeatMs) - intervals.reportIntervalMs) : 0;
+  }
+
   #report(): void {
     if (this.requests.length >= waitingReportsMax) {
       this.#options.cancel.abort();
@@ -172,6 +186,7 @@ export class ReportStream {
       wrongSha256: replicator.wrongSha256,
       scrub: this.#options.scrubber.progress(),
       probeResults: this.#probeResults,
+      restMs: this.#restMs(),
     };
     this.#probeResults = undefined;
     const finishedCheckIds = this.#finishedCheckIds.length > 0 && deltas.isSent ? this.#finishedCheckIds.splice(0) : [];

@@ -50,6 +50,8 @@ export interface ReportInfo {
   readonly scrub: ScrubProgress;
   readonly finishedCheckIds: readonly string[];
   readonly probeResults?: ProbeResults | undefined;
+  /** See `HeartbeatRequest.rest_ms`. */
+  readonly restMs: number;
   /** Digests of all 256 buckets, or empty in reports that carry none. */
   readonly digests: readonly number[];
   readonly listed: readonly {
@@ -87,6 +89,7 @@ export function reportToWire(info: ReportInfo): HeartbeatRequest {
     finishedCheckIds: [...info.finishedCheckIds],
     canProbe: true,
     probeResults: info.probeResults,
+    restMs: Math.ceil(info.restMs),
     latency: latencyToWire(info.latency),
     activeFetchCount: info.fetches.length,
     fetches: info.fetches.map(({ chunkId, fetchedBytes }) => ({ chunkId: BigInt(chunkId), fetchedBytes })),

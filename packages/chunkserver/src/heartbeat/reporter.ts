@@ -175,6 +175,9 @@ export class Reporter {
       case "probe":
         void this.#probe(command.value, stream);
         return undefined;
+      case "rest":
+        this.#options.rest.setAgreed(command.value.mayRest);
+        return undefined;
       case "masters":
         await this.#commands.masters(command.value.addresses);
         return undefined;
@@ -198,7 +201,7 @@ export class Reporter {
     const { network } = this.#options;
     const failures = await Promise.all(targets.map(({ address, identity }) => network.probe(address, identity)));
     stream.noteProbed(create(ProbeResultsSchema, { round, failures }));
-    if (isUrgent) stream.reportSoon();
+    if (isUrgent || this.#options.rest.isResting) stream.reportSoon();
   }
 
   /** An "unavailable" refusal is temporary, so it is treated like a broken stream and retried soon. */

@@ -49,7 +49,7 @@ class Window {
 export class LatencyMeter {
   readonly #clock: Clock;
   readonly #windows = Array.from({ length: windowCount }, () => new Window());
-  #onRequest: (() => void) | undefined;
+  readonly #listeners: (() => void)[] = [];
   #busyCount = 0;
   #busyNotedMs = 0;
 
@@ -57,21 +57,21 @@ export class LatencyMeter {
     this.#clock = clock;
   }
 
-  /** Sets the single listener that is called after every recorded read and write. */
+  /** Adds a listener that is called after every recorded read and write. */
   onRequest(listener: () => void): void {
-    this.#onRequest = listener;
+    this.#listeners.push(listener);
   }
 
   /** Records how long the disk took to store a chunk, excluding the time spent waiting for the sender. */
   noteWrite(durationMs: number): void {
     record(this.#currentWindow().writes, durationMs);
-    this.#onRequest?.();
+    for (const listener of this.#listeners) listener();
   }
 
   /** Records a read's time to first byte. */
   noteRead(durationMs: number): void {
     record(this.#currentWindow().reads, durationMs);
-    this.#onRequest?.();
+    for (const listener of this.#listeners) listener();
   }
 
   addWrittenBytes(bytes: number): void {

@@ -1,6 +1,6 @@
 import { dayMs } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import { planScrub, scrubProgress, scrubRestMs } from "./plan.ts";
+import { planScrub, scrubProgress, scrubPauseMs } from "./plan.ts";
 import type { ScrubPolicy, ScrubView } from "./plan.ts";
 
 const policy: ScrubPolicy = {
@@ -8,7 +8,7 @@ const policy: ScrubPolicy = {
   bytesPerSecondMin: 1000,
   foregroundCountMax: 2,
   idleMs: 50,
-  againAfterMs: 1000,
+  sessionIntervalMs: 1000,
   saveIntervalMs: 1_000,
 };
 const view = (changes: Partial<ScrubView>): ScrubView => ({
@@ -56,8 +56,8 @@ describe("planScrub", () => {
   ])("takes $what", ({ change, step }) => expect(planScrub(view(change), policy)).toEqual(step));
 
   it("keeps the rate of the period, but not below the minimum", () => {
-    expect(scrubRestMs(500, 100_000_000, policy)).toBe(5);
-    expect(scrubRestMs(500, 100, policy)).toBe(500);
+    expect(scrubPauseMs(500, 100_000_000, policy)).toBe(5);
+    expect(scrubPauseMs(500, 100, policy)).toBe(500);
   });
 });
 

@@ -35,14 +35,17 @@ export const requestedBytesPerSecondMin = 32 * 1024 * 1024;
 export interface ScrubPolicy {
   /** The period in which every replica is read once. */
   readonly periodMs: number;
-  /** The minimum speed, which applies even if a lower speed would finish within `periodMs`. */
+  /** The minimum average speed, which applies even if a lower speed would finish within `periodMs`. */
   readonly bytesPerSecondMin: number;
   /** Scrubbing pauses while there are this many client requests. */
   readonly foregroundCountMax: number;
   /** The minimum pause before the scrubber checks for work again. */
   readonly idleMs: number;
-  /** Minimum time between two verifications of a bucket. */
-  readonly againAfterMs: number;
+  /**
+   * A session begins whenever the wall clock reaches a multiple of this time, and verifies each bucket at most once. With
+   * the default of one day, the sessions are part of the daily maintenance.
+   */
+  readonly sessionIntervalMs: number;
   /** Progress is saved at most this often. After a crash, buckets since the last save are read again. */
   readonly saveIntervalMs: number;
 }
@@ -57,15 +60,27 @@ export type ScrubStep =
   | { readonly kind: "wait"; readonly delayMs: number }
   | { readonly kind: "verify"; readonly bucket: number };
 
-/** Picks the bucket with the oldest verification. Waits if that is recent enough or if clients need the disk. */
+/**
+ * Picks the bucket with the oldest verification. Waits if the current session has read its share of the buckets, or if
+ * clients need the disk.
+ */
 export function planScrub(view: ScrubView, policy: ScrubPolicy): ScrubStep {
   if (view.usedBytes === 0) return { kind: "wait", delayMs: Infinity };
   if (view.foregroundCount >= policy.foregroundCountMax) return { kind: "wait", delayMs: policy.idleMs };
   const times = view.verifiedAtMs.map((atMs) => pastOrNever(atMs, view.nowMs));
   const oldestAtMs = Math.min(...times);
-  const delayMs = oldestAtMs + policy.againAfterMs - view.nowMs;
-  const isDue = delayMs <= 0 || oldestAtMs < (view.requestedAtMs ?? 0);
-  return isDue ? { kind: "verify", bucket: times.indexOf(oldestAtMs) } : { kind: "wait", delayMs };
+  const sinceStartMs = view.nowMs % policy.sessionIntervalMs;
+  const verifiedCount = times.filter((atMs) => atMs > 0 && atMs >= view.nowMs - sinceStartMs).length;
+  const isDue = verifiedCount < times.length * sessionShare(view.usedBytes, policy);
+  return isDue || oldestAtMs < (view.requestedAtMs ?? 0)
+    ? { kind: "verify", bucket: times.indexOf(oldestAtMs) }
+    : { kind: "wait", delayMs: policy.sessionIntervalMs - sinceStartMs };
+}
+
+/** Returns the fraction of the replicas that one session reads. */
+function sessionShare(usedBytes: number, { periodMs, sessionIntervalMs, bytesPerSecondMin }: ScrubPolicy): number {
+  const bytesMin = (bytesPerSecondMin * sessionIntervalMs) / secondMs;
+  return Math.min(1, Math.max(1 / Math.floor(periodMs / sessionIntervalMs), bytesMin / usedBytes));
 }
 
 /** Computes the progress of the regular pass and of a requested one. An empty node has nothing left to verify. */
@@ -87,8 +102,11 @@ export function scrubProgress(
   };
 }
 
-/** Returns how long to pause after verifying `verifiedBytes`, so that a full pass takes about `periodMs`. */
-export function scrubRestMs(verifiedBytes: number, usedBytes: number, policy: ScrubPolicy): number {
+/**
+ * Returns how long to pause after verifying `verifiedBytes` while the node is in use. At this pace, a session lasts until
+ * the next one begins.
+ */
+export function scrubPauseMs(verifiedBytes: number, usedBytes: number, policy: ScrubPolicy): number {
   const bytesPerMs = Math.max(policy.bytesPerSecondMin / secondMs, usedBytes / policy.periodMs);
   return verifiedBytes / bytesPerMs;
 }

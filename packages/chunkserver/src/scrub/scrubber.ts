@@ -1,9 +1,9 @@
 import { bucketCount, isHoldfastError, minuteMs, parseObject } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
-import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type RestState, type Timers } from "@holdfast/runtime";
 import type { DataDirectories } from "../identity/data-directories.ts";
 import type { ChunkStore, HeldChunk } from "../store/chunk-store.ts";
-import { planScrub, requestedBytesPerSecondMin, scrubProgress, scrubRestMs } from "./plan.ts";
+import { planScrub, requestedBytesPerSecondMin, scrubProgress, scrubPauseMs } from "./plan.ts";
 import type { ScrubPolicy, ScrubProgress, ScrubView } from "./plan.ts";
 
 const fileName = "scrub.json";
@@ -12,6 +12,7 @@ const retryAfterMs = minuteMs;
 export interface ScrubberOptions {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: RestState;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly directories: DataDirectories;
@@ -20,8 +21,9 @@ export interface ScrubberOptions {
 }
 
 /**
- * Periodically reads all replicas to detect damage, starting with the least recently verified. It reads slowly, and
- * pauses while the node is busy serving clients.
+ * Periodically reads all replicas to detect damage, starting with the least recently verified. While the node rests, it
+ * reads at full speed, so that the disk can soon sleep again. Otherwise it reads slowly, and it pauses while the node is
+ * busy serving clients.
  */
 export class Scrubber {
   readonly #options: ScrubberOptions;
@@ -119,7 +121,7 @@ export class Scrubber {
   }
 
   async #verifyBucket(bucket: number): Promise<void> {
-    const { clock, timers, store, policy } = this.#options;
+    const { clock, timers, rest, store, policy } = this.#options;
     const requestedPolicy = {
       ...policy,
       bytesPerSecondMin: Math.max(policy.bytesPerSecondMin, requestedBytesPerSecondMin),
@@ -132,7 +134,8 @@ export class Scrubber {
       await this.#verify(chunk);
       this.#verifiedBytes.add(chunk.lengthBytes);
       const pace = (this.#verifiedAtMs[bucket] ?? 0) < requestedAtMs ? requestedPolicy : policy;
-      await timers.sleep(scrubRestMs(chunk.lengthBytes, store.status().usedBytes, pace), this.#stopping.signal);
+      const pauseMs = rest.isResting ? 0 : scrubPauseMs(chunk.lengthBytes, store.status().usedBytes, pace);
+      await timers.sleep(pauseMs, this.#stopping.signal);
       // Stop if an administrator has requested a pass in the meantime, because that pass must read this bucket from the
       // start.
       if (this.#requestedAtMs > requestedAtMs) return;

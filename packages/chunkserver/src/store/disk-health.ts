@@ -1,6 +1,14 @@
 import { fitsInReserve, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { alignedInterval, type Clock, type Disk, type DiskSpace, type Timer, type Timers } from "@holdfast/runtime";
+import {
+  alignedInterval,
+  type Clock,
+  type Disk,
+  type DiskSpace,
+  type RestState,
+  type Timer,
+  type Timers,
+} from "@holdfast/runtime";
 import type { DiskState, NewChunk } from "./chunk-store.ts";
 import type { ChunkTrash } from "./chunk-trash.ts";
 import { isLowOnSpace, reserveBytesOf, trashExcessBytes } from "./disk-room.ts";
@@ -22,6 +30,7 @@ export interface DiskHealthOptions {
   readonly disk: Disk;
   readonly timers: Timers;
   readonly clock: Clock;
+  readonly rest?: RestState | undefined;
   readonly logger: Logger;
   readonly dataDirectory: string;
   /** The configured limit for chunk files, or undefined if only the file system limits them. */

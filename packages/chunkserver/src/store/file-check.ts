@@ -1,6 +1,6 @@
 import { HoldfastError, ignoringKinds, isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { OnDemandWork, type Clock, type Timers } from "@holdfast/runtime";
+import { OnDemandWork, type Clock, type RestState, type Timers } from "@holdfast/runtime";
 import { chunkFileSizeBytes } from "./chunk-file.ts";
 import { chunkFileName } from "./chunk-paths.ts";
 import type { CheckDepth, HeldChunk } from "./chunk-store.ts";
@@ -19,12 +19,16 @@ const checksPerPassMax = 1024;
 const timeStepMs = 2 * secondMs;
 const overdueAfterMs = 2 * minuteMs;
 
+/** A check of the folders is a quick check that reads no sizes. */
+type Depth = CheckDepth | "folders";
+
 export interface FileCheckOptions
   extends
     Omit<PublisherOptions, "info" | "prepared" | "writing" | "syncFolder">,
     Pick<FileChunkStoreOptions, "dataDirectory" | "isSwapped"> {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest?: RestState | undefined;
   readonly logger: Logger;
   readonly health: DiskHealth;
   readonly replicas: StoredReplicas;
@@ -33,6 +37,7 @@ export interface FileCheckOptions
 /**
  * Compares the files on one disk with its inventory (ADR 124). A quick check lists only the folders whose change time
  * differs from the last check. Truncating a file does not change that time, so it also reads the sizes of a few files.
+ * The regular check of an idle node skips the sizes, because they are rarely cached and would make the disk spin up.
  */
 export class FileCheck {
   readonly #options: FileCheckOptions;
@@ -40,11 +45,12 @@ export class FileCheck {
   /** The change time that each folder had when it was last compared, by folder id. */
   readonly #comparedAtMs = new Map<number, number>();
   /** For each depth, the newest check, and the check that has not started yet. */
-  readonly #newest = new Map<CheckDepth, Promise<void>>();
-  readonly #queued = new Map<CheckDepth, Promise<void>>();
+  readonly #newest = new Map<Depth, Promise<void>>();
+  readonly #queued = new Map<Depth, Promise<void>>();
   #lastSizedFolderId = -1;
   #pauseMs = pause.msMin;
   #progressAtMs = Infinity;
+  #hasFoundLoss = false;
   #isStopped = false;
 
   constructor(options: FileCheckOptions) {
@@ -65,6 +71,7 @@ export class FileCheck {
 
   /** Starts a quick check soon. Call this when a file is missing or damaged, because others often are too. */
   wake(): void {
+    this.#hasFoundLoss = true;
     this.#work.wake();
   }
 
@@ -74,7 +81,7 @@ export class FileCheck {
   }
 
   /** Implements `ChunkStore.checkFiles`. Calls that arrive during a check share the next one. */
-  run(depth: CheckDepth): Promise<void> {
+  run(depth: Depth): Promise<void> {
     const check =
       this.#queued.get(depth) ??
       Promise.allSettled([this.#newest.get(depth)]).then(() => {
@@ -87,8 +94,10 @@ export class FileCheck {
   }
 
   async #runRegularly(): Promise<number> {
+    const readsSizes = this.#hasFoundLoss || this.#options.rest?.isBusy !== false;
+    this.#hasFoundLoss = false;
     try {
-      await this.run("quick");
+      await this.run(readsSizes ? "quick" : "folders");
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
       if (!this.#isStopped) this.#options.logger.warn("chunkserver.file_check_failed", { reason: error.message });
@@ -96,14 +105,15 @@ export class FileCheck {
     return this.#pauseMs;
   }
 
-  async #check(depth: CheckDepth): Promise<void> {
+  async #check(depth: Depth): Promise<void> {
     const { index, missing } = this.#options;
     await this.#checkDisk();
     const sorted = Uint32Array.from(new Set([...index.folderIds(), ...missing.folderIds()])).sort();
     const isAhead = (folderId: number): boolean => folderId > this.#lastSizedFolderId;
     let sizedCount = 0;
     for (const folderId of [...sorted.filter(isAhead), ...sorted.filter((each) => !isAhead(each))]) {
-      const readsSizes = depth === "full" || sizedCount < Math.max(sizedFilesMin, index.count / checksPerPassMax);
+      const isSampled = depth === "quick" && sizedCount < Math.max(sizedFilesMin, index.count / checksPerPassMax);
+      const readsSizes = depth === "full" || isSampled;
       await this.#checkFolder(folderId, readsSizes);
       this.#noteProgress();
       if (!readsSizes) continue;

@@ -1,11 +1,12 @@
 import type { Logger } from "@holdfast/observability";
-import type { Clock, Disk, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Disk, Random, RestState, Timers } from "@holdfast/runtime";
 import type { InventoryListener } from "./chunk-store.ts";
 
 export interface FileChunkStoreOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest?: RestState | undefined;
   readonly random: Random;
   readonly logger: Logger;
   readonly dataDirectory: string;

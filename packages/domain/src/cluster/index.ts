@@ -98,6 +98,7 @@ export {
   listAllMachines,
   listMachines,
   machineChanged,
+  areAllNodesDown,
   machineOfNode,
   machinesTable,
   type MachineRow,

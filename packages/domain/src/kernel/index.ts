@@ -22,6 +22,7 @@ export {
   oldestFeatureLevel,
   readLevel,
   readUpgradeIndex,
+  isInitialised,
   upgradeEvents,
 } from "./feature-level.ts";
 export {
@@ -77,4 +78,4 @@ export {
   type UserRecord,
 } from "./users.ts";
 export { mapInSlices } from "./sequences.ts";
-export { recordedTime } from "./time-record.ts";
+export { noteDueAtMs, noteEveryMs, recordedTime, timeNotedAtMs } from "./time-record.ts";

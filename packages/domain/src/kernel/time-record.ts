@@ -1,7 +1,7 @@
 /**
- * The record of time, which decides every deletion by age (ADR 129). The leader records the time once an hour. A much
- * longer step between two records is a *gap*: either the cluster was switched off, or its clocks jumped ahead. The
- * masters cannot tell which, so a gap delays a deletion by its length.
+ * The record of time, which decides every deletion by age (ADR 129). The leader records the time once an hour, or says
+ * how long it has rested. Any other long step between two records is a *gap*: either the cluster was switched off, or
+ * its clocks jumped ahead. The masters cannot tell which, so a gap delays a deletion by its length.
  */
 import { dayMs, hourMs, sumOf, taskActors } from "@holdfast/base";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
@@ -9,7 +9,8 @@ import { listOf, nested, record, uint } from "../store/value-codec.ts";
 import { dateOf, type EvolveContext } from "./evolve-context.ts";
 import { clusterEpoch } from "./state.ts";
 
-const noteEveryMs = hourMs;
+/** How often the time is recorded while the cluster does not rest. */
+export const noteEveryMs = hourMs;
 /**
  * A longer step between two records is a gap. After a clock has been set back, leader time runs at half speed, so two
  * records are then two hours apart.
@@ -24,7 +25,7 @@ export const recentGapMs = 30 * dayMs;
 interface Gap {
   readonly startMs: number;
   readonly endMs: number;
-  /** The time that does not count. It is less than the whole period if several gaps were merged. */
+  /** The time that does not count. It is less than the whole period if it includes a rest, or if gaps were merged. */
   readonly lengthMs: number;
 }
 
@@ -80,7 +81,7 @@ export function recordedTime(
 ): RecordedTime {
   const { table, delayedBy } = uses[use];
   const stored = tables.get(table, []);
-  const time = advanced(stored, nowMs ?? stored?.lastMs ?? 0, clusterEpoch(tables));
+  const time = advanced(stored, { nowMs: nowMs ?? stored?.lastMs ?? 0, restedMs: 0 }, clusterEpoch(tables));
   if (delayedBy === "all") return time;
   // The first gap of a full list is left out, because it grows with every merge and would always seem long and recent.
   const gaps = time.gaps.slice(1 - gapsMax);
@@ -117,15 +118,20 @@ export function noteDueAtMs(tables: TableReader): number {
   return last?.epoch === clusterEpoch(tables) ? last.notedAtMs + noteEveryMs : 0;
 }
 
-/** Records the date and the leader time of a batch. */
-export function noteTime(tables: Tables, context: EvolveContext): void {
-  noteDate(tables, context);
-  note(tables, recordedLeaderTimeTable, context.atMs, context);
+/** Returns the leader time at which the time was last recorded. */
+export function timeNotedAtMs(tables: TableReader): number {
+  return tables.get(recordedLeaderTimeTable, [])?.notedAtMs ?? 0;
+}
+
+/** Records the date and the leader time of a batch. For `restedMs`, see the event `TimeNoted`. */
+export function noteTime(tables: Tables, context: EvolveContext, restedMs = 0): void {
+  noteDate(tables, context, restedMs);
+  note(tables, recordedLeaderTimeTable, { nowMs: context.atMs, restedMs }, context);
 }
 
 /** Records only the date of a batch. */
-export function noteDate(tables: Tables, context: EvolveContext): void {
-  note(tables, recordedDateTable, dateOf(context), context);
+export function noteDate(tables: Tables, context: EvolveContext, restedMs = 0): void {
+  note(tables, recordedDateTable, { nowMs: dateOf(context), restedMs }, context);
 }
 
 /**
@@ -138,18 +144,26 @@ export function noteEarlierDate(tables: Tables, context: EvolveContext): void {
   if (context.datedAtMs < (tables.get(recordedDateTable, [])?.lastMs ?? 0) - noteEveryMs) noteDate(tables, context);
 }
 
-function note(tables: Tables, table: typeof recordedDateTable, nowMs: number, { atMs }: EvolveContext): void {
-  const epoch = clusterEpoch(tables);
-  tables.set(table, [], { ...advanced(tables.get(table, []), nowMs, epoch), epoch, notedAtMs: atMs });
+/** A step from the last record to `nowMs`, of which `restedMs` is known not to be a gap. */
+interface Step {
+  readonly nowMs: number;
+  readonly restedMs: number;
 }
 
-function advanced(before: TimeRecord | undefined, nowMs: number, epoch: number): RecordedTime {
-  const gaps = before === undefined ? [] : gapsAt(before, nowMs);
+function note(tables: Tables, table: typeof recordedDateTable, step: Step, { atMs }: EvolveContext): void {
+  const epoch = clusterEpoch(tables);
+  tables.set(table, [], { ...advanced(tables.get(table, []), step, epoch), epoch, notedAtMs: atMs });
+}
+
+function advanced(before: TimeRecord | undefined, step: Step, epoch: number): RecordedTime {
+  const { nowMs } = step;
+  const gaps = before === undefined ? [] : gapsAt(before, step);
   return { lastMs: nowMs, gaps, epochStartMs: before?.epoch === epoch ? before.epochStartMs : nowMs };
 }
 
-function gapsAt({ gaps, lastMs: startMs }: TimeRecord, nowMs: number): readonly Gap[] {
-  if (nowMs - startMs > stepMsMax) return withinLimit([...gaps, { startMs, endMs: nowMs, lengthMs: nowMs - startMs }]);
+function gapsAt({ gaps, lastMs: startMs }: TimeRecord, { nowMs, restedMs }: Step): readonly Gap[] {
+  const lengthMs = nowMs - startMs - restedMs;
+  if (lengthMs > stepMsMax) return withinLimit([...gaps, { startMs, endMs: nowMs, lengthMs }]);
   // If a clock that was ahead has been corrected, the time that it skipped is still to come.
   return gaps
     .filter((gap) => gap.startMs < nowMs)

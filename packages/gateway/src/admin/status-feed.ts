@@ -71,6 +71,7 @@ export class StatusFeed {
 
   #ask(): void {
     if (this.#watchers.size === 0 || this.#stop.signal.aborted) return;
+    this.#masters.keepAwake();
     this.#isRefreshDue = true;
     if (this.#isAsking) return;
     this.#isAsking = true;

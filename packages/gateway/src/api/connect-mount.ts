@@ -90,6 +90,7 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   );
   exchange.usage.chargeTo(clientOf(caller));
   info.onSignedIn(caller);
+  if (permission === "administrator") gateway.masters.keepAwake();
   const { gateways } = gateway.addresses();
   // Clients fail over to one of these gateways when this one is offline.
   if (gateways.length > 0 && !response.headersSent) response.setHeader(gatewaysHeader, gateways.join(" "));

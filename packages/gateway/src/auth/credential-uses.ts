@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { hourMs, minuteMs, toHex } from "@holdfast/base";
+import { hourMs, isMaintenanceDue, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
-import { createCache, type Cache, type Clock, type Random } from "@holdfast/runtime";
+import { createCache, type Cache, type Clock, type Random, type RestState } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
@@ -11,6 +11,7 @@ import { actorOf } from "../fs/requester.ts";
 export interface CredentialUsesDeps {
   readonly masters: Masters;
   readonly clock: Clock;
+  readonly rest?: RestState | undefined;
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -21,7 +22,8 @@ const notedMax = 10_000;
 
 /**
  * Tells the masters when and from which IP address each session and app password is used. A use is recorded once an
- * hour, or up to once a minute if the address changes. Requests do not wait for the record to be stored.
+ * hour, or up to once a minute if the address changes. While the gateway is idle, once a day is enough, because a client
+ * that only waits would otherwise keep the disks awake. Requests do not wait for the record to be stored.
  */
 export class CredentialUses {
   readonly #deps: CredentialUsesDeps;
@@ -36,7 +38,10 @@ export class CredentialUses {
   /** Notes a request. `ip` is the client's address, or undefined if a proxy hides it. */
   note(caller: Caller, ip: string | undefined): void {
     const { atMs, address } = caller.lastUse;
-    if (address === (ip ?? "") && this.#deps.clock.wallMs() - atMs < sameAddressIntervalMs) return;
+    const nowMs = this.#deps.clock.wallMs();
+    const isDue =
+      this.#deps.rest?.isBusy === false ? isMaintenanceDue(atMs, nowMs) : nowMs - atMs >= sameAddressIntervalMs;
+    if (address === (ip ?? "") && !isDue) return;
     const key = toHex(caller.tokenSha256);
     if (this.#noted.has(key)) return;
     this.#noted.set(key, true);

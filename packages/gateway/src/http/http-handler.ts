@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { anonymousClient, HoldfastError, must } from "@holdfast/base";
 import type { Logger, Metrics, Tracer } from "@holdfast/observability";
-import type { Clock, Random } from "@holdfast/runtime";
+import type { Clock, Random, Rest } from "@holdfast/runtime";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { withLongRetries } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
@@ -22,6 +22,7 @@ export interface HttpDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly rest?: Rest | undefined;
   /** Undefined if tracing is off. */
   readonly tracer?: Tracer | undefined;
 }

@@ -9,7 +9,7 @@ import {
   type Span,
   type Tracer,
 } from "@holdfast/observability";
-import type { Clock } from "@holdfast/runtime";
+import type { Clock, Rest } from "@holdfast/runtime";
 import { header } from "./exchange.ts";
 
 export interface LoggedRequest {
@@ -26,6 +26,8 @@ export interface RequestLogDeps {
   readonly metrics: Metrics;
   readonly clock: Clock;
   readonly tracer?: Tracer | undefined;
+  /** Every request except a health check keeps the machine awake. */
+  readonly rest?: Rest | undefined;
   /** Called for every response with a status of 500 or above, except for health checks. */
   readonly onFailure: () => void;
 }
@@ -55,6 +57,7 @@ export class RequestLog {
 
   /** Logs the request when its response has ended. Returns the request's span if the request is traced. */
   follow(response: ServerResponse, request: LoggedRequest): Span | undefined {
+    if (request.isHealthCheck !== true) this.#deps.rest?.noteWork();
     const span = this.#startSpan(response, request);
     const startedMs = this.#deps.clock.monotonicMs();
     this.#countRunning(1);

@@ -1,7 +1,7 @@
 import { backOffMs, isHoldfastError } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
 import type { Thumbnails } from "@holdfast/previews";
-import { OnDemandWork, untilWoken } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type RestState } from "@holdfast/runtime";
 import type { FileSystemDeps } from "../fs/deps.ts";
 import type { Pace } from "./pace.ts";
 import type { SearchIndex } from "./search-index.ts";
@@ -11,6 +11,7 @@ export interface IndexerDeps extends FileSystemDeps {
   readonly index: SearchIndex;
   readonly thumbnails: Thumbnails;
   readonly pace: Pace;
+  readonly rest?: RestState | undefined;
   readonly metrics: Metrics;
 }
 

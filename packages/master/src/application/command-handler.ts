@@ -37,6 +37,8 @@ export interface CommandHandlerOptions {
   readonly writeCopiesMin: number;
   /** While this returns true, the actor's commands are refused as if this master were not the leader yet. */
   readonly isHolding?: (actor: string) => boolean;
+  /** Called before each command. A command that it submits is decided first. */
+  readonly beforeSubmit?: () => void;
   /** The maximum number of batches in flight. Additional commands are refused with `tooBusy`. */
   readonly inFlightBatchesMax?: number;
 }
@@ -100,6 +102,7 @@ export class CommandHandler implements Submitter {
   async submit(submission: Submission): Promise<SubmitResult> {
     const { requestId, actor, bypassesHold = false } = submission;
     if (!bypassesHold && this.options.isHolding?.(actor) === true) throw notLeader(this.options.raft);
+    if (this.group === undefined) this.options.beforeSubmit?.();
     if (requestId === undefined) return this.decideAndPropose(submission);
     if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId))
       throw new HoldfastError(
@@ -125,6 +128,7 @@ export class CommandHandler implements Submitter {
    * small, must have request ids, and must all come from the same actor.
    */
   inOneEntry<T>(submitAll: () => T): T {
+    this.options.beforeSubmit?.();
     const { promise: done, resolve, reject } = Promise.withResolvers<number>();
     const { tail } = this;
     const group: Group = { batches: [], done, ...this.newChanges() };

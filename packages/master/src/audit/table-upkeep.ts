@@ -1,7 +1,7 @@
-import { HoldfastError, isHoldfastError, minuteMs } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isMaintenanceDue, minuteMs } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
 import type { RaftNode, RaftSettings } from "@holdfast/raft";
-import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken, type Clock, type RestState, type Timers } from "@holdfast/runtime";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { StoredTables } from "../application/stored-tables.ts";
 import { isSnapshotDue, scrubIntervalMs } from "./plan.ts";
@@ -25,6 +25,7 @@ export interface TableUpkeepOptions {
   readonly isDiskLow: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: RestState;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
@@ -32,7 +33,8 @@ export interface TableUpkeepOptions {
 /**
  * Keeps the tables recoverable, and runs in the background on every master. It verifies the checksums of the tables and
  * the snapshot file. It also rewrites the snapshot file as the log grows, so that the tables can always be rebuilt from
- * that file and the log. Damaged rows are reported by the store itself when they are read.
+ * that file and the log. Damaged rows are reported by the store itself when they are read. An idle master verifies its
+ * files only in the daily maintenance.
  */
 export class TableUpkeep {
   readonly #options: TableUpkeepOptions;
@@ -76,14 +78,17 @@ export class TableUpkeep {
 
   /** Checks the tables and renews the snapshot file if either is due. Returns the milliseconds until the next step. */
   async #step(): Promise<number> {
-    const { tables, clock, logger, scrubIntervalMsMin } = this.#options;
+    const { tables, clock, rest, logger, scrubIntervalMsMin } = this.#options;
     const intervalMs = scrubIntervalMs(tables.projections.digest.rowCount, scrubIntervalMsMin);
     try {
       if (clock.monotonicMs() - this.#filesCheckedAtMs >= fileCheckMs) await this.#checkFiles();
-      if (clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs) await this.#scrub();
+      const ageMs = clock.monotonicMs() - this.#scrubbedAtMs;
+      if (rest.isBusy ? ageMs >= intervalMs : isMaintenanceDue(clock.wallMs() - ageMs, clock.wallMs()))
+        await this.#scrub();
       if (this.#isStopped) return untilWoken;
       const snapshotInMs = await this.#renewSnapshot();
-      const checkAtMs = Math.min(this.#scrubbedAtMs + intervalMs, this.#filesCheckedAtMs + fileCheckMs);
+      const scrubAtMs = rest.isBusy ? this.#scrubbedAtMs + intervalMs : untilWoken;
+      const checkAtMs = Math.min(scrubAtMs, this.#filesCheckedAtMs + fileCheckMs);
       return Math.min(snapshotInMs, checkAtMs - clock.monotonicMs());
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

@@ -1,11 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoreHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, minuteMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { Master } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
-import { alignedInterval, OnDemandWork, type Clock, type Timer, type Timers } from "@holdfast/runtime";
+import { alignedInterval, OnDemandWork, type Clock, type RestState, type Timer, type Timers } from "@holdfast/runtime";
 import { jumpMsMin, type ClusterClock } from "./cluster-clock.ts";
 import { agreedOffsetMs, clockWarning } from "./plan.ts";
 
@@ -24,6 +24,7 @@ export interface ClockComparisonOptions {
   readonly clusterClock: ClusterClock;
   readonly network: Network;
   readonly timers: Timers;
+  readonly rest: RestState;
   readonly logger: Logger;
 }
 
@@ -43,6 +44,7 @@ interface Answer {
  * safe, because clocks drift slowly and a sudden jump triggers an extra comparison.
  */
 const agreedIntervalMs = 30_000;
+const restingIntervalMs = 5 * minuteMs;
 const disagreedIntervalMs = 1000;
 /**
  * The interval between comparisons until a majority of the masters has answered for the first time. It is short so that
@@ -71,21 +73,23 @@ export class ClockComparison {
 
   constructor(options: ClockComparisonOptions) {
     this.#options = options;
-    const { timers, machine, clusterClock, peers } = options;
+    const { timers, rest, machine, clusterClock, peers } = options;
     const dueInMs = (): number => {
       if (!clusterClock.isCompared) return 0;
-      return this.#comparedAtMs + (this.#isAgreed ? agreedIntervalMs : disagreedIntervalMs) - machine.monotonicMs();
+      const agreedMs = rest.isResting ? restingIntervalMs : agreedIntervalMs;
+      return this.#comparedAtMs + (this.#isAgreed ? agreedMs : disagreedIntervalMs) - machine.monotonicMs();
     };
     this.#comparisons = new OnDemandWork({ timers, clock: machine, intervalMs: firstIntervalMs }, async () => {
       if (dueInMs() <= 0) await this.askMasters(peers(), answerTimeoutMs);
       return dueInMs();
     });
+    rest.onWake(() => this.#comparisons.wake());
   }
 
   start(): void {
-    const { timers, machine, clusterClock } = this.#options;
+    const { timers, rest, machine, clusterClock } = this.#options;
     this.#comparisons.start(firstIntervalMs);
-    this.#jumpCheck = alignedInterval({ timers, clock: machine }, jumpCheckMs, () => {
+    this.#jumpCheck = alignedInterval({ timers, rest, clock: machine }, jumpCheckMs, () => {
       if (!this.#isAgreed || Math.abs(machine.wallMs() - clusterClock.wallMs()) < jumpMsMin) return;
       this.#comparedAtMs = Number.NEGATIVE_INFINITY;
       this.#comparisons.wake();

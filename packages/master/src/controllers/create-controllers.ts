@@ -5,7 +5,7 @@ import { hasLevel, type ClusterRecord } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
-import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore, type RestState, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { createAnnounceController } from "./announce/controller.ts";
@@ -46,6 +46,7 @@ export interface ControllersOptions
   readonly observer: FleetObserver;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: RestState;
   readonly network: Network;
   readonly logger: Logger;
   readonly metrics: Metrics;

@@ -13,7 +13,7 @@ import {
 } from "./liveness/plan.ts";
 import { planSlowness, type Slowness } from "./liveness/slowness.ts";
 import { planWarnings, type NodeWarning, type WarningLimits, type StreamBreaks } from "./liveness/warnings.ts";
-import { isSameLoad, type NodeDetails, type NodeLoad } from "./node-report.ts";
+import { isSameLoad, type NodeDetails, type NodeLoad, type NodeReport } from "./node-report.ts";
 import { ReachabilityObserver } from "./reachability/reachability-observer.ts";
 
 /** A node that wants to open a heartbeat stream. */
@@ -32,6 +32,8 @@ interface Observed {
   /** The number of the last accepted report, or undefined if none has been accepted yet. */
   sequence: number | undefined;
   lastHeartbeatMs: number;
+  /** See `LivenessInfo`. */
+  restMs: number;
   isStreamOpen: boolean;
   load: NodeLoad | undefined;
   details: NodeDetails | undefined;
@@ -131,6 +133,16 @@ export class FleetObserver {
     this.#watchingSinceMs = this.#clock.monotonicMs();
   }
 
+  /** Call this when the nodes are told to stop resting. Their silence then counts from now at the latest. */
+  noteWake(): void {
+    for (const observed of this.#observed.values()) this.#endRest(observed);
+    this.#noteChange();
+  }
+
+  #endRest(observed: Observed): void {
+    observed.restMs = Math.min(observed.restMs, this.#clock.monotonicMs() - observed.lastHeartbeatMs);
+  }
+
   /** Opens a heartbeat stream, which supersedes the node's earlier streams, and returns its number. */
   openStream(claim: StreamClaim): number {
     const present = this.#observed.get(claim.nodeId);
@@ -146,6 +158,7 @@ export class FleetObserver {
       incarnation: claim.incarnation,
       sequence: same?.sequence,
       lastHeartbeatMs: this.#clock.monotonicMs(),
+      restMs: 0,
       isStreamOpen: true,
       load: same?.load,
       details: same?.details,
@@ -159,14 +172,15 @@ export class FleetObserver {
   accept(
     nodeId: number,
     streamNumber: number,
-    report: { readonly sequence: number; readonly load: NodeLoad; readonly details?: NodeDetails },
+    report: Pick<NodeReport, "sequence" | "load"> & Partial<Pick<NodeReport, "details" | "restMs">>,
   ): AcceptOutcome {
     const observed = this.#observed.get(nodeId);
     if (observed === undefined || observed.streamNumber !== streamNumber) return "superseded";
     if (observed.sequence !== undefined && report.sequence <= observed.sequence) return "stale";
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - observed.lastHeartbeatMs >= this.#limits.suspectAfterMs || !isSameLoad(observed, report))
-      this.#noteChange();
+    const wasLate = nowMs - observed.lastHeartbeatMs - observed.restMs >= this.#limits.suspectAfterMs;
+    if (wasLate || !isSameLoad(observed, report)) this.#noteChange();
+    observed.restMs = report.restMs ?? 0;
     observed.sequence = report.sequence;
     observed.lastHeartbeatMs = nowMs;
     observed.load = report.load;
@@ -181,6 +195,7 @@ export class FleetObserver {
     const observed = this.#observed.get(nodeId);
     if (observed === undefined || observed.streamNumber !== streamNumber) return;
     observed.isStreamOpen = false;
+    this.#endRest(observed);
     this.reachability.noteResults(nodeId);
     this.#cache = undefined;
     const breaksMs = this.#breaksMs.get(nodeId) ?? [];
@@ -301,6 +316,7 @@ export class FleetObserver {
       name: row.name,
       isDown: row.isDown,
       lastHeartbeatMs: observed?.lastHeartbeatMs,
+      restMs: observed?.restMs,
       isStreamOpen: observed?.isStreamOpen ?? false,
       unreachableReason: this.reachability.reasonOf("node", row.nodeId),
     };

@@ -1,5 +1,5 @@
 import { duplicateError, HoldfastError, type Duplicate } from "@holdfast/base";
-import type { Clock } from "@holdfast/runtime";
+import { neverRests, type Clock, type Rest } from "@holdfast/runtime";
 
 /**
  * A process has provably outlived the start of another one if it reports this much later. The margin covers a report
@@ -21,6 +21,8 @@ export interface IdentityClaim extends Pick<Duplicate, "role" | "name" | "addres
   readonly committedAddress?: string;
   /** How long a process can be silent before it loses the identity to another one. */
   readonly silenceMs?: number;
+  /** How much longer the process will be silent after this claim, because it rests. */
+  readonly restMs?: number;
 }
 
 /** One start of a process. Times are monotonic. */
@@ -30,18 +32,34 @@ interface Run {
   address: string;
   readonly firstHeardMs: number;
   lastHeardMs: number;
+  /** The time from which silence counts. It is later than `lastHeardMs` while the process rests. */
+  silentSinceMs: number;
 }
 
 /** Decides which of several processes with one identity the leader accepts, and remembers the refused ones (ADR 153). */
 export class IdentityObserver {
   readonly #clock: Clock;
+  readonly #rest: Pick<Rest, "keepAwake">;
   /** The runs of each identity, in the order of their first claims. The first one has the identity. */
   readonly #runs = new Map<string, Run[]>();
   #duplicates: readonly (Duplicate & { readonly atMs: number })[] = [];
   #leadingSinceMs = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, rest: Pick<Rest, "keepAwake"> = neverRests) {
     this.#clock = clock;
+    this.#rest = rest;
+  }
+
+  /** Records that the process that has an identity rests until a monotonic time, unless it is woken. */
+  noteRest(role: IdentityClaim["role"], id: IdentityClaim["id"], untilMs: number): void {
+    const holder = this.#runs.get(`${role} ${id}`)?.[0];
+    if (holder !== undefined) holder.silentSinceMs = untilMs;
+  }
+
+  /** Call this when all processes are told to stop resting. */
+  noteWake(): void {
+    const nowMs = this.#clock.monotonicMs();
+    for (const run of [...this.#runs.values()].flat()) run.silentSinceMs = Math.min(run.silentSinceMs, nowMs);
   }
 
   /** Call this when this master becomes the leader. The processes at the committed addresses then have precedence. */
@@ -56,13 +74,14 @@ export class IdentityObserver {
    * been restarted, and refused with `tooBusy` at any other address.
    */
   judge(claim: IdentityClaim): HoldfastError | undefined {
-    const { role, id, name, runId, address, committedAddress, silenceMs = silenceMsDefault } = claim;
+    const { role, id, name, runId, address, committedAddress, silenceMs = silenceMsDefault, restMs = 0 } = claim;
     const nowMs = this.#clock.monotonicMs();
     const runs = this.#runs.get(`${role} ${id}`) ?? this.#expectedRuns(committedAddress);
     this.#runs.set(`${role} ${id}`, runs);
-    while (runs[0] !== undefined && nowMs - runs[0].lastHeardMs >= silenceMs) runs.shift();
+    while (runs[0] !== undefined && nowMs - runs[0].silentSinceMs >= silenceMs) runs.shift();
     const known = runs.find((run) => (run.runId === undefined ? run.address === address : run.runId === runId));
-    const own = Object.assign(known ?? { firstHeardMs: nowMs }, { runId, address, lastHeardMs: nowMs });
+    const heard = { runId, address, lastHeardMs: nowMs, silentSinceMs: nowMs + restMs };
+    const own = Object.assign(known ?? { firstHeardMs: nowMs }, heard);
     if (known === undefined && runs.push(own) > runsPerIdentityMax) runs.splice(1, 1);
     const [holder = own] = runs;
     if (holder === own) {
@@ -72,6 +91,8 @@ export class IdentityObserver {
       );
       return undefined;
     }
+    // Only a holder that is awake can show that it is still running.
+    this.#rest.keepAwake(silenceMs);
     if (holder.lastHeardMs - own.firstHeardMs >= overlapMsMin) {
       const duplicate = { role, name, address: holder.address, refusedAddress: address };
       this.noteDuplicate(duplicate);
@@ -107,6 +128,7 @@ export class IdentityObserver {
 
   #expectedRuns(address: string | undefined): Run[] {
     const sinceMs = this.#leadingSinceMs;
-    return address === undefined ? [] : [{ runId: undefined, address, firstHeardMs: sinceMs, lastHeardMs: sinceMs }];
+    if (address === undefined) return [];
+    return [{ runId: undefined, address, firstHeardMs: sinceMs, lastHeardMs: sinceMs, silentSinceMs: sinceMs }];
   }
 }

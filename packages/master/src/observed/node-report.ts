@@ -2,6 +2,7 @@ import { bucketCount, decodeBucketDigests, HoldfastError, sumOf } from "@holdfas
 import type { HeldReplica, NodeIntroduction } from "@holdfast/domain/cluster";
 import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/nodes";
 import type { Disk, ScrubStatus, WrongSha256 } from "@holdfast/proto/model/v1/model";
+import { restHeartbeatMs } from "@holdfast/runtime";
 
 /** A node's heartbeat in plain types, with validated numbers. */
 export interface NodeReport {
@@ -14,6 +15,8 @@ export interface NodeReport {
   readonly term: number;
   readonly load: NodeLoad;
   readonly details: NodeDetails;
+  /** See `HeartbeatRequest.rest_ms`. */
+  readonly restMs: number;
   /** The ids of the drills that the node is running. */
   readonly drillIds: readonly number[];
   /** The digests of all inventory buckets, in order. Most reports contain none. */
@@ -171,6 +174,7 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
       wrongSha256: request.wrongSha256,
       canProbe: request.canProbe,
     },
+    restMs: Math.min(request.restMs, restHeartbeatMs),
     drillIds: request.drillIds.map((drillId) => numberOf(drillId, "drill id")),
     digests: digestsFromWire(request.bucketDigests),
     added: request.added.map(replicaFromWire),

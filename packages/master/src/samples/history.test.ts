@@ -2,7 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { silentLogger } from "@holdfast/observability";
 import { HistorySampleSchema, type HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { replaceFile } from "@holdfast/runtime";
+import { neverRests, replaceFile } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import { HistoryFile } from "./history-file.ts";
@@ -103,6 +103,8 @@ test("a clock that falls back by years erases the history only after an hour", a
     leadership: { isReady: () => true, term: () => 1, leaderAddress: () => "" },
     peers: () => [],
     isDiskLow: () => true,
+    rest: neverRests,
+    appliedIndex: () => 0,
     sample: async () => sample(1),
   });
   const old = sample(1e8, { fromMs: 5n * 10n ** 11n - 7_200_000n });

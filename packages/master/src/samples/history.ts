@@ -4,9 +4,10 @@ import type { Logger } from "@holdfast/observability";
 import { FleetQueryService, GetHistoryRequestSchema, type HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import { GetSamplesRequestSchema, HistoryService } from "@holdfast/proto/history/v1/history";
 import type { Network } from "@holdfast/rpc";
-import { RecurringWork, type Clock, type Disk, type Timers } from "@holdfast/runtime";
+import { RecurringWork, restIntervalMs, type Clock, type Disk, type RestState, type Timers } from "@holdfast/runtime";
 import type { Leadership } from "../observed/leadership.ts";
 import { HistoryFile } from "./history-file.ts";
+import { withoutActivity } from "./merge-samples.ts";
 import { resolutions, sampleIntervalMs, SampleStore } from "./sample-store.ts";
 
 /**
@@ -14,7 +15,10 @@ import { resolutions, sampleIntervalMs, SampleStore } from "./sample-store.ts";
  * report their rates over the last ten seconds.
  */
 const gapMsMin = 11_000;
-/** How often the file is saved. If all masters crash, the samples since the last save are lost. */
+/**
+ * How often the file is saved while the cluster is busy. Otherwise it is saved only after the log has grown, because the
+ * disk is then spinning anyway. If all masters crash, the samples since the last save are lost.
+ */
 const saveIntervalMs = 60_000;
 /**
  * How far in the future a sample may be dated. Later samples are dropped, because they would block all new samples
@@ -31,6 +35,9 @@ const fetchTimeoutMs = 2000;
 
 export interface HistoryOptions {
   readonly timers: Timers;
+  readonly rest: RestState;
+  /** The index of the last applied log entry. */
+  readonly appliedIndex: () => number;
   readonly network: Network;
   readonly disk: Disk;
   readonly logger: Logger;
@@ -50,8 +57,8 @@ export interface HistoryOptions {
 }
 
 /**
- * Records the measurements behind the admin charts (ADR 41). The leader takes a sample every five seconds, and the
- * followers fetch the samples from the leader. Every master saves the samples in its own file. A master that was
+ * Records the measurements behind the admin charts (ADR 41). The leader takes a sample every five seconds, or every
+ * minute at rest, and the followers fetch the samples from the leader. Every master saves the samples in its own file. A master that was
  * offline fetches missing samples from the leader, and a new leader fetches missing samples from all other masters.
  */
 export class History {
@@ -61,6 +68,9 @@ export class History {
   readonly #updates: RecurringWork;
   readonly #stopping = new AbortController();
   #savedAtMs = 0;
+  #savedIndex = 0;
+  /** Whether the masters were resting at the last update. */
+  #wasResting = false;
   /** The last term in which this master, as the leader, asked the others for missing samples. */
   #filledTerm = 0;
   /**
@@ -95,16 +105,20 @@ export class History {
   }
 
   async #update(): Promise<void> {
-    const { leadership, clock } = this.#options;
-    await this.#logFailure(leadership.isReady() ? this.#recordSample() : this.#fetchFromLeader());
-    if (clock.monotonicMs() - this.#savedAtMs >= saveIntervalMs) await this.#save();
+    const { leadership, clock, rest, appliedIndex } = this.#options;
+    const hasRested = this.#wasResting;
+    this.#wasResting = rest.isResting;
+    await this.#logFailure(leadership.isReady() ? this.#recordSample(hasRested) : this.#fetchFromLeader());
+    const isDiskInUse = rest.isBusy || appliedIndex() !== this.#savedIndex;
+    if (isDiskInUse && clock.monotonicMs() - this.#savedAtMs >= saveIntervalMs) await this.#save();
   }
 
-  async #recordSample(): Promise<void> {
+  async #recordSample(hasRested: boolean): Promise<void> {
     const { leadership, peers } = this.#options;
     const sample = await this.#options.sample(this.#stopping.signal);
     const nowMs = this.nowMs();
     this.#dropFuture(nowMs);
+    if (hasRested) this.#fillRest(nowMs - sampleIntervalMs);
     const lastMs = Number(this.store.newest()?.atMs ?? -Infinity);
     const fromMs = nowMs - lastMs < gapMsMin ? lastMs : Math.max(1, nowMs - sampleIntervalMs);
     if (nowMs > lastMs)
@@ -112,6 +126,14 @@ export class History {
     if (this.#filledTerm === leadership.term()) return;
     this.#filledTerm = leadership.term();
     await Promise.all(peers().map((address) => this.#logFailure(this.#fillFrom(address))));
+  }
+
+  /** Extends the newest sample over the rest that followed it. Any change or request would have ended that rest. */
+  #fillRest(untilMs: number): void {
+    const last = this.store.newest();
+    const restMs = untilMs - Number(last?.atMs);
+    if (last === undefined || restMs < sampleIntervalMs || restMs > restIntervalMs + gapMsMin) return;
+    this.#add({ ...withoutActivity(last), fromMs: last.atMs, atMs: BigInt(untilMs), countedAtMs: BigInt(untilMs) });
   }
 
   async #fetchFromLeader(): Promise<void> {
@@ -160,6 +182,7 @@ export class History {
 
   async #save(): Promise<void> {
     this.#savedAtMs = this.#options.clock.monotonicMs();
+    this.#savedIndex = this.#options.appliedIndex();
     if (this.#options.isDiskLow()) this.#file.noteOutdated();
     else await this.#file.save();
   }

@@ -72,6 +72,22 @@ export function mergeSamples(earlier: HistorySample, later: HistorySample): Hist
   };
 }
 
+/** Returns a sample with the same state of the cluster, but without any requests. */
+export function withoutActivity(sample: HistorySample): HistorySample {
+  const transfers = { readBytesPerSecond: 0n, writeBytesPerSecond: 0n };
+  const latencies = { readP95TenthMs: 0, writeP95TenthMs: 0, p99TenthMs: 0, busyPermille: 0 };
+  return {
+    ...sample,
+    ...transfers,
+    commandsPerSecond: 0,
+    failedRequests: 0n,
+    latencyTenthMs: undefined,
+    p99TenthMs: undefined,
+    busyPermille: sample.busyPermille && { ...sample.busyPermille, median: 0, worst: 0, worstNode: "" },
+    nodes: sample.nodes.map((node) => ({ ...node, ...transfers, ...latencies })),
+  };
+}
+
 /** Returns the maximum of an optional measurement, or undefined if the later sample does not have it. */
 function higherOf(earlier: number | undefined, later: number | undefined): number | undefined {
   return later === undefined ? undefined : Math.max(earlier ?? 0, later);

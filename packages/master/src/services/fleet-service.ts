@@ -45,6 +45,10 @@ export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
   const options: SessionOptions = { ...given, listingLock: new Semaphore(1) };
   const sessions = new Sessions();
   let announcedAddresses = options.masterAddresses().join();
+  options.rest.onWake(() => {
+    options.observer.noteWake();
+    for (const session of sessions.all()) session.sendRest();
+  });
   return {
     service: serve(FleetService, {
       heartbeat: (requests, context) => heartbeat(options, sessions, requests, context),

@@ -7,6 +7,7 @@ import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   AnnounceStopResponseSchema,
   AwaitRevocationResponseSchema,
+  AwaitWakeResponseSchema,
   CheckMoveResponseSchema,
   InviteMachineResponseSchema,
   MachineService,
@@ -26,13 +27,14 @@ import type { UnlockSecrets } from "./encryption/unlock-secrets.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { hashSecret, openStream } from "./machines/admit-machine.ts";
 import { answerTo, orderBackupKey, type AnswerSources } from "./machines/answer-report.ts";
+import { awaitWake, mayRest, type MachineRestSources } from "./machines/await-wake.ts";
 import { hasUnreachedNode, warnAboutConnections } from "./machines/connections.ts";
 import type { DiagnosticsRequests } from "./machines/diagnostics-requests.ts";
 import { judgeReadiness, type ReadinessSources } from "./machines/readiness/judge-readiness.ts";
 import { refuseCopyOfMasters, requireOnlyCopy } from "./machines/refuse-copies.ts";
 import { streamBase, streamScheduledBackup, streamSegment, type ArchiveSources } from "./machines/stream-archive.ts";
 
-export interface MachineServiceOptions extends AnswerSources, ArchiveSources, ReadinessSources {
+export interface MachineServiceOptions extends AnswerSources, ArchiveSources, ReadinessSources, MachineRestSources {
   readonly submitter: Submitter;
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
@@ -52,6 +54,12 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   const streamCounts = new Map<number, number>();
   return serve(MachineService, {
     report: (report, { signal }) => answerReport(options, report, signal),
+
+    async awaitWake({ secret }, { signal }) {
+      using stream = openStream(tables, secret, streamCounts);
+      await awaitWake(options, stream.machineId, signal);
+      return create(AwaitWakeResponseSchema);
+    },
 
     async prepareJoin({ credential }, { signal }) {
       if (credential === "") throw new HoldfastError("unauthenticated", "The request has no join token.");
@@ -147,6 +155,7 @@ async function answerReport(
     answer.backupKey = orderBackupKey(tables, row, report.backupKey, machines);
   if (!answer.isRemoved) {
     answer.isUnreached = hasUnreachedNode(tables, options.observer, row.nodeIds);
+    answer.mayRest = mayRest(options, row.machineId);
     answer.connectionWarning = warnAboutConnections(tables, options.observer, row);
   }
   if (report.readiness !== undefined) answer.readiness = await judgeReadiness(options, row.machineId, report.readiness);

@@ -31,7 +31,7 @@ import type { Master } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { RaftNode } from "@holdfast/raft";
 import { serve, type CallContext, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
-import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import type { Clock, KeyValueStore, Rest } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { DigestAt, RecentDigests } from "../application/recent-digests.ts";
@@ -60,6 +60,7 @@ export interface QueryServiceOptions {
   /** The time that the masters agree on. Leader time, which `clock` gives, can be ahead of it. */
   readonly clusterClock: Pick<Clock, "wallMs">;
   readonly scheduler: ClientScheduler;
+  readonly machineRest: Rest;
   /** Measures the steps of all queries, which never overlap. */
   readonly meter: StepMeter;
   readonly snapshots: ListingSnapshots;
@@ -157,7 +158,10 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       return create(GetSealingKeysResponseSchema, { keys: [...options.encryptionKeys] });
     },
     getClusterStatus: (_request, context) => options.clusterStatus(context.signal),
-    getMasterStatus: async () => masterStatus(options, tables),
+    async getMasterStatus({ seeksLeader }) {
+      if (seeksLeader) options.machineRest.keepAwake();
+      return masterStatus(options, tables);
+    },
     getStateHashes: async () =>
       create(GetStateHashesResponseSchema, { digests: options.recentDigests.list().map(digestToWire) }),
   });
@@ -261,6 +265,8 @@ async function answerListing(options: QueryServiceOptions, request: Read, call: 
 }
 
 function untilFresh(options: QueryServiceOptions, method: string, request: Read, context: CallContext): Promise<void> {
+  // Queries without a principal are background work.
+  if (request.principal !== undefined) options.machineRest.keepAwake();
   const atLeastIndex = safeInteger(request.atLeastIndex ?? 0n, "at_least_index");
   const allowsFollower = isFollowerQuery(method) && options.mayReadAsFollower();
   return options.gate.pass({ atLeastIndex, signal: context.signal, allowsFollower });

@@ -1,16 +1,27 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, joinAddress, splitAddress } from "@holdfast/base";
+import { HoldfastError, joinAddress, secondMs, splitAddress } from "@holdfast/base";
 import {
   ClaimGatewayNameResponseSchema,
+  KeepAwakeResponseSchema,
   WatchResponseSchema,
   WatchService,
   type WatchRequest,
   type WatchResponse,
 } from "@holdfast/proto/master/v1/watch";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
+import type { Rest } from "@holdfast/runtime";
 import type { IdentityObserver } from "../observed/identity-observer.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { ChangeFeed, FeedMessage } from "../projections/change-feed.ts";
+
+/** It is longer than the pauses between the requests of the Admin pages. */
+const keepAwakeMs = 6 * secondMs;
+
+interface WatchSources {
+  readonly leadership: Leadership;
+  readonly identities: IdentityObserver;
+  readonly machineRest: Rest;
+}
 
 /**
  * Creates the service that streams the change feed. Followers serve it too. A call fails with `tooBusy` if the master
@@ -18,7 +29,7 @@ import type { ChangeFeed, FeedMessage } from "../projections/change-feed.ts";
  */
 export function createWatchService(
   feed: ChangeFeed,
-  { leadership, identities }: { readonly leadership: Leadership; readonly identities: IdentityObserver },
+  { leadership, identities, machineRest }: WatchSources,
   watchersMax = 1024,
 ): ServedService {
   let watcherCount = 0;
@@ -30,6 +41,11 @@ export function createWatchService(
       // A gateway that has moved need not wait, because nothing depends on its address.
       if (refusal?.reason === "DuplicateIdentity") throw refusal;
       return create(ClaimGatewayNameResponseSchema);
+    },
+
+    async keepAwake() {
+      machineRest.keepAwake(keepAwakeMs);
+      return create(KeepAwakeResponseSchema);
     },
 
     async *watch(request: WatchRequest, context: CallContext): AsyncGenerator<WatchResponse, void, undefined> {

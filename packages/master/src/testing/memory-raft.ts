@@ -10,6 +10,7 @@ import type {
   StateMachine,
   Term,
 } from "@holdfast/raft";
+import { neverRests } from "@holdfast/runtime";
 
 /** How a proposal can fail. */
 export type PlannedFailure = "notLeader" | "overloaded" | "superseded" | "unknown";
@@ -19,6 +20,8 @@ export type PlannedFailure = "notLeader" | "overloaded" | "superseded" | "unknow
  * back, make them fail, and change the leadership.
  */
 export class MemoryRaft implements RaftNode {
+  readonly rest = neverRests;
+  readonly restWhile = (): void => undefined;
   readonly services = [];
   readonly log: CommittedEntry[] = [];
   private readonly stateMachine: StateMachine;

@@ -5,6 +5,7 @@ import { silentLogger } from "@holdfast/observability";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
+import { neverRests } from "@holdfast/runtime";
 import { ReadGate } from "../application/read-gate.ts";
 import { NameIndex } from "../projections/search/name-index.ts";
 import { ClientScheduler } from "../services/client-scheduler.ts";
@@ -27,6 +28,7 @@ export function queryServiceOf(
     snapshots: new ListingSnapshots({ store, clock, timers }),
     clusterClock: clock,
     machine: clock,
+    machineRest: neverRests,
     recentDigests: { list: () => [{ index: 64, digest: new Uint8Array(32).fill(7) }] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
     derived: new DerivedValues(),

@@ -1,5 +1,6 @@
 import { monitorEventLoopDelay, performance } from "node:perf_hooks";
 import { untilNextMultipleMs } from "@holdfast/runtime";
+import { backgroundInterval, processRest } from "@holdfast/runtime/node";
 import { durationHistogram } from "../duration-histogram.ts";
 import type { Metrics } from "../metrics.ts";
 
@@ -34,35 +35,33 @@ export function measureEventLoopDelay(metrics: Metrics): () => void {
 }
 
 /**
- * Reports the longest delay to the observers once a second. Sampling is paused while the process is idle, because no
- * delay can be measured if the process is busy for less than `resolutionMs` per second. While sampling is paused, the
- * monitor reports how late its one-second timer fired instead.
+ * Reports the longest delay to the observers once a second, or once a minute at rest. Sampling is paused while the
+ * process is idle, because no delay can be measured if the process is busy for less than `resolutionMs` per second. While
+ * sampling is paused, the monitor reports how late its one-second timer fired instead.
  */
 function startMonitor(): () => void {
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });
   let activeMs = performance.eventLoopUtilization().active;
   let busyAtMs = performance.now();
+  const nextReportAtMs = (nowMs: number): number =>
+    processRest.isResting ? Infinity : nowMs + untilNextMultipleMs(nowMs, intervalMs);
+  let dueAtMs = nextReportAtMs(busyAtMs);
   monitor.enable();
-  const scheduleReport = (): NodeJS.Timeout => {
-    const waitMs = untilNextMultipleMs(performance.now(), intervalMs);
-    return setTimeout(report, waitMs, performance.now() + waitMs).unref();
-  };
-  const report = (dueAtMs: number): void => {
+  const timer = backgroundInterval(intervalMs, () => {
     const nowMs = performance.now();
     // The monitor counts nanoseconds, and includes the interval of its own timer.
     const delayMs = Math.max(0, monitor.max / 1e6 - resolutionMs, nowMs - dueAtMs);
+    dueAtMs = nextReportAtMs(nowMs);
     for (const observe of observers) observe(delayMs);
     monitor.reset();
     const { active } = performance.eventLoopUtilization();
     if (active - activeMs >= resolutionMs) busyAtMs = nowMs;
     activeMs = active;
-    if (nowMs - busyAtMs < samplingMs) monitor.enable();
+    if (nowMs - busyAtMs < samplingMs && !processRest.isResting) monitor.enable();
     else monitor.disable();
-    timer = scheduleReport();
-  };
-  let timer = scheduleReport();
+  });
   return () => {
-    clearTimeout(timer);
+    timer.cancel();
     monitor.disable();
   };
 }

@@ -1,6 +1,6 @@
 import { extensionOf, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import { alignedInterval, linkAbort, type Clock, type Timer, type Timers } from "@holdfast/runtime";
+import { alignedInterval, linkAbort, type Clock, type RestState, type Timer, type Timers } from "@holdfast/runtime";
 import { isForeground, JobQueue, reserveWorkers } from "../core/job-queue.ts";
 import { isDocumentJob, type Capabilities, type Task, type Wanted } from "../jobs.ts";
 import type { Outcome, Priority, Thumbnails, ThumbnailSource } from "../thumbnails.ts";
@@ -35,6 +35,7 @@ export interface MakerLimits extends WorkerLimits {
 export interface MakerDeps {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest?: RestState | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly cache: DiskCache;

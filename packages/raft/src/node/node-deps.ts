@@ -1,4 +1,5 @@
 import { toHex } from "@holdfast/base";
+import { neverRests } from "@holdfast/runtime";
 import type { RaftConfig, RaftPorts, JoinState, StateMachine } from "../api.ts";
 import type { SnapshotMeta } from "../core/log/entries.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
@@ -6,13 +7,14 @@ import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import type { LeaseMessage } from "../transport/lease-message.ts";
 import { NetworkTransport } from "../transport/network-transport.ts";
-import type { PeerHello } from "../transport/transport.ts";
+import type { PeerHello, RestFields } from "../transport/transport.ts";
 import { AppliedIndex } from "./applied-index.ts";
 import { Applier } from "./applier.ts";
 import { ElectionHistory } from "./election-history.ts";
 import { LeaseGrantor } from "./follower-lease/lease-grantor.ts";
 import { LeaseHolder } from "./follower-lease/lease-holder.ts";
 import { Freshness } from "./freshness.ts";
+import { GroupRest } from "./group-rest.ts";
 import { Lease } from "./lease.ts";
 import { LogWriter } from "./log-writer.ts";
 import { Bootstrap } from "./membership/bootstrap.ts";
@@ -87,7 +89,8 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
   const snapshots = createSnapshotDeps(opened, post, { applied, applier, members, core });
   const writer = new LogWriter({ ...ports, store, installer: snapshots.installer, promises: members.promises });
   const listener = new PeerListener({ ...ports, members, bootstrap, confChanges, post });
-  const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, core });
+  const restFields = (): RestFields => rest.fields();
+  const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, restFields, core });
   const elections = new ElectionHistory(ports.clock);
   const leases = createLeases(opened, post, { applied, applier, transport, core });
   const extension = new TimeoutExtension(ports.clock, settings);
@@ -103,7 +106,15 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
   });
   const messaging = { listener, transport, outbox };
   const freshness = new Freshness(ports.clock, applied, settings);
-  const timing = { elections, extension, freshness };
+  const rest: GroupRest = new GroupRest({
+    ...ports,
+    machine: ports.rest ?? neverRests,
+    graceMs: 2 * settings.heartbeatTicks * settings.tickMs,
+    isOccupied: () => !bootstrap.mayVote || confChanges.isTiming || leases.holder.isInUse,
+    wakeOthers: () => transport.sendWoken(),
+    scheduleTurn: () => post({ kind: "wake" }),
+  });
+  const timing = { elections, extension, freshness, rest };
   return { applied, applier, ...membership, ...snapshots, ...messaging, ...leases, ...timing, writer };
 }
 
@@ -174,10 +185,11 @@ function createTransport(
     readonly listener: PeerListener;
     readonly bootstrap: Bootstrap;
     readonly receiver: SnapshotReceiver;
+    readonly restFields: () => RestFields;
     readonly core: () => RaftCore;
   },
 ): NetworkTransport {
-  const { listener, bootstrap, receiver, core } = known;
+  const { listener, bootstrap, receiver, restFields, core } = known;
   const { id, clusterId, peers } = config;
   const life = toHex(ports.random.bytes(8));
   return new NetworkTransport({
@@ -190,6 +202,7 @@ function createTransport(
     reconnectMsMin: settings.reconnectMsMin,
     reconnectMsMax: settings.reconnectMsMax,
     promiseMs: config.hasLease === false ? 0 : promiseMsOf(settings),
+    restFields,
     everyoneHas: () => listener.everyoneHasIndex,
     ownHello: () => helloOf(core().view(), bootstrap, { incarnation, life }),
     ownProgress: () => {

@@ -4,14 +4,16 @@ import type { Message } from "../core/messages.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { PeerId } from "../core/types.ts";
 import type { LeaseMessage } from "../transport/lease-message.ts";
-import type { PeerAnswer } from "../transport/transport.ts";
+import type { HeartbeatFields, PeerAnswer } from "../transport/transport.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
 /** An input in a node's queue. Most are passed to the core; the others are handled by the loop itself. */
 export type NodeInput =
   | Input
-  /** A member sent a message. See `TransportListener.onMessage` for `promiseMs`. */
-  | { readonly kind: "arrived"; readonly message: Message; readonly promiseMs: number }
+  /** A member sent a message. */
+  | { readonly kind: "arrived"; readonly message: Message; readonly fields: HeartbeatFields }
+  /** A member has stopped resting. */
+  | { readonly kind: "peerWoke" }
   /** A member sent a message about a follower lease. */
   | { readonly kind: "leaseMessage"; readonly message: LeaseMessage }
   /** Nothing has happened, but a turn is needed. */

@@ -7,6 +7,7 @@ import type { LogIndex, PeerId } from "../core/types.ts";
 import type { LeaseMessage } from "../transport/lease-message.ts";
 import {
   isOfLeader,
+  type HeartbeatFields,
   type PeerAnswer,
   type PeerHello,
   type PeerStatus,
@@ -44,7 +45,7 @@ export class PeerListener implements TransportListener {
     if (index > this.#everyoneHasIndex) this.#everyoneHasIndex = index;
   }
 
-  onMessage(message: Message, incarnation: string, promiseMs: number): void {
+  onMessage(message: Message, incarnation: string, fields: HeartbeatFields): void {
     const { bootstrap, members, post } = this.#options;
     if (bootstrap.joinState === "undecided") {
       if (isOfLeader(message)) bootstrap.heardLeader();
@@ -55,7 +56,11 @@ export class PeerListener implements TransportListener {
     if (message.kind === "snapshotRequest") return;
     if (message.kind === "voteRequest" && !bootstrap.mayVote) return;
     members.note(message, incarnation);
-    post({ kind: "arrived", message, promiseMs });
+    post({ kind: "arrived", message, fields });
+  }
+
+  onWoken(): void {
+    this.#options.post({ kind: "peerWoke" });
   }
 
   onLeaseMessage(message: LeaseMessage): void {

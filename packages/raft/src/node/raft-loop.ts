@@ -73,10 +73,11 @@ export class RaftLoop {
     // 2. Take the core's output. The leases are updated first, because they limit what may be sent.
     const ready = this.#core.drain();
     const view = this.view();
-    const { lease, grantor, holder, installer, outbox, members, applier } = this.deps;
+    const { lease, grantor, holder, rest, installer, outbox, members, applier } = this.deps;
     lease.follow(view, ready.send);
     grantor.follow(view);
     holder.follow(view, ready);
+    rest.follow(view, ready.send);
 
     // 3. Persist. One sync covers everything that arrives during the previous one. A received snapshot is discarded if
     // the core does not request its installation now.
@@ -103,6 +104,7 @@ export class RaftLoop {
 
   /** Passes an input to the core, or handles it here if it concerns the node. */
   #handleInput(input: NodeInput): void {
+    this.deps.rest.noteInput(input);
     switch (input.kind) {
       case "unreachable":
         this.deps.extension.noteUnreachable(input.peer);
@@ -110,12 +112,13 @@ export class RaftLoop {
       case "arrived":
         this.deps.extension.noteMessage(input.message);
         this.deps.freshness.noteMessage(input.message);
-        if (!this.deps.lease.admit(input.message, input.promiseMs)) return undefined;
+        if (!this.deps.lease.admit(input.message, input.fields.promiseMs)) return undefined;
         return this.#core.step({ kind: "receive", message: input.message });
       case "leaseMessage":
         this.deps.grantor.receive(input.message);
         return this.deps.holder.receive(input.message);
       case "wake":
+      case "peerWoke":
         return undefined;
       case "applied":
         if (this.deps.members.applied(input.index)) this.refreshPeers();

@@ -1,5 +1,5 @@
 import { assert, HoldfastError, isHoldfastError } from "@holdfast/base";
-import { alignedInterval, type Timer } from "@holdfast/runtime";
+import { alignedInterval, type RestState, type Timer } from "@holdfast/runtime";
 import type {
   CommittedEntry,
   MembershipRequest,
@@ -62,7 +62,8 @@ export class LocalRaftNode implements RaftNode {
 
   start(): void {
     if (!this.#loop.start()) return;
-    const { settings, ports } = this.#opened;
+    const { settings } = this.#opened;
+    const ports = { ...this.#opened.ports, rest: this.rest };
     this.#timekeeper.start();
     this.#timers = [
       alignedInterval(ports, settings.compactionCheckMs, () => this.#maintainLog()),
@@ -133,6 +134,14 @@ export class LocalRaftNode implements RaftNode {
 
   grantLeasesWhile(isAllowed: () => boolean): void {
     this.#loop.deps.grantor.isAllowed = isAllowed;
+  }
+
+  get rest(): RestState {
+    return this.#loop.deps.rest.state;
+  }
+
+  restWhile(isAllowed: () => boolean): void {
+    this.#loop.deps.rest.isAllowed = isAllowed;
   }
 
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {

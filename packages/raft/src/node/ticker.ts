@@ -29,9 +29,9 @@ export class Ticker {
     this.#options = options;
   }
 
-  /** Starts counting ticks from now. */
-  start(): void {
-    this.#countedMs = this.#options.clock.monotonicMs();
+  /** Starts counting ticks from now. `passedTicks` of them count as having passed already. */
+  start(passedTicks = 0): void {
+    this.#countedMs = this.#options.clock.monotonicMs() - passedTicks * this.#options.tickMs;
     this.plan(this.#plannedTicks);
   }
 

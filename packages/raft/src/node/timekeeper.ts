@@ -16,7 +16,7 @@ const overdueTicks = 2;
 /**
  * Drives a node's timeouts. Each turn of the loop begins with the ticks that have passed, and ends by setting one timer for
  * the next deadline. An idle leader therefore wakes up only to send heartbeats, and an idle follower only when a heartbeat
- * arrives or is overdue.
+ * arrives or is overdue. No ticks pass while the node rests (see `GroupRest`).
  */
 export class Timekeeper {
   readonly #opened: OpenedNode;
@@ -28,6 +28,7 @@ export class Timekeeper {
   #isLeader = false;
   /** The number of ticks that the current turn began with. */
   #ticks = 0;
+  #isPaused = false;
 
   constructor(opened: OpenedNode, loop: RaftLoop, showMetrics: () => void) {
     const { ports, settings } = opened;
@@ -51,6 +52,7 @@ export class Timekeeper {
 
   stop(): void {
     this.#ticker.stop();
+    this.#loop.deps.rest.stop();
     this.#idleWrite?.cancel();
   }
 
@@ -60,7 +62,7 @@ export class Timekeeper {
    */
   beforeTurn(): readonly Tick[] {
     const { bootstrap, lease, extension } = this.#loop.deps;
-    this.#ticks = this.#ticker.take(!this.#isLeader);
+    this.#ticks = this.#isPaused ? 0 : this.#ticker.take(!this.#isLeader);
     if (this.#ticks === 0 || bootstrap.joinState === "undecided" || isSuperseded(this.#loop.view())) return [];
     const tick: Tick = { kind: "tick", isBound: lease.isBound, extensionTicks: extension.ticks() };
     return Array.from({ length: this.#ticks }, () => tick);
@@ -72,6 +74,13 @@ export class Timekeeper {
     this.#isLeader = view.role === "leader";
     if (this.#ticks > 0) this.#doPeriodicWork(view);
     this.planIdleWrite();
+    const wasPaused = this.#isPaused;
+    this.#isPaused = deps.rest.isPaused;
+    if (this.#isPaused) {
+      deps.extension.notePause();
+      return this.#ticker.stop();
+    }
+    if (wasPaused) this.#ticker.start(this.#isLeader && deps.rest.isOver ? core.ticksToTimeout() : 0);
     const needsEveryTick = !deps.bootstrap.mayVote || deps.confChanges.isTiming;
     const ticksMax = needsEveryTick ? 1 : this.#opened.settings.heartbeatTicks + overdueTicks;
     this.#ticker.plan(Math.min(core.ticksToTimeout(), ticksMax));

@@ -66,6 +66,11 @@ export class TimeoutExtension {
     if (before?.term === term) this.noteDelay(atMs - before.atMs - heartbeatTicks * tickMs);
   }
 
+  /** Call this while the group rests. The time until the next heartbeat has been announced, so it is not a delay. */
+  notePause(): void {
+    this.#lastHeartbeats.clear();
+  }
+
   /** Call this when the connection to a member broke. */
   noteUnreachable(peer: PeerId): void {
     this.#lastHeartbeats.delete(peer);

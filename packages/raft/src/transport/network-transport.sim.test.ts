@@ -42,7 +42,8 @@ interface End {
   readonly transport: NetworkTransport;
   readonly received: Message[];
   readonly unreachable: PeerId[];
-  readonly everyoneHas: number[];
+  readonly restFields: () => { nextHeartbeatMs: 0; mayRest: false };
+  everyoneHas: number[];
   readonly held: { peer: PeerId; incarnation: string; term: number; index: number }[];
   readonly logged: { event: string; fields: LogFields | undefined }[];
 }
@@ -69,7 +70,8 @@ class Pair {
       queue: { messagesMax: 100, bytesMax: 1e6 },
       reconnectMsMin: 50,
       reconnectMsMax: 1000,
-      promiseMs: 275,
+      restFields: () => ({ nextHeartbeatMs: 0, mayRest: false }),
+promiseMs: 275,
       everyoneHas: () => 77 as LogIndex,
       ownLeadingTerm: () => 0 as Term,
       ownProgress: () => ({ term: 4 as Term, durableIndex: 12 as LogIndex }),
@@ -86,6 +88,7 @@ class Pair {
     transport.start({
       onMessage: (message) => end.received.push(message),
       onUnreachable: (peer) => end.unreachable.push(peer),
+      onWoken: () => undefined,
       onLeaseMessage: () => undefined,
       onEveryoneHas: (index) => end.everyoneHas.push(index),
       onHeld: (peer, incarnation, held) => end.held.push({ peer, incarnation, ...held }),

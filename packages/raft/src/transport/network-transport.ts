@@ -112,6 +112,11 @@ export class NetworkTransport {
     this.#senders.get(message.peer)?.sendLease(message);
   }
 
+  /** Tells all members that this node has stopped resting. */
+  sendWoken(): void {
+    for (const sender of this.#senders.values()) sender.sendWoken();
+  }
+
   /** Closes all streams. Nothing is delivered afterwards. Idempotent. */
   async stop(): Promise<void> {
     this.#listener = undefined;
@@ -148,14 +153,14 @@ export class NetworkTransport {
         // a leader.
         if (frame.isUndecided) throw this.#misaddressed(frame);
         for (const bytes of frame.messages)
-          listener.onMessage(this.#acceptUnlistedLeader(bytes, { from, address: sender.address }), incarnation, 0);
+          listener.onMessage(this.#acceptUnlistedLeader(bytes, { from, address: sender.address }), incarnation, frame);
         continue;
       }
       if (frame.isHello) isRolledBack = !listener.onHello(from, helloOf(frame, incarnation));
       const peerStatus = isRolledBack ? "rolledBack" : listener.peerStatusOf(from, incarnation);
       for (const bytes of frame.messages) {
         const message = this.#decode(bytes, from);
-        if (peerStatus === "member" || isOfLeader(message)) listener.onMessage(message, incarnation, frame.promiseMs);
+        if (peerStatus === "member" || isOfLeader(message)) listener.onMessage(message, incarnation, frame);
       }
       if (peerStatus === "member") reportMemberFields(listener, frame, incarnation);
       if (frame.isHello || peerStatus !== reportedStatus) {
@@ -256,6 +261,7 @@ function reportMemberFields(listener: TransportListener, frame: ExchangeRequest,
     const held = { term: Number(frame.durableTerm) as Term, index: Number(frame.durableIndex) as LogIndex };
     listener.onHeld(from, incarnation, held);
   }
+  if (frame.hasWoken) listener.onWoken();
   listener.onEveryoneHas(Number(frame.everyoneHasIndex) as LogIndex);
   for (const wire of frame.leases) {
     const message = leaseMessageFromWire(wire, from);

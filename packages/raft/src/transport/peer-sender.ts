@@ -15,7 +15,7 @@ import { encodeMessage } from "./codec.ts";
 import { bytesOfHex, cofoundersFromWire, peerStatusFromWire } from "./hello-codec.ts";
 import { leaseMessageToWire, type LeaseMessage } from "./lease-message.ts";
 import { isBareAppend, PeerQueue, type PeerQueueLimits } from "./peer-queue.ts";
-import type { PeerAnswer, PeerHello } from "./transport.ts";
+import type { PeerAnswer, PeerHello, RestFields } from "./transport.ts";
 
 /** Approximate maximum size of a frame. A larger message is sent alone. */
 const frameBytesMax = 1024 * 1024;
@@ -44,6 +44,7 @@ export interface SenderOptions {
   readonly reconnectMsMax: number;
   /** How long this node promises not to vote after answering a heartbeat. See `Lease`. */
   readonly promiseMs: number;
+  readonly restFields: () => RestFields;
   /** The index up to which all members have the log, as far as this node knows. */
   readonly everyoneHas: () => LogIndex;
   /** Returns the state of this node's log, to be announced when the node opens a stream. */
@@ -80,6 +81,7 @@ export class PeerSender {
   #failures = 0;
   #isStopped = false;
   #isHelloDue = true;
+  #hasWoken = false;
   /** Id of this node's folder; it never changes. */
   #incarnation: Uint8Array | undefined;
   /** Resolves when the latest stream has ended. */
@@ -122,6 +124,12 @@ export class PeerSender {
   /** Queues a message about a follower lease. */
   sendLease(message: LeaseMessage): void {
     if (this.#leaseMessages.push(message) > leaseMessagesMax) this.#leaseMessages.shift();
+    this.#flush();
+  }
+
+  /** Tells the peer in the next frame that this node has stopped resting. */
+  sendWoken(): void {
+    this.#hasWoken = true;
     this.#flush();
   }
 
@@ -187,7 +195,8 @@ export class PeerSender {
   async *#frames(signal: AbortSignal): AsyncGenerator<ExchangeRequest> {
     while (!signal.aborted && !this.#isStopped) {
       const messages = this.#queue.take(frameBytesMax);
-      if (messages.length > 0 || this.#leaseMessages.length > 0 || this.#isHelloDue) yield this.#frame(messages);
+      const hasFields = this.#leaseMessages.length > 0 || this.#isHelloDue || this.#hasWoken;
+      if (messages.length > 0 || hasFields) yield this.#frame(messages);
       else await new Promise<void>((resolve) => (this.#wake = resolve));
     }
   }
@@ -203,13 +212,19 @@ export class PeerSender {
       messages: messages.map(encodeMessage),
       incarnation: this.#incarnation,
       leases: this.#leaseMessages.splice(0).map(leaseMessageToWire),
+      hasWoken: this.#hasWoken,
     });
+    this.#hasWoken = false;
     if (messages.some(({ kind }) => kind === "heartbeatRequest")) {
       const { term, durableIndex } = this.#options.ownProgress();
       frame.durableTerm = BigInt(term);
       frame.durableIndex = BigInt(durableIndex);
+      frame.nextHeartbeatMs = this.#options.restFields().nextHeartbeatMs;
     }
-    if (messages.some(({ kind }) => kind === "heartbeatResponse")) frame.promiseMs = this.#options.promiseMs;
+    if (messages.some(({ kind }) => kind === "heartbeatResponse")) {
+      frame.promiseMs = this.#options.promiseMs;
+      frame.mayRest = this.#options.restFields().mayRest;
+    }
     if (!this.#isHelloDue) return frame;
     this.#isHelloDue = false;
     const hello = ownHello();

@@ -43,14 +43,29 @@ export interface PeerAnswer {
   readonly cofounders: ReadonlyMap<PeerId, string>;
 }
 
+/** What a heartbeat or its answer says about resting. See `GroupRest`. */
+export interface RestFields {
+  /** In a heartbeat, the time until the next one. It is 0 unless the group rests. */
+  readonly nextHeartbeatMs: number;
+  /** In an answer, whether the follower may rest. */
+  readonly mayRest: boolean;
+}
+
+/** The fields of a frame that accompany a heartbeat or its answer. */
+export interface HeartbeatFields extends RestFields {
+  /** In an answer, how long the sender promises not to vote, or 0 if it makes no promise. */
+  readonly promiseMs: number;
+}
+
 /** Receives incoming messages and events from a transport. Calls never overlap, and never happen inside `send`. */
 export interface TransportListener {
   /**
    * Receives a well-formed message from a member, along with the sender's folder id. The message's content must still
-   * be validated. In a heartbeat response, `promiseMs` is how long the sender promises not to vote, or 0 if it makes no
-   * promise.
+   * be validated.
    */
-  onMessage(message: Message, incarnation: string, promiseMs: number): void;
+  onMessage(message: Message, incarnation: string, fields: HeartbeatFields): void;
+  /** A member has stopped resting. */
+  onWoken(): void;
   /** Receives a message about a follower lease from a member whose log is trusted. */
   onLeaseMessage(message: LeaseMessage): void;
   /** Recent messages to this peer were lost. */

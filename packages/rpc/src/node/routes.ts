@@ -32,6 +32,7 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.recovery.v1.ClusterRestoreService": steady,
   // Supervisors call these methods frequently, but lack the certificate that the shared stream requires.
   "holdfast.machines.v1.MachineService/Report": steady,
+  "holdfast.machines.v1.MachineService/AwaitWake": steady,
   "holdfast.machines.v1.MachineService/FetchSegment": steady,
   // A machine that is stopping must not have to load grpc-js first.
   "holdfast.machines.v1.MachineService/AnnounceStop": steady,

@@ -2,7 +2,9 @@ import { watch, type FSWatcher } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { ignoreSystemError, parseObject } from "@holdfast/base";
+import { restHeartbeatMs } from "../rest.ts";
 import { Semaphore } from "../semaphore.ts";
+import { backgroundInterval } from "./process-rest.ts";
 
 /** Content of `addresses.json`, which a supervisor keeps up to date for the processes of its machine. */
 export interface ClusterAddresses {
@@ -51,10 +53,13 @@ export function followAddresses(file: string, onChanged: (addresses: ClusterAddr
   const check = (): void => void lock.run(reportChange);
   check();
   const watcher = watchFile(file, check);
-  const timer = setInterval(check, watcher === undefined ? checkIntervalMs : watchedCheckIntervalMs).unref();
+  const timer =
+    watcher === undefined
+      ? backgroundInterval(checkIntervalMs, check, restHeartbeatMs)
+      : backgroundInterval(watchedCheckIntervalMs, check);
   return () => {
     watcher?.close();
-    clearInterval(timer);
+    timer.cancel();
   };
 }
 

@@ -5,6 +5,7 @@ export { startThreadedHash, sumTermsInThread } from "./transfer-threads.ts";
 export { isSendingResponse, tcpSocketOf } from "./socket-internals.ts";
 export { Connections } from "./connections.ts";
 export type { Connection } from "./connections.ts";
+export { backgroundInterval, processRest } from "./process-rest.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
 export { readMemoryLimit } from "./memory-limit.ts";
 export type { MemoryLimit } from "./memory-limit.ts";

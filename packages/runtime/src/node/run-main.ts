@@ -1,14 +1,15 @@
 import { errorMessageOf } from "@holdfast/base";
-import { untilNextMultipleMs } from "../aligned-interval.ts";
 import { makeFilesPrivate } from "./disk/private-files.ts";
 import { startReleasingMemory } from "./process-memory.ts";
+import { backgroundInterval } from "./process-rest.ts";
 import { isLasting, logFieldsOf, runProgram, type MainLogger, type MainProgram } from "./run-program.ts";
 import { takeSettings, type EnvironmentSettings } from "./settings/process-settings.ts";
 import type { SettingsTable } from "./settings/settings.ts";
 
 /** The exit code for errors that a restart would not fix, such as wrong settings or another cluster's data. */
 export const exitLasting = 2;
-const parentCheckIntervalMs = 500;
+const parentCheckIntervalMs = { awake: 500, resting: 2500 };
+
 /**
  * Runs a program as the main task of this process. The settings are parsed, and the program runs until SIGINT or
  * SIGTERM arrives or the parent process exits. An uncaught error is logged and ends the process. A second signal forces
@@ -81,11 +82,12 @@ function stopSignal(logger: MainLogger, environment: EnvironmentSettings): Promi
 export function followParent(environment: EnvironmentSettings, onGone: () => void): void {
   const parent = Number(environment["HOLDFAST_PARENT_PID"] ?? "0");
   if (!Number.isSafeInteger(parent) || parent <= 1) return;
-  const checkLater = (): void => {
-    const waitMs = untilNextMultipleMs(performance.now(), parentCheckIntervalMs);
-    setTimeout(() => (process.ppid === parent ? checkLater() : onGone()), waitMs).unref();
+  const check = (): void => {
+    if (process.ppid === parent) return;
+    checks.cancel();
+    onGone();
   };
-  checkLater();
+  const checks = backgroundInterval(parentCheckIntervalMs.awake, check, parentCheckIntervalMs.resting);
 }
 
 function endOnUncaught(logger: MainLogger): void {

@@ -6,6 +6,7 @@ import {
   HoldfastError,
   ignoreSystemError,
   isHoldfastError,
+  isMaintenanceDue,
   metadataBackupName,
   minuteMs,
   nodeFolderNames,
@@ -78,17 +79,17 @@ export class ArchiveUpkeep {
     this.#checkedAtMs = performance.now();
     if (archive.end === undefined) await this.#log.rewriteEnd();
     const hasShrunk = [...former].some(([file, sizeBytes]) => (this.#sizes.get(file) ?? 0) < sizeBytes);
-    if (hasShrunk || this.#verified?.gapCount !== gapCount || performance.now() - this.#verified.atMs > dayMs) {
+    if (hasShrunk || this.#verified?.gapCount !== gapCount || isMaintenanceDue(this.#verified.atMs, Date.now())) {
       this.#verified = undefined;
       const base = await this.#scrub(signal);
-      this.#verified = base && { base, gapCount, atMs: performance.now() };
+      this.#verified = base && { base, gapCount, atMs: Date.now() };
     }
     if (this.isRestorable && !this.#isOutgrown(archive)) return;
     const base = await this.#fetchBase(archive, signal).catch(async (error: unknown) => {
       if (isHoldfastError(error, "noSpace") && this.#verified !== undefined) await this.#prune(1);
       throw error;
     });
-    this.#verified = { base, gapCount, atMs: performance.now() };
+    this.#verified = { base, gapCount, atMs: Date.now() };
     for (const folder of this.#damagedBases) await rm(folder, { recursive: true, force: true });
     this.#damagedBases.clear();
     await this.#prune(retention.basesMax);

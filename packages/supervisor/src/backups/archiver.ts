@@ -41,6 +41,11 @@ export class Archiver {
     return this.#latest?.epoch;
   }
 
+  /** Whether the archive has everything that the leader has announced. */
+  get isCurrent(): boolean {
+    return this.#behindSinceMs === undefined && (this.#log.end?.index ?? 0) >= (this.#latest?.index ?? 0);
+  }
+
   /** Returns the fields of `MachineCondition` that say how far the archive is behind, and how far back it goes. */
   condition() {
     const lagMs = this.#behindSinceMs === undefined ? 0 : Math.ceil(performance.now() - this.#behindSinceMs);

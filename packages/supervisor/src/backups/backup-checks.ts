@@ -1,13 +1,13 @@
 import { stat } from "node:fs/promises";
 import path from "node:path";
-import { backupBlocksName, dayMs, ignoreSystemError, metadataBackupName } from "@holdfast/base";
+import { backupBlocksName, ignoreSystemError, isMaintenanceDue, metadataBackupName } from "@holdfast/base";
 import { isBackupDamaged } from "./backup-folder.ts";
 import { backupName } from "./plan.ts";
 
 interface Check {
   /** The size and change time that the backup's file had, and the change time of its folder of blocks. */
   readonly fileState: string;
-  /** The monotonic time of the check. */
+  /** The time of the check, in ms since 1970. */
   readonly atMs: number;
   readonly isDamaged: boolean;
 }
@@ -33,7 +33,7 @@ export class BackupChecks {
   }
 
   /**
-   * Verifies the newest of these backups that has changed or has not been verified for a day. Returns that backup if it
+   * Verifies the newest of these backups that has changed or is due in the daily maintenance. Returns that backup if it
    * is newly found to be damaged.
    */
   async checkNext(backupsMs: readonly number[]): Promise<number | undefined> {
@@ -44,9 +44,9 @@ export class BackupChecks {
       const blocks = await stat(path.join(folder, backupBlocksName)).catch(ignoreSystemError);
       const fileState = `${file?.size} ${file?.ctimeMs} ${blocks?.ctimeMs}`;
       const last = this.#checks.get(backupMs);
-      if (last?.fileState === fileState && performance.now() - last.atMs < dayMs) continue;
+      if (last?.fileState === fileState && !isMaintenanceDue(last.atMs, Date.now())) continue;
       const isDamaged = await isBackupDamaged(folder);
-      this.#checks.set(backupMs, { fileState, atMs: performance.now(), isDamaged });
+      this.#checks.set(backupMs, { fileState, atMs: Date.now(), isDamaged });
       return isDamaged && last?.isDamaged !== true ? backupMs : undefined;
     }
     return undefined;

@@ -6,7 +6,7 @@ import { syncFolder } from "@holdfast/runtime/node";
 import { BackupChecks } from "./backup-checks.ts";
 import { writeBackup, type BackupPiece } from "./backup-folder.ts";
 import { BackupKeyFile, type StoredKeys } from "./backup-key-file.ts";
-import { backupName, backupTimeMs, planPruning } from "./plan.ts";
+import { backupName, backupTimeMs, isBackupRecent, planPruning } from "./plan.ts";
 
 /** The delay before the first backup attempt, between failed attempts, and between checks of the backups. */
 const pauseMs = minuteMs;
@@ -119,17 +119,23 @@ export class Backups {
     if (intervalMs > 0) await this.#startDueWork(signal);
   }
 
+  /** At rest, a check is due after almost every answer, so a backup must be able to follow it. */
   async #startDueWork(signal: AbortSignal): Promise<void> {
+    const isCheckDue = performance.now() - this.#checkedAtMs >= pauseMs;
+    if (!isCheckDue && !(await this.#isBackupDue())) return;
+    const work = async (): Promise<void> => {
+      if (isCheckDue) await this.#check();
+      if (!isCheckDue || (await this.#isBackupDue())) await this.#fetch(signal);
+    };
+    this.#working = work().finally(() => (this.#working = undefined));
+  }
+
+  async #isBackupDue(): Promise<boolean> {
     const { intervalMs } = this.#options;
-    if (performance.now() - this.#checkedAtMs >= pauseMs) {
-      this.#working = this.#check().finally(() => (this.#working = undefined));
-      return;
-    }
-    if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
-    const isRecent = (atMs: number): boolean => atMs <= Date.now() && Date.now() - atMs < intervalMs;
+    if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return false;
+    const isRecent = (atMs: number): boolean => isBackupRecent(atMs, Date.now(), intervalMs);
     // The cached time is checked first, so that the folder is only read when a backup may be due.
-    if (!this.#isNewestUnusable && (isRecent(this.#newestSeenMs) || isRecent(await this.#readNewestMs()))) return;
-    this.#working = this.#fetch(signal).finally(() => (this.#working = undefined));
+    return this.#isNewestUnusable || !(isRecent(this.#newestSeenMs) || isRecent(await this.#readNewestMs()));
   }
 
   /** Resolves when no backup is in progress. */

@@ -13,6 +13,12 @@ export function planPruning(timesMs: readonly number[]): readonly number[] {
   return sorted.filter((atMs) => !keptMs.has(atMs));
 }
 
+/** Whether the backup from `atMs` is still recent enough. With an interval of whole days, the daily maintenance renews it. */
+export function isBackupRecent(atMs: number, nowMs: number, intervalMs: number): boolean {
+  const startMs = intervalMs % dayMs === 0 ? atMs - (atMs % dayMs) : atMs;
+  return atMs <= nowMs && nowMs - startMs < intervalMs;
+}
+
 /** Returns the name of a backup's folder, such as "2026-12-25T031500Z". */
 export function backupName(atMs: number): string {
   return new Date(atMs).toISOString().replace(/:|\.\d+/g, "");

@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { dataFolderNames, errorMessageOf, ignoringCodes, isHoldfastError } from "@holdfast/base";
+import { dataFolderNames, errorMessageOf, ignoreHoldfastError, ignoringCodes, isHoldfastError } from "@holdfast/base";
 import type { ReadinessVerdict, ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import type { DiagnosticsRequest } from "@holdfast/proto/support/v1/support";
-import { untilNextMultipleMs } from "@holdfast/runtime";
-import { spareCopies } from "@holdfast/runtime/node";
+import { linkAbort, untilNextMultipleMs } from "@holdfast/runtime";
+import { processRest, spareCopies } from "@holdfast/runtime/node";
 import type { Archiver } from "../backups/archiver.ts";
 import type { Backups } from "../backups/backups.ts";
 import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
@@ -57,7 +57,7 @@ interface ReportedReadiness {
 
 /**
  * Reports this machine's state to the leader every second, and runs the roles that the leader assigns in its response.
- * While the leader is unreachable, the current roles keep running.
+ * While the leader is unreachable, the current roles keep running. At rest, the machine reports once a minute.
  */
 export class Reporter {
   /** Whether this machine has reported a joined node to the leader and has started its roles. */
@@ -76,6 +76,8 @@ export class Reporter {
   #trouble: string | undefined;
   #announcedRollbackIndex = 0n;
   #hasConnectionWarning = false;
+  /** Whether the leader's latest answer has allowed a rest. */
+  #mayRest = false;
   #keysCheckedAtMs = performance.now();
 
   constructor(options: ReporterOptions) {
@@ -97,6 +99,7 @@ export class Reporter {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {
+        this.#mayRest = false;
         await this.#checkKeys();
         await this.#exchange(signal);
         this.#setTrouble(undefined);
@@ -107,8 +110,19 @@ export class Reporter {
         if (!signal.aborted) this.#setTrouble(this.#explain(error));
       }
       const waitMs = untilNextMultipleMs(performance.now(), intervalMs);
-      await delay(waitMs, undefined, { signal }).catch(ignoringCodes("ABORT_ERR"));
+      await Promise.all([delay(waitMs, undefined, { signal }).catch(ignoringCodes("ABORT_ERR")), this.#rest(signal)]);
     }
+  }
+
+  /** Waits until this machine or the leader wakes, if both rest. After an error, the next report finds its cause. */
+  async #rest(stopping: AbortSignal): Promise<void> {
+    const { link, archiver } = this.#options;
+    if (!this.#mayRest || !processRest.isResting || !archiver.isCurrent) return;
+    const { signal, abort, release } = linkAbort(stopping);
+    const unsubscribe = processRest.onWake(() => abort());
+    await link.awaitWake(signal).catch(ignoreHoldfastError);
+    unsubscribe();
+    release();
   }
 
   /**
@@ -161,6 +175,7 @@ export class Reporter {
     this.#options.archiver.onAnswer({ epoch: Number(answer.idFloor), index: Number(answer.index) }, signal);
     const key = { recipient: answer.backupRecipient, needsKey: answer.needsBackupKey };
     await backups.onAnswer({ ...key, mayMakeKey: shape.joinSecretFile !== "" }, signal);
+    this.#mayRest = answer.mayRest;
   }
 
   /** `runningNodes` has the UUID of each running node, or undefined for a node that has not joined yet. */

@@ -212,7 +212,7 @@ test("each call on a shared stream is checked: its role, and whether its node ha
   const master = await world.party("master", "1");
   const node = await world.party("node", nodeUuid);
   const refused = () => expect.unreachable("a node may not call this service");
-  const watch = serve(WatchService, { watch: refused, claimGatewayName: refused });
+  const watch = serve(WatchService, { watch: refused, claimGatewayName: refused, keepAwake: refused });
   const address = await master.listen(fleet, commands, watch);
   while (!node.metrics.render().includes('transport="multiplexed"')) await poll(node, address);
   expect(seen).toEqual({ caller: { clusterId, role: "node", id: nodeUuid }, isSameProcess: false });

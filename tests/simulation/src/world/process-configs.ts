@@ -112,7 +112,7 @@ export function chunkserverOf(id: number, shape: WorldShape, ports: HostPorts): 
     },
     scrub: {
       ...chunkserverDefaults.scrub,
-      againAfterMs: shape.scrubIntervalMs ?? 2_500,
+      sessionIntervalMs: shape.scrubIntervalMs ?? 2_500,
       idleMs: 500,
       bytesPerSecondMin: 64 << 20,
       saveIntervalMs: 1_000,

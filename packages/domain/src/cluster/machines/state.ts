@@ -89,6 +89,13 @@ export function remainingNodesOf(tables: TableReader, { nodeIds }: MachineRow): 
   return rows.filter(({ intent }) => intent !== nodeIntent.removed);
 }
 
+/** Whether a machine has nodes, and all of them are offline. */
+export function areAllNodesDown(tables: TableReader, machineId: number): boolean {
+  const row = findMachine(tables, machineId);
+  const nodes = row === undefined ? [] : remainingNodesOf(tables, row);
+  return nodes.length > 0 && nodes.every(({ isDown }) => isDown);
+}
+
 /** Whether a machine was removed or replaced, and the cluster no longer needs any of its masters or nodes. */
 export function hasLeft(tables: TableReader, row: MachineRow): boolean {
   return row.isRemoved && row.masters.length === 0 && remainingNodesOf(tables, row).length === 0;

@@ -1,8 +1,8 @@
 import { formatBytes } from "@holdfast/base";
-import { evolveFeatureLevelRaised, isInitialised } from "../../kernel/feature-level.ts";
-import { clusterChange, defineController, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { evolveFeatureLevelRaised } from "../../kernel/feature-level.ts";
+import { clusterChange, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { clusterTable } from "../../kernel/state.ts";
-import { noteDueAtMs, noteTime } from "../../kernel/time-record.ts";
+import { noteTime } from "../../kernel/time-record.ts";
 import { replicasText } from "../nodes/refusals.ts";
 import { evolveClusterRecovered } from "./recovery.ts";
 import { evolveRetentionLimitChanged } from "./retention-limit.ts";
@@ -59,17 +59,8 @@ export const setupFeature = [
   }),
   defineEvent("timeNoted", {
     ...unannounced,
-    evolve: (tables, _event, context) => noteTime(tables, context),
+    evolve: (tables, { restedMs }, context) => noteTime(tables, context, restedMs),
     describe: () => "The time was recorded, so that a jump of the clock can be detected",
-  }),
-
-  defineController("time-record", {
-    interval: 1000,
-    dueAtMs: noteDueAtMs,
-    decide: (tables, { atMs }) => ({
-      events: isInitialised(tables) && atMs >= noteDueAtMs(tables) ? [{ kind: "timeNoted" }] : [],
-      outcome: {},
-    }),
   }),
 ];
 

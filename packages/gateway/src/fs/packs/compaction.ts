@@ -1,5 +1,5 @@
 import { isHoldfastError } from "@holdfast/base";
-import { RecurringWork } from "@holdfast/runtime";
+import { RecurringWork, type RestState } from "@holdfast/runtime";
 import type { FileSystemDeps } from "../deps.ts";
 
 /**
@@ -13,7 +13,13 @@ const lowOnSpacePauseMs = 1000;
  * `stop` waits until that run has ended.
  */
 export function startCompaction(
-  { bytes, timers, clock, logger }: Pick<FileSystemDeps, "bytes" | "timers" | "clock" | "logger">,
+  {
+    bytes,
+    timers,
+    clock,
+    rest,
+    logger,
+  }: Pick<FileSystemDeps, "bytes" | "timers" | "clock" | "logger"> & { readonly rest?: RestState | undefined },
   intervalMs: number,
   signal: AbortSignal,
 ): Pick<RecurringWork, "stop"> {
@@ -21,7 +27,7 @@ export function startCompaction(
   // several runs in a row are postponed for the same reason, the reason is logged only once.
   const repeat = (run: () => Promise<void>, logPostponed: (reason: string) => void): RecurringWork => {
     let lastReason: string | undefined;
-    const work = new RecurringWork({ timers, clock }, intervalMs, async () => {
+    const work = new RecurringWork({ timers, clock, rest }, intervalMs, async () => {
       try {
         await run();
         lastReason = undefined;

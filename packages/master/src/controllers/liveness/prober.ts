@@ -7,20 +7,27 @@ import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto
 import type { Master } from "@holdfast/proto/model/v1/model";
 import type { PeerId, RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
-import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
+import {
+  restIntervalMs,
+  untilWoken,
+  type Clock,
+  type KeyValueStore,
+  type RestState,
+  type Timers,
+} from "@holdfast/runtime";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 import { judgeProbes, planProbes, subjectOf } from "../../observed/reachability/plan.ts";
 import type { Endpoint, Probe, ProbeResult } from "../../observed/reachability/plan.ts";
 
-/** The time between the starts of two rounds while all connections work. */
-const restIntervalMs = 15 * secondMs;
+/** The time between the starts of two rounds while all connections work and the masters do not rest. */
+const usualIntervalMs = 15 * secondMs;
 /**
  * The same time while some connection fails. It is long enough for a node that has lost power to be noticed as silent
  * before its third failed round ends, so that its outage is not mistaken for a firewall.
  */
 const troubleIntervalMs = 1600;
-/** At rest, only one in this many rounds checks who answers. The others make only a TCP handshake. */
+/** While all connections work, only one in this many rounds checks who answers. The others make only a TCP handshake. */
 const identityEveryRounds = 8;
 /** How long the leader waits for a node's results. A probe takes at most five seconds. */
 const answerTimeoutMs = 7 * secondMs;
@@ -36,6 +43,7 @@ export interface ProberOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: RestState;
   readonly logger: Logger;
 }
 
@@ -55,15 +63,16 @@ export class Prober {
   }
 
   /**
-   * Starts a round in the background if one is due, and returns the time after which it must be called again. A round
-   * at rest needs no timer of its own, because the liveness controller runs every few seconds while any node is online.
+   * Starts a round in the background if one is due, and returns the time after which it must be called again. A usual
+   * round needs no timer of its own, because the liveness controller runs every few seconds while any node is online.
    */
   step(isLeading: () => boolean): number {
-    const { observer, clock } = this.#options;
+    const { observer, clock, rest } = this.#options;
     const hasTrouble = observer.reachability.pace === "continuous";
     const isUrgent = hasTrouble || observer.reachability.isRoundWanted;
     if (this.#isRunning) return isUrgent ? 0 : untilWoken;
-    const intervalMs = hasTrouble ? troubleIntervalMs : isUrgent ? 0 : restIntervalMs;
+    const calmIntervalMs = rest.isResting ? restIntervalMs : usualIntervalMs;
+    const intervalMs = hasTrouble ? troubleIntervalMs : isUrgent ? 0 : calmIntervalMs;
     const dueInMs = this.#startedAtMs + intervalMs - clock.monotonicMs();
     if (dueInMs > 0) return isUrgent ? dueInMs : untilWoken;
     [this.#isRunning, this.#startedAtMs] = [true, clock.monotonicMs()];
@@ -88,8 +97,8 @@ export class Prober {
         .map(({ nodeId, address }) => [splitAddress(address).host, nodeId]),
     );
     const sources = [...new Set([...(ownHost === undefined ? [] : [ownHost]), ...probers.keys()])];
-    // Gateways are never probed more often than at rest, because they take a while to start.
-    const hasGateways = this.#startedAtMs - this.#gatewaysProbedAtMs >= restIntervalMs;
+    // Gateways are never probed more often than usual, because they take a while to start.
+    const hasGateways = this.#startedAtMs - this.#gatewaysProbedAtMs >= usualIntervalMs;
     if (hasGateways) this.#gatewaysProbedAtMs = this.#startedAtMs;
     const endpoints = before.endpoints.filter(({ role }) => hasGateways || role !== "gateway");
     const probes = planProbes(sources, endpoints, { round, failed: this.#failed });

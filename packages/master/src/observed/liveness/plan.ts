@@ -12,6 +12,8 @@ export interface LivenessInfo {
   readonly isDown: boolean;
   /** The monotonic time of the last report that this leader accepted, if any. */
   readonly lastHeartbeatMs: number | undefined;
+  /** The part of the silence since then that the node has announced, and that therefore does not count. */
+  readonly restMs?: number | undefined;
   readonly isStreamOpen: boolean;
   /** Set while other machines cannot connect to the node. The node then counts as dead despite its heartbeats. */
   readonly unreachableReason?: string | undefined;
@@ -53,7 +55,7 @@ export function livenessOf(node: LivenessInfo, view: Omit<LivenessView, "nodes">
     if (node.isDown) return "dead";
     return isWithinGrace ? "unknown" : "dead";
   }
-  const ageMs = nowMs - node.lastHeartbeatMs;
+  const ageMs = nowMs - silentSinceMs(node);
   if (ageMs >= limits.deadAfterMs) return isWithinGrace && !node.isDown ? "suspect" : "dead";
   if (ageMs >= limits.suspectAfterMs || !node.isStreamOpen) return "suspect";
   return "live";
@@ -82,10 +84,13 @@ export function livenessLastsMs(view: LivenessView): number {
   let lastsMs = Number.POSITIVE_INFINITY;
   for (const node of view.nodes) {
     if (livenessOf(node, view) !== (node.isDown ? "dead" : "live")) return 0;
-    if (!node.isDown)
-      lastsMs = Math.min(lastsMs, (node.lastHeartbeatMs ?? 0) + view.limits.suspectAfterMs - view.nowMs);
+    if (!node.isDown) lastsMs = Math.min(lastsMs, silentSinceMs(node) + view.limits.suspectAfterMs - view.nowMs);
   }
   return lastsMs;
+}
+
+function silentSinceMs({ lastHeartbeatMs = 0, restMs = 0 }: LivenessInfo): number {
+  return lastHeartbeatMs + restMs;
 }
 
 function reasonOf(node: LivenessInfo, view: LivenessView): string {

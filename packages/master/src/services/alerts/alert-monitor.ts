@@ -3,9 +3,10 @@ import { alertUrlTable, findAdministrators, readAlerts } from "@holdfast/domain/
 import { rebootingNodeIds } from "@holdfast/domain/cluster";
 import { readerOf } from "@holdfast/domain/store";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
+import { restIntervalMs, type Clock, type KeyValueStore, type RestState, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { submitEvents } from "../../controllers/controller.ts";
+import { sampleIntervalMs } from "../../samples/sample-store.ts";
 import type { OverviewInput } from "../overview/machines.ts";
 import { findProblems } from "../overview/problems.ts";
 import { isOffline, isResponding } from "../overview/states.ts";
@@ -20,6 +21,7 @@ interface AlertMonitorOptions {
   /** Leader time. */
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: RestState;
 }
 
 /** Follows the health problems on the leader, and commits the alerts and all-clears that are due. */
@@ -27,6 +29,7 @@ export class AlertMonitor {
   readonly #options: AlertMonitorOptions;
   readonly #startedAtMs: number;
   #observedAtMs = -Infinity;
+  #wasResting = false;
   #timings: Timings = new Map();
 
   constructor(options: AlertMonitorOptions) {
@@ -34,16 +37,19 @@ export class AlertMonitor {
     this.#startedAtMs = options.clock.monotonicMs();
   }
 
-  /** Call this every few seconds while this master is the leader. Errors from `Submitter.submit` are passed on. */
+  /** Call this with every sample while this master is the leader. Errors from `Submitter.submit` are passed on. */
   async observe(view: OverviewInput, signal: AbortSignal): Promise<void> {
-    const { store, submitter, clock, timers } = this.#options;
+    const { store, submitter, clock, timers, rest } = this.#options;
     const tables = readerOf(store);
     const nowMs = clock.monotonicMs();
     const { problems } = readAlerts(tables);
     const health = healthOf(view, nowMs - this.#startedAtMs, rebootingNodeIds(tables, clock.wallMs()));
     const elapsedMs = nowMs - this.#observedAtMs;
-    this.#observedAtMs = nowMs;
-    this.#timings = elapsedMs > gapMsMax ? new Map() : advanceTimings(this.#timings, health, problems, elapsedMs);
+    const hasGap = elapsedMs > gapMsMax + (this.#wasResting ? restIntervalMs : 0);
+    // A problem that has ended the rest has only just begun.
+    const countedMs = this.#wasResting && !rest.isResting ? Math.min(elapsedMs, sampleIntervalMs) : elapsedMs;
+    [this.#observedAtMs, this.#wasResting] = [nowMs, rest.isResting];
+    this.#timings = hasGap ? new Map() : advanceTimings(this.#timings, health, problems, countedMs);
     if (planAlert(this.#timings, problems, clock.wallMs()) === undefined) return;
     const slices = findAdministrators(tables);
     let slice = slices.next();

@@ -3,7 +3,7 @@ import { listAllNodes } from "@holdfast/domain/cluster";
 import { silentLogger } from "@holdfast/observability";
 import { HeartbeatRequestSchema, type HeartbeatRequest } from "@holdfast/proto/master/v1/nodes";
 import type { PeerIdentity } from "@holdfast/rpc";
-import { Semaphore } from "@holdfast/runtime";
+import { neverRests, Semaphore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import { presets } from "../../controllers/presets.ts";
@@ -62,6 +62,7 @@ async function leaderOf(): Promise<{
     digests: new NodeDigests(store),
     listingLock: new Semaphore(1),
     masterAddresses: () => [],
+    rest: neverRests,
     joinGate: createJoinGate(undefined),
     leadership: { isReady: () => true, term: () => 1, leaderAddress: () => "" },
   };

@@ -19,7 +19,14 @@ import {
   type HeartbeatResponse,
 } from "@holdfast/proto/master/v1/nodes";
 import { describeIdentity, errorKindToWire, type PeerIdentity } from "@holdfast/rpc";
-import { createCache, type Clock, type KeyValueStore, type Semaphore, type Timers } from "@holdfast/runtime";
+import {
+  createCache,
+  type Clock,
+  type KeyValueStore,
+  type RestState,
+  type Semaphore,
+  type Timers,
+} from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import type { NodeDigests } from "../../indexes/node-digests.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
@@ -68,6 +75,7 @@ export interface SessionOptions {
   };
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly rest: RestState;
   readonly logger: Logger;
 }
 
@@ -102,6 +110,7 @@ export class HeartbeatSession {
   readonly #caller: PeerIdentity | undefined;
   #joined: Joined | undefined;
   #isComparing = false;
+  #mayRest = false;
   /** Replicas that were reported before their chunk was committed, in order of arrival. */
   readonly #early = new Map<number, HeldReplica>();
   readonly #fileChecks = createCache<string, "running" | "finished">({ sizeMax: fileChecksMax });
@@ -175,6 +184,13 @@ export class HeartbeatSession {
   onRemoved(tables: TableReader): void {
     const row = this.#joined === undefined ? undefined : tables.get(nodeTable, [this.#joined.nodeId]);
     if (row !== undefined) this.#refuse("precondition", `${explainRemoval(tables, row)} Its replicas are not needed.`);
+  }
+
+  /** Tells the node whether it may rest, if that has changed. */
+  sendRest(): void {
+    const mayRest = this.#options.rest.isResting;
+    if (mayRest !== this.#mayRest) this.#push({ case: "rest", value: { mayRest } });
+    this.#mayRest = mayRest;
   }
 
   /** Tells the node how long to keep trimmed replicas. */
@@ -254,13 +270,13 @@ export class HeartbeatSession {
     return refusal === undefined;
   }
 
-  #judgeIdentity({ introduction: { nodeUuid, address }, incarnation }: NodeReport): HoldfastError | undefined {
+  #judgeIdentity({ introduction: { nodeUuid, address }, incarnation, restMs }: NodeReport): HoldfastError | undefined {
     const { store, identities, preset } = this.#options;
     const row = nodeWithUuid(readerOf(store), nodeUuid);
     if (row === undefined) return undefined;
     const silenceMs = preset(readerOf(store)).liveness.suspectAfterMs;
     const claim = { id: row.nodeId, name: row.name, runId: incarnation, address, committedAddress: row.address };
-    return identities.judge({ ...claim, role: "node", silenceMs });
+    return identities.judge({ ...claim, role: "node", silenceMs, restMs });
   }
 
   #start({ nodeId, nodeUuid, streamNumber }: Pick<Joined, "nodeId" | "nodeUuid" | "streamNumber">): Joined {
@@ -304,6 +320,7 @@ export class HeartbeatSession {
     if (!this.#checkIdentity(report)) return false;
     if (report.probeResults !== undefined) observer.reachability.noteResults(joined.nodeId, report.probeResults);
     joined.drills.compare(report.drillIds);
+    this.sendRest();
     if (!(await this.#introduce(report))) return false;
     for (const replica of report.added) this.#noteHeld(joined, "added", replica);
     // A replica in `stillHeld` has not been verified recently, so reporting it must not clear an earlier report of

@@ -4,8 +4,8 @@ import { HoldfastError, plainBytes } from "@holdfast/base";
 import { findMachineBySecret } from "@holdfast/domain/cluster";
 import type { TableReader } from "@holdfast/domain/store";
 
-/** A supervisor needs four streams. The limit leaves a margin for broken streams that have not been detected yet. */
-const streamsPerMachineMax = 6;
+/** A supervisor needs five streams. The limit leaves a margin for broken streams that have not been detected yet. */
+const streamsPerMachineMax = 8;
 
 /**
  * Authenticates a machine and registers a long-running call, which counts as open until the result is disposed. The

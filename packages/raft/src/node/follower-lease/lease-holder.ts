@@ -1,5 +1,5 @@
 import { isHoldfastError } from "@holdfast/base";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Random, RestState, Timers } from "@holdfast/runtime";
 import type { Output } from "../../core/output.ts";
 import { isVoter } from "../../core/quorum.ts";
 import type { RaftView } from "../../core/raft-core.ts";
@@ -28,6 +28,8 @@ export interface LeaseHolderOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
+  /** A follower returns its lease when its machine rests, because a lease needs frequent heartbeats. */
+  readonly rest?: RestState | undefined;
   readonly applied: AppliedIndex;
   readonly applier: Pick<Applier, "push">;
   /** If false, this node never asks for a lease. */
@@ -136,9 +138,9 @@ export class LeaseHolder {
   }
 
   #wantsLease(view: RaftView): boolean {
-    const { clock, applied, isOn } = this.#options;
+    const { clock, applied, isOn, rest } = this.#options;
     const read = this.#lastRead;
-    if (!isOn || read === undefined || this.#onReleased !== undefined) return false;
+    if (!isOn || rest?.isResting === true || read === undefined || this.#onReleased !== undefined) return false;
     if (view.role !== "follower" || view.leader === undefined || !isVoter(view.membership, view.id)) return false;
     if (view.missingEntries > 0 || applied.value < Math.min(this.#backlogIndex ?? 0, view.lastIndex)) return false;
     return clock.monotonicMs() - read.atMs < unusedMsMax && view.lastIndex < read.paidThroughIndex;

@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/nodes.proto.
  */
 export const file_holdfast_master_v1_nodes: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbm9kZXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKvCQoQSGVhcnRiZWF0UmVxdWVzdBIRCglub2RlX3V1aWQYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSEAoIc2VxdWVuY2UYAyABKAQSEgoKY2x1c3Rlcl9pZBgEIAEoCRIMCgRuYW1lGAUgASgJEg8KB2FkZHJlc3MYBiABKAkSCgoCaXAYByABKAkSCwoDbWFjGAggASgJEgwKBHpvbmUYCSABKAkSDAoEdGVybRgKIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgLIAEoBBISCgp1c2VkX2J5dGVzGAwgASgEEhIKCmZyZWVfYnl0ZXMYDSABKAQSEwoLY2h1bmtfY291bnQYDiABKAQSEgoKZGlza19zdGF0ZRgPIAEoCRIYCg9pc19sb3dfb25fc3BhY2UYhAIgASgIEjgKB2J1Y2tldHMYECADKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuSW52ZW50b3J5QnVja2V0QgIYARIsCgVhZGRlZBgRIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHdHJpbW1lZBgSIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHY29ycnVwdBgTIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSMAoGbGlzdGVkGBQgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZEJ1Y2tldBIaChJhY3RpdmVfd3JpdGVfY291bnQYFSABKA0SGQoRYWN0aXZlX3JlYWRfY291bnQYFiABKA0SFwoPam9pbl9jcmVkZW50aWFsGBcgASgJEgwKBHJhY2sYGCABKAkSJgoFZGlza3MYGSADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEjIKB2xhdGVuY3kYGiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGF0ZW5jeVJlcG9ydBIRCglkcmlsbF9pZHMYGyADKAQSGgoSYWN0aXZlX2ZldGNoX2NvdW50GBwgASgNEjEKCnN0aWxsX2hlbGQYHSADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rEhYKDmJ1Y2tldF9kaWdlc3RzGB4gASgMEhAKCGNsb2NrX21zGB8gASgEEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEjMKB2ZldGNoZXMY1gMgAygLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkZldGNoUHJvZ3Jlc3MSNQoMd3Jvbmdfc2hhMjU2GIgEIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLldyb25nU2hhMjU2Ei8KB21pc3NpbmcY7BMgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkhlbGRDaHVuaxIbChJmaW5pc2hlZF9jaGVja19pZHMY7RMgAygJEhIKCWNhbl9wcm9iZRj1EyABKAgSOAoNcHJvYmVfcmVzdWx0cxj2EyABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUHJvYmVSZXN1bHRzIi8KDFByb2JlUmVzdWx0cxINCgVyb3VuZBgBIAEoDRIQCghmYWlsdXJlcxgCIAMoCSI4Cg1GZXRjaFByb2dyZXNzEhAKCGNodW5rX2lkGAEgASgEEhUKDWZldGNoZWRfYnl0ZXMYAiABKA0imAIKDUxhdGVuY3lSZXBvcnQSGgoSd3JpdGVfcDUwX3RlbnRoX21zGAEgASgNEhoKEndyaXRlX3A5NV90ZW50aF9tcxgCIAEoDRIZChFyZWFkX3A1MF90ZW50aF9tcxgDIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgEIAEoDRIbCg1idXN5X3Blcm1pbGxlGLYCIAEoDUgAiAEBEhoKDHA5OV90ZW50aF9tcxjWAyABKA1IAYgBARIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGAUgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgGIAEoBEIQCg5fYnVzeV9wZXJtaWxsZUIPCg1fcDk5X3RlbnRoX21zIiYKEVBvbGxEcmlsbHNSZXF1ZXN0EhEKCW5vZGVfdXVpZBgBIAEoCSInChJQb2xsRHJpbGxzUmVzcG9uc2USEQoJZHJpbGxfaWRzGAEgAygEIkoKD0ludmVudG9yeUJ1Y2tldBIOCgZidWNrZXQYASABKA0SDgoGZGlnZXN0GAIgASgEEhMKC2NodW5rX2NvdW50GAMgASgNOgIYASJfCgxMaXN0ZWRCdWNrZXQSDgoGYnVja2V0GAEgASgNEi0KBmNodW5rcxgCIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSEAoIaGFzX21vcmUYAyABKAgiRwoJSGVsZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNIpEGChFIZWFydGJlYXRSZXNwb25zZRIuCgd3ZWxjb21lGAEgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLldlbGNvbWVIABI4CghyZWRpcmVjdBgCIAEoCzIkLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWRpcmVjdFRvTGVhZGVySAASNwoMbGlzdF9idWNrZXRzGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RCdWNrZXRzSAASLQoEdHJpbRgEIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmltQ2h1bmtIABIuCgdyZWZ1c2VkGAUgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlJlZnVzZWRIABI3CglyZXBsaWNhdGUYBiABKAsyIi5ob2xkZmFzdC5tYXN0ZXIudjEuUmVwbGljYXRlQ2h1bmtIABIvCgZkcmlsbHMYByABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUnVuRHJpbGxzSAASOQoNcmVmdXNlZF9ub2RlcxgIIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWZ1c2VkTm9kZXNIABI2CgdtYXN0ZXJzGAkgASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLk1hc3RlckFkZHJlc3Nlc0gAEj4KD3RyYXNoX3JldGVudGlvbhiEAiABKAsyIi5ob2xkZmFzdC5tYXN0ZXIudjEuVHJhc2hSZXRlbnRpb25IABIuCgVzY3J1YhjAAiABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuU2NydWJOb3dIABI2CgtjaGVja19maWxlcxjsEyABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hlY2tGaWxlc0gAEjYKC2ZvcmdldF9kaXNrGO0TIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3JnZXREaXNrSAASNAoFcHJvYmUY9BMgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLlByb2JlQWRkcmVzc2VzSABCBwoFb3JkZXIiZAoOUHJvYmVBZGRyZXNzZXMSDQoFcm91bmQYASABKA0SMAoHdGFyZ2V0cxgCIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Qcm9iZVRhcmdldBIRCglpc191cmdlbnQYAyABKAgiMAoLUHJvYmVUYXJnZXQSDwoHYWRkcmVzcxgBIAEoCRIQCghpZGVudGl0eRgCIAEoCSIaCgpGb3JnZXREaXNrEgwKBHBhdGgYASABKAkiCgoIU2NydWJOb3ciLwoKQ2hlY2tGaWxlcxIQCghjaGVja19pZBgBIAEoCRIPCgdpc19mdWxsGAIgASgIIiIKDFJlZnVzZWROb2RlcxISCgpub2RlX3V1aWRzGAEgAygJIloKCVJ1bkRyaWxscxIuCgZkcmlsbHMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRHJpbGxPcmRlchIPCgdub2RlX2lkGAIgASgNEgwKBHRlcm0YAyABKAQioAEKCkRyaWxsT3JkZXISEAoIZHJpbGxfaWQYASABKAQSKgoEa2luZBgCIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBIUCgxyZW1haW5pbmdfbXMYAyABKAQSEAoIZGVsYXlfbXMYBCABKA0SLAoFY2h1bmsYBSABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rImQKB1dlbGNvbWUSDwoHbm9kZV9pZBgBIAEoDRISCgpjbHVzdGVyX2lkGAIgASgJEgwKBHRlcm0YAyABKAQSDAoEbmFtZRgEIAEoCRIYChBtYXN0ZXJfYWRkcmVzc2VzGAUgAygJIiQKD01hc3RlckFkZHJlc3NlcxIRCglhZGRyZXNzZXMYASADKAkiJgoOVHJhc2hSZXRlbnRpb24SFAoMcmV0ZW50aW9uX21zGAEgASgEIioKEFJlZGlyZWN0VG9MZWFkZXISFgoObGVhZGVyX2FkZHJlc3MYASABKAkiHgoLTGlzdEJ1Y2tldHMSDwoHYnVja2V0cxgBIAMoDSKvAgoOUmVwbGljYXRlQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGZGlnZXN0GAQgASgMEgwKBHRlcm0YBSABKAQSMgoHc291cmNlcxgGIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBsaWNhU291cmNlEhwKFGJ5dGVzX3Blcl9zZWNvbmRfbWF4GAcgASgEEg8KB25vZGVfaWQYCCABKA0SEgoFY3JjMzIYCSABKAdIAIgBARIpCgZzdHJpcGUYCiABKAsyGS5ob2xkZmFzdC5jaHVuay52MS5TdHJpcGUSFwoPbWF5X3VzZV9yZXNlcnZlGAsgASgIQggKBl9jcmMzMiIxCg1SZXBsaWNhU291cmNlEg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSJlCglUcmltQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIPCgdub2RlX2lkGAMgASgNEgwKBHRlcm0YBCABKAQSEwoLc2tpcHNfdHJhc2gYBSABKAgiLQoHUmVmdXNlZBIOCgZyZWFzb24YASABKAkSEgoKZXJyb3Jfa2luZBgCIAEoDTLJAQoMRmxlZXRTZXJ2aWNlElwKCUhlYXJ0YmVhdBIkLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWFydGJlYXRSZXF1ZXN0GiUuaG9sZGZhc3QubWFzdGVyLnYxLkhlYXJ0YmVhdFJlc3BvbnNlKAEwARJbCgpQb2xsRHJpbGxzEiUuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXF1ZXN0GiYuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_chunk_v1_stripe, file_holdfast_fleet_v1_fleet, file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbm9kZXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLBCQoQSGVhcnRiZWF0UmVxdWVzdBIRCglub2RlX3V1aWQYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSEAoIc2VxdWVuY2UYAyABKAQSEgoKY2x1c3Rlcl9pZBgEIAEoCRIMCgRuYW1lGAUgASgJEg8KB2FkZHJlc3MYBiABKAkSCgoCaXAYByABKAkSCwoDbWFjGAggASgJEgwKBHpvbmUYCSABKAkSDAoEdGVybRgKIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgLIAEoBBISCgp1c2VkX2J5dGVzGAwgASgEEhIKCmZyZWVfYnl0ZXMYDSABKAQSEwoLY2h1bmtfY291bnQYDiABKAQSEgoKZGlza19zdGF0ZRgPIAEoCRIYCg9pc19sb3dfb25fc3BhY2UYhAIgASgIEjgKB2J1Y2tldHMYECADKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuSW52ZW50b3J5QnVja2V0QgIYARIsCgVhZGRlZBgRIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHdHJpbW1lZBgSIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSLgoHY29ycnVwdBgTIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSMAoGbGlzdGVkGBQgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RlZEJ1Y2tldBIaChJhY3RpdmVfd3JpdGVfY291bnQYFSABKA0SGQoRYWN0aXZlX3JlYWRfY291bnQYFiABKA0SFwoPam9pbl9jcmVkZW50aWFsGBcgASgJEgwKBHJhY2sYGCABKAkSJgoFZGlza3MYGSADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5EaXNrEjIKB2xhdGVuY3kYGiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGF0ZW5jeVJlcG9ydBIRCglkcmlsbF9pZHMYGyADKAQSGgoSYWN0aXZlX2ZldGNoX2NvdW50GBwgASgNEjEKCnN0aWxsX2hlbGQYHSADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rEhYKDmJ1Y2tldF9kaWdlc3RzGB4gASgMEhAKCGNsb2NrX21zGB8gASgEEi4KBXNjcnViGMACIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlNjcnViU3RhdHVzEjMKB2ZldGNoZXMY1gMgAygLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkZldGNoUHJvZ3Jlc3MSNQoMd3Jvbmdfc2hhMjU2GIgEIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLldyb25nU2hhMjU2Ei8KB21pc3NpbmcY7BMgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkhlbGRDaHVuaxIbChJmaW5pc2hlZF9jaGVja19pZHMY7RMgAygJEhIKCWNhbl9wcm9iZRj1EyABKAgSOAoNcHJvYmVfcmVzdWx0cxj2EyABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUHJvYmVSZXN1bHRzEhAKB3Jlc3RfbXMY9xMgASgNIi8KDFByb2JlUmVzdWx0cxINCgVyb3VuZBgBIAEoDRIQCghmYWlsdXJlcxgCIAMoCSI4Cg1GZXRjaFByb2dyZXNzEhAKCGNodW5rX2lkGAEgASgEEhUKDWZldGNoZWRfYnl0ZXMYAiABKA0imAIKDUxhdGVuY3lSZXBvcnQSGgoSd3JpdGVfcDUwX3RlbnRoX21zGAEgASgNEhoKEndyaXRlX3A5NV90ZW50aF9tcxgCIAEoDRIZChFyZWFkX3A1MF90ZW50aF9tcxgDIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgEIAEoDRIbCg1idXN5X3Blcm1pbGxlGLYCIAEoDUgAiAEBEhoKDHA5OV90ZW50aF9tcxjWAyABKA1IAYgBARIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGAUgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgGIAEoBEIQCg5fYnVzeV9wZXJtaWxsZUIPCg1fcDk5X3RlbnRoX21zIiYKEVBvbGxEcmlsbHNSZXF1ZXN0EhEKCW5vZGVfdXVpZBgBIAEoCSInChJQb2xsRHJpbGxzUmVzcG9uc2USEQoJZHJpbGxfaWRzGAEgAygEIkoKD0ludmVudG9yeUJ1Y2tldBIOCgZidWNrZXQYASABKA0SDgoGZGlnZXN0GAIgASgEEhMKC2NodW5rX2NvdW50GAMgASgNOgIYASJfCgxMaXN0ZWRCdWNrZXQSDgoGYnVja2V0GAEgASgNEi0KBmNodW5rcxgCIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkQ2h1bmsSEAoIaGFzX21vcmUYAyABKAgiRwoJSGVsZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNIr8GChFIZWFydGJlYXRSZXNwb25zZRIuCgd3ZWxjb21lGAEgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLldlbGNvbWVIABI4CghyZWRpcmVjdBgCIAEoCzIkLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWRpcmVjdFRvTGVhZGVySAASNwoMbGlzdF9idWNrZXRzGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RCdWNrZXRzSAASLQoEdHJpbRgEIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmltQ2h1bmtIABIuCgdyZWZ1c2VkGAUgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlJlZnVzZWRIABI3CglyZXBsaWNhdGUYBiABKAsyIi5ob2xkZmFzdC5tYXN0ZXIudjEuUmVwbGljYXRlQ2h1bmtIABIvCgZkcmlsbHMYByABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUnVuRHJpbGxzSAASOQoNcmVmdXNlZF9ub2RlcxgIIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWZ1c2VkTm9kZXNIABI2CgdtYXN0ZXJzGAkgASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLk1hc3RlckFkZHJlc3Nlc0gAEj4KD3RyYXNoX3JldGVudGlvbhiEAiABKAsyIi5ob2xkZmFzdC5tYXN0ZXIudjEuVHJhc2hSZXRlbnRpb25IABIuCgVzY3J1YhjAAiABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuU2NydWJOb3dIABI2CgtjaGVja19maWxlcxjsEyABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hlY2tGaWxlc0gAEjYKC2ZvcmdldF9kaXNrGO0TIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3JnZXREaXNrSAASNAoFcHJvYmUY9BMgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLlByb2JlQWRkcmVzc2VzSAASLAoEcmVzdBj3EyABKAsyGy5ob2xkZmFzdC5tYXN0ZXIudjEuU2V0UmVzdEgAQgcKBW9yZGVyIhsKB1NldFJlc3QSEAoIbWF5X3Jlc3QYASABKAgiZAoOUHJvYmVBZGRyZXNzZXMSDQoFcm91bmQYASABKA0SMAoHdGFyZ2V0cxgCIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Qcm9iZVRhcmdldBIRCglpc191cmdlbnQYAyABKAgiMAoLUHJvYmVUYXJnZXQSDwoHYWRkcmVzcxgBIAEoCRIQCghpZGVudGl0eRgCIAEoCSIaCgpGb3JnZXREaXNrEgwKBHBhdGgYASABKAkiCgoIU2NydWJOb3ciLwoKQ2hlY2tGaWxlcxIQCghjaGVja19pZBgBIAEoCRIPCgdpc19mdWxsGAIgASgIIiIKDFJlZnVzZWROb2RlcxISCgpub2RlX3V1aWRzGAEgAygJIloKCVJ1bkRyaWxscxIuCgZkcmlsbHMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRHJpbGxPcmRlchIPCgdub2RlX2lkGAIgASgNEgwKBHRlcm0YAyABKAQioAEKCkRyaWxsT3JkZXISEAoIZHJpbGxfaWQYASABKAQSKgoEa2luZBgCIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBIUCgxyZW1haW5pbmdfbXMYAyABKAQSEAoIZGVsYXlfbXMYBCABKA0SLAoFY2h1bmsYBSABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuSGVsZENodW5rImQKB1dlbGNvbWUSDwoHbm9kZV9pZBgBIAEoDRISCgpjbHVzdGVyX2lkGAIgASgJEgwKBHRlcm0YAyABKAQSDAoEbmFtZRgEIAEoCRIYChBtYXN0ZXJfYWRkcmVzc2VzGAUgAygJIiQKD01hc3RlckFkZHJlc3NlcxIRCglhZGRyZXNzZXMYASADKAkiJgoOVHJhc2hSZXRlbnRpb24SFAoMcmV0ZW50aW9uX21zGAEgASgEIioKEFJlZGlyZWN0VG9MZWFkZXISFgoObGVhZGVyX2FkZHJlc3MYASABKAkiHgoLTGlzdEJ1Y2tldHMSDwoHYnVja2V0cxgBIAMoDSKvAgoOUmVwbGljYXRlQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGZGlnZXN0GAQgASgMEgwKBHRlcm0YBSABKAQSMgoHc291cmNlcxgGIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBsaWNhU291cmNlEhwKFGJ5dGVzX3Blcl9zZWNvbmRfbWF4GAcgASgEEg8KB25vZGVfaWQYCCABKA0SEgoFY3JjMzIYCSABKAdIAIgBARIpCgZzdHJpcGUYCiABKAsyGS5ob2xkZmFzdC5jaHVuay52MS5TdHJpcGUSFwoPbWF5X3VzZV9yZXNlcnZlGAsgASgIQggKBl9jcmMzMiIxCg1SZXBsaWNhU291cmNlEg8KB25vZGVfaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSJlCglUcmltQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIPCgdub2RlX2lkGAMgASgNEgwKBHRlcm0YBCABKAQSEwoLc2tpcHNfdHJhc2gYBSABKAgiLQoHUmVmdXNlZBIOCgZyZWFzb24YASABKAkSEgoKZXJyb3Jfa2luZBgCIAEoDTLJAQoMRmxlZXRTZXJ2aWNlElwKCUhlYXJ0YmVhdBIkLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWFydGJlYXRSZXF1ZXN0GiUuaG9sZGZhc3QubWFzdGVyLnYxLkhlYXJ0YmVhdFJlc3BvbnNlKAEwARJbCgpQb2xsRHJpbGxzEiUuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXF1ZXN0GiYuaG9sZGZhc3QubWFzdGVyLnYxLlBvbGxEcmlsbHNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_chunk_v1_stripe, file_holdfast_fleet_v1_fleet, file_holdfast_model_v1_model]);
 
 /**
  * A node's report.
@@ -293,6 +293,13 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
    * @generated from field: holdfast.master.v1.ProbeResults probe_results = 2550;
    */
   probeResults?: ProbeResults | undefined;
+
+  /**
+   * While the node rests, by how many milliseconds its next report will come later than usual (ADR 160).
+   *
+   * @generated from field: uint32 rest_ms = 2551;
+   */
+  restMs: number;
 };
 
 /**
@@ -651,6 +658,12 @@ export type HeartbeatResponse = Message<"holdfast.master.v1.HeartbeatResponse"> 
      */
     value: ProbeAddresses;
     case: "probe";
+  } | {
+    /**
+     * @generated from field: holdfast.master.v1.SetRest rest = 2551;
+     */
+    value: SetRest;
+    case: "rest";
   } | { case: undefined; value?: undefined };
 };
 
@@ -660,6 +673,25 @@ export type HeartbeatResponse = Message<"holdfast.master.v1.HeartbeatResponse"> 
  */
 export const HeartbeatResponseSchema: GenMessage<HeartbeatResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 9);
+
+/**
+ * Tells a node whether the masters rest. A node may only rest while they do. At the start of a stream, it may not.
+ *
+ * @generated from message holdfast.master.v1.SetRest
+ */
+export type SetRest = Message<"holdfast.master.v1.SetRest"> & {
+  /**
+   * @generated from field: bool may_rest = 1;
+   */
+  mayRest: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.SetRest.
+ * Use `create(SetRestSchema)` to create a new message.
+ */
+export const SetRestSchema: GenMessage<SetRest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_nodes, 10);
 
 /**
  * Tells a node to open a new connection to each target, to find out whether its machine can reach them (ADR 154).
@@ -692,7 +724,7 @@ export type ProbeAddresses = Message<"holdfast.master.v1.ProbeAddresses"> & {
  * Use `create(ProbeAddressesSchema)` to create a new message.
  */
 export const ProbeAddressesSchema: GenMessage<ProbeAddresses> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 10);
+  messageDesc(file_holdfast_master_v1_nodes, 11);
 
 /**
  * @generated from message holdfast.master.v1.ProbeTarget
@@ -718,7 +750,7 @@ export type ProbeTarget = Message<"holdfast.master.v1.ProbeTarget"> & {
  * Use `create(ProbeTargetSchema)` to create a new message.
  */
 export const ProbeTargetSchema: GenMessage<ProbeTarget> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 11);
+  messageDesc(file_holdfast_master_v1_nodes, 12);
 
 /**
  * Tells a node that an absent disk is gone permanently, so that it may use an empty folder at the same path.
@@ -739,7 +771,7 @@ export type ForgetDisk = Message<"holdfast.master.v1.ForgetDisk"> & {
  * Use `create(ForgetDiskSchema)` to create a new message.
  */
 export const ForgetDiskSchema: GenMessage<ForgetDisk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 12);
+  messageDesc(file_holdfast_master_v1_nodes, 13);
 
 /**
  * Tells a node to verify all its replicas now. If the node is already doing so, it continues.
@@ -754,7 +786,7 @@ export type ScrubNow = Message<"holdfast.master.v1.ScrubNow"> & {
  * Use `create(ScrubNowSchema)` to create a new message.
  */
 export const ScrubNowSchema: GenMessage<ScrubNow> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 13);
+  messageDesc(file_holdfast_master_v1_nodes, 14);
 
 /**
  * Tells a node to compare the files on its disks with its inventory now (ADR 124).
@@ -780,7 +812,7 @@ export type CheckFiles = Message<"holdfast.master.v1.CheckFiles"> & {
  * Use `create(CheckFilesSchema)` to create a new message.
  */
 export const CheckFilesSchema: GenMessage<CheckFiles> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 14);
+  messageDesc(file_holdfast_master_v1_nodes, 15);
 
 /**
  * All nodes that were removed from the cluster. Their certificates must be refused.
@@ -801,7 +833,7 @@ export type RefusedNodes = Message<"holdfast.master.v1.RefusedNodes"> & {
  * Use `create(RefusedNodesSchema)` to create a new message.
  */
 export const RefusedNodesSchema: GenMessage<RefusedNodes> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 15);
+  messageDesc(file_holdfast_master_v1_nodes, 16);
 
 /**
  * All drills that should be running on this node. The node ends any other drills. The command is idempotent.
@@ -834,7 +866,7 @@ export type RunDrills = Message<"holdfast.master.v1.RunDrills"> & {
  * Use `create(RunDrillsSchema)` to create a new message.
  */
 export const RunDrillsSchema: GenMessage<RunDrills> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 16);
+  messageDesc(file_holdfast_master_v1_nodes, 17);
 
 /**
  * @generated from message holdfast.master.v1.DrillOrder
@@ -877,7 +909,7 @@ export type DrillOrder = Message<"holdfast.master.v1.DrillOrder"> & {
  * Use `create(DrillOrderSchema)` to create a new message.
  */
 export const DrillOrderSchema: GenMessage<DrillOrder> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 17);
+  messageDesc(file_holdfast_master_v1_nodes, 18);
 
 /**
  * Tells a node that it has been accepted into the cluster.
@@ -924,7 +956,7 @@ export type Welcome = Message<"holdfast.master.v1.Welcome"> & {
  * Use `create(WelcomeSchema)` to create a new message.
  */
 export const WelcomeSchema: GenMessage<Welcome> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 18);
+  messageDesc(file_holdfast_master_v1_nodes, 19);
 
 /**
  * Sent when a master has been added or removed, or has changed its address.
@@ -945,7 +977,7 @@ export type MasterAddresses = Message<"holdfast.master.v1.MasterAddresses"> & {
  * Use `create(MasterAddressesSchema)` to create a new message.
  */
 export const MasterAddressesSchema: GenMessage<MasterAddresses> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 19);
+  messageDesc(file_holdfast_master_v1_nodes, 20);
 
 /**
  * How long the node must keep trimmed replicas, according to the current preset. Sent after Welcome and whenever the
@@ -965,7 +997,7 @@ export type TrashRetention = Message<"holdfast.master.v1.TrashRetention"> & {
  * Use `create(TrashRetentionSchema)` to create a new message.
  */
 export const TrashRetentionSchema: GenMessage<TrashRetention> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 20);
+  messageDesc(file_holdfast_master_v1_nodes, 21);
 
 /**
  * This master is not the leader.
@@ -986,7 +1018,7 @@ export type RedirectToLeader = Message<"holdfast.master.v1.RedirectToLeader"> & 
  * Use `create(RedirectToLeaderSchema)` to create a new message.
  */
 export const RedirectToLeaderSchema: GenMessage<RedirectToLeader> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 21);
+  messageDesc(file_holdfast_master_v1_nodes, 22);
 
 /**
  * The node must list these buckets, because their digests differ from the expected ones.
@@ -1007,7 +1039,7 @@ export type ListBuckets = Message<"holdfast.master.v1.ListBuckets"> & {
  * Use `create(ListBucketsSchema)` to create a new message.
  */
 export const ListBucketsSchema: GenMessage<ListBuckets> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 22);
+  messageDesc(file_holdfast_master_v1_nodes, 23);
 
 /**
  * Tells a node to fetch a replica of a chunk, verify it and make it durable. The leader repeats the command until the
@@ -1094,7 +1126,7 @@ export type ReplicateChunk = Message<"holdfast.master.v1.ReplicateChunk"> & {
  * Use `create(ReplicateChunkSchema)` to create a new message.
  */
 export const ReplicateChunkSchema: GenMessage<ReplicateChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 23);
+  messageDesc(file_holdfast_master_v1_nodes, 24);
 
 /**
  * A node with a replica.
@@ -1120,7 +1152,7 @@ export type ReplicaSource = Message<"holdfast.master.v1.ReplicaSource"> & {
  * Use `create(ReplicaSourceSchema)` to create a new message.
  */
 export const ReplicaSourceSchema: GenMessage<ReplicaSource> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 24);
+  messageDesc(file_holdfast_master_v1_nodes, 25);
 
 /**
  * The node must delete a replica. The command was committed as TrimOrdered.
@@ -1165,7 +1197,7 @@ export type TrimChunk = Message<"holdfast.master.v1.TrimChunk"> & {
  * Use `create(TrimChunkSchema)` to create a new message.
  */
 export const TrimChunkSchema: GenMessage<TrimChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 25);
+  messageDesc(file_holdfast_master_v1_nodes, 26);
 
 /**
  * Tells a node that it is not allowed in this cluster.
@@ -1193,7 +1225,7 @@ export type Refused = Message<"holdfast.master.v1.Refused"> & {
  * Use `create(RefusedSchema)` to create a new message.
  */
 export const RefusedSchema: GenMessage<Refused> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_nodes, 26);
+  messageDesc(file_holdfast_master_v1_nodes, 27);
 
 /**
  * Connects chunkservers to the leader.

@@ -14,7 +14,33 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/watch.proto.
  */
 export const file_holdfast_master_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJFChdDbGFpbUdhdGV3YXlOYW1lUmVxdWVzdBIMCgRuYW1lGAEgASgJEg4KBnJ1bl9pZBgCIAEoCRIMCgRwb3J0GAMgASgNIhoKGENsYWltR2F0ZXdheU5hbWVSZXNwb25zZSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIuEFCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI4Cghjb21tZW50cxikDSABKAsyIy5ob2xkZmFzdC5tYXN0ZXIudjEuQ29tbWVudHNDaGFuZ2VkSAASMAoEam9icxjQFCABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuSm9ic0NoYW5nZWRIAEIICgZjaGFuZ2UiNAoTUGVyc29uYWxMaXN0Q2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEgwKBGxpc3QYAiABKAkiiAEKD0NvbW1lbnRzQ2hhbmdlZBIQCghlbnRyeV9pZBgBIAEoBBIZChFvcGVuX3RocmVhZF9jb3VudBgCIAEoDRIQCghvd25lcl9pZBgDIAEoBBIRCglwYXJlbnRfaWQYBCABKAQSEgoKc2hhcmVkX2lkcxgFIAMoBBIPCgdsaW5rX2lkGAYgASgEIhEKD0JyYW5kaW5nQ2hhbmdlZCISChBQbGFjZW1lbnRDaGFuZ2VkIg0KC0pvYnNDaGFuZ2VkIoABCgxFbnRyeUNoYW5nZWQSJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRIYChBzb3VyY2VfcGFyZW50X2lkGAIgASgEEhIKCnNoYXJlZF9pZHMYAyADKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiXQoJRW50cnlHb25lEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCIdCglUcmFzaEdvbmUSEAoIb3duZXJfaWQYASABKAQiNAoLTm9kZUNoYW5nZWQSJQoEbm9kZRgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLk5vZGUiIwoLU2Vzc2lvbkdvbmUSFAoMdG9rZW5fc2hhMjU2GAEgASgMIiEKDkFjY291bnRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQiIgoNVXBsb2FkQ2hhbmdlZBIRCgl1cGxvYWRfaWQYASABKAkiPAoNQWNjZXNzQ2hhbmdlZBISCgpncmFudGVlX2lkGAEgASgEEhcKDmlzX3Jlc3RyaWN0aW9uGMQYIAEoCDLNAQoMV2F0Y2hTZXJ2aWNlEk4KBVdhdGNoEiAuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVxdWVzdBohLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlc3BvbnNlMAESbQoQQ2xhaW1HYXRld2F5TmFtZRIrLmhvbGRmYXN0Lm1hc3Rlci52MS5DbGFpbUdhdGV3YXlOYW1lUmVxdWVzdBosLmhvbGRmYXN0Lm1hc3Rlci52MS5DbGFpbUdhdGV3YXlOYW1lUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSISChBLZWVwQXdha2VSZXF1ZXN0IhMKEUtlZXBBd2FrZVJlc3BvbnNlIkUKF0NsYWltR2F0ZXdheU5hbWVSZXF1ZXN0EgwKBG5hbWUYASABKAkSDgoGcnVuX2lkGAIgASgJEgwKBHBvcnQYAyABKA0iGgoYQ2xhaW1HYXRld2F5TmFtZVJlc3BvbnNlIiIKDFdhdGNoUmVxdWVzdBISCgpmcm9tX2luZGV4GAEgASgEImwKDVdhdGNoUmVzcG9uc2USDQoFaW5kZXgYASABKAQSEAoIaXNfcmVzZXQYAiABKAgSKwoHY2hhbmdlcxgDIAMoCzIaLmhvbGRmYXN0Lm1hc3Rlci52MS5DaGFuZ2USDQoFYXRfbXMYBCABKAQi4QUKBkNoYW5nZRIxCgVlbnRyeRgBIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUNoYW5nZWRIABIzCgplbnRyeV9nb25lGAIgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkVudHJ5R29uZUgAEi8KBG5vZGUYAyABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuTm9kZUNoYW5nZWRIABI3CgxzZXNzaW9uX2dvbmUYBCABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU2Vzc2lvbkdvbmVIABI3CgZ1cGxvYWQYBSABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuVXBsb2FkQ2hhbmdlZEICGAFIABIzCgp0cmFzaF9nb25lGAYgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlRyYXNoR29uZUgAEjUKB2FjY291bnQYByABKAsyIi5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudENoYW5nZWRIABI5CglwbGFjZW1lbnQYCCABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuUGxhY2VtZW50Q2hhbmdlZEgAEkAKDXBlcnNvbmFsX2xpc3QYCSABKAsyJy5ob2xkZmFzdC5tYXN0ZXIudjEuUGVyc29uYWxMaXN0Q2hhbmdlZEgAEjMKBmFjY2VzcxgKIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5BY2Nlc3NDaGFuZ2VkSAASOAoIYnJhbmRpbmcY9A0gASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLkJyYW5kaW5nQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIABIwCgRqb2JzGNAUIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Kb2JzQ2hhbmdlZEgAQggKBmNoYW5nZSI0ChNQZXJzb25hbExpc3RDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbGlzdBgCIAEoCSKIAQoPQ29tbWVudHNDaGFuZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhkKEW9wZW5fdGhyZWFkX2NvdW50GAIgASgNEhAKCG93bmVyX2lkGAMgASgEEhEKCXBhcmVudF9pZBgEIAEoBBISCgpzaGFyZWRfaWRzGAUgAygEEg8KB2xpbmtfaWQYBiABKAQiEQoPQnJhbmRpbmdDaGFuZ2VkIhIKEFBsYWNlbWVudENoYW5nZWQiDQoLSm9ic0NoYW5nZWQigAEKDEVudHJ5Q2hhbmdlZBInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSEgoKc2hhcmVkX2lkcxgDIAMoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCJdCglFbnRyeUdvbmUSEAoIZW50cnlfaWQYASABKAQSEQoJcGFyZW50X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIh0KCVRyYXNoR29uZRIQCghvd25lcl9pZBgBIAEoBCI0CgtOb2RlQ2hhbmdlZBIlCgRub2RlGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZSIjCgtTZXNzaW9uR29uZRIUCgx0b2tlbl9zaGEyNTYYASABKAwiIQoOQWNjb3VudENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBCIiCg1VcGxvYWRDaGFuZ2VkEhEKCXVwbG9hZF9pZBgBIAEoCSI8Cg1BY2Nlc3NDaGFuZ2VkEhIKCmdyYW50ZWVfaWQYASABKAQSFwoOaXNfcmVzdHJpY3Rpb24YxBggASgIMqcCCgxXYXRjaFNlcnZpY2USTgoFV2F0Y2gSIC5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXF1ZXN0GiEuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVzcG9uc2UwARJtChBDbGFpbUdhdGV3YXlOYW1lEisuaG9sZGZhc3QubWFzdGVyLnYxLkNsYWltR2F0ZXdheU5hbWVSZXF1ZXN0GiwuaG9sZGZhc3QubWFzdGVyLnYxLkNsYWltR2F0ZXdheU5hbWVSZXNwb25zZRJYCglLZWVwQXdha2USJC5ob2xkZmFzdC5tYXN0ZXIudjEuS2VlcEF3YWtlUmVxdWVzdBolLmhvbGRmYXN0Lm1hc3Rlci52MS5LZWVwQXdha2VSZXNwb25zZWIGcHJvdG8z", [file_holdfast_model_v1_model]);
+
+/**
+ * @generated from message holdfast.master.v1.KeepAwakeRequest
+ */
+export type KeepAwakeRequest = Message<"holdfast.master.v1.KeepAwakeRequest"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.KeepAwakeRequest.
+ * Use `create(KeepAwakeRequestSchema)` to create a new message.
+ */
+export const KeepAwakeRequestSchema: GenMessage<KeepAwakeRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_watch, 0);
+
+/**
+ * @generated from message holdfast.master.v1.KeepAwakeResponse
+ */
+export type KeepAwakeResponse = Message<"holdfast.master.v1.KeepAwakeResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.KeepAwakeResponse.
+ * Use `create(KeepAwakeResponseSchema)` to create a new message.
+ */
+export const KeepAwakeResponseSchema: GenMessage<KeepAwakeResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_watch, 1);
 
 /**
  * @generated from message holdfast.master.v1.ClaimGatewayNameRequest
@@ -45,7 +71,7 @@ export type ClaimGatewayNameRequest = Message<"holdfast.master.v1.ClaimGatewayNa
  * Use `create(ClaimGatewayNameRequestSchema)` to create a new message.
  */
 export const ClaimGatewayNameRequestSchema: GenMessage<ClaimGatewayNameRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 0);
+  messageDesc(file_holdfast_master_v1_watch, 2);
 
 /**
  * @generated from message holdfast.master.v1.ClaimGatewayNameResponse
@@ -58,7 +84,7 @@ export type ClaimGatewayNameResponse = Message<"holdfast.master.v1.ClaimGatewayN
  * Use `create(ClaimGatewayNameResponseSchema)` to create a new message.
  */
 export const ClaimGatewayNameResponseSchema: GenMessage<ClaimGatewayNameResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 1);
+  messageDesc(file_holdfast_master_v1_watch, 3);
 
 /**
  * @generated from message holdfast.master.v1.WatchRequest
@@ -77,7 +103,7 @@ export type WatchRequest = Message<"holdfast.master.v1.WatchRequest"> & {
  * Use `create(WatchRequestSchema)` to create a new message.
  */
 export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 2);
+  messageDesc(file_holdfast_master_v1_watch, 4);
 
 /**
  * The changes at one log index.
@@ -115,7 +141,7 @@ export type WatchResponse = Message<"holdfast.master.v1.WatchResponse"> & {
  * Use `create(WatchResponseSchema)` to create a new message.
  */
 export const WatchResponseSchema: GenMessage<WatchResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 3);
+  messageDesc(file_holdfast_master_v1_watch, 5);
 
 /**
  * A change, with all data that a client needs to update its view.
@@ -215,7 +241,7 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
  * Use `create(ChangeSchema)` to create a new message.
  */
 export const ChangeSchema: GenMessage<Change> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 4);
+  messageDesc(file_holdfast_master_v1_watch, 6);
 
 /**
  * One of an account's personal lists has changed, although the entries in it have not. Clients that show the list
@@ -243,7 +269,7 @@ export type PersonalListChanged = Message<"holdfast.master.v1.PersonalListChange
  * Use `create(PersonalListChangedSchema)` to create a new message.
  */
 export const PersonalListChangedSchema: GenMessage<PersonalListChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 5);
+  messageDesc(file_holdfast_master_v1_watch, 7);
 
 /**
  * The comments of a file have changed. Only people who may see the comments receive this change, and no EntryChanged
@@ -296,7 +322,7 @@ export type CommentsChanged = Message<"holdfast.master.v1.CommentsChanged"> & {
  * Use `create(CommentsChangedSchema)` to create a new message.
  */
 export const CommentsChangedSchema: GenMessage<CommentsChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 6);
+  messageDesc(file_holdfast_master_v1_watch, 8);
 
 /**
  * The organisation's name or logo has changed. For gateways only.
@@ -311,7 +337,7 @@ export type BrandingChanged = Message<"holdfast.master.v1.BrandingChanged"> & {
  * Use `create(BrandingChangedSchema)` to create a new message.
  */
 export const BrandingChangedSchema: GenMessage<BrandingChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 7);
+  messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
  * New chunks will be placed on different nodes than before. For gateways only.
@@ -326,7 +352,7 @@ export type PlacementChanged = Message<"holdfast.master.v1.PlacementChanged"> & 
  * Use `create(PlacementChangedSchema)` to create a new message.
  */
 export const PlacementChangedSchema: GenMessage<PlacementChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 8);
+  messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
  * A job may be waiting for a gateway. For gateways only.
@@ -341,7 +367,7 @@ export type JobsChanged = Message<"holdfast.master.v1.JobsChanged"> & {
  * Use `create(JobsChangedSchema)` to create a new message.
  */
 export const JobsChangedSchema: GenMessage<JobsChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 9);
+  messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
  * An entry was created or changed.
@@ -381,7 +407,7 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
  * Use `create(EntryChangedSchema)` to create a new message.
  */
 export const EntryChangedSchema: GenMessage<EntryChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 10);
+  messageDesc(file_holdfast_master_v1_watch, 12);
 
 /**
  * An entry was deleted or moved to the trash.
@@ -419,7 +445,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
  * Use `create(EntryGoneSchema)` to create a new message.
  */
 export const EntryGoneSchema: GenMessage<EntryGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 11);
+  messageDesc(file_holdfast_master_v1_watch, 13);
 
 /**
  * A user's trash was emptied.
@@ -438,7 +464,7 @@ export type TrashGone = Message<"holdfast.master.v1.TrashGone"> & {
  * Use `create(TrashGoneSchema)` to create a new message.
  */
 export const TrashGoneSchema: GenMessage<TrashGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 12);
+  messageDesc(file_holdfast_master_v1_watch, 14);
 
 /**
  * A node was added or changed.
@@ -457,7 +483,7 @@ export type NodeChanged = Message<"holdfast.master.v1.NodeChanged"> & {
  * Use `create(NodeChangedSchema)` to create a new message.
  */
 export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 13);
+  messageDesc(file_holdfast_master_v1_watch, 15);
 
 /**
  * A session was signed out or an app password was revoked. Gateways remove it from their caches.
@@ -478,7 +504,7 @@ export type SessionGone = Message<"holdfast.master.v1.SessionGone"> & {
  * Use `create(SessionGoneSchema)` to create a new message.
  */
 export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 14);
+  messageDesc(file_holdfast_master_v1_watch, 16);
 
 /**
  * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
@@ -498,7 +524,7 @@ export type AccountChanged = Message<"holdfast.master.v1.AccountChanged"> & {
  * Use `create(AccountChangedSchema)` to create a new message.
  */
 export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 15);
+  messageDesc(file_holdfast_master_v1_watch, 17);
 
 /**
  * No longer sent.
@@ -517,7 +543,7 @@ export type UploadChanged = Message<"holdfast.master.v1.UploadChanged"> & {
  * Use `create(UploadChangedSchema)` to create a new message.
  */
 export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 16);
+  messageDesc(file_holdfast_master_v1_watch, 18);
 
 /**
  * The shares of a person or group have changed. Gateways reset the affected watches.
@@ -545,7 +571,7 @@ export type AccessChanged = Message<"holdfast.master.v1.AccessChanged"> & {
  * Use `create(AccessChangedSchema)` to create a new message.
  */
 export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 17);
+  messageDesc(file_holdfast_master_v1_watch, 19);
 
 /**
  * Streams changes.
@@ -574,6 +600,16 @@ export const WatchService: GenService<{
     methodKind: "unary";
     input: typeof ClaimGatewayNameRequestSchema;
     output: typeof ClaimGatewayNameResponseSchema;
+  },
+  /**
+   * Keeps the cluster awake for a few seconds, because an administrator is watching it (ADR 160).
+   *
+   * @generated from rpc holdfast.master.v1.WatchService.KeepAwake
+   */
+  keepAwake: {
+    methodKind: "unary";
+    input: typeof KeepAwakeRequestSchema;
+    output: typeof KeepAwakeResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_master_v1_watch, 0);

@@ -1,0 +1,15 @@
+/**
+ * The daily maintenance, in which an idle cluster does everything that needs its disks (ADR 160). It begins at midnight
+ * UTC on every machine. A machine that is off at that time catches up when it starts. Times are in ms since 1970.
+ */
+import { dayMs } from "./durations.ts";
+
+/** Whether a daily task that last ran at `lastAtMs` must run again. It also must if the clock was set far back. */
+export function isMaintenanceDue(lastAtMs: number, nowMs: number): boolean {
+  return Math.floor(lastAtMs / dayMs) !== Math.floor(nowMs / dayMs);
+}
+
+/** Returns the time until the next maintenance begins. */
+export function untilMaintenanceMs(nowMs: number): number {
+  return dayMs - (nowMs % dayMs);
+}
