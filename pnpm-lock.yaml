@@ -1376,6 +1376,9 @@ importers:
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../../packages/proto
+      '@holdfast/raft':
+        specifier: workspace:*
+        version: link:../../packages/raft
       '@holdfast/rpc':
         specifier: workspace:*
         version: link:../../packages/rpc

@@ -31,6 +31,7 @@ import { measureSearchLatency } from "./search-quality/search-latency.ts";
 import { measureSearchQuality } from "./search-quality/search-quality.ts";
 import { measureErasure } from "./versus/erasure.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
+import { measureRest } from "./versus/rest.ts";
 import { measureTracing } from "./versus/tracing.ts";
 import { measureVersus, type VersusOptions } from "./versus/versus.ts";
 import { measureWebDav } from "./webdav/webdav.ts";
@@ -55,6 +56,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
     measureErasure(values.minio === undefined ? "minio" : existing(values.minio), numberOf(values.scale, "scale")).then(
       () => [],
     ),
+  rest: () => measureRest(versusOptions()),
   tracing: () => measureTracing(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
@@ -195,7 +197,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "rest", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" and "scale" use only the first
@@ -369,6 +371,7 @@ const rare = [
   "scale",
   "many-nodes",
   "erasure",
+  "rest",
   "tracing",
   "encryption",
   "extract",

@@ -43,7 +43,7 @@ export interface Comparison {
 /** The number of bytes that one store writes during a run, plus a margin. */
 const storeBytesMax = 6e9;
 /** How long new stores are left alone before they count as being at rest, and how long they are then watched. */
-const [restMs, restWatchMs] = [60_000, 10_000];
+const [restMs, restWatchMs] = [120_000, 60_000];
 const afterLoadMs = 120_000;
 
 /**

@@ -42,7 +42,7 @@ export interface Master {
    */
   readonly failed: Promise<HoldfastError>;
   /** The Raft node. It is exposed only for checks and metrics. */
-  readonly raft: Pick<RaftNode, "status" | "subscribe">;
+  readonly raft: Pick<RaftNode, "status" | "subscribe" | "rest">;
   /** Returns the digest of the rows and the log index to which it belongs, so that masters can be compared. */
   foldedState(): DigestAt;
   /**

@@ -21,13 +21,18 @@ const out = (line: string): void => void process.stdout.write(`${line}\n`);
 const kinds =
   values.kinds === undefined ? undefined : faultKinds.filter((kind) => values.kinds?.split(",").includes(kind));
 
-function optionsWith(faults?: readonly number[]): VoprOptions {
-  return { ...(kinds === undefined ? {} : { kinds }), ...(faults === undefined ? {} : { faults: new Set(faults) }) };
+/** The group rests in every second seed. */
+function optionsWith(seed: number, faults?: readonly number[]): VoprOptions {
+  return {
+    hasRests: seed % 2 === 0,
+    ...(kinds === undefined ? {} : { kinds }),
+    ...(faults === undefined ? {} : { faults: new Set(faults) }),
+  };
 }
 
 async function failureOf(seed: number, faults?: readonly number[]): Promise<Error | undefined> {
   try {
-    await runVopr(seed, optionsWith(faults));
+    await runVopr(seed, optionsWith(seed, faults));
     return undefined;
   } catch (error) {
     return error instanceof Error ? error : new Error(String(error));
@@ -70,7 +75,7 @@ const reports: VoprReport[] = [];
 let red = 0;
 for (let seed = first; seed < first + count; seed++) {
   try {
-    const report = await runVopr(seed, optionsWith(chosen));
+    const report = await runVopr(seed, optionsWith(seed, chosen));
     if (report.isUndecided)
       out(`undecided seed ${seed}: the checker gave up before it knew whether the history is linearizable`);
     reports.push(report);

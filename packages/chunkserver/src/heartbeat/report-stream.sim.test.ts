@@ -1,3 +1,4 @@
+import { AgreedRest, neverRests } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { LatencyMeter } from "../measure/latency-meter.ts";
@@ -19,6 +20,7 @@ test("a large bucket is listed in parts, without the replicas that were removed 
   const stream = new ReportStream({
     clock,
     timers,
+    rest: new AgreedRest(clock, neverRests),
     store,
     identity: { info: {} },
     term: { term: 1 },

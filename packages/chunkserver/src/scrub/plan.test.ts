@@ -1,5 +1,6 @@
 import { dayMs } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
+import { chunkserverDefaults } from "../config.ts";
 import { planScrub, scrubProgress, scrubPauseMs } from "./plan.ts";
 import type { ScrubPolicy, ScrubView } from "./plan.ts";
 
@@ -24,7 +25,7 @@ describe("a requested pass", () => {
     const begun = view({ verifiedAtMs: [9950, 9800, 9700, 9990], requestedAtMs: 9900 });
     expect(planScrub(begun, policy)).toEqual({ kind: "verify", bucket: 2 });
     expect(scrubProgress(begun, policy)).toMatchObject({ requestedPerMille: 500, verifiedPerMille: 1000 });
-    const over = view({ verifiedAtMs: [9950, 9900], requestedAtMs: 9900 });
+    const over = view({ nowMs: 9999, verifiedAtMs: [9950, 9900], requestedAtMs: 9900 });
     expect(planScrub(over, policy).kind).toBe("wait");
     expect(scrubProgress(over, policy).requestedPerMille).toBe(1000);
   });
@@ -49,11 +50,29 @@ describe("planScrub", () => {
     { what: "nothing on an empty disk", change: { usedBytes: 0 }, step: { kind: "wait", delayMs: Infinity } },
     { what: "nothing while others work", change: { foregroundCount: 2 }, step: { kind: "wait", delayMs: 50 } },
     {
-      what: "nothing that was just verified",
-      change: { verifiedAtMs: [9001, 9001, 9001] },
+      what: "nothing that was verified in this session",
+      change: { nowMs: 9999, verifiedAtMs: [9001, 9001, 9001] },
       step: { kind: "wait", delayMs: 1 },
     },
   ])("takes $what", ({ change, step }) => expect(planScrub(view(change), policy)).toEqual(step));
+
+  it.each([
+    { usedGibibytes: 80, dayCount: 1 },
+    { usedGibibytes: 160, dayCount: 2 },
+    { usedGibibytes: 8000, dayCount: 7 },
+  ])("spreads $usedGibibytes GiB evenly over $dayCount daily sessions", ({ usedGibibytes, dayCount }) => {
+    const verifiedAtMs = Array<number>(256).fill(1);
+    const counts = Array.from({ length: dayCount }, (_, day) => {
+      const today = view({ nowMs: (day + 1) * dayMs, verifiedAtMs, usedBytes: usedGibibytes * 2 ** 30 });
+      for (let count = 0; ; count++) {
+        const step = planScrub(today, chunkserverDefaults.scrub);
+        if (step.kind === "wait") return count;
+        verifiedAtMs[step.bucket] = today.nowMs;
+      }
+    });
+    expect(verifiedAtMs).not.toContain(1);
+    expect(Math.max(...counts)).toBeLessThan((1.1 * 256) / dayCount);
+  });
 
   it("keeps the rate of the period, but not below the minimum", () => {
     expect(scrubPauseMs(500, 100_000_000, policy)).toBe(5);

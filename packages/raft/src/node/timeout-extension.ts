@@ -6,7 +6,7 @@ import type { RaftSettings } from "./settings.ts";
 /** Timeouts are extended to this multiple of the observed delays. */
 const delayFactor = 3;
 /** How long a delay is remembered. */
-const delayRetentionMs = 120_000;
+export const delayRetentionMs = 120_000;
 /**
  * Timeouts are not extended immediately after startup, or after the connection to the leader has broken. This is the
  * length of that period, in election timeouts.

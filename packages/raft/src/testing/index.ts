@@ -7,3 +7,4 @@ export type { RandomRunOptions, RandomRunResult } from "./random-run.ts";
 export { seededRandom } from "./seeded-random.ts";
 export { bootFrom, TestNode } from "./test-node.ts";
 export type { TestDisk } from "./test-node.ts";
+export { checkWaking, findEarlyRest } from "./rest-checker.ts";

@@ -42,8 +42,7 @@ interface End {
   readonly transport: NetworkTransport;
   readonly received: Message[];
   readonly unreachable: PeerId[];
-  readonly restFields: () => { nextHeartbeatMs: 0; mayRest: false };
-  everyoneHas: number[];
+  readonly everyoneHas: number[];
   readonly held: { peer: PeerId; incarnation: string; term: number; index: number }[];
   readonly logged: { event: string; fields: LogFields | undefined }[];
 }
@@ -71,7 +70,7 @@ class Pair {
       reconnectMsMin: 50,
       reconnectMsMax: 1000,
       restFields: () => ({ nextHeartbeatMs: 0, mayRest: false }),
-promiseMs: 275,
+      promiseMs: 275,
       everyoneHas: () => 77 as LogIndex,
       ownLeadingTerm: () => 0 as Term,
       ownProgress: () => ({ term: 4 as Term, durableIndex: 12 as LogIndex }),

@@ -4,7 +4,7 @@ import { find, search } from "./finders.ts";
 import { scenarios } from "./scenarios.ts";
 
 /** Maximum effort of each finder in this test. For medians over more seeds: `npm run raft:bug-bank`. */
-const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, followerLease: 60, script: 1 } as const;
+const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, followerLease: 60, rest: 60, script: 1 } as const;
 
 /**
  * Some bugs are found by very few seeds, so the search for each of these bugs starts at a seed that is known to find
@@ -26,7 +26,9 @@ describe("every planted historical bug is found", () => {
   for (const { name, about, finder } of [...plantedBugs, canary]) {
     it(`${name}: ${about}`, async () => {
       const found = await find(name, finder, { firstSeed: firstSeeds[name] ?? 1, effort: effort[finder] });
-      expect(found?.message).toMatch(finder === "lease" || finder === "followerLease" ? /^stale read/ : /./);
+      expect(found?.message).toMatch(
+        finder === "lease" || finder === "followerLease" ? /^stale read/ : finder === "rest" ? /^rest:/ : /./,
+      );
     });
   }
 

@@ -2,6 +2,7 @@ import { followerLeaseBugs } from "./follower-lease-bugs.ts";
 import { leaseBugs } from "./lease-bugs.ts";
 import { membershipBugs } from "./membership-bugs.ts";
 import { core, type PlantedBug } from "./planted-bug.ts";
+import { restBugs } from "./rest-bugs.ts";
 
 /** All planted bugs. */
 export const plantedBugs: readonly PlantedBug[] = [
@@ -192,6 +193,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   ...leaseBugs,
   ...followerLeaseBugs,
+  ...restBugs,
   ...membershipBugs,
   {
     name: "applySkipsRest",

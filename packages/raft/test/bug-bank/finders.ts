@@ -23,6 +23,7 @@ const effortMax: Readonly<Record<FinderName, number>> = {
   vopr: 200,
   lease: 200,
   followerLease: 200,
+  rest: 200,
   script: 1,
 };
 
@@ -33,6 +34,7 @@ export const unitOf: Readonly<Record<FinderName, string>> = {
   vopr: "simulated seeds",
   lease: "simulated seeds",
   followerLease: "simulated seeds",
+  rest: "simulated seeds",
   script: "scenario",
 };
 
@@ -60,7 +62,7 @@ export async function search(finder: FinderName, options: Search): Promise<Found
       if (finder === "random") return runRandomly({ seed, rounds: 500, hasMembershipChanges: seed % 2 === 0 });
       if (finder === "followerLease")
         return runVopr(seed, { kinds: options.fault ? [options.fault] : followerLeaseKinds });
-      return runVopr(seed, finder === "lease" ? { kinds: leaseKinds } : {});
+      return runVopr(seed, finder === "lease" ? { kinds: leaseKinds } : { hasRests: finder === "rest" });
     };
     const found = await failureOf(run, tried);
     if (found !== undefined) return found;

@@ -2,9 +2,9 @@ import type { Defect, Patch } from "@holdfast/tests-defects";
 
 /**
  * The ways to search for a planted bug. "lease" and "followerLease" are "vopr" with only the faults that aim at the
- * leader's lease or at the followers' leases.
+ * leader's lease or at the followers' leases. "rest" is "vopr" with rests.
  */
-export type FinderName = "random" | "explore" | "vopr" | "lease" | "followerLease" | "script";
+export type FinderName = "random" | "explore" | "vopr" | "lease" | "followerLease" | "rest" | "script";
 
 /** A bug from another Raft implementation that can be planted in this one. */
 export interface PlantedBug extends Defect {

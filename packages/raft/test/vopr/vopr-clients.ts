@@ -20,11 +20,16 @@ export interface ClientSurroundings {
   readonly keys: number;
   readonly pauseMs: number;
   readonly hasFollowerReads: boolean;
+  /** Until this time, the clients alternate between working and pausing, so that the group rests. */
+  readonly pausesUntilMs: number;
   readonly mayWrite: () => boolean;
 }
 
 /** Operations without an answer after this time count as unknown. */
 const patienceMs = 3000;
+const cycle = { workMs: 500, wholeMs: 1700 };
+/** How long a request keeps the machine of its member awake. */
+const awakeMs = 150;
 
 /** Clients that write, compare-and-set and read registers, one operation after another, and record the history. */
 export class VoprClients {
@@ -71,8 +76,10 @@ export class VoprClients {
   }
 
   #next(name: string, random: SeededRandom): void {
-    const { world, pauseMs } = this.#deps;
-    world.scheduler.schedule(random.fraction() * 2 * pauseMs, `client ${name}`, () => {
+    const { world, pauseMs, pausesUntilMs } = this.#deps;
+    const inCycleMs = world.nowMs() < pausesUntilMs ? world.nowMs() % cycle.wholeMs : 0;
+    const waitMs = inCycleMs < cycle.workMs ? 0 : cycle.wholeMs - inCycleMs;
+    world.scheduler.schedule(waitMs + random.fraction() * 2 * pauseMs, `client ${name}`, () => {
       if (!this.#isOver) this.#act(name, random);
     });
   }
@@ -101,6 +108,7 @@ export class VoprClients {
     const id = this.#nextId;
     if (input.kind !== "read") this.#unanswered.set(this.#nextId++, open);
     member.process?.enter(() => {
+      member.rest.keepAwake(awakeMs);
       if (input.kind === "read") this.#read(member, { open, goOn });
       else this.#propose(member, { id, input, open, goOn });
     });

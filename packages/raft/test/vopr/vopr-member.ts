@@ -1,6 +1,7 @@
 import { must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import type { SimNetwork } from "@holdfast/rpc/sim";
+import { MachineRest, neverRests, type Rest } from "@holdfast/runtime";
 import type { SimMachine, SimProcess, SimWorld } from "@holdfast/runtime/sim";
 import type { RaftNode } from "../../src/api.ts";
 import type { PeerId } from "../../src/core/types.ts";
@@ -16,6 +17,7 @@ export interface VoprGroup {
   readonly checker: SafetyChecker;
   readonly size: number;
   readonly hasLease: boolean;
+  readonly hasRests: boolean;
   readonly settings: Partial<RaftSettings>;
 }
 
@@ -41,6 +43,8 @@ export class VoprMember {
   /** Undefined while it is down or starting. */
   node: RaftNode | undefined;
   process: SimProcess | undefined;
+  /** The port of the current process. */
+  rest: Rest = neverRests;
   isBooting = false;
   /** Why it can't start; undefined if it can. */
   refusal: string | undefined;
@@ -84,7 +88,9 @@ export class VoprMember {
     const { checker, size, hasLease, settings } = this.#group;
     const network = this.#group.network.forProcess(process);
     const { clock, timers, random, disk } = process;
-    const ports = { clock, timers, random, disk, network, logger: silentLogger, metrics: createMetrics() };
+    const rest = this.#group.hasRests ? new MachineRest(clock, 0) : neverRests;
+    this.rest = rest;
+    const ports = { clock, timers, random, disk, network, rest, logger: silentLogger, metrics: createMetrics() };
     const peers = Array.from({ length: size }, (_, place) => ({
       id: (place + 1) as PeerId,
       address: `m${place + 1}:7000`,

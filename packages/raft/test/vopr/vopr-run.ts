@@ -1,6 +1,7 @@
 import { createSimNetwork } from "@holdfast/rpc/sim";
 import { createSeededRandom, createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
 import type { RaftStatus } from "../../src/api.ts";
+import { checkWaking, findEarlyRest } from "../../src/testing/rest-checker.ts";
 import { FaultInjector } from "./fault-injector.ts";
 import { drawPlan, faultKinds, type BrokenKind, type FaultKind, type VoprPlan } from "./fault-plan.ts";
 import { SafetyChecker, VoprViolation } from "./safety-checker.ts";
@@ -25,6 +26,8 @@ export interface VoprReport {
   readonly repairedEntries: number;
   /** How long the repaired majority needed for a commit, in election timeouts. */
   readonly liveAfterTimeouts: number;
+  /** For how long a leader was resting while faults were injected. */
+  readonly restedMs: number;
   readonly isUndecided: boolean;
   readonly traceHash: string;
 }
@@ -34,6 +37,8 @@ export interface VoprOptions {
   readonly faults?: ReadonlySet<number>;
   /** Kinds of faults to draw; default all that the node supports. */
   readonly kinds?: readonly FaultKind[];
+  /** Whether the clients pause, and the group rests. */
+  readonly hasRests?: boolean;
 }
 
 /** The election timeout is short, so that a lot happens in little virtual time. */
@@ -69,6 +74,8 @@ class VoprRun {
   /** These members are restarted when they crash. */
   #supervised: readonly VoprMember[] = [];
   #broken: ReadonlySet<VoprMember> = new Set();
+  readonly #hasRests: boolean;
+  #restedMs = 0;
 
   constructor(seed: number, options: VoprOptions) {
     const plan = planOf(seed, options.kinds);
@@ -85,12 +92,28 @@ class VoprRun {
       segmentBytesMax: 4096,
       recentBytesMax: 2048,
     };
-    const group = { world, network, checker: this.#checker, size: plan.size, hasLease: plan.hasLease, settings };
+    const { hasRests = false } = options;
+    this.#hasRests = hasRests;
+    const group = {
+      hasRests,
+      world,
+      network,
+      checker: this.#checker,
+      size: plan.size,
+      hasLease: plan.hasLease,
+      settings,
+    };
     this.#world = world;
     this.#members = plan.clockRates.map((rate, place) => new VoprMember(group, place + 1, rate));
     const { keys, pauseMs, hasFollowerReads } = plan;
     const surroundings = { world, members: this.#members, checker: this.#checker, hasFollowerReads };
-    this.#clients = new VoprClients({ ...surroundings, keys, pauseMs, mayWrite: () => this.#injector.mayWrite });
+    this.#clients = new VoprClients({
+      ...surroundings,
+      pausesUntilMs: hasRests ? plan.troubleMs : 0,
+      keys,
+      pauseMs,
+      mayWrite: () => this.#injector.mayWrite,
+    });
     this.#injector = new FaultInjector({ world, network, members: this.#members, witnesses: this.#witnesses });
   }
 
@@ -104,9 +127,11 @@ class VoprRun {
       this.#witnesses.backedUp();
     });
     await this.#runUntil(() => false, troubleMs);
+    const restedMs = this.#restedMs;
     const liveAfterTimeouts = await this.#liveness();
     this.#clients.end();
     await this.#converge();
+    if (this.#hasRests && this.#broken.size === 0 && !this.#injector.hasChurned) await this.#checkWaking();
     const verdict = this.#clients.check();
     if (verdict.kind === "notLinearizable") throw new VoprViolation(verdict.report);
     return {
@@ -120,6 +145,7 @@ class VoprRun {
       terms: this.#checker.terms,
       repairedEntries: this.#checker.repairedEntries,
       liveAfterTimeouts,
+      restedMs,
       isUndecided: verdict.kind === "undecided",
       traceHash: this.#world.traceHash(),
     };
@@ -140,6 +166,9 @@ class VoprRun {
         // Check paused members too, because a member may serve a read immediately after resuming.
         if (node.canReadLocally()) this.#checker.leased(status, status.appliedIndex);
         if (status.leaseIndex !== undefined) this.#checker.leased(status, status.leaseIndex);
+        if (status.role === "leader" && node.rest.isResting) this.#restedMs += 5;
+        const earlyRest = findEarlyRest(node);
+        if (earlyRest !== undefined) throw new VoprViolation(earlyRest);
       }
       if (this.#checker.violation !== undefined) throw this.#checker.violation;
     }
@@ -207,6 +236,14 @@ class VoprRun {
       throw new VoprViolation(`the members do not agree: ${this.#describe()}`);
     for (const { id, state } of belonging()) this.#checker.finished(id, state.applied(), state.appliedIndex());
     if (this.#checker.violation !== undefined) throw this.#checker.violation;
+  }
+
+  async #checkWaking(): Promise<void> {
+    const running = this.#members.flatMap(({ node, process, machine, rest }) =>
+      node && process ? [{ node, process, machine, rest }] : [],
+    );
+    const violation = await checkWaking(running, (isDone, limitMs) => this.#runUntil(isDone, limitMs));
+    if (violation !== undefined) throw new VoprViolation(`${violation}: ${this.#describe()}`);
   }
 
   #describe(): string {

@@ -34,6 +34,12 @@ describe("a simulated group under all kinds of faults", () => {
     expect(repaired).toBeGreaterThan(0);
   });
 
+  it("does so too if it rests between the clients' requests", async () => {
+    let restedMs = 0;
+    for (let seed = 1; seed <= seedCount; seed++) restedMs += (await runVopr(seed, { hasRests: true })).restedMs;
+    expect(restedMs).toBeGreaterThan(seedCount * 100);
+  });
+
   it("is founded although a member's new log was damaged", async () => {
     const kinds = faultKinds.filter((kind) => !isFollowerLeaseKind(kind));
     expect((await runVopr(185, { kinds, faults: new Set([0]) })).acknowledged).toBeGreaterThan(0);

@@ -216,6 +216,9 @@ export const defectBank: readonly PlantedDefect[] = [
     patches: [inMaster("audit/table-upkeep.ts", "clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs", "false")],
   },
   // The patch is in Raft's own list.
+  { name: "restingFollowerIgnoresCandidate", what: "a resting master is not woken by a candidate", patches: [] },
+  { name: "followerWakesAlone", what: "a master wakes without waking the leader, and deposes it", patches: [] },
+  { name: "restsDuringCatchUp", what: "the masters rest while one of them is catching up", patches: [] },
   { name: "earlierTermCounts", what: "masters accept messages from an earlier term", patches: [] },
   {
     name: "endedSessionServed",

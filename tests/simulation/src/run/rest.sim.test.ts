@@ -1,85 +1,10 @@
-import { must } from "@holdfast/base";
-import { buildChunkserver, chunkserverDefaults } from "@holdfast/chunkserver";
-import { buildGateway, defaultGatewayConfig } from "@holdfast/gateway";
-import { buildMaster } from "@holdfast/master";
-import { createSimNetwork } from "@holdfast/rpc/sim";
-import type { Timers } from "@holdfast/runtime";
-import { createSimWorld } from "@holdfast/runtime/sim";
+import { minuteMs } from "@holdfast/base";
+import type { SimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { chunkserverOf, gatewayOf, masterOf, simulatedUser } from "../world/process-configs.ts";
-import { drawShape } from "../world/world-shape.ts";
+import { restingCluster } from "../world/resting-cluster.ts";
 
-/** Counts the timers that fire, except those that Raft sets itself. */
-function counted(timers: Timers, count: () => void): Timers {
-  const noting = (callback: () => void): (() => void) =>
-    new Error().stack?.split("\n")[3]?.includes("/packages/raft/") === true ? callback : () => (count(), callback());
-  return {
-    after: (delayMs, callback) => timers.after(delayMs, delayMs === 0 ? callback : noting(callback)),
-    every: (intervalMs, callback) => timers.every(intervalMs, noting(callback)),
-    sleep: (delayMs, signal) => timers.sleep(delayMs, signal).then(count),
-  };
-}
-
-/** An idle `npm start` cluster with its usual intervals. It holds files, a session and an item in the trash. */
-async function restingCluster(masterCount: number) {
-  const world = createSimWorld(1);
-  const network = createSimNetwork(world);
-  const shape = { ...drawShape(world.random), masterCount };
-  const fired = new Map<string, number>();
-  const hostOf = (name: string) => {
-    const process = world.machine(name).startProcess();
-    const role = name.replace(/-\d+$/, "");
-    const timers = counted(process.timers, () => fired.set(role, (fired.get(role) ?? 0) + 1));
-    return { timers, ports: { process, network: network.forProcess(process), exit: () => process.crash() } };
-  };
-  const settle = <T>(promise: Promise<T>): Promise<T> => world.settle(promise, 60_000);
-  const masters = [];
-  for (let id = 1; id <= masterCount; id++) {
-    const { timers, ports: host } = hostOf(`master-${id}`);
-    const [{ raft: _raft, presetChanges: _changes, tableScrubIntervalMsMin: _scrub, ...config }, ports] = masterOf(
-      id,
-      shape,
-      host,
-    );
-    masters.push(await settle(buildMaster(config, { ...ports, timers })));
-  }
-  for (const id of [1, 2, 3, 4]) {
-    const { timers, ports: host } = hostOf(`node-${id}`);
-    const [config, ports] = chunkserverOf(id, shape, host);
-    const { store, scrub } = chunkserverDefaults;
-    await settle(buildChunkserver({ ...config, store, scrub }, { ...ports, timers }));
-  }
-  const { timers, ports: host } = hostOf("gateway-1");
-  const [config, ports] = gatewayOf(1, shape, host);
-  const { compactionIntervalMs } = defaultGatewayConfig;
-  const gateway = await settle(buildGateway({ ...config, compactionIntervalMs }, { ...ports, timers }));
-  await world.runFor(5000);
-
-  let requestCount = 0;
-  const scope = () => ({ requestId: `${++requestCount}`.padStart(32, "0"), signal: new AbortController().signal });
-  const attempt = { ...simulatedUser, ip: "10.0.0.99", client: "test", channel: "cli", keepSignedIn: false } as const;
-  const session = await settle(gateway.sessions.signIn(attempt, scope()));
-  const caller = must("caller" in session ? session.caller : undefined, "the account needs no code");
-  for (const name of ["a", "b", "c", "d", "e", "f"]) {
-    const source = (async function* () {
-      yield new Uint8Array(20_000).fill(name.charCodeAt(0));
-    })();
-    await settle(gateway.files(caller, scope()).write({ parent: { path: "/" }, name }, { source }));
-  }
-  await settle(gateway.files(caller, scope()).remove({ path: "/a" }));
-  await world.runFor(30_000);
-
-  const eventsAtMs = new Map<string, number>();
-  masters[0]?.onApplied(({ events }) => {
-    const names = events.map((event) => (event.kind === "trimOrdered" ? `trim ${event.reason}` : event.kind));
-    for (const name of names) if (!eventsAtMs.has(name)) eventsAtMs.set(name, world.nowMs());
-  });
-  fired.clear();
-  return { world, fired, eventsAtMs };
-}
-
-test("in a minute at rest only the periodic timers of ADR 56 fire", async () => {
-  const { world, fired, eventsAtMs } = await restingCluster(3);
+test("in a minute without requests, but awake, only the periodic timers of ADR 56 fire", async () => {
+  const { world, fired, eventsAtMs } = await restingCluster(3, { countsTimers: true, mayRest: false });
   await world.runFor(60_000);
   expect([...eventsAtMs.keys()]).toEqual([]);
   // Each master does 60 clock checks, 66 log checks, 12 disk checks, 12 samples, 2 clock comparisons and 1 table scrub.
@@ -91,8 +16,8 @@ test("in a minute at rest only the periodic timers of ADR 56 fire", async () => 
   expect(fired.get("gateway")).toBeLessThanOrEqual(6 + 6 + 4 + 3);
 });
 
-test("a node that falls silent at rest is down after 10 s, and repair begins 5 s later", async () => {
-  const { world, eventsAtMs } = await restingCluster(1);
+test("a node that falls silent is down after 10 s, and repair begins 5 s later", async () => {
+  const { world, eventsAtMs } = await restingCluster(1, { mayRest: false });
   // Pause just after a heartbeat. A paused process's stream stays open, so the leader can detect the pause only through
   // a deadline.
   await world.runFor(1050 - (world.nowMs() % 1000));
@@ -120,4 +45,61 @@ test("a pause of the leader at rest, however long, takes no node down", async ()
     await world.runFor(12_300);
   }
   expect([...eventsAtMs.keys()]).not.toContain("nodeDown");
+});
+
+test("in a minute at rest, a master or a node wakes only for its heartbeats and a few checks", async () => {
+  const { world, fired, masters } = await restingCluster(3, { countsTimers: true });
+  await world.runFor(2 * minuteMs);
+  fired.clear();
+  await world.runFor(minuteMs);
+  expect(masters.map(({ raft }) => raft.rest.isResting)).toEqual([true, true, true]);
+  // The leader checks the nodes 12 times. Each node sends 12 reports.
+  expect(fired.get("master")).toBeLessThanOrEqual(12 + 3 * 7);
+  expect(fired.get("node")).toBeLessThanOrEqual(4 * (12 + 5));
+  expect(fired.get("gateway")).toBeLessThanOrEqual(9);
+});
+
+/** The moments within the five seconds between two heartbeats at which the faults begin. */
+const phasesMs = [20, 2500, 4950];
+
+async function restUntilPhase(world: SimWorld, phaseMs: number): Promise<void> {
+  await world.runFor(2 * minuteMs + phaseMs - (world.nowMs() % 5000));
+}
+
+test.each(phasesMs)("a node that freezes %i ms after its report at rest is down within 15 s", async (phaseMs) => {
+  const { world, eventsAtMs } = await restingCluster(3);
+  await restUntilPhase(world, phaseMs);
+  expect([...eventsAtMs.keys()]).toEqual([]);
+  world.machine("node-1").pause();
+  expect(await world.runUntil(() => eventsAtMs.has("nodeDown"), 15_000)).toBe(true);
+});
+
+test("while an administrator is watching, a frozen node is down after 10 s", async () => {
+  const { world, gateway, eventsAtMs } = await restingCluster(3);
+  await restUntilPhase(world, 20);
+  void gateway.statusFeed.watch(new AbortController().signal).next();
+  await world.runFor(minuteMs);
+  world.machine("node-1").pause();
+  expect(await world.runUntil(() => eventsAtMs.has("nodeDown"), 10_600)).toBe(true);
+});
+
+test.each(phasesMs.flatMap((phaseMs) => [["pause", phaseMs] as const, ["powerCut", phaseMs] as const]))(
+  "after a %s of the leader %i ms after its heartbeat at rest, the first write succeeds within 1.5 s",
+  async (fault, phaseMs) => {
+    const { world, masters, files } = await restingCluster(3);
+    await restUntilPhase(world, phaseMs);
+    world.machine(`master-${masters[0]?.raft.status().leader}`)[fault]();
+    await world.settle(files().mkdir({ parent: { path: "/" }, name: "after" }), 1500);
+  },
+);
+
+test("a replica that is deleted at rest is noticed, and so is a node to which nobody can connect", async () => {
+  const { world, network, eventsAtMs } = await restingCluster(3);
+  await restUntilPhase(world, 20);
+  const { data } = world.machine("node-1").disk;
+  for (const [path] of [...data.files()]) if (path.includes("/chunks/")) data.remove(path);
+  expect(await world.runUntil(() => eventsAtMs.has("replicaLost"), minuteMs)).toBe(true);
+  await restUntilPhase(world, 20);
+  for (const { name } of world.machines()) if (name !== "node-2") network.setFirewall(name, "node-2", "reject");
+  expect(await world.runUntil(() => eventsAtMs.has("nodeDown"), 1.5 * minuteMs)).toBe(true);
 });

@@ -1,4 +1,5 @@
 import type { Caller } from "@holdfast/gateway";
+import { checkWaking, findEarlyRest } from "@holdfast/raft/testing";
 import { createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
 import { awaitFullReplicas } from "../checkers/full-replicas.ts";
 import { RaftChecker } from "../checkers/raft-checker.ts";
@@ -199,6 +200,7 @@ class SeedRun {
     }
     if (!(await world.runUntil(() => this.#areMastersEqual(), calmLimitMs)))
       this.report("the masters did not reach the same index and state");
+    if (this.#shape.hasRests === true) await this.#checkWaking();
     const masters = this.#cluster.masters.map(({ machine }) => machine);
     if (!(await awaitEqualRows(world, masters, calmLimitMs))) this.report("the masters' stored rows stay different");
     await this.#settle("asking for ended sessions", probe.verifyAll());
@@ -207,6 +209,24 @@ class SeedRun {
     if (this.#seed % 8 === 2) {
       if (!(await damageUncachedRows(world, this.#cluster, calmLimitMs))) this.report("no leader after a restart");
       await this.#settle("reading from damaged tables", Promise.all(clients.map((client) => client.verifyAll())));
+    }
+  }
+
+  /** Ends the rests afterwards, because an idle master verifies its tables only once a day. */
+  async #checkWaking(): Promise<void> {
+    const members = this.#cluster.masters.flatMap(({ running, process, machine, rest }) =>
+      running && process ? [{ node: running.raft, process, machine, rest }] : [],
+    );
+    const violation = await checkWaking(members, (isDone, limitMs) => this.#world.runUntil(isDone, limitMs));
+    if (violation !== undefined) this.report(violation);
+    this.#cluster.endRests();
+  }
+
+  #checkMasters(): void {
+    for (const view of this.#cluster.views()) this.#raftChecker.observe(view);
+    for (const { running } of this.#cluster.masters) {
+      const violation = running && findEarlyRest(running.raft);
+      if (violation !== undefined && this.#violations.length === 0) this.report(violation);
     }
   }
 
@@ -312,7 +332,7 @@ class SeedRun {
     let itemCount = 0;
     this.#world.scheduler.observe((atMs, label) => {
       this.#options.recorder?.look();
-      if (++itemCount % itemsPerCheck === 0) for (const view of this.#cluster.views()) this.#raftChecker.observe(view);
+      if (++itemCount % itemsPerCheck === 0) this.#checkMasters();
       if (this.#options.log !== undefined && /^(restart|bug)/.test(label))
         this.#options.log(`${atMs.toFixed(1)} ${label}`);
     });

@@ -25,7 +25,8 @@ export const replicasVanishedWindowMs = 3_000;
 /** Maximum time for which gateways accept an ended session. */
 export const sessionStaleMsMax = 4_000;
 
-const quietPorts = ({ process, network }: HostPorts) => ({
+const quietPorts = ({ process, network, rest }: HostPorts) => ({
+  rest,
   clock: process.clock,
   timers: process.timers,
   random: process.random,

@@ -4,6 +4,7 @@ import { checkRow } from "@holdfast/domain/testing/check-row";
 import { buildGateway, type Gateway, type GatewayConfig, type GatewayPorts } from "@holdfast/gateway";
 import { type AppliedBatch, buildMaster, type Master } from "@holdfast/master";
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
+import { MachineRest, neverRests, type Rest } from "@holdfast/runtime";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
 import type { MasterView } from "../checkers/raft-checker.ts";
 import type { FaultTargets } from "../faults/fault-plan.ts";
@@ -16,6 +17,9 @@ export type CreateOffsiteWorker = (
   ports: GatewayPorts,
   process: SimProcess,
 ) => GatewayPorts["offsiteWorker"];
+
+/** The clock of the `Rest` port runs this much faster, so that the cluster rests in the short pauses of its clients. */
+const restClockRate = 20;
 
 /** Masters, chunkservers and gateways in one process, each on its own simulated machine. */
 export class SimulatedCluster {
@@ -33,19 +37,23 @@ export class SimulatedCluster {
   readonly #appliedListeners: ((batch: AppliedBatch, master: string) => void)[] = [];
   /** Latest view of each master's tables; updated when the master has applied an entry. */
   readonly #folded = new Map<string, FoldedView>();
+  #mayRest: boolean;
 
   constructor(world: SimWorld, shape: WorldShape) {
     this.shape = shape;
     this.network = createSimNetwork(world);
+    this.#mayRest = shape.hasRests === true;
+    const createRest = ({ clock }: SimProcess): Rest =>
+      this.#mayRest ? new MachineRest({ monotonicMs: () => restClockRate * clock.monotonicMs() }, 0) : neverRests;
     const clocks = world.random.fork("clocks");
-    const host = <R extends Running>(options: Omit<HostOptions<R>, "machine">): SimulatedHost<R> => {
+    const host = <R extends Running>(options: Omit<HostOptions<R>, "machine" | "createRest">): SimulatedHost<R> => {
       const capacityBytes = options.name.startsWith("node-") ? shape.nodeDiskBytes : undefined;
       const machine = world.machine(options.name, {
         perMiBMs: shape.diskMsPerMiB,
         ...(capacityBytes !== undefined && { capacityBytes }),
       });
       machine.clockRate = 1 + clocks.between(-shape.clockDriftMax, shape.clockDriftMax);
-      return new SimulatedHost(world, this.network, { ...options, machine });
+      return new SimulatedHost(world, this.network, { ...options, machine, createRest });
     };
     this.masters = numbers(shape.masterCount).map((id) => {
       const name = `master-${id}`;
@@ -113,6 +121,12 @@ export class SimulatedCluster {
   /** Starts all processes except the spare nodes. */
   start(): void {
     for (const one of this.hosts()) if (!this.targets().spareNodes.includes(one.name)) one.start();
+  }
+
+  /** Keeps all machines awake from now on. */
+  endRests(): void {
+    this.#mayRest = false;
+    for (const { process, rest } of this.hosts()) process?.enter(() => rest.keepAwake(Infinity));
   }
 
   /** Calls back with every batch that a master applies. */

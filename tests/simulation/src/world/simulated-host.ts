@@ -1,6 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Network } from "@holdfast/rpc";
 import type { SimNetwork } from "@holdfast/rpc/sim";
+import { neverRests, type Rest } from "@holdfast/runtime";
 import type { SimMachine, SimProcess, SimWorld } from "@holdfast/runtime/sim";
 import { strictLogger } from "./strict-logger.ts";
 
@@ -11,6 +12,7 @@ export interface Running {
 export interface HostPorts {
   readonly process: SimProcess;
   readonly network: Network;
+  readonly rest?: Rest;
   /** Ends the process like `process.exit`; it restarts later. */
   readonly exit: () => void;
 }
@@ -18,6 +20,8 @@ export interface HostPorts {
 export interface HostOptions<R extends Running> {
   readonly name: string;
   readonly machine: SimMachine;
+  /** By default, the process never rests. */
+  readonly createRest?: (process: SimProcess) => Rest;
   readonly build: (ports: HostPorts) => Promise<R>;
 }
 
@@ -27,6 +31,8 @@ const startRetryMs = 500;
 export class SimulatedHost<R extends Running> {
   readonly name: string;
   readonly machine: SimMachine;
+  /** The port of the current process. */
+  rest: Rest = neverRests;
   readonly #world: SimWorld;
   readonly #network: SimNetwork;
   readonly #options: HostOptions<R>;
@@ -70,7 +76,8 @@ export class SimulatedHost<R extends Running> {
     });
     const network = this.#network.forProcess(process, { logger: strictLogger(process) });
     const exit = (): void => this.#exit(process);
-    this.#options.build({ process, network, exit }).then(
+    this.rest = this.#options.createRest?.(process) ?? neverRests;
+    this.#options.build({ process, network, exit, rest: this.rest }).then(
       (running) => {
         if (process.isAlive) this.#running = running;
       },

@@ -35,6 +35,8 @@ export interface WorldShape {
   readonly hasRewinds?: boolean;
   /** Whether an administrator changes between replicas and parity, and keeps files in stripes. Default false. */
   readonly hasParity?: boolean;
+  /** Whether the machines rest between the requests. Work keeps them awake for a twentieth of the real time. Default false. */
+  readonly hasRests?: boolean;
   /** Whether a team uses all features on the same files, and the cluster is restored. See `MixedRun`. Default false. */
   readonly isMixed?: boolean;
   /** Time between two scrubs of replicas, and of tables. Default: a few seconds, so that damage is found during a run. */
@@ -92,11 +94,14 @@ export function drawShape(random: SeededRandom): WorldShape {
 /** Seeds from this one on are mixed if they are multiples of `mixedSeedInterval`. Tests depend on the lower seeds. */
 const firstMixedSeed = 1000;
 const mixedSeedInterval = 100;
+/** The other seeds have rests if they are multiples of this number. */
+const restingSeedInterval = 3;
 
 /** Returns the shape that `runSeed` gives to the world of a seed. */
 export function shapeOf({ seed, random }: SimWorld): WorldShape {
   const shape = drawShape(random.fork("shape"));
-  if (Number(seed) < firstMixedSeed || Number(seed) % mixedSeedInterval !== 0) return shape;
+  if (Number(seed) < firstMixedSeed || Number(seed) % mixedSeedInterval !== 0)
+    return { ...shape, hasRests: Number(seed) % restingSeedInterval === 0 };
   // The team shares and rewinds its own files. A rewind needs a date that is the same on all masters.
   const people = { clientCount: 2, pauseMsMax: 900, hasSharing: false, hasRewinds: false, hasParity: true };
   const sizes = { masterCount: 3, chunkSizeBytes: 8 * kibibyte, faultSpanMs: 4000, scrubIntervalMs: 10_000 };
