@@ -61,7 +61,7 @@ export interface FileBytes {
   readonly startHash: StartHash;
   /** Returns the cluster's chunk size. Errors: unavailable. */
   chunkSizeBytes(): Promise<number>;
-  /** Commits small files and folders in groups. */
+  /** Commits small files, folders, deletions and moves in groups. */
   readonly groups: GroupWriter;
   /** Frees the space that deleted files occupy in packs. See `compactPacks`. */
   compact(signal: AbortSignal): Promise<boolean>;

@@ -2,7 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import {
   groupCommandsMax,
   HoldfastError,
+  ignoringKinds,
   isFailedPrecondition,
+  isHoldfastError,
   must,
   packedFileBytesMax,
   sumOf,
@@ -28,6 +30,13 @@ const stagedGroupBytesMax = 64 * 1024;
 /** A command that may share a log entry with other commands. A file needs its SHA-256, and `GroupWriter` adds its chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
 
+/** Whether a command deletes or moves one item. Such commands may share a log entry, but only with each other. */
+export function isOneDeletionOrMove(command: CommandCase | { readonly case: undefined } | undefined): boolean {
+  if (command?.case === "deleteObjects") return command.value.objects.length === 1;
+  if (command?.case === "moveEntry") return command.value.createParents !== true;
+  return command?.case === "trashEntry" || command?.case === "purgeEntry";
+}
+
 /** The dependencies of a `GroupWriter`. */
 export interface GroupWriterOptions extends Pick<FileWriterOptions, "chunks" | "clusterInfo">, GroupQueuePorts {
   readonly masters: MasterClient;
@@ -42,7 +51,7 @@ export interface SmallContent {
 }
 
 interface Member {
-  readonly command: SmallCommand;
+  readonly command: CommandCase;
   readonly options: CommandOptions;
   readonly content: Uint8Array;
   readonly sizeBytes: number;
@@ -54,9 +63,9 @@ const noBytes = new Uint8Array(0);
 const noContent: SmallContent = { bytes: noBytes, mayStage: true, isAlone: false };
 
 /**
- * Commits small files and folders efficiently. Commands that one actor sends at the same time share one log entry.
- * A small group is staged if the masters agree: its content is stored in the log, and the leader moves it to a pack
- * later (ADR 132). The files of any other group share one chunk (a pack).
+ * Commits small files, folders, deletions and moves efficiently. Commands that one actor sends at the same time share
+ * one log entry. A small group is staged if the masters agree: its content is stored in the log, and the leader moves
+ * it to a pack later (ADR 132). The files of any other group share one chunk (a pack).
  */
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
@@ -89,7 +98,12 @@ export class GroupWriter {
     }
   }
 
-  async #add(command: SmallCommand, options: CommandOptions, small: SmallContent): Promise<ExecuteResponse> {
+  /** Executes a deletion or a move, in a group if possible. Errors from `MasterClient.execute` are passed on. */
+  deleteOrMove(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse> {
+    return this.#add(command, options, { ...noContent, isAlone: !isOneDeletionOrMove(command) });
+  }
+
+  async #add(command: CommandCase, options: CommandOptions, small: SmallContent): Promise<ExecuteResponse> {
     const { masters, clusterInfo } = this.#options;
     const { bytes: content, isAlone } = small;
     const sizeBytes = content.length;
@@ -102,7 +116,7 @@ export class GroupWriter {
     // Folders and tiny files are grouped separately, so that a slow or failed node cannot delay them or make them
     // fail. A log entry records one device and one action, so each of them has its own groups too.
     const account = options.principal?.kind.case === "account" ? options.principal.kind.value : undefined;
-    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${mayNeedNodes}`;
+    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${mayNeedNodes} ${isOneDeletionOrMove(command)}`;
     if (isAlone) void this.#run([member]);
     else this.#queue.add(key, member, { itemsMax: groupCommandsMax, bytesMax });
     return member.answer.promise;
@@ -127,6 +141,7 @@ export class GroupWriter {
       if (isWorthStaging(group)) group.forEach(putContentInCommand);
       else chunk = await this.#write(group, scope);
       if (group.length === 1) await this.#commitAlone(first, chunk);
+      else if (isOneDeletionOrMove(first.command)) await this.#commitDeletionsAndMoves(group, scope);
       else await this.#commit(dropCancelled(group), chunk, scope);
       shared?.end();
     } catch (error) {
@@ -178,6 +193,22 @@ export class GroupWriter {
       else answer.resolve(result);
     }
     if (pack !== undefined && !results.some(usesChunk)) this.#options.chunks.release([pack]);
+  }
+
+  /**
+   * The leader answers `tooBusy` or `tooLarge` for a command that needs a log entry of its own, and version 0.2.0 rejects
+   * the whole group as invalid. These commands have changed nothing, so they are sent again one by one.
+   */
+  async #commitDeletionsAndMoves(group: readonly Member[], scope: RequestScope): Promise<void> {
+    const { masters } = this.#options;
+    const results = await masters.executeGroup(group, undefined, scope).catch(ignoringKinds("invalidArgument"));
+    for (const [position, { command, options, answer }] of group.entries()) {
+      const result = results?.[position];
+      if (result === undefined || isHoldfastError(result, "tooBusy", "tooLarge"))
+        answer.resolve(masters.execute(command, options));
+      else if (result instanceof HoldfastError) answer.reject(result);
+      else answer.resolve(result);
+    }
   }
 }
 

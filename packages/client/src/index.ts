@@ -8,6 +8,7 @@ export { createFileBytes } from "./file-bytes.ts";
 export type { FileBytes, FileBytesOptions } from "./file-bytes.ts";
 export type { LocatedFile } from "./file-reader.ts";
 export type { WrittenBytes } from "./file-writer.ts";
+export { isOneDeletionOrMove } from "./group-writer.ts";
 export { createMasterClient } from "./master-client.ts";
 export type { CommandCase, CommandOptions, MasterClient, MasterClientOptions } from "./master-client.ts";
 export { isFollowerQuery } from "./own-master.ts";

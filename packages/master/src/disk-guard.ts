@@ -79,8 +79,8 @@ export class DiskGuard {
     return {
       submit: (submission: Submission): Promise<SubmitResult> => {
         if (!this.#isLow) return submitter.submit(submission);
-        const decide: Submission["decide"] = (tables, context) => {
-          const decided = submission.decide(tables, context);
+        const decide: Submission["decide"] = (tables, context, index) => {
+          const decided = submission.decide(tables, context, index);
           if (!decided.ok || decided.value.events.length === 0) return decided;
           return this.#mayHandOver ? handingOver : nearlyFull;
         };

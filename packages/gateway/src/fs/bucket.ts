@@ -60,7 +60,7 @@ import type {
 import type { FileSystemDeps } from "./deps.ts";
 import { openLayout } from "./read-file.ts";
 import { derivedRequestId } from "./request-id.ts";
-import type { CommandFields, Requester } from "./requester.ts";
+import { onBehalfOf, type CommandFields, type Requester } from "./requester.ts";
 import { MultipartUpload } from "./uploads/multipart-upload.ts";
 import type { StoredFile } from "./write/file-commit.ts";
 import { saveContent } from "./write/save-content.ts";
@@ -374,11 +374,11 @@ export class Bucket {
     offset: number,
     options: DeleteOptions,
   ): Promise<readonly Deletion[]> {
-    const requestId = derivedRequestId(`${this.#requester.scope.requestId}:${offset}:${some.length}`);
+    const { caller, scope } = this.#requester;
+    const requestId = derivedRequestId(`${scope.requestId}:${offset}:${some.length}`);
     const objects = some.map((object) => messageOf(ObjectToDeleteSchema, object));
-    const done = await this.#requester
-      .with({ requestId })
-      .execute("deleteObjects", { bucket: this.#name, objects, ...options });
+    const command = this.#requester.command("deleteObjects", { bucket: this.#name, objects, ...options });
+    const done = await this.#deps.bytes.groups.deleteOrMove(command, onBehalfOf(caller, { ...scope, requestId }));
     return must(done.outcome, "a deletion has an outcome").objectResults.map(deletionOf);
   }
 }

@@ -14,7 +14,7 @@ import type { ListedEntry } from "./listed-entry.ts";
 import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
-import type { RequestScope } from "./ports.ts";
+import type { CommandOptions, RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
 import {
   clientIdOf,
@@ -42,7 +42,7 @@ import { Uploads } from "./uploads/uploads.ts";
 import { watchComments } from "./watch/watch-comments.ts";
 import { watchChanges } from "./watch/watch.ts";
 import type { FileBody, StoredFile } from "./write/file-commit.ts";
-import { saveContent } from "./write/save-content.ts";
+import { answerComparisons, saveContent } from "./write/save-content.ts";
 import { writeFile } from "./write/write-file.ts";
 
 /** An entry with its ancestors, starting with the caller's top folder. */
@@ -248,7 +248,9 @@ export class FileSystem {
     const requester = this.#requester;
     const { ifRevision = 0n, asksManager, isMovedLocally } = rules;
     const fields = { ...transferFields(requester.caller, from, to, rules), ifRevision, asksManager, isMovedLocally };
-    return transferred(await saveContent(this.#deps, requester, "moveEntry", fields));
+    const command = requester.command("moveEntry", fields);
+    const send = (options: CommandOptions) => this.#deps.bytes.groups.deleteOrMove(command, options);
+    return transferred(await answerComparisons(this.#deps, requester, send));
   }
 
   /**
@@ -282,12 +284,16 @@ export class FileSystem {
    */
   async remove(at: Ref, options: RemoveOptions = {}): Promise<void> {
     const { ifEtag: ifTag, onlyIfEmpty = false, onlyIfTrashed, isPermanent } = options;
-    const { execute, caller } = this.#requester;
+    const requester = this.#requester;
+    const { caller, scope } = requester;
     const isBypassWanted = options.bypassesTrash === true || caller.access.bypassesTrash === true;
     const bypassesTrash = (isBypassWanted && caller.access.mayDeletePermanently) || undefined;
     const clientId = clientIdOf(caller, options);
-    if (isPermanent === true) await execute("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed, onlyIfEmpty });
-    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, bypassesTrash, clientId });
+    const command =
+      isPermanent === true
+        ? requester.command("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed, onlyIfEmpty })
+        : requester.command("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, bypassesTrash, clientId });
+    await this.#deps.bytes.groups.deleteOrMove(command, onBehalfOf(caller, scope));
   }
 
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */

@@ -170,7 +170,11 @@ export class CommandHandler implements Submitter {
     // A group is one step. Its caller sends it again, and the commands that are already done then cost nothing.
     if (changes.meter.cost > stepBudget / 2) throw tooBusy();
     changes.meter.budget = submission.budget ?? Infinity;
-    const { decided, batch } = answerOf(changes.rows, submission, submission.decide(changes.rows, context));
+    const { decided, batch } = answerOf(
+      changes.rows,
+      submission,
+      submission.decide(changes.rows, context, changes.index),
+    );
     const { atMs, datedAtMs } = context;
     const place = {
       actor: submission.actor,

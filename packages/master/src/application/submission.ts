@@ -24,9 +24,9 @@ export interface Submission {
   readonly actor: string;
   /**
    * Decides which events to commit, and must be pure and synchronous. The leader calls it once, with tables that
-   * include the changes of the batches in flight.
+   * include the changes of the batches in flight. `index` is the log index that the events are expected to get.
    */
-  readonly decide: (tables: TableReader, context: DecideContext) => DecideResult;
+  readonly decide: (tables: TableReader, context: DecideContext, index: number) => DecideResult;
 }
 
 export interface SubmitResult {

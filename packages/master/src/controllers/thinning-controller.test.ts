@@ -26,7 +26,7 @@ async function startThinning() {
   const store = createMemoryStore();
   const submitter: Submitter = {
     submit: async ({ decide }) => {
-      const decided = decide(world.tables, world.context);
+      const decided = decide(world.tables, world.context, 1);
       assert(decided.ok, "thinning is never refused");
       world.apply(decided.value);
       return { index: 1, ...decided.value };

@@ -1,12 +1,16 @@
 import { create } from "@bufbuild/protobuf";
-import { roles } from "@holdfast/base";
+import { dayMs, groupCommandsMax, roles } from "@holdfast/base";
 import type { DomainCommand } from "@holdfast/domain/kernel";
-import { createUser } from "@holdfast/domain/testing/domain-world";
-import { ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
-import type { ServedService } from "@holdfast/rpc";
-import { beforeEach, describe, expect, it } from "vitest";
+import { commitFile, createUser } from "@holdfast/domain/testing/domain-world";
+import {
+  ExecuteGroupRequestSchema,
+  ExecuteRequestSchema,
+  type ExecuteGroupResponse,
+} from "@holdfast/proto/master/v1/commands";
+import { errorKindFromWire, type ServedService } from "@holdfast/rpc";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { callService } from "../testing/call-service.ts";
-import { TestMaster } from "../testing/test-master.ts";
+import { createFolder, dumpRows, TestMaster } from "../testing/test-master.ts";
 import { principalOfUser } from "../testing/wire-principal.ts";
 import { ClientScheduler } from "./client-scheduler.ts";
 import { createCommandService } from "./command-service.ts";
@@ -15,6 +19,7 @@ let master: TestMaster;
 let commands: ServedService;
 let userId: number;
 let rootId: number;
+const untilRecorded = vi.fn(async () => undefined);
 
 beforeEach(async () => {
   master = new TestMaster();
@@ -30,7 +35,7 @@ beforeEach(async () => {
     freedSpace,
     leaderTerm: () => 1,
     staging: { stagedBytesMax: () => 4096 },
-    revocations: { untilRecorded: async () => undefined },
+    revocations: { untilRecorded },
   });
 });
 
@@ -147,5 +152,71 @@ describe("command service", () => {
     ],
   ])("refuses %s", async (_why, request) => {
     await expect(execute(request)).rejects.toMatchObject({ kind: "invalidArgument" });
+  });
+});
+
+describe("a group of deletions and moves", () => {
+  type Member = readonly [kind: string, fields: object];
+  let requestCount = 0;
+  const requestOf = ([kind, fields]: Member): object => ({
+    requestId: `member-${++requestCount}`,
+    actor: `user:${userId}`,
+    principal: principalOfUser({ userId: BigInt(userId) }),
+    command: { command: { case: kind, value: { userId: BigInt(userId), ...fields } } },
+  });
+  const executeGroup = async (...members: readonly Member[]) => {
+    const group = create(ExecuteGroupRequestSchema, { requests: members.map(requestOf) });
+    const { answers } = await callService<ExecuteGroupResponse>(commands, "executeGroup", group);
+    return answers.map(({ answer }) => (answer.case === "refusal" ? errorKindFromWire(answer.value.kind) : "done"));
+  };
+  const add = async (command: DomainCommand) => BigInt((await master.execute(command)).outcome.entryId ?? 0);
+  const addFolder = (name: string, parentId = BigInt(rootId)) => add(createFolder(userId, Number(parentId), name));
+  const addFile = (name: string, parentId = BigInt(rootId)) =>
+    add(commitFile({ userId, parentId: Number(parentId), name, sizeBytes: 1, inlineContent: Uint8Array.of(1) }));
+  const move = (entryId: bigint, targetName: string, targetParentId = BigInt(rootId)): Member => [
+    "moveEntry",
+    { entryId, targetParentId, targetName },
+  ];
+
+  it("changes an item only once, so that the leader counts the same mass changes as a follower", async () => {
+    const [a, b, c] = [await addFile("a"), await addFile("b"), await addFile("c")];
+    master.clock.nowMs += 2 * dayMs;
+    const purges = [a, b, c].map((entryId): Member => ["purgeEntry", { entryId }]);
+    const answers = await executeGroup(["trashEntry", { entryId: a }], move(b, "renamed"), ...purges);
+    const follower = new TestMaster();
+    await follower.stateMachine.apply(master.raft.log, master.stateMachine.appliedIndex());
+    expect(await dumpRows(master.store)).toEqual(await dumpRows(follower.store));
+    expect(answers).toEqual(["done", "done", "tooBusy", "tooBusy", "done"]);
+  });
+
+  it("waits until a revocation is recorded, even if the next command would delete the former folder", async () => {
+    const shared = await addFolder("shared");
+    const inner = await addFolder("inner", shared);
+    const file = await addFile("file", inner);
+    const { userId: bobId = 0 } = (await master.execute(createUser({ email: "bob@example.org" }))).outcome;
+    const share = { entryId: shared, granteeIds: [BigInt(bobId)], role: roles.viewer };
+    await callService(commands, "execute", create(ExecuteRequestSchema, requestOf(["setShares", share])));
+    untilRecorded.mockClear();
+    const answers = await executeGroup(move(file, "file"), ["trashEntry", { entryId: inner }]);
+    expect(untilRecorded).toHaveBeenCalledOnce();
+    expect(answers).toEqual(["done", "tooBusy"]);
+  });
+
+  it("commits the commands that fit into a slice, and leaves out the others", async () => {
+    let folderId = BigInt(rootId);
+    for (let depth = 0; depth < 30; depth++) folderId = await addFolder("deep", folderId);
+    const members: Member[] = [];
+    for (let number = 0; number < groupCommandsMax; number++)
+      members.push(["purgeEntry", { entryId: await addFile(`${number}`, folderId) }]);
+    // Together, they cost more than a slice, but much less than the budget of a step.
+    expect((await executeGroup(...members)).join(" ")).toMatch(/^(done ){32,}(tooBusy ?)+$/);
+  });
+
+  it.each<Member>([
+    ["createFolder", { name: "x" }],
+    ["moveEntry", { createParents: true }],
+    ["deleteObjects", { objects: [{ key: "a" }, { key: "b" }] }],
+  ])("does not admit %s with %o", async (...member) => {
+    await expect(executeGroup(["trashEntry", {}], member)).rejects.toMatchObject({ kind: "invalidArgument" });
   });
 });

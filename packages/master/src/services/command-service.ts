@@ -41,7 +41,13 @@ import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { principalFromWire } from "../wire/principal.ts";
 import { AttemptFence } from "./attempt-fence.ts";
 import { clientOfPrincipal, type ClientScheduler } from "./client-scheduler.ts";
-import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
+import {
+  answerOfGroup,
+  areDeletionsOrMoves,
+  decideInGroup,
+  isOneSmallChange,
+  requestsOfGroup,
+} from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
 const actorLengthMax = 128;
@@ -133,7 +139,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
   const fence = new AttemptFence(options.leaderTerm);
   // A command that can be part of a group must be submitted before the first await, or it would miss the group's log
   // entry.
-  const execute = async (request: ExecuteRequest): Promise<ExecuteResponse> => {
+  const execute = async (request: ExecuteRequest, isGroupedDeletionOrMove = false): Promise<ExecuteResponse> => {
     const { requestId, actor } = request;
     if (requestId === "")
       throw new HoldfastError("invalidArgument", "A command needs a request id. Nothing was changed.");
@@ -151,8 +157,9 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       hasClientId: request.hasClientId,
       actor,
       budget: budgetOf(request.principal),
-      decide(tables, context) {
-        const decided = decide(tables, command, principal, { ...context, comparison, stagedBytesMax });
+      decide(tables, context, index) {
+        const decideCommand = () => decide(tables, command, principal, { ...context, comparison, stagedBytesMax });
+        const decided = isGroupedDeletionOrMove ? decideInGroup(tables, index, decideCommand) : decideCommand();
         if (decided.ok) scheduler.chargeForEvents(clientOfCommand(request), decided.value.events.length);
         return decided;
       },
@@ -187,13 +194,13 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       if (context.caller?.role === "node")
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
+      const deletesOrMoves = areDeletionsOrMoves(requests);
       const executeAll = async () => {
         const resendInTerm = fence.check(requests[0]?.requestId ?? "", group.attempt);
         if (resendInTerm !== undefined) return create(ExecuteGroupResponseSchema, { resendInTerm });
         const span = context.span?.child("commit", { "holdfast.command_count": requests.length });
-        return answerOfGroup(
-          await endSpanAfter(span, Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)))),
-        );
+        const running = submitter.inOneEntry(() => requests.map((request) => execute(request, deletesOrMoves)));
+        return answerOfGroup(await endSpanAfter(span, Promise.allSettled(running)), deletesOrMoves);
       };
       return scheduler.run("command", { client: clientOfCommand(requests[0]), context }, executeAll);
     },

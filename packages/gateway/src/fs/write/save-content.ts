@@ -27,7 +27,7 @@ const questionsMax = 3;
 const noAnswerYet = create(ContentComparisonSchema);
 
 /**
- * Executes a command that sets a file's content: a commit, a move, a copy or a restore. If the content is unchanged,
+ * Executes a command that sets a file's content: a commit, a copy or a restore. If the content is unchanged,
  * the masters create no new version. Errors: those of the command, and tooBusy if the file keeps changing.
  */
 export function saveContent<K extends CommandKind, F extends CommandFields<K>>(

@@ -25,7 +25,7 @@ test("checks all damaged chunks in turn, even if many of them stay damaged", asy
           return table.name === clusterTable.name ? ({ replication: 3 } as V) : undefined;
         },
       };
-      submission.decide(tables, { atMs: 1, term: 1, actor: "t", writeCopiesMin: 2, nodes: new Map() });
+      submission.decide(tables, { atMs: 1, term: 1, actor: "t", writeCopiesMin: 2, nodes: new Map() }, 1);
       checks.push(seen);
       return { index: 1, outcome: {}, events: [] };
     },

@@ -18,7 +18,7 @@ test("converts the tiny files of level 10 in steps, each by a new leader, and wa
   world.fold(upgradeEvents(world.tables));
   const submitter: Submitter = {
     submit: async ({ decide }) => {
-      const decided = decide(world.tables, world.context);
+      const decided = decide(world.tables, world.context, 1);
       assert(decided.ok, "the change is accepted");
       world.apply(decided.value);
       return { index: 1, ...decided.value };

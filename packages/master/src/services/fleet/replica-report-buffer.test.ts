@@ -39,13 +39,8 @@ function bufferOf(chunkCount: number): {
   const submit = async (submission: Submission) => {
     const refusal = refusals.shift();
     if (refusal !== undefined) throw refusal;
-    const decided = submission.decide(memory.tables, {
-      atMs: 1,
-      term: 1,
-      actor: submission.actor,
-      writeCopiesMin: 2,
-      nodes: new Map(),
-    });
+    const context = { atMs: 1, term: 1, actor: submission.actor, writeCopiesMin: 2, nodes: new Map() };
+    const decided = submission.decide(memory.tables, context, 1);
     if (decided.ok) batches.push([...decided.value.events]);
     return { index: 1, outcome: {}, events: [] };
   };

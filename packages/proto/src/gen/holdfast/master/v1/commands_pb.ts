@@ -102,6 +102,8 @@ export const file_holdfast_master_v1_commands: GenFile = /*@__PURE__*/
 export type ExecuteGroupRequest = Message<"holdfast.master.v1.ExecuteGroupRequest"> & {
   /**
    * At most 128 commands, all from the same actor. Each must be a CreateFolder, or a CommitFile without chunks.
+   * Alternatively, each is a TrashEntry, a PurgeEntry, a MoveEntry or a DeleteObjects with one object. Version 0.2.0
+   * rejects such a group with invalidArgument.
    *
    * @generated from field: repeated holdfast.master.v1.ExecuteRequest requests = 1;
    */
@@ -1694,7 +1696,8 @@ export const CommandService: GenService<{
   },
   /**
    * Executes several small commands from a gateway in order, as one log entry. Each command has its own request id, and
-   * succeeds or is refused independently. However, a temporary error in any command fails the whole call.
+   * succeeds or is refused independently. However, a temporary error in any command fails the whole call. The
+   * exception is tooBusy for a deletion or a move, which the caller should send again with Execute, as after tooLarge.
    *
    * @generated from rpc holdfast.master.v1.CommandService.ExecuteGroup
    */
