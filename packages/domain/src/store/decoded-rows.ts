@@ -115,16 +115,3 @@ function comparable(part: unknown): unknown {
 export function stepReader(view: ByteView): TableReader {
   return decodingOnce(readerOf(view, new StepMeter()));
 }
-
-/** Returns the tables for the queries that `meter` runs. Each slice reads the view afresh. */
-export function sliceReader(view: ByteView, meter: StepMeter): TableReader {
-  let slice: { readonly number: number; readonly rows: TableReader } | undefined;
-  return {
-    meter,
-    get(table, key) {
-      if (slice?.number !== meter.sliceCount)
-        slice = { number: meter.sliceCount, rows: decodingOnce(readerOf(view, meter)) };
-      return slice.rows.get(table, key);
-    },
-  };
-}

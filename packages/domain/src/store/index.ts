@@ -1,4 +1,4 @@
-export { DecodedRows, decodingOnce, rowsOfTable, sliceReader, stepReader, type Row } from "./decoded-rows.ts";
+export { DecodedRows, decodingOnce, rowsOfTable, stepReader, type Row } from "./decoded-rows.ts";
 export { idPart, keyText, uint8Part } from "./key-codec.ts";
 export {
   idsIn,
@@ -12,7 +12,7 @@ export {
   orderedRemove,
   type OrderedSet,
 } from "./ordered-index.ts";
-export { stepBudget, StepMeter, type Meter } from "./step-meter.ts";
+export { cachedRowCost, stepBudget, StepMeter, type Meter } from "./step-meter.ts";
 export {
   defineTable,
   isDerivedKey,

@@ -21,8 +21,8 @@ export class StepMeter {
   #fileAllowance = 0;
   /** `charge` throws once the cost exceeds this, plus the allowance for the largest file. */
   budget = Infinity;
-  /** The number of slices that `nextSlice` has started. */
-  sliceCount = 0;
+  /** Identifies the slice that `nextSlice` has started last. It is undefined unless the meter runs queries. */
+  slice: symbol | undefined;
 
   get cost(): number {
     return this.#cost;
@@ -53,7 +53,7 @@ export class StepMeter {
 
   /** Starts a new step, and continues a query until it has finished or the slice is full. Passes on its errors. */
   nextSlice<T>(query: Iterator<undefined, T, undefined>, budget: number): IteratorResult<undefined, T> {
-    this.sliceCount += 1;
+    this.slice = Symbol();
     this.#cost = 0;
     this.#fileAllowance = 0;
     this.budget = budget;
@@ -66,7 +66,9 @@ export class StepMeter {
 }
 
 /** The part of a meter that is available to code that reads tables. */
-export type Meter = Pick<StepMeter, "charge" | "allowForFile" | "isSliceFull">;
+export type Meter = Pick<StepMeter, "charge" | "allowForFile" | "isSliceFull"> & {
+  readonly slice?: symbol | undefined;
+};
 
 /** The meter of tables that are not read as part of a step. */
 export const unmetered: Meter = { charge: () => undefined, allowForFile: () => undefined, isSliceFull: () => false };

@@ -9,8 +9,10 @@ import {
   readerOf,
   record,
   StepMeter,
+  tableKey,
   text,
   type ByteView,
+  type Table,
 } from "@holdfast/domain/store";
 import { checkRow } from "@holdfast/domain/testing/check-row";
 import { createMemoryStore, createSimWorld } from "@holdfast/runtime/sim";
@@ -101,6 +103,34 @@ it("shares a value until it is evicted, and charges the same either way", async 
   expect(second).not.toBe(first);
   map.shrinkTo(0);
   expect(read()).not.toBe(second);
+});
+
+it("charges a slice less for a row that it reads again, also on an outdated snapshot", async () => {
+  const { map } = setUp();
+  map.apply([row(1, "x".repeat(1022))]);
+  const snapshot = await map.snapshot();
+  const counted = new StepMeter();
+  const costOfSlice = (view: ByteView) => {
+    counted.nextSlice([].values(), Infinity);
+    for (let count = 0; count < 16; count++) readerOf(view, counted).get(table, [1]);
+    return Math.round(counted.cost);
+  };
+  const costs = [costOfSlice(map), costOfSlice(map), costOfSlice(snapshot)];
+  map.apply([row(2, "b")]);
+  expect([...costs, costOfSlice(snapshot), costOfSlice(snapshot)]).toEqual([3, 3, 3, 3, 3]);
+});
+
+it("finds the same row by its id and by its encoded key, and keeps tables and large ids apart", () => {
+  const { map } = setUp();
+  const keys: [Table<number[], { name: string }>, number[]][] = [0x80, 0x81].flatMap((tag) =>
+    [[], [0], [1], [2 ** 45 - 1], [2 ** 45], [2 ** 53 - 2], [2 ** 53 - 1]].map((key) => [{ ...table, tag }, key]),
+  );
+  map.apply(keys.map(([one, key], position) => rowOf(one, key, { name: `${position}` })));
+  for (const [position, [one, key]] of keys.entries()) {
+    const value = { name: `${position}` };
+    expect([map.read(one, key, meter), map.get(tableKey(one, key))]).toEqual([value, table.value.encode(value)]);
+  }
+  for (const id of [-1, 1 / 256]) expect(() => nameIn(map, id)).toThrow("a key integer");
 });
 
 it("forgets the rows and missing keys that nobody uses any more, long before it is full", async () => {

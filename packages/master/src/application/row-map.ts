@@ -1,7 +1,8 @@
 import { handledElsewhere } from "@holdfast/base";
 import { checksumOfRow, isSharedKey, TableDigest } from "@holdfast/catalogue/format";
 import {
-  keyText,
+  cachedRowCost,
+  decodingOnce,
   readerOf,
   rowCost,
   tableKey,
@@ -12,6 +13,7 @@ import {
   type TableReader,
 } from "@holdfast/domain/store";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
+import { rowIdOfKey, rowIdOfParts, type RowId } from "./row-id.ts";
 
 /** How long changed rows wait before they are encoded and written. Most entries change the same counters and folders. */
 const writeDelayMs = 1000;
@@ -38,7 +40,7 @@ export interface RowMapOptions {
 
 /** Everything that the map knows about one key. An undefined value or encoding means that the row does not exist. */
 interface Slot {
-  readonly id: string;
+  readonly id: RowId;
   readonly key: Uint8Array;
   /** The latest encoding. It is out of date while `unencoded` is set. */
   bytes: Uint8Array | undefined;
@@ -52,6 +54,8 @@ interface Slot {
   isUsed: boolean;
   /** The number of writes that the map had made when the key was last read or changed. */
   touchedAtWrite: number;
+  /** The last slice of a query that has read the row. */
+  readInSlice: symbol | undefined;
 }
 
 type Store = KeyValueStore & { readonly digest?: Pick<TableDigest, "encode"> };
@@ -67,7 +71,7 @@ export class RowMap implements KeyValueStore, ByteView {
   readonly #store: Store;
   readonly #options: RowMapOptions;
   /** The oldest slot comes first. */
-  readonly #slots = new Map<string, Slot>();
+  readonly #slots = new Map<RowId, Slot>();
   #memoryBytes = 0;
   /** If the changes alone exceed the limit, this keeps every read from searching for rows to evict. */
   #nextEvictionBytes = 0;
@@ -87,10 +91,16 @@ export class RowMap implements KeyValueStore, ByteView {
     this.#options = options;
   }
 
-  /** Returns the applied value of a row. The meter is charged whether or not the row was in memory. */
+  /**
+   * Returns the applied value of a row. The meter is charged whether or not the row was in memory, but less if the same
+   * slice of a query has read it before.
+   */
   read<K extends readonly unknown[], V>(table: Table<K, V>, key: K, meter: Meter): V | undefined {
-    const slot = this.#slotOf(tableKey(table, key));
-    return this.#valueOf(slot, { table, key, meter }, slot.unencoded);
+    const slot = this.#slotOf(table, key);
+    const isRepeated = meter.slice !== undefined && meter.slice === slot.readInSlice;
+    meter.charge(isRepeated ? cachedRowCost : costOf(slot, table));
+    slot.readInSlice = meter.slice ?? slot.readInSlice;
+    return this.#valueOf(slot, table, key, slot.unencoded);
   }
 
   /** Returns the tables as they will be after all entries in flight. */
@@ -98,8 +108,9 @@ export class RowMap implements KeyValueStore, ByteView {
     return {
       meter,
       get: (table, key) => {
-        const slot = this.#slotOf(tableKey(table, key));
-        return this.#valueOf(slot, { table, key, meter }, slot.proposed ?? slot.unencoded);
+        const slot = this.#slotOf(table, key);
+        meter.charge(costOf(slot, table));
+        return this.#valueOf(slot, table, key, slot.proposed ?? slot.unencoded);
       },
     };
   }
@@ -176,7 +187,8 @@ export class RowMap implements KeyValueStore, ByteView {
 
   /** Returns the encoding of an applied row. */
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.#encodeEarly(this.#slotOf(key));
+    this.#makeRoom();
+    return this.#encodeEarly(this.#load(key));
   }
 
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]> {
@@ -189,10 +201,16 @@ export class RowMap implements KeyValueStore, ByteView {
     const version = this.#version;
     if (this.#unwritten.size > 0) await this.write([]);
     const snapshot = await this.#store.snapshot();
-    const source = (): ByteView => (version === this.#version ? this : snapshot);
+    let stored: { readonly slice: symbol | undefined; readonly rows: TableReader } | undefined;
     return {
-      get: (key) => source().get(key),
-      read: (table, key, meter) => readerOf(source(), meter).get(table, key),
+      get: (key) => (version === this.#version ? this : snapshot).get(key),
+      read: (table, key, meter) => {
+        if (version === this.#version) return this.read(table, key, meter);
+        // The map has moved on, so each slice keeps the rows that it has decoded.
+        if (stored?.slice === undefined || stored.slice !== meter.slice)
+          stored = { slice: meter.slice, rows: decodingOnce(readerOf(snapshot, meter)) };
+        return stored.rows.get(table, key);
+      },
       range: (range) => snapshot.range(range),
       sizeBytesEstimate: () => snapshot.sizeBytesEstimate(),
       close: () => snapshot.close(),
@@ -226,10 +244,10 @@ export class RowMap implements KeyValueStore, ByteView {
 
   #valueOf<K extends readonly unknown[], V>(
     slot: Slot,
-    { table, key, meter }: { readonly table: Table<K, V>; readonly key: K; readonly meter: Meter },
+    table: Table<K, V>,
+    key: K,
     change: Row | undefined,
   ): V | undefined {
-    meter.charge(rowCost(slot.bytes?.length ?? 0, table.bytesPerCost));
     if (change !== undefined) return change.value as V | undefined;
     if (slot.bytes === undefined) return undefined;
     slot.isUsed = true;
@@ -244,22 +262,29 @@ export class RowMap implements KeyValueStore, ByteView {
   #withSlots(changes: readonly Row[]): readonly (readonly [Row, Slot])[] {
     this.#makeRoom();
     for (const change of changes) this.#options.checkRow?.(change);
-    return changes.map((change) => [change, this.#load(tableKey(change.table, change.key))]);
+    return changes.map((change) => [change, this.#find(change.table, change.key)]);
   }
 
-  #slotOf(key: Uint8Array): Slot {
+  #slotOf<K extends readonly unknown[], V>(table: Table<K, V>, key: K): Slot {
     this.#makeRoom();
-    return this.#load(key);
+    return this.#find(table, key);
+  }
+
+  #find<K extends readonly unknown[], V>(table: Table<K, V>, key: K): Slot {
+    const id = rowIdOfParts(table, key);
+    return (id === undefined ? undefined : this.#touch(id)) ?? this.#load(tableKey(table, key));
+  }
+
+  #touch(id: RowId): Slot | undefined {
+    const slot = this.#slots.get(id);
+    if (slot !== undefined) slot.touchedAtWrite = this.#writeCount;
+    return slot;
   }
 
   #load(key: Uint8Array): Slot {
-    const id = keyText(key);
-    const known = this.#slots.get(id);
-    const touchedAtWrite = this.#writeCount;
-    if (known !== undefined) {
-      known.touchedAtWrite = touchedAtWrite;
-      return known;
-    }
+    const id = rowIdOfKey(key);
+    const known = this.#touch(id);
+    if (known !== undefined) return known;
     const bytes = this.#store.get(key);
     const slot = {
       id,
@@ -269,7 +294,8 @@ export class RowMap implements KeyValueStore, ByteView {
       unencoded: undefined,
       proposed: undefined,
       isUsed: false,
-      touchedAtWrite,
+      touchedAtWrite: this.#writeCount,
+      readInSlice: undefined,
     };
     this.#slots.set(id, slot);
     this.#memoryBytes += memoryBytesOf(bytes);
@@ -325,6 +351,10 @@ export class RowMap implements KeyValueStore, ByteView {
     this.#nextEvictionBytes = 0;
     this.#digest = undefined;
   }
+}
+
+function costOf({ bytes }: Slot, { bytesPerCost }: { readonly bytesPerCost?: number }): number {
+  return rowCost(bytes?.length ?? 0, bytesPerCost);
 }
 
 /** Estimates the memory of a slot, including its decoded value. */

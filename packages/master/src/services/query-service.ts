@@ -15,7 +15,7 @@ import {
   type RankPlaces,
   type Slices,
 } from "@holdfast/domain/kernel";
-import { readerOf, sliceReader, type ByteView, type StepMeter, type TableReader } from "@holdfast/domain/store";
+import { readerOf, type ByteView, type StepMeter, type TableReader } from "@holdfast/domain/store";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -111,7 +111,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     // A search reads the present tables in each of its steps, because the index of names has no snapshots.
     async search(request, context) {
       await catchUp("search", context, request);
-      const present = sliceReader(options.store, options.meter);
+      const present = readerOf(options.store, options.meter);
       return answerSearch(
         options,
         callOf(request, context),
@@ -120,7 +120,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     },
     async judgeHits(request, context) {
       await catchUp("judgeHits", context, request);
-      const present = sliceReader(options.store, options.meter);
+      const present = readerOf(options.store, options.meter);
       return answerSearch(
         options,
         callOf(request, context),
@@ -289,7 +289,7 @@ function* slicesOf(
   query: { readonly method: string; readonly request: Read },
 ): ReturnType<typeof answerQuery> {
   const { method, request } = query;
-  const tables = sliceReader(view, options.meter);
+  const tables = readerOf(view, options.meter);
   const access = () => must(queryRules.get(method), "the query is declared").access(request);
   const context = { ...contextOf(options, tables), derive: options.derived.on(view, options.meter) };
   return yield* answerQuery(tables, query, principalFromWire(request.principal, request, access), context);
