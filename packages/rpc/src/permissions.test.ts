@@ -45,6 +45,7 @@ describe("call permissions", () => {
     expect(mayCall("/holdfast.new.v1.NewService/Do")).toEqual([]);
     expect(isOpenToAnybody("/holdfast.new.v1.NewService/Do")).toBe(false);
     expect(mayCall("")).toEqual([]);
+    expect(refusalOfCall("/New/Do", { clusterId, role: "node", id: "1" })).toContain("New/Do; nobody may.");
   });
 });
 

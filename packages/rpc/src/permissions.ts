@@ -74,8 +74,8 @@ export function explainsRefusals(path: string): boolean {
 export function refusalOfCall(path: string, peer: PeerIdentity): string | undefined {
   const roles = callersOf[serviceOf(path)] ?? [];
   if (roles === "anybody" || roles.includes(peer.role)) return undefined;
-  const who = roles.length === 0 ? "nobody" : roles.map((role) => `a ${role}`).join(" or ");
-  return `A ${peer.role} may not call ${path.slice(1)}; only ${who} may. Nothing was done.`;
+  const who = roles.length === 0 ? "nobody" : `only ${roles.map((role) => `a ${role}`).join(" or ")}`;
+  return `A ${peer.role} may not call ${path.slice(1)}; ${who} may. Nothing was done.`;
 }
 
 function serviceOf(path: string): string {

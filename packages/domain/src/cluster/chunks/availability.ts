@@ -13,7 +13,10 @@ import { chunkTable, memberIdsOf, stripeTable, type ChunkRow } from "./tables.ts
  * Whether a chunk can be read or decoded. It is "away" if it can exist only on nodes that are down or have been declared
  * failed, or on disks that are unavailable. It is "restoring" until it has been copied back from an off-site snapshot, and "lost" if it cannot exist on any node.
  */
-export type Availability = "readable" | "away" | "restoring" | "lost";
+export type Availability = (typeof bestToWorst)[number];
+
+/** A restore finishes automatically, whereas an offline node may need an administrator. */
+const bestToWorst = ["readable", "restoring", "away", "lost"] as const;
 
 const searchedCounter = "recovery:searchedFloor";
 
@@ -61,9 +64,14 @@ function maySalvageLater(
   const stripe = stripeId === undefined ? undefined : tables.get(stripeTable, [stripeId]);
   if (stripe === undefined) return false;
   const members = memberIdsOf(stripe).flatMap((memberId) => tables.get(chunkTable, [memberId]) ?? []);
-  const holders = members.map((member) => [...member.confirmedNodeIds, ...member.corruptNodeIds]);
-  const remaining = holders.filter((nodeIds) => nodeIds.some((nodeId) => counts(nodeId) || mayReturn(nodeId)));
+  const nodeIdsByMember = members.map((member) => [...member.confirmedNodeIds, ...member.corruptNodeIds]);
+  const remaining = nodeIdsByMember.filter((nodeIds) => nodeIds.some((nodeId) => counts(nodeId) || mayReturn(nodeId)));
   return remaining.length >= stripe.dataChunkIds.length && remaining.flat().some(mayReturn);
+}
+
+/** Returns the worse of two availabilities. */
+export function worseAvailability(one: Availability, other: Availability): Availability {
+  return bestToWorst.indexOf(other) > bestToWorst.indexOf(one) ? other : one;
 }
 
 /** Returns the worst availability among the given chunks. It yields after each chunk, so that the caller can pause. */
@@ -74,7 +82,7 @@ export function* worstAvailability(tables: TableReader, chunkIds: readonly numbe
     // The row is missing if the chunk's file was deleted while the generator was paused.
     const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
     if (availability === "lost") return availability;
-    if (availability !== "readable") worst = availability;
+    worst = worseAvailability(worst, availability);
     yield;
   }
   return worst;

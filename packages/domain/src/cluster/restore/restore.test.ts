@@ -1,12 +1,13 @@
 import { must, type RestoreStart } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { decideGiveUp } from "../../files/versions/give-up.ts";
+import { inOneStep } from "../../kernel/sequences.ts";
 import { replicationOf } from "../../kernel/state.ts";
 import { parseTableKey } from "../../store/tables.ts";
 import { checkChunks, rows } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, testChunkSizeBytes } from "../../testing/domain-world.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
-import { chunkAvailability } from "../chunks/availability.ts";
+import { chunkAvailability, worstAvailability } from "../chunks/availability.ts";
 import { copySetOf } from "../chunks/copy-set.ts";
 import { chunkTable, nodeBucketTable } from "../chunks/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
@@ -98,6 +99,15 @@ test("a chunk is neither lost nor given up until the restore has ended", () => {
   // Another copy of the backup can still provide the chunk.
   confirm(second);
   expect(availabilityOf(second)).toBe("readable");
+});
+
+test("an offline chunk is worse than one that is being restored, in either order", () => {
+  const { world, first, second, confirm } = restoredWorld();
+  confirm(first);
+  world.fold([{ kind: "nodeDown", nodeId: newNodeId, reason: "test", drillId: 0 }]);
+  const chunkIds = [first.chunkId, second.chunkId];
+  for (const order of [chunkIds, chunkIds.toReversed()])
+    expect(inOneStep(worstAvailability(world.tables, order))).toBe("away");
 });
 
 test("a restored chunk is missing again only if its node has failed", () => {

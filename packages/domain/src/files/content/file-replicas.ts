@@ -1,7 +1,7 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { GetFileReplicasResponseSchema, type GetFileReplicasResponse } from "@holdfast/proto/master/v1/content";
 import { messageOf } from "@holdfast/proto/plain";
-import { chunkAvailability, type Availability } from "../../cluster/chunks/availability.ts";
+import { chunkAvailability, worseAvailability, type Availability } from "../../cluster/chunks/availability.ts";
 import { copySetOf, type CopySet, type Membership } from "../../cluster/chunks/copy-set.ts";
 import { failuresLeft, failuresWanted, machineFailuresLeft } from "../../cluster/chunks/protection.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
@@ -73,7 +73,7 @@ export function* countFileReplicas(tables: TableReader, entry: EntryRecord): Sli
       totals.stripedChunkCount++;
     }
     if (protection.nodesLeft < protection.wanted) totals.shortChunkCount++;
-    if (protection.nodesLeft < 0 && worst !== "lost") worst = chunkAvailability(tables, chunkId, chunk);
+    if (protection.nodesLeft < 0) worst = worseAvailability(worst, chunkAvailability(tables, chunkId, chunk));
   }
   const listed = [...holders.values()].sort((one, other) => other.chunkCount - one.chunkCount).slice(0, listedNodesMax);
   return messageOf(GetFileReplicasResponseSchema, {

@@ -42,6 +42,19 @@ it("the owner and the managers are asked, and the requester is told about the ro
   expect([pending(), told(ann.userId), requestsBy(world.tables, bob)]).toEqual([[], [], []]);
 });
 
+it("lists the oldest requests if there are too many to list", () => {
+  const { world, ann, cy, folderId, pending } = setUp();
+  const entryIds = Array.from({ length: perAccountMax }, (_, number) => world.file(ann.userId, folderId, `${number}`));
+  const userIds = Array.from({ length: 8 }, (_, number) => world.user(`user${number}@example.org`).userId);
+  for (const [position, entryId] of entryIds.entries()) {
+    for (const userId of position === 0 ? [...userIds, cy] : userIds)
+      world.must({ kind: "requestAccess", userId, entryId, role: roles.viewer, message: "" });
+    world.atMs += 1000;
+  }
+  expect(pending()).toHaveLength(200);
+  expect(pending()).toContain("/Plans/0 cy@example.org");
+});
+
 it("granting a request raises the role of a share, but never lowers it", () => {
   const { world, bob, fileId, share, request, told, answer } = setUp();
   share(fileId, bob, roles.commenter);

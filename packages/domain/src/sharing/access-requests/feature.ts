@@ -70,7 +70,7 @@ export const accessRequestsFeature = [
       view: ownView,
       ...(entryId === 0n ? {} : { found: aliveEntry("share", idOrPath(entryId)) }),
     }),
-    answer: (tables, { entryId }, { view }) => listAccessRequests(tables, view, Number(entryId)),
+    answer: (tables, { entryId }, { view }) => listAccessRequests(tables, view, Number(entryId) || undefined),
     files: "none",
   }),
 

@@ -42,18 +42,18 @@ export function pendingRequest(tables: TableReader, key: RequestKey): StoredRequ
   return locate(tables, key.entryId)?.isInTrash !== false || hasRole(tables, key, request.role) ? undefined : request;
 }
 
-/** Lists the pending requests that a view's principal can answer, for one entry or, if `entryId` is 0, for all. */
+/** Lists the oldest pending requests that a view's principal can answer, for one entry or, without one, for all. */
 export function* listAccessRequests(
   tables: TableReader,
   view: View,
-  entryId: number,
+  entryId: number | undefined,
 ): Slices<ListAccessRequestsResponse> {
   const requests: PlainOf<AccessRequest>[] = [];
-  for (const requesterId of new Set(idsIn(tables, entryId === 0 ? allRequestsSet : pendingRequestsSet(entryId)))) {
-    if (requests.length >= listedMax) break;
+  const set = entryId === undefined ? allRequestsSet : pendingRequestsSet(entryId);
+  for (const requesterId of new Set(idsIn(tables, set))) {
     yield;
     for (const request of requestsBy(tables, requesterId)) {
-      const found = entryId === 0 || request.entryId === entryId ? view.find(request.entryId) : undefined;
+      const found = entryId === undefined || request.entryId === entryId ? view.find(request.entryId) : undefined;
       if (found === undefined || judgeAccess(view.principal, "share", found) !== "allowed") continue;
       if (pendingRequest(tables, { requesterId, entryId: request.entryId }) === undefined) continue;
       const { entry, folderPath = "/" } = entryWithFolderPath(tables, view, request.entryId) ?? {};
