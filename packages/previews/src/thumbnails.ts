@@ -23,7 +23,7 @@ export interface ThumbnailSource {
   readonly read: (range: ByteRange, signal: AbortSignal) => AsyncIterable<Uint8Array>;
 }
 
-/** The result of a job. "none" means that the job does not apply to this kind of file. */
+/** The result of a job. "none" means that there is nothing to create, as for a blank page or an unsupported file. */
 export type Outcome =
   | { readonly kind: "made"; readonly bytes: Uint8Array }
   | { readonly kind: "none" }
@@ -60,8 +60,8 @@ export interface Thumbnails {
   readonly isShortOfMemory?: boolean;
   /**
    * Returns the outcome of a job, from the cache if possible. "ocr" always runs in the background, after other jobs.
-   * Errors: cancelled, tooBusy (the job waited too long in the queue and can be retried), notFound (this machine cannot
-   * create thumbnails), and dataLoss or unavailable (the file cannot be read).
+   * Errors: cancelled, tooBusy (the job waited too long in the queue and can be retried), notFound (worker processes
+   * cannot be started at present), and dataLoss or unavailable (the file cannot be read).
    */
   get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome>;
   /**
@@ -75,7 +75,7 @@ export interface Thumbnails {
   stop(): Promise<void>;
 }
 
-/** The implementation for machines that cannot create thumbnails. Every job has the outcome "none". */
+/** The implementation for a gateway without a cache folder. Every job has the outcome "none". */
 export const noThumbnails: Thumbnails = {
   get: async () => ({ kind: "none" }),
   capabilities: async () => ({ text: false, ocr: false, contents: false, pages: false, postScript: false }),

@@ -8,7 +8,7 @@ import type { ZipArchive, ZipEntry } from "./zip-archive.ts";
 
 const partsMax = 5000;
 const partBytesMax = 64 * mebibyte;
-/** No more images are added once the shortened copy has reached this size. */
+/** No more parts are added once the shortened copy has reached this size. Images and fonts are added last. */
 const copyBytesMax = 96 * mebibyte;
 const sheetStartBytes = 2 * mebibyte;
 /** Text looks smoother when it is drawn larger and then scaled down. */

@@ -47,8 +47,8 @@ interface CommonFields {
   readonly createdAtMs: number;
   readonly expiresAtMs: number;
   /**
-   * True if the lock has expired. A controller sets this flag shortly after `expiresAtMs`. Decisions check the expiry
-   * time instead of the flag, so they are not affected by that delay.
+   * True if the lock has expired. A controller sets this flag shortly after `expiresAtMs`. Until then, the lock no
+   * longer refuses a write, but the indexes, the counts and `hasLocksWithin` still include it.
    */
   readonly isLapsed: boolean;
 }
@@ -139,7 +139,7 @@ export function hasLocks(tables: TableReader): boolean {
   return readCounter(tables, rowCounter) > 0;
 }
 
-/** Returns whether an entry or anything below it has an unexpired lock. */
+/** Returns whether an entry or anything below it has a lock that is not yet marked as expired. */
 export function hasLocksWithin(tables: TableReader, entryId: number): boolean {
   return (
     orderedCount(tables, lockedBelowSet(entryId)) > 0 || ownLocks(tables, entryId).some(({ isLapsed }) => !isLapsed)
