@@ -240,6 +240,7 @@ export {
   normaliseGranteeName,
   normaliseName,
 } from "./names/name.ts";
+export { nodeNamePattern, nodeNameRule } from "./names/node-name.ts";
 export { nameCollisionKey, portableName } from "./names/portable-name.ts";
 export { describeCheck, describeFailuresLeft, describeReplicas, type ReplicaState } from "./wording/replica-words.ts";
 export { describeRestoreProgress } from "./formats/restore-progress.ts";

@@ -1,3 +1,5 @@
+import { nodeNamePattern } from "@holdfast/base";
+
 export type PeerRole = "master" | "node" | "gateway" | "supervisor";
 
 /** The identity in the certificate of a process. */
@@ -9,7 +11,7 @@ export interface PeerIdentity {
   readonly id: string;
 }
 
-const pattern = /^holdfast:\/\/([0-9a-f]{32})\/(master|node|gateway|supervisor)\/([A-Za-z0-9][A-Za-z0-9._-]{0,62})$/;
+const pattern = /^holdfast:\/\/([0-9a-f]{32})\/(master|node|gateway|supervisor)\/(.+)$/;
 
 /** Returns the URI that names a process in its certificate: `holdfast://<cluster id>/<role>/<id>`. */
 export function uriOfIdentity({ clusterId, role, id }: PeerIdentity): string {
@@ -22,7 +24,7 @@ export function uriOfIdentity({ clusterId, role, id }: PeerIdentity): string {
  */
 export function identityOfUri(uri: string): PeerIdentity | undefined {
   const [, clusterId, role, id] = pattern.exec(uri) ?? [];
-  if (clusterId === undefined || role === undefined || id === undefined) return undefined;
+  if (clusterId === undefined || role === undefined || id === undefined || !nodeNamePattern.test(id)) return undefined;
   // The pattern allows no other roles.
   return { clusterId, role: role as PeerRole, id };
 }

@@ -1,6 +1,14 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { dataFolderNames, encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
+import {
+  dataFolderNames,
+  encodeJoinToken,
+  HoldfastError,
+  ignoreSystemError,
+  nodeNamePattern,
+  nodeNameRule,
+  type JoinToken,
+} from "@holdfast/base";
 import { findOffsiteRestore, remainingRestore, type OffsiteRestore } from "./cluster-restore/find-restore.ts";
 import {
   claimDataDirectory,
@@ -140,11 +148,7 @@ async function claimAndJoin(
 
 /** Throws if the machine's name is invalid, or if it cannot listen on one of its HTTP ports. */
 async function requireNameAndPorts(settings: ClusterSettings, hasGateway: boolean): Promise<void> {
-  if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
-    throw new HoldfastError(
-      "invalidArgument",
-      "--name must consist of up to 63 letters, digits, dots, dashes and underscores.",
-    );
+  if (!nodeNamePattern.test(settings.name)) throw new HoldfastError("invalidArgument", `--name ${nodeNameRule}.`);
   if (hasGateway) await requirePort(settings.port, settings.host);
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");

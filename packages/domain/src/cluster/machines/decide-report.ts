@@ -1,4 +1,4 @@
-import { equalBytes, listWords, ok, splitAddress, type Result } from "@holdfast/base";
+import { equalBytes, listWords, nodeNamePattern, nodeNameRule, ok, splitAddress, type Result } from "@holdfast/base";
 import { CrashSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
 import { plainOf } from "@holdfast/proto/plain";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -9,7 +9,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { eventsOfEncryptionReport } from "../encryption/decide.ts";
 import { admitByToken, readmit, type JoinProof } from "../nodes/decide-admission.ts";
 import { findJoinToken, joinTokenTable } from "../nodes/join-tokens.ts";
-import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeTable, nodeUuidPattern } from "../nodes/tables.ts";
+import { nodeByNameTable, nodeByUuidTable, nodeTable, nodeUuidPattern } from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
 import { replicationGoalOf, replicationRaised } from "../restore/state.ts";
 import { mayNodesReturn } from "../setup/recovery.ts";
@@ -83,13 +83,12 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
 
 /**
  * Returns the event that raises the number of replicas when nodes join. The number rises only if the cluster currently
- * keeps a replica on every node, and only up to its replication goal. A parity class is never changed.
+ * keeps a replica on every node, and only up to its replication goal.
  */
 function raiseReplication(tables: TableReader, current: number, addedNodeCount: number): readonly DomainEvent[] {
   const nodeCount = listMachines(tables).flatMap(({ nodeIds }) => nodeIds).length;
   const replication = Math.min(replicationGoalOf(tables), nodeCount + addedNodeCount);
-  const isRaised =
-    current === nodeCount && replication > nodeCount && tables.get(clusterTable, [])?.usesParity !== true;
+  const isRaised = current === nodeCount && replication > nodeCount;
   return isRaised ? [replicationRaised(tables, replication)] : [];
 }
 
@@ -275,8 +274,7 @@ function flawOf(report: ReportRequest): string | undefined {
   const { name, host, masters, nodeUuids, gatewayUrl, backupRecipient, diskKey } = report;
   if (nodeUuids.length > nodesOfMachineMax || !nodeUuids.every((uuid) => nodeUuidPattern.test(uuid)))
     return `A machine can have at most ${nodesOfMachineMax} nodes, and each node id must be 32 hex digits.`;
-  if (!nodeNamePattern.test(name))
-    return "A machine's name must have 1 to 63 letters, digits, dots, dashes or underscores.";
+  if (!nodeNamePattern.test(name)) return `A machine's name ${nodeNameRule}.`;
   if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address must be a host name or an IP address.";
   if (!masters.every(({ address }) => /^[\w.:[\]-]{1,255}:\d{1,5}$/.test(address)))
     return "A master's address must be host:port.";

@@ -1,4 +1,4 @@
-import { ok, secondMs, type Result } from "@holdfast/base";
+import { nodeNamePattern, ok, secondMs, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
@@ -8,7 +8,7 @@ import { findMachineBySecret } from "../machines/decide-report.ts";
 import { mayNodesReturn } from "../setup/recovery.ts";
 import { admitByToken, readmit, type JoinProof } from "./decide-admission.ts";
 import { explainRemoval } from "./replacements.ts";
-import { nodeIntent, nodeNamePattern, nodeUuidPattern, nodeWithUuid, type NodeRow } from "./tables.ts";
+import { nodeIntent, nodeUuidPattern, nodeWithUuid, type NodeRow } from "./tables.ts";
 
 export interface CertificateInput {
   /** The role that the certificate is requested for. Only "node" and "gateway" are valid. */

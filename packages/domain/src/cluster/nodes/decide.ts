@@ -1,4 +1,4 @@
-import { minuteMs, ok } from "@holdfast/base";
+import { minuteMs, nodeNamePattern, nodeNameRule, ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
@@ -15,7 +15,6 @@ import {
   nodeByNameTable,
   nodeIntent,
   nodeNameLengthMax,
-  nodeNamePattern,
   nodeTable,
   nodeUuidPattern,
   nodeWithUuid,
@@ -164,8 +163,7 @@ function isChanged(row: NodeRow, introduction: NodeIntroduction): boolean {
 
 function flawOf(introduction: NodeIntroduction): string | undefined {
   if (!nodeUuidPattern.test(introduction.nodeUuid)) return "A node's identity must be 32 hex digits.";
-  if (!nodeNamePattern.test(introduction.name))
-    return "A node's name must have 1 to 63 letters, digits, dots, dashes or underscores.";
+  if (!nodeNamePattern.test(introduction.name)) return `A node's name ${nodeNameRule}.`;
   if (!/^.+:\d{1,5}$/.test(introduction.address)) return "A node's address must be host:port.";
   if (introduction.zone.length > 63 || introduction.rack.length > 63)
     return "A zone or rack name can have at most 63 characters.";

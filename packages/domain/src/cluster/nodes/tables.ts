@@ -10,9 +10,6 @@ export type NodeIntent = (typeof nodeIntent)[keyof typeof nodeIntent];
 /** The maximum length of the name of a node, machine or gateway. */
 export const nodeNameLengthMax = 63;
 
-/** Matches the valid names of nodes, machines and gateways. */
-export const nodeNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
-
 /** Matches the random identity that a node keeps in its data folder. */
 export const nodeUuidPattern = /^[0-9a-f]{32}$/;
 
