@@ -268,6 +268,7 @@ export { errorKindOfStatusCode } from "./status-code.ts";
 export { isConfirmedWithAll, opensFolders, suspendedKindOf, type SuspendedKind } from "./suspended-kind.ts";
 export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";
 export { linkLifetimeDaysMax } from "./limits/link-lifetime.ts";
+export { targetLimits } from "./limits/target-limits.ts";
 export { trashDaysMax } from "./limits/trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./bytes/utf8.ts";
 export {

@@ -1,10 +1,11 @@
 import { errorKinds, HoldfastError, must } from "@holdfast/base";
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import { JobState, type JobResult } from "@holdfast/proto/offsite/v1/model";
 import type { Job } from "@holdfast/proto/offsite/v1/offsite";
 import type { CommandContext } from "../command.ts";
 import { awaitServerJob } from "../server-job.ts";
 import type { Session } from "../session.ts";
-import { isOpen, jobDocument, progressText } from "./offsite-view.ts";
+import { jobDocument, progressText } from "./offsite-view.ts";
 
 const recordIntervalMs = 2000;
 const noteIntervalMs = 30_000;

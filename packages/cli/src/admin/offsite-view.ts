@@ -1,6 +1,7 @@
 /** Reads off-site targets, and describes them and their jobs for people and for `--json`. */
 import type { DescEnum } from "@bufbuild/protobuf";
 import { formatBytes, HoldfastError, listWords, must, secondMs } from "@holdfast/base";
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import {
   JobKindSchema,
   JobProgress_Phase,
@@ -35,11 +36,6 @@ export type TargetView = Target & {
   readonly status: TargetStatus;
   readonly jobs: readonly Job[];
 };
-
-/** Whether a job is waiting or running. */
-export function isOpen({ state }: Job): boolean {
-  return state === JobState.WAITING || state === JobState.RUNNING;
-}
 
 /** Returns all targets, and the settings to suggest for a new one. */
 export async function readTargets(

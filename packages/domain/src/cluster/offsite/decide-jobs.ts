@@ -1,6 +1,7 @@
 /** Decides when the jobs of off-site targets are created, when they may run, and how they end. */
 import { equalBytes, minuteMs, must, ok, secondMs, type ErrorKind, type Result } from "@holdfast/base";
 import type { OffsiteReport } from "@holdfast/proto/master/v1/offsite";
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -13,7 +14,7 @@ import { decideCancelWork } from "../jobs/decide.ts";
 import { leasedWork, parseJobId, type JobRules } from "../jobs/state.ts";
 import { backupKeyTable } from "../machines/state.ts";
 import { checkCandidate, checkMachine, decideStoreTarget, noSuchTarget } from "./decide-targets.ts";
-import { findJob, isBlocked, isJobKind, isOpen, listOpenJobs, rulesOfJob, type JobRow } from "./jobs.ts";
+import { findJob, isBlocked, isJobKind, listOpenJobs, rulesOfJob, type JobRow } from "./jobs.ts";
 import { findTarget, isWritable, type TargetRow } from "./targets.ts";
 
 const openJobsMax = 32;

@@ -1,5 +1,5 @@
 /** Checks and decides changes to off-site targets. */
-import { counted, equalBytes, listWords, ok } from "@holdfast/base";
+import { counted, equalBytes, listWords, ok, targetLimits } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
@@ -14,8 +14,7 @@ const textLengthMax = 1000;
 const encryptedBytesMax = 32 * 1024;
 const minutesPerDay = 24 * 60;
 const intervalMinutes = { min: 15, max: 31 * minutesPerDay };
-const keptCountMax = 1000;
-const verificationDaysMax = 365;
+const { nameLengthMax, keptCountMax, verificationDaysMax } = targetLimits;
 const bytesPerSecondMin = 100_000;
 
 /** Refuses a request that names an unknown target. */
@@ -27,9 +26,9 @@ export function noSuchTarget(tables: TableReader): Refused {
 
 function checkSettings(settings: Settings): Refused | undefined {
   const { name, location, endpoint, region, machine, startMinute, bytesPerSecondMax } = settings;
-  if (!/^[a-z\d][\w.-]{0,62}$/i.test(name))
+  if (name.length > nameLengthMax || !/^[a-z\d][\w.-]*$/i.test(name))
     return invalid(
-      "A target's name must have 1 to 63 letters, digits, dots, dashes or underscores, and begin with a letter or a digit.",
+      `A target's name must have 1 to ${nameLengthMax} letters, digits, dots, dashes or underscores, and begin with a letter or a digit.`,
     );
   if (![location, endpoint, region, machine].every((line) => line.length <= textLengthMax && !/\p{Cc}/u.test(line)))
     return invalid(

@@ -1,12 +1,6 @@
 /** The jobs of off-site targets, and the chunks that they hold (ADR 98). */
 import { must } from "@holdfast/base";
-import {
-  JobKind,
-  JobState,
-  StoredJobSchema,
-  type ChunkHold as WireHold,
-  type StoredJob,
-} from "@holdfast/proto/offsite/v1/model";
+import { JobKind, StoredJobSchema, type ChunkHold as WireHold, type StoredJob } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { clusterEpoch } from "../../kernel/state.ts";
 import { mayRestoreAgain } from "../../kernel/suspension.ts";
@@ -89,11 +83,6 @@ export function findJob(tables: TableReader, jobId: string): JobRow | undefined 
 /** Returns the jobs that are waiting or running, oldest first. */
 export function listOpenJobs(tables: TableReader): readonly JobRow[] {
   return readJobIds(tables).openIds.flatMap((jobId) => findJob(tables, jobId) ?? []);
-}
-
-/** Whether a job is waiting or running. */
-export function isOpen({ state }: JobRow): boolean {
-  return state === JobState.WAITING || state === JobState.RUNNING;
 }
 
 /** Whether a job has to wait for an earlier job of its target. `open` is the result of `listOpenJobs`. */

@@ -36,11 +36,6 @@ export function jobName({ kind }: Pick<Job, "kind">): string {
   return jobNames[kind] ?? "Job";
 }
 
-/** Whether a job is waiting or running. */
-export function isOpen({ state }: Job): boolean {
-  return state === JobState.WAITING || state === JobState.RUNNING;
-}
-
 /** Returns a target's jobs, without the connection tests and listings, whose results appear in their dialogs. */
 export function jobsOfTarget(jobs: readonly Job[], name: string): readonly Job[] {
   return jobs.filter(

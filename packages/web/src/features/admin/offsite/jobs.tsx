@@ -1,3 +1,4 @@
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import { JobKind, type AffectedFile } from "@holdfast/proto/offsite/v1/model";
 import type { Job } from "@holdfast/proto/offsite/v1/offsite";
 import { useState, type ReactNode } from "react";
@@ -12,7 +13,7 @@ import pages from "../parts/pages.module.css";
 import parts from "../parts/parts.module.css";
 import { ProgressBar } from "../parts/progress-bar.tsx";
 import { Shape } from "../parts/state-mark.tsx";
-import { isOpen, jobName, outcomeOf, progressOf } from "./job-words.ts";
+import { jobName, outcomeOf, progressOf } from "./job-words.ts";
 import styles from "./offsite.module.css";
 import { folderRestores, offsite, offsiteProblemOf, useJobRequest } from "./use-offsite.ts";
 

@@ -1,4 +1,4 @@
-import { minuteMs } from "@holdfast/base";
+import { minuteMs, targetLimits } from "@holdfast/base";
 import { JobKind, type TargetSettings } from "@holdfast/proto/offsite/v1/model";
 import type { Target } from "@holdfast/proto/offsite/v1/offsite";
 import { useNavigate } from "@tanstack/react-router";
@@ -60,7 +60,7 @@ export function AddTargetDialog({ defaults, onClose }: { defaults: TargetSetting
         <Field
           label="Name"
           required
-          maxLength={63}
+          maxLength={targetLimits.nameLengthMax}
           hint="Use letters, digits, dots, dashes or underscores."
           {...verbatim}
           {...bind("name")}
@@ -254,7 +254,7 @@ function PlanFields({ draft, bind }: FieldsProps): ReactNode {
     0,
   ]);
   const startMs = Date.parse(`${new Date(nowMs()).toISOString().slice(0, 10)}T${draft.startTime}Z`);
-  const count = { type: "number", min: 0, max: 1000, required: true } as const;
+  const count = { type: "number", min: 0, max: targetLimits.keptCountMax, required: true } as const;
   return (
     <>
       <div className={`${styles.fields} ${styles.three}`}>
@@ -277,7 +277,13 @@ function PlanFields({ draft, bind }: FieldsProps): ReactNode {
         <Field label="Daily snapshots to keep" {...count} {...bind("keepDaily")} />
         <Field label="Weekly snapshots to keep" {...count} {...bind("keepWeekly")} />
         <Field label="Monthly snapshots to keep" {...count} {...bind("keepMonthly")} />
-        <Field label="Verify all data within (days)" {...count} min={1} max={365} {...bind("verificationDays")} />
+        <Field
+          label="Verify all data within (days)"
+          {...count}
+          min={1}
+          max={targetLimits.verificationDaysMax}
+          {...bind("verificationDays")}
+        />
       </div>
     </>
   );

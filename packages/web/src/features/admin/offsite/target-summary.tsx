@@ -1,4 +1,5 @@
 /** The parts that both the list of targets and the page of a target show. */
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import { JobKind } from "@holdfast/proto/offsite/v1/model";
 import type { Job, Target } from "@holdfast/proto/offsite/v1/offsite";
 import type { ReactNode } from "react";
@@ -8,7 +9,6 @@ import { Button } from "../../../ui/button.tsx";
 import pages from "../parts/pages.module.css";
 import { Shape } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
-import { isOpen } from "./job-words.ts";
 import { oldestCheckText, targetVerdict } from "./target-words.ts";
 import { useStartJob } from "./use-offsite.ts";
 

@@ -1,13 +1,13 @@
 /** The clients for off-site backups, and the state that their pages share. */
 import { createClient } from "@connectrpc/connect";
 import { isHoldfastError, secondMs } from "@holdfast/base";
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import type { JobKind } from "@holdfast/proto/offsite/v1/model";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { problemOf, queryClient, useMutation, useQuery } from "../../../lib/query.ts";
 import { translated, transport } from "../../../lib/rpc.ts";
 import { showAdminToast } from "../admin-toast.ts";
-import { isOpen } from "./job-words.ts";
 
 export const offsite = translated(createClient(OffsiteService, transport));
 export const folderRestores = translated(createClient(FolderRestoreService, transport));

@@ -1,11 +1,11 @@
 /** Loads the folders of a snapshot. The server lists a folder in a job, which can take minutes for a large cluster. */
 import { fromBinary } from "@bufbuild/protobuf";
 import { handledElsewhere, HoldfastError, must, secondMs } from "@holdfast/base";
+import { isOpen } from "@holdfast/proto/offsite-jobs";
 import { SnapshotListingSchema, type SnapshotListing } from "@holdfast/proto/offsite/v1/folder_restore";
 import { JobState } from "@holdfast/proto/offsite/v1/model";
 import { useInfiniteQuery } from "../../../lib/query.ts";
 import { delay } from "../../../lib/time.ts";
-import { isOpen } from "./job-words.ts";
 import { folderRestores, offsite } from "./use-offsite.ts";
 
 /** A folder in a snapshot. If `owner` is empty, it stands for the list of all accounts and team folders. */
