@@ -1,7 +1,8 @@
 import { Code, ConnectError } from "@connectrpc/connect";
-import { errorKinds, webReasonOf, type ErrorKind, type HoldfastError } from "@holdfast/base";
+import { webReasonOf, type ErrorKind, type HoldfastError } from "@holdfast/base";
 import type { Language } from "@holdfast/i18n";
 import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
+import { errorKindToWire } from "@holdfast/rpc";
 import { outsideError } from "../http/error-response.ts";
 import { messageIn } from "../http/language.ts";
 
@@ -39,8 +40,7 @@ export function errorDetailOf(
   requestId: string,
   language: Language,
 ): Pick<ErrorDetail, "kind" | "message" | "reason" | "requestId"> {
-  // `errorKinds` has the same order as the enum, whose 0 means "unspecified".
-  const kind = (errorKinds.indexOf(error.kind) + 1) as WireErrorKind;
+  const kind = errorKindToWire(error.kind) as WireErrorKind;
   return { kind, message: messageIn(language, error), reason: webReasonOf(error.reason) ?? "", requestId };
 }
 

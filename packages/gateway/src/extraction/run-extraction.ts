@@ -1,11 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { encodePhrase, errorKinds, isHoldfastError, must, stackOf, type HoldfastError } from "@holdfast/base";
+import { encodePhrase, isHoldfastError, must, stackOf, type HoldfastError } from "@holdfast/base";
 import { ExtractionProgressSchema, ExtractionState } from "@holdfast/proto/extraction/v1/model";
 import {
   GetExtractionOrderRequestSchema,
   type GetExtractionOrderResponse,
 } from "@holdfast/proto/master/v1/extractions";
 import { plainOf } from "@holdfast/proto/plain";
+import { errorKindToWire } from "@holdfast/rpc";
 import { linkAbort } from "@holdfast/runtime";
 import { withLongRetries } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
@@ -38,7 +39,7 @@ export async function runExtraction(deps: ExtractionDeps, job: RunningJob): Prom
   if (failure === undefined)
     return { report: { ...status, state: ExtractionState.DONE, progress: { ...status.progress, fraction: 1 } } };
   const { kind, message, phrase } = failure;
-  const detail = { kind: errorKinds.indexOf(kind) + 1, message, phraseJson: encodePhrase(phrase) };
+  const detail = { kind: errorKindToWire(kind), message, phraseJson: encodePhrase(phrase) };
   return { report: { ...reportOf(status), state: ExtractionState.FAILED, failure: detail } };
 }
 

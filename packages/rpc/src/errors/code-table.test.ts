@@ -3,7 +3,7 @@ import { createRecordingLogger } from "@holdfast/observability";
 import { ErrorKindSchema } from "@holdfast/proto/errors/v1/errors";
 import { createSeededRandom } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { codeByKind, errorKindFromWire, errorKindToWire, grpcStatus } from "./code-table.ts";
+import { errorKindFromWire, errorKindToWire, grpcStatus } from "./code-table.ts";
 import { fromWireError, toHoldfastError, toWireError } from "./wire-error.ts";
 
 test("the table has the numbers of holdfast.errors.v1.ErrorKind, and a row for each", () => {
@@ -12,7 +12,7 @@ test("the table has the numbers of holdfast.errors.v1.ErrorKind, and a row for e
     .map((value) => [value.name, value.number]);
   const name = (kind: string): string => `ERROR_KIND_${kind.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
   expect(errorKinds.map((kind) => [name(kind), errorKindToWire(kind)])).toEqual(inProto);
-  for (const kind of errorKinds) expect(errorKindFromWire(codeByKind[kind].wireKind)).toBe(kind);
+  for (const kind of errorKinds) expect(errorKindFromWire(errorKindToWire(kind))).toBe(kind);
 });
 
 test("unknown kinds count as internal, unreadable details as unavailable", () => {

@@ -1,4 +1,4 @@
-import type { ErrorKind } from "@holdfast/base";
+import { errorKinds, type ErrorKind } from "@holdfast/base";
 
 /** Status codes of the gRPC protocol. Source: https://grpc.github.io/grpc/core/md_doc_statuscodes.html */
 export const grpcStatus = {
@@ -30,52 +30,45 @@ export type RetryClass = "never" | "later" | "elsewhere";
 interface ErrorCode {
   /** The gRPC status code, for clients other than Holdfast's own. */
   readonly status: number;
-  /** Number in `holdfast.errors.v1.ErrorKind`. */
-  readonly wireKind: number;
   readonly retry: RetryClass;
 }
 
 /** Describes how each error kind is sent over the network. Omitting a kind from this table is a type error. */
 export const codeByKind = {
-  invalidArgument: { status: grpcStatus.invalidArgument, wireKind: 1, retry: "never" },
-  notFound: { status: grpcStatus.notFound, wireKind: 2, retry: "never" },
-  nameTaken: { status: grpcStatus.alreadyExists, wireKind: 3, retry: "never" },
-  wouldCycle: { status: grpcStatus.failedPrecondition, wireKind: 4, retry: "never" },
-  versionConflict: { status: grpcStatus.aborted, wireKind: 5, retry: "never" },
-  notEmpty: { status: grpcStatus.failedPrecondition, wireKind: 6, retry: "never" },
-  unauthenticated: { status: grpcStatus.unauthenticated, wireKind: 7, retry: "never" },
-  denied: { status: grpcStatus.permissionDenied, wireKind: 8, retry: "never" },
-  quotaExceeded: { status: grpcStatus.resourceExhausted, wireKind: 9, retry: "never" },
-  noSpace: { status: grpcStatus.resourceExhausted, wireKind: 10, retry: "never" },
-  tooBusy: { status: grpcStatus.resourceExhausted, wireKind: 11, retry: "later" },
-  notLeader: { status: grpcStatus.unavailable, wireKind: 12, retry: "elsewhere" },
-  unavailable: { status: grpcStatus.unavailable, wireKind: 13, retry: "elsewhere" },
-  deadline: { status: grpcStatus.deadlineExceeded, wireKind: 14, retry: "never" },
-  cancelled: { status: grpcStatus.cancelled, wireKind: 15, retry: "never" },
-  checksumMismatch: { status: grpcStatus.dataLoss, wireKind: 16, retry: "never" },
-  dataLoss: { status: grpcStatus.dataLoss, wireKind: 17, retry: "never" },
-  wrongCluster: { status: grpcStatus.failedPrecondition, wireKind: 18, retry: "never" },
-  precondition: { status: grpcStatus.failedPrecondition, wireKind: 19, retry: "never" },
-  tooLarge: { status: grpcStatus.outOfRange, wireKind: 20, retry: "never" },
-  diskFailed: { status: grpcStatus.internal, wireKind: 21, retry: "never" },
-  internal: { status: grpcStatus.internal, wireKind: 22, retry: "never" },
-  passwordNeeded: { status: grpcStatus.permissionDenied, wireKind: 23, retry: "never" },
-  locked: { status: grpcStatus.failedPrecondition, wireKind: 24, retry: "never" },
+  invalidArgument: { status: grpcStatus.invalidArgument, retry: "never" },
+  notFound: { status: grpcStatus.notFound, retry: "never" },
+  nameTaken: { status: grpcStatus.alreadyExists, retry: "never" },
+  wouldCycle: { status: grpcStatus.failedPrecondition, retry: "never" },
+  versionConflict: { status: grpcStatus.aborted, retry: "never" },
+  notEmpty: { status: grpcStatus.failedPrecondition, retry: "never" },
+  unauthenticated: { status: grpcStatus.unauthenticated, retry: "never" },
+  denied: { status: grpcStatus.permissionDenied, retry: "never" },
+  quotaExceeded: { status: grpcStatus.resourceExhausted, retry: "never" },
+  noSpace: { status: grpcStatus.resourceExhausted, retry: "never" },
+  tooBusy: { status: grpcStatus.resourceExhausted, retry: "later" },
+  notLeader: { status: grpcStatus.unavailable, retry: "elsewhere" },
+  unavailable: { status: grpcStatus.unavailable, retry: "elsewhere" },
+  deadline: { status: grpcStatus.deadlineExceeded, retry: "never" },
+  cancelled: { status: grpcStatus.cancelled, retry: "never" },
+  checksumMismatch: { status: grpcStatus.dataLoss, retry: "never" },
+  dataLoss: { status: grpcStatus.dataLoss, retry: "never" },
+  wrongCluster: { status: grpcStatus.failedPrecondition, retry: "never" },
+  precondition: { status: grpcStatus.failedPrecondition, retry: "never" },
+  tooLarge: { status: grpcStatus.outOfRange, retry: "never" },
+  diskFailed: { status: grpcStatus.internal, retry: "never" },
+  internal: { status: grpcStatus.internal, retry: "never" },
+  passwordNeeded: { status: grpcStatus.permissionDenied, retry: "never" },
+  locked: { status: grpcStatus.failedPrecondition, retry: "never" },
 } as const satisfies Record<ErrorKind, ErrorCode>;
 
-/** Number of a kind in `holdfast.errors.v1.ErrorKind`. */
+/** Number of a kind in `holdfast.errors.v1.ErrorKind`, which has the order of `errorKinds` and starts at 1. */
 export function errorKindToWire(kind: ErrorKind): number {
-  return codeByKind[kind].wireKind;
+  return errorKinds.indexOf(kind) + 1;
 }
-
-const kindByWire = new Map<number, ErrorKind>(
-  // `Object.entries` returns the keys as plain strings; the table has no other keys.
-  Object.entries(codeByKind).map(([kind, { wireKind }]) => [wireKind, kind as ErrorKind]),
-);
 
 /** Inverse of `errorKindToWire`; an unknown number counts as `internal`. */
 export function errorKindFromWire(wireKind: number): ErrorKind {
-  return kindByWire.get(wireKind) ?? "internal";
+  return errorKinds[wireKind - 1] ?? "internal";
 }
 
 /** Whether and where to retry after an error of this kind. */

@@ -30,7 +30,7 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
   const message = error.message.slice(0, messageLengthMax).toWellFormed();
   const phraseJson = encodePhrase(error.phrase);
   const detail = create(ErrorDetailSchema, {
-    // The cast is safe: a test compares the numbers in `codeByKind` with the protobuf enum.
+    // The cast is safe: a test compares the numbers of `errorKindToWire` with the protobuf enum.
     kind: errorKindToWire(error.kind) as WireErrorKind,
     message,
     requestId,
