@@ -83,7 +83,7 @@ export {
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { tagsCrc32Of } from "./s3/object-tags.ts";
 export { AsyncQueue } from "./collections/async-queue.ts";
-export { commentLimits } from "./limits/comment-limits.ts";
+export { commentLimits, deletesThread } from "./limits/comment-limits.ts";
 export { backupKeyIdOf } from "./formats/backup-key-id.ts";
 export { backOffMs } from "./back-off.ts";
 export type { BackOff } from "./back-off.ts";

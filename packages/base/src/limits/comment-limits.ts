@@ -11,3 +11,8 @@ export const commentLimits = {
   /** The total size of the comments on one file. */
   fileBytesMax: 1_000_000,
 } as const;
+
+/** Whether deleting a comment deletes its thread: it must be the first, and the user must be allowed to delete all. */
+export function deletesThread<Id>(commentId: Id, threadId: Id, mayDeleteEach: readonly boolean[]): boolean {
+  return commentId === threadId && mayDeleteEach.every(Boolean);
+}

@@ -1,5 +1,5 @@
 /** The decisions that add, edit, delete and resolve comments. */
-import { commentLimits, ok, phrase, utf8Length, type Result } from "@holdfast/base";
+import { commentLimits, deletesThread, ok, phrase, utf8Length, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -177,9 +177,8 @@ export function decideDeleteComment(
   if (!mayDelete(commenter, comment))
     return refuse("denied", phrase("Only the owner and managers of a file can delete other people's comments."));
   const { threadId, linkId } = thread;
-  const isWholeThread =
-    commentId === threadId && commentsOf(tables, entryId, thread).every((one) => mayDelete(commenter, one));
-  const commentIds = isWholeThread ? thread.commentIds : [commentId];
+  const mayDeleteEach = commentsOf(tables, entryId, thread).map((one) => mayDelete(commenter, one));
+  const commentIds = deletesThread(commentId, threadId, mayDeleteEach) ? thread.commentIds : [commentId];
   return decided({ kind: "commentsDeleted", entryId, threadId, linkId, commentIds });
 }
 

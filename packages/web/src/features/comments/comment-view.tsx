@@ -1,4 +1,4 @@
-import { safeInteger } from "@holdfast/base";
+import { deletesThread, safeInteger } from "@holdfast/base";
 import type { Comment } from "@holdfast/proto/model/v1/comment";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { PencilLine, Trash2 } from "lucide-react";
@@ -108,10 +108,8 @@ function mentionsOf({ mentions }: Comment): Mention[] {
 }
 
 function askToDelete({ entryId, thread, comment: { commentId }, onThreadDeleted }: CommentViewProps): void {
-  // The replies go with the first comment only if the user may delete all of them.
-  const isWholeThread =
-    thread.comments.length === 1 ||
-    (commentId === thread.threadId && thread.comments.every(({ canDelete }) => canDelete));
+  const mayDeleteEach = thread.comments.map(({ canDelete }) => canDelete);
+  const isWholeThread = thread.comments.length === 1 || deletesThread(commentId, thread.threadId, mayDeleteEach);
   const count = isWholeThread ? thread.comments.length - 1 : 0;
   const remove = async () => {
     await commentClient.deleteComment({ requestId: randomHex(), entryId: BigInt(entryId), commentId });
