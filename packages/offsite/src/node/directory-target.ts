@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { link, lstat, mkdir, open, readdir, realpath, rename, unlink, type FileHandle } from "node:fs/promises";
+import { link, lstat, mkdir, open, readdir, realpath, rename, unlink } from "node:fs/promises";
 import path from "node:path";
 import {
   dayMs,
@@ -12,10 +12,9 @@ import {
   mebibyte,
   minuteMs,
   plainBytes,
-  sumOf,
 } from "@holdfast/base";
 import { isVolumeFolder } from "@holdfast/runtime";
-import { findUnmounted, syncFolder } from "@holdfast/runtime/node";
+import { findUnmounted, syncFolder, writeAll } from "@holdfast/runtime/node";
 import { systemCalls } from "@holdfast/runtime/system-calls";
 import { requestAll } from "../request-all.ts";
 import { configNames, type ByteRange, type Target, type TargetFile, type TransferOptions } from "../target.ts";
@@ -246,25 +245,15 @@ function isAddedBySystem(name: string): boolean {
 
 async function writeDurably(file: string, parts: readonly Uint8Array[], pace: Advance | undefined): Promise<void> {
   await using handle = await open(file, "wx");
-  if (pace === undefined) await writeAll(handle, parts);
+  let positionBytes = 0;
+  if (pace === undefined) await writeAll(handle, parts, positionBytes);
   else
     for (const slice of slicesOf(parts, pacedSliceBytes)) {
       await pace(slice.length);
-      await writeAll(handle, [slice]);
+      await writeAll(handle, [slice], positionBytes);
+      positionBytes += slice.length;
     }
   await handle.sync();
-}
-
-/** A write to a nearly full disk stores only some of the bytes, and only the next write reports the error. */
-async function writeAll(handle: FileHandle, parts: readonly Uint8Array[]): Promise<void> {
-  for (let rest = parts; sumOf(rest, ({ length }) => length) > 0;) {
-    let { bytesWritten } = await handle.writev(rest);
-    rest = rest.flatMap((part) => {
-      const unwritten = part.subarray(Math.max(0, bytesWritten));
-      bytesWritten -= part.length;
-      return unwritten.length === 0 ? [] : [unwritten];
-    });
-  }
 }
 
 /** Gives a file its name without replacing another file. Throws `nameTaken`. */

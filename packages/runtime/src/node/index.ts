@@ -1,5 +1,6 @@
 export { createNodeClock } from "./node-clock.ts";
 export { createNodeDisk } from "./disk/node-disk.ts";
+export { writeAll } from "./disk/node-file.ts";
 export { lockNodeDirectory } from "./disk/directory-lock.ts";
 export { startThreadedHash, sumTermsInThread } from "./transfer-threads.ts";
 export { isSendingResponse, tcpSocketOf } from "./socket-internals.ts";

@@ -1,16 +1,13 @@
-import { closeSync, constants, fsync, open } from "node:fs";
+import { constants } from "node:fs";
 import { access, link, mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
-import { promisify } from "node:util";
 import { ignoringKinds, plainBytes } from "@holdfast/base";
 import type { Disk } from "../../ports/disk.ts";
 import { lockNodeDirectory } from "./directory-lock.ts";
 import { diskCall } from "./disk-errors.ts";
 import { findFileSystemId } from "./file-system-id.ts";
 import { createFileDurably, openNodeFile, overwriteFileDurably } from "./node-file.ts";
-
-const openDescriptor = promisify(open);
-const syncDescriptor = promisify(fsync);
+import { syncFolder } from "./write-file-durably.ts";
 
 /** The `Disk` port for the local file system. */
 export function createNodeDisk(): Disk {
@@ -46,16 +43,8 @@ async function statOrUndefined(path: string): ReturnType<Disk["stat"]> {
   return found && { kind: "file", sizeBytes: found.size };
 }
 
-async function syncDirectory(path: string): Promise<void> {
-  await diskCall(`sync folder ${path}`, async () => {
-    const descriptor = await openDescriptor(path, "r");
-    try {
-      await syncDescriptor(descriptor);
-    } finally {
-      // Closing a folder writes nothing, so it need not go through the thread pool.
-      closeSync(descriptor);
-    }
-  });
+function syncDirectory(path: string): Promise<void> {
+  return diskCall(`sync folder ${path}`, () => syncFolder(path));
 }
 
 /** Creates a folder and its missing ancestors, and syncs the parent of each new one. */

@@ -199,7 +199,8 @@ class CachedFile extends NodeFile {
   }
 }
 
-async function writeAll(
+/** Writes all parts. A write to a nearly full disk stores only some bytes, and only the next write reports the error. */
+export async function writeAll(
   handle: FileHandle,
   parts: readonly Uint8Array[],
   positionBytes: number,
