@@ -156,7 +156,7 @@ async function getStatus(
       .flatMap(({ name, unavailableDisks = [] }) => unavailableDisks.map((path) => `${name}:${path}`)),
     runningNodes: nodes.filter(replicasCount).map(named),
     awayNodes: nodes.filter(isAway).map(named),
-    orphansKeptReason: whyOrphansAreKept(view, includeAway),
+    orphansKeptReason: whyOrphansAreKept(view, includeAway) ?? "",
   });
 }
 

@@ -54,7 +54,7 @@ function limitOf(event: DomainEvent): Limit | undefined {
 
 /** Refuses events that would give a guest credentials, storage, a group, or the right to share or to administer. */
 export function checkGuestLimits(tables: TableReader, events: readonly DomainEvent[]): Refused | undefined {
-  let convertedId = 0;
+  let convertedId: number | undefined;
   for (const event of events) {
     if (event.kind === "guestConverted") convertedId = event.userId;
     const limit = limitOf(event);

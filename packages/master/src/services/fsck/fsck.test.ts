@@ -165,7 +165,7 @@ it("keeps orphans while a file may still be recovered from them", () => {
   };
   const why = (change: Partial<OrphansView>, includeAway = true) =>
     whyOrphansAreKept({ ...view, ...change }, includeAway);
-  expect(why({})).toBe("");
+  expect(why({})).toBeUndefined();
   expect(why({ checkingNodeNames: ["node-1"] })).toContain("still checking node-1");
   expect(why({ hasUnreadableChunks: true })).toContain("can't be read");
   expect(why({ hasExposedChunks: true })).toContain("may contain their parity");
@@ -173,7 +173,7 @@ it("keeps orphans while a file may still be recovered from them", () => {
   expect(why({ knownVersionId: 69 })).toContain("attic has records of files that were not restored");
   expect(why({ machines: [{ ...machine, earlierLabelsVersionId: undefined }] })).toContain("has not yet reported");
   const away = { machines: [{ ...machine, isAway: true, earlierLabelsVersionId: undefined }] };
-  expect([why(away, false), why(away, true)]).toEqual([expect.stringContaining("--include-offline"), ""]);
+  expect([why(away, false), why(away, true)]).toEqual([expect.stringContaining("--include-offline"), undefined]);
 });
 
 it("lists a file that is hidden by a delete marker under its key, as an older version", async () => {

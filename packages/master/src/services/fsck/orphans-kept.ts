@@ -20,10 +20,10 @@ export interface OrphansView {
 }
 
 /**
- * Explains why orphaned chunks must not be deleted yet, and what to do about it. Returns an empty string if they may be
+ * Explains why orphaned chunks must not be deleted yet, and what to do about it. Returns undefined if they may be
  * deleted. If `includeAway` is true, offline machines and nodes are treated as permanently lost.
  */
-export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): string {
+export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): string | undefined {
   if (view.checkingNodeNames.length > 0) return stillChecking(view.checkingNodeNames);
   if (view.hasUnreadableChunks)
     return "Some files can't be read, and these chunks may contain their data. They are kept for as long as there are such files.";
@@ -41,7 +41,7 @@ export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): stri
   }
   if (view.mayRestoreAgain)
     return "The restore may have skipped changes that need these chunks. If you do not want to restore again, run: holdfast admin confirm-original";
-  return "";
+  return undefined;
 }
 
 /** Returns the message for a request that must wait until the leader has checked which replicas these nodes have. */

@@ -9,16 +9,17 @@ const contextLength = 16;
  */
 export function soughtIn(excerpt: readonly { readonly text: string; readonly isMatch: boolean }[]): Sought | undefined {
   const whole = excerpt.map(({ text }) => text).join("");
-  let [run, longest, end] = [{ start: 0, end: 0 }, { start: 0, end: 0 }, 0];
+  let run: { readonly start: number; readonly end: number } | undefined;
+  let longest: typeof run;
+  let end = 0;
   for (const { text, isMatch } of excerpt) {
     const start = end;
     end += text.length;
     if (!isMatch) continue;
-    const isAdjacent = run.end > 0 && /^[\s-]*$/.test(whole.slice(run.end, start));
-    run = { start: isAdjacent ? run.start : start, end };
-    if (run.end - run.start > longest.end - longest.start) longest = run;
+    run = { start: run !== undefined && /^[\s-]*$/.test(whole.slice(run.end, start)) ? run.start : start, end };
+    if (run.end - run.start > (longest === undefined ? 0 : longest.end - longest.start)) longest = run;
   }
-  if (longest.end === 0) return undefined;
+  if (longest === undefined) return undefined;
   const context = whole.slice(Math.max(0, longest.start - contextLength), longest.end + contextLength);
   return { text: whole.slice(longest.start, longest.end), context: context.replace(/^…|…$/g, "") };
 }
