@@ -29,7 +29,8 @@ import { viewEncryption, withEncryption } from "./encryption/describe-encryption
 import { describeCapacity, readStoredBytes, type CapacityInput } from "./overview/capacity.ts";
 import { checkDirectory } from "./overview/directory-problems.ts";
 import { describeFeatureLevel } from "./overview/feature-level.ts";
-import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
+import type { OverviewInput } from "./overview/input.ts";
+import { groupByMachine } from "./overview/machines.ts";
 import { viewOffsite } from "./overview/offsite-problems.ts";
 import { findSinglePointsOfFailure } from "./overview/outages.ts";
 import { checkOutbound } from "./overview/outbound-problems.ts";

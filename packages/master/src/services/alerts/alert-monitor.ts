@@ -7,7 +7,7 @@ import { restIntervalMs, type Clock, type KeyValueStore, type RestState, type Ti
 import type { Submitter } from "../../application/submission.ts";
 import { submitEvents } from "../../controllers/controller.ts";
 import { sampleIntervalMs } from "../../samples/sample-store.ts";
-import type { OverviewInput } from "../overview/machines.ts";
+import type { OverviewInput } from "../overview/input.ts";
 import { findProblems } from "../overview/problems.ts";
 import { isOffline, isResponding } from "../overview/states.ts";
 import { advanceTimings, planAlert, type Health, type Timings } from "./plan.ts";

@@ -1,7 +1,7 @@
 import { dayMs, minuteMs, spanText, splitAddress } from "@holdfast/base";
 import type { Duplicate } from "@holdfast/proto/model/v1/model";
 import type { Finding } from "./finding.ts";
-import type { OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
 
 /** A refused copy stops within seconds. Its warning lasts long enough to cause an alert, and then becomes a notice. */
 const warningMs = 5 * minuteMs;

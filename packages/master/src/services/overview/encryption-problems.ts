@@ -4,7 +4,8 @@ import { Protection, type WaitingMachine } from "@holdfast/proto/encryption/v1/e
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { EncryptionView } from "../encryption/describe-encryption.ts";
 import type { Finding } from "./finding.ts";
-import { namesOf, type OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
+import { namesOf } from "./machines.ts";
 import { isResponding } from "./states.ts";
 
 const helpPage = "administration/encrypt-data-at-rest";

@@ -4,7 +4,7 @@ import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/
 import { clockWarning } from "../../clocks/plan.ts";
 import { checkOutgoing, checkReachable } from "./connection-problems.ts";
 import { incidentShownMs, recoveryHelpPage, type Finding } from "./finding.ts";
-import type { OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
 import { hasDiskFailed, isOffline, isResponding } from "./states.ts";
 
 /** A disk counts as nearly full if more than this fraction of it is used. */

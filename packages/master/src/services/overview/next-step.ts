@@ -2,7 +2,8 @@ import { machinesWanted } from "@holdfast/domain/cluster";
 import type { NextStepAction } from "@holdfast/proto/fleet-words";
 import type { Machine, Tolerance } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { isSupervised, namesOf, type OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
+import { isSupervised, namesOf } from "./machines.ts";
 import { servingGateways } from "./outages.ts";
 import { hasMasterRole, isOffline } from "./states.ts";
 

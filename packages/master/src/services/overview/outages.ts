@@ -2,8 +2,8 @@ import { failuresLeft, holdsFileData, isReachableUrl, nodesOf } from "@holdfast/
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import type { Reachability } from "./connection-problems.ts";
+import type { OverviewInput } from "./input.ts";
 import { isBehind } from "./machine-problems.ts";
-import type { OverviewInput } from "./machines.ts";
 import { hasDiskFailed, isDiskFull, isOffline, isResponding } from "./states.ts";
 
 /** The most serious consequence of a failure. */

@@ -4,7 +4,8 @@ import { addsSpread, failuresLeft, failuresWanted, machineFailuresLeft, nodesOf 
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import { noTargetLimit } from "../../controllers/repair/limit.ts";
 import { recoveryHelpPage, type Finding } from "./finding.ts";
-import { machineOfNodes, type OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
+import { machineOfNodes } from "./machines.ts";
 import { areUploadsStopped } from "./outages.ts";
 import { hasDiskFailed, isDiskFull } from "./states.ts";
 

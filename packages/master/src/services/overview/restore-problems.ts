@@ -1,6 +1,6 @@
 import { describeRestoreProgress } from "@holdfast/base";
 import type { Finding } from "./finding.ts";
-import type { OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
 
 /** Shows the progress of a restore from an off-site snapshot. It is critical if the restore cannot continue. */
 export function* checkRestore({ restore }: OverviewInput): Generator<Finding> {

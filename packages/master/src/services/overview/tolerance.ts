@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { ToleranceSchema, type Machine, type Tolerance } from "@holdfast/proto/machines/v1/machines";
-import { namesOf, type OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
+import { namesOf } from "./machines.ts";
 import { chooseNextStep } from "./next-step.ts";
 import { areUploadsStopped, canLoseAnyZone, type Outage } from "./outages.ts";
 import { isOffline } from "./states.ts";

@@ -2,7 +2,7 @@
 import { counted } from "@holdfast/base";
 import { Intent } from "@holdfast/proto/model/v1/model";
 import type { Finding } from "./finding.ts";
-import type { OverviewInput } from "./machines.ts";
+import type { OverviewInput } from "./input.ts";
 
 const helpPage = "administration/manage-nodes-and-disks";
 
