@@ -17,7 +17,7 @@ const entryIdsMax = 20_000;
  * The pause after a run is the run's duration multiplied by `factor`, within these limits. The pause lets the next run
  * handle many deletions at once.
  */
-const rest = { factor: 19, minMs: 1000, maxMs: 60_000 };
+const pause = { factor: 19, minMs: 1000, maxMs: 60_000 };
 
 /**
  * Erases the cached previews of versions that were deleted, replaced or transferred to another owner. Files in the
@@ -36,12 +36,12 @@ export class ThumbnailCleaner {
   constructor(deps: CleanerDeps, cached: CachedOrigins) {
     this.#deps = deps;
     this.#cached = cached;
-    const restMs = () => Math.min(rest.maxMs, Math.max(rest.minMs, rest.factor * this.#ranMs));
+    const pauseMs = () => Math.min(pause.maxMs, Math.max(pause.minMs, pause.factor * this.#ranMs));
     const options = {
       timers: deps.timers,
       clock: deps.clock,
       get intervalMs() {
-        return restMs();
+        return pauseMs();
       },
     };
     this.#work = new OnDemandWork(options, () => this.#run());

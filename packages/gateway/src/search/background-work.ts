@@ -19,19 +19,19 @@ export interface IndexerDeps extends FileSystemDeps {
 export type WorkDeps = IndexerDeps & { readonly signal: AbortSignal; readonly onProgress?: () => void };
 
 /** While the gateway is busy, a job pauses for its running time multiplied by this factor. */
-const restFactor = 19;
-const busyRestMsMin = 1000;
-const quietRestMs = 20;
+const pauseFactor = 19;
+const busyPauseMsMin = 1000;
+const quietPauseMs = 20;
 const afterFailure = { minMs: 500, maxMs: 60_000 };
 
 /**
  * Creates a background job for the indexer. `work` returns the time until its next run (see `OnDemandWork`). While the
- * gateway is busy, the job pauses for up to `restMsMax` after each run. After a `HoldfastError`, the job backs off and
+ * gateway is busy, the job pauses for up to `pauseMsMax` after each run. After a `HoldfastError`, the job backs off and
  * retries.
  */
 export function backgroundWork(
   { timers, clock, pace, logger, signal, onProgress }: WorkDeps,
-  restMsMax: number,
+  pauseMsMax: number,
   work: () => Promise<number>,
 ): OnDemandWork {
   let ranMs = 0;
@@ -41,7 +41,7 @@ export function backgroundWork(
     clock,
     get intervalMs() {
       if (failureCount > 0) return backOffMs(afterFailure, failureCount - 1);
-      return pace.isBusy ? Math.min(restMsMax, Math.max(busyRestMsMin, restFactor * ranMs)) : quietRestMs;
+      return pace.isBusy ? Math.min(pauseMsMax, Math.max(busyPauseMsMin, pauseFactor * ranMs)) : quietPauseMs;
     },
   };
   return new OnDemandWork(options, async () => {

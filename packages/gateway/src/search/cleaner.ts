@@ -13,7 +13,7 @@ const pageFiles = 1000;
  * After cleaning an index, the cleaner pauses for the time that the cleaning took, multiplied by this factor. The pause
  * lets the next pass cover many deletions at once.
  */
-const restFactor = 9;
+const pauseFactor = 9;
 /**
  * The words of a replaced version are erased after a delay. The delay is longer for a larger index, because erasing
  * rewrites the whole index.
@@ -42,7 +42,7 @@ export class Cleaner {
   readonly #deps: WorkDeps;
   /** When each owner's index is next cleaned, in monotonic time. */
   readonly #dueAtMs = new Map<number, number>();
-  readonly #restUntilMs = new Map<number, number>();
+  readonly #pausedUntilMs = new Map<number, number>();
   #current: Pass | undefined;
   readonly #needsErasing = new Set<number>();
 
@@ -53,7 +53,7 @@ export class Cleaner {
 
   /** Schedules cleaning an owner's index after `withinMs`, or as soon after that as the gateway's load allows. */
   plan(ownerId: number, withinMs = 0): void {
-    const atMs = Math.max(this.#deps.clock.monotonicMs() + withinMs, this.#restUntilMs.get(ownerId) ?? 0);
+    const atMs = Math.max(this.#deps.clock.monotonicMs() + withinMs, this.#pausedUntilMs.get(ownerId) ?? 0);
     if (atMs >= (this.#dueAtMs.get(ownerId) ?? Infinity)) return;
     this.#dueAtMs.set(ownerId, atMs);
     this.work.wake();
@@ -104,9 +104,9 @@ export class Cleaner {
     else {
       this.#current = undefined;
       index.progress.cleaned[ownerId] = current.startedAt;
-      const restUntilMs = clock.monotonicMs() + restFactor * current.ranMs;
-      this.#restUntilMs.set(ownerId, restUntilMs);
-      if ((this.#dueAtMs.get(ownerId) ?? Infinity) < restUntilMs) this.#dueAtMs.set(ownerId, restUntilMs);
+      const pausedUntilMs = clock.monotonicMs() + pauseFactor * current.ranMs;
+      this.#pausedUntilMs.set(ownerId, pausedUntilMs);
+      if ((this.#dueAtMs.get(ownerId) ?? Infinity) < pausedUntilMs) this.#dueAtMs.set(ownerId, pausedUntilMs);
       if (this.#needsErasing.has(ownerId)) this.planForReplaced(ownerId);
     }
     return 0;

@@ -30,7 +30,7 @@ type ChangedFile = IndexedFile & { readonly ownerId: number };
  */
 const changedMax = 20_000;
 /** The longest pause of each job while the gateway is busy. */
-const restMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning: 120_000 };
+const pauseMsMax = { noting: 1000, reading: 1500, readingSlowly: 30_000, scanning: 120_000 };
 /** A walk pauses for a multiple of the masters' response time, so that a new machine does not delay its own repair. */
 const walkPause = { factor: 4, msMax: 5000 };
 /** While files change, the free disk space is checked this often. */
@@ -82,10 +82,10 @@ export class Indexer {
     this.#deps = { ...deps, signal: this.#stopping.signal, onProgress: () => this.#saving.wake() };
     this.#cleaner = new Cleaner(this.#deps);
     this.#scrubbing = createScrubber(this.#deps, () => this.#isOpen);
-    this.#noting = backgroundWork(this.#deps, restMsMax.noting, () => this.#noteSome());
-    this.#reading = backgroundWork(this.#deps, restMsMax.reading, () => this.#readSome(["text"]));
-    this.#readingSlowly = backgroundWork(this.#deps, restMsMax.readingSlowly, () => this.#readSome(["slow"]));
-    this.#scanning = backgroundWork(this.#deps, restMsMax.scanning, () =>
+    this.#noting = backgroundWork(this.#deps, pauseMsMax.noting, () => this.#noteSome());
+    this.#reading = backgroundWork(this.#deps, pauseMsMax.reading, () => this.#readSome(["text"]));
+    this.#readingSlowly = backgroundWork(this.#deps, pauseMsMax.readingSlowly, () => this.#readSome(["slow"]));
+    this.#scanning = backgroundWork(this.#deps, pauseMsMax.scanning, () =>
       this.#readSome(this.#hasOcr ? ["retry", "scan"] : ["retry"]),
     );
     deps.feed.listen((message) => this.#onMessage(message));

@@ -3,14 +3,14 @@ import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 
 /** The pause between passes is the duration of a pass multiplied by `factor`, but at least `minMs`. */
-const pause = { factor: 3, minMs: hourMs };
+const passPause = { factor: 3, minMs: hourMs };
 /** After each step, the scrubber pauses for the step's duration multiplied by this factor. */
-const restFactor = 19;
+const pauseFactor = 19;
 /**
  * The longest pause after a step. The pause is capped because a slow step has spent most of its time waiting for the
  * index process rather than working.
  */
-const restMsMax = 2000;
+const pauseMsMax = 2000;
 
 /**
  * Creates the job that periodically verifies every owner's index, because SQLite has no checksums and a flipped bit can
@@ -45,13 +45,13 @@ export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandW
       passedAtMs = clock.wallMs();
       index.progress.scrub = undefined;
       steppedAtMs = undefined;
-      nextPassAtMs = startedAtMs + Math.max(pause.minMs, pause.factor * current.tookMs);
+      nextPassAtMs = startedAtMs + Math.max(passPause.minMs, passPause.factor * current.tookMs);
       return 0;
     }
     current.position = index.ownerIds().has(ownerId)
       ? await index.ask(systemClient, ownerId, "scrubSome", current.position)
       : undefined;
     if (current.position === undefined) current.ownerIds.pop();
-    return Math.min(restMsMax, restFactor * (clock.monotonicMs() - startedAtMs));
+    return Math.min(pauseMsMax, pauseFactor * (clock.monotonicMs() - startedAtMs));
   });
 }

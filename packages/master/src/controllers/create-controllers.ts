@@ -21,10 +21,10 @@ import { LifecycleController } from "./lifecycle-controller.ts";
 import { createLivenessController } from "./liveness/controller.ts";
 import { Prober } from "./liveness/prober.ts";
 import { createMastersController, type MastersControllerOptions } from "./masters/controller.ts";
+import { createPausingSubmitter } from "./pausing-submitter.ts";
 import type { PresetInForce } from "./preset-in-force.ts";
 import { createRemovedController } from "./removed/controller.ts";
 import { createReplicationController, type ReplicationControllerOptions } from "./replication-controller.ts";
-import { createRestingSubmitter } from "./resting-submitter.ts";
 import { createConversionController } from "./staging/conversion-controller.ts";
 import { createStepController } from "./step-controller.ts";
 import { StripingBacklog } from "./stripes/backlog.ts";
@@ -60,7 +60,7 @@ export function createControllers(options: ControllersOptions): readonly Control
   // determine how soon a controller notices new work.
   const preset = options.preset();
   const { store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
-  const steps = { store, submitter: createRestingSubmitter({ submitter, clock, timers }), clock };
+  const steps = { store, submitter: createPausingSubmitter({ submitter, clock, timers }), clock };
   const backlog = new StripingBacklog();
   return [
     createInitialiser(options),

@@ -9,7 +9,7 @@ import { createStepController, type StepControllerOptions } from "./step-control
 /** The number of due versions that one step reads. */
 const stepRowsMax = 250;
 /** The pause between two passes over the due versions. */
-const restMs = hourMs;
+const pauseMs = hourMs;
 
 /**
  * Deletes old file versions according to their age. The controller reads only the versions that are due. Those in
@@ -21,21 +21,21 @@ export function createThinningController(
   const { intervalMs, store, clock } = options;
   const applied = readerOf(store);
   let afterKey: Uint8Array | undefined;
-  let restsUntilMs = 0;
+  let pausedUntilMs = 0;
   return {
     name: "thinning",
     intervalMs,
     step: async (isLeading) => {
-      if (clock.monotonicMs() < restsUntilMs) return restsUntilMs - clock.monotonicMs();
+      if (clock.monotonicMs() < pausedUntilMs) return pausedUntilMs - clock.monotonicMs();
       const cutoffMs = thinningCutoffMs(applied, Math.floor(clock.wallMs()));
       const keys = dueThinningKeys(applied, cutoffMs, { key: afterKey ?? new Uint8Array(0), limit: stepRowsMax });
       afterKey = keys[stepRowsMax - 1];
-      if (afterKey === undefined) restsUntilMs = clock.monotonicMs() + restMs;
+      if (afterKey === undefined) pausedUntilMs = clock.monotonicMs() + pauseMs;
       for (const entryId of new Set(keys.map(idAtEnd))) {
         const decide = (tables: TableReader, time: BatchTime) => decideThinVersions(tables, entryId, dateOf(time));
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }
-      return Math.max(0, restsUntilMs - clock.monotonicMs());
+      return Math.max(0, pausedUntilMs - clock.monotonicMs());
     },
   };
 }

@@ -28,9 +28,9 @@ import { isBackupDamaged, measureBlocks, writeBackup } from "./backup-folder.ts"
 
 /**
  * A base is replaced when it reaches `ageMsMax`, or when the log after it is larger than both the base and
- * `logBytesMin`. To spare the leader, the machine first waits `restFactor` times as long as the last base took.
+ * `logBytesMin`. To spare the leader, the machine first waits `pauseFactor` times as long as the last base took.
  */
-const renewal = { logBytesMin: 32 << 20, ageMsMax: 7 * dayMs, restFactor: 200 };
+const renewal = { logBytesMin: 32 << 20, ageMsMax: 7 * dayMs, pauseFactor: 200 };
 /** Earlier bases serve `--restore-until`. More than `basesMin` are kept only while the archive is within `bytesMax`. */
 const retention = { basesMin: 2, basesMax: 5, bytesMax: 128 << 20 };
 
@@ -46,7 +46,7 @@ export class ArchiveUpkeep {
   /** The size of the blocks of each base. They are measured again only if a file was added or deleted. */
   #blockSizes = new Map<string, { readonly changedAtMs: number | undefined; readonly sizeBytes: number }>();
   #checkedAtMs = -Infinity;
-  #restedAtMs = 0;
+  #pausedUntilMs = 0;
   #bases: readonly ArchiveBase[] = [];
   readonly #damagedBases = new Set<string>();
 
@@ -122,7 +122,7 @@ export class ArchiveUpkeep {
 
   #isOutgrown(archive: Archive): boolean {
     const base = archive.bases.at(-1);
-    if (base === undefined || performance.now() < this.#restedAtMs) return false;
+    if (base === undefined || performance.now() < this.#pausedUntilMs) return false;
     const logBytes = this.#sizeOf(archive.logs.filter(({ index }) => index >= base.index));
     // A base that is dated in the future, because the clocks were ahead, must be replaced too.
     const ageMs = Math.abs((archive.end?.atMs ?? base.madeAtMs) - base.madeAtMs);
@@ -143,7 +143,7 @@ export class ArchiveUpkeep {
       const base = { epoch, index, madeAtMs, headerId, path: path.join(folder, baseName(last)) };
       await rename(unfinished, base.path);
       await syncFolder(folder);
-      this.#restedAtMs = performance.now() + (performance.now() - startedAtMs) * renewal.restFactor;
+      this.#pausedUntilMs = performance.now() + (performance.now() - startedAtMs) * renewal.pauseFactor;
       return base;
     } finally {
       // A failure here must not hide the outcome. The next download overwrites the files.

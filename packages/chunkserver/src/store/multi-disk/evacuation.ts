@@ -18,7 +18,7 @@ export interface EvacuationOptions {
 /** Pause when the other disks are full or busy. */
 const retryMs = 10_000;
 /** Pause between two replicas, so that clients' requests are not delayed. */
-const restMs = 5;
+const pauseMs = 5;
 
 /** "done" also covers a replica that no longer needs copying. "later" means that the other disks are full or busy. */
 type Outcome = "done" | "lost" | "later";
@@ -54,7 +54,7 @@ export class Evacuation {
         counts.later = 0;
         for (const chunk of source.held()) {
           counts[await this.#move(chunk)]++;
-          await timers.sleep(restMs, signal);
+          await timers.sleep(pauseMs, signal);
         }
         if (counts.later > 0) {
           logger.warn("chunkserver.evacuation_waits", { ...counts });

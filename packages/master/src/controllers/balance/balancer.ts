@@ -35,7 +35,7 @@ export class Balancer {
   #nextCheckMs = 0;
   #plan: BalancePlan = { moves: [], plannedMoves: 0, plannedBytes: 0, spreadPerMille: 0, isStuck: false };
   /** Why no new move may start, or undefined if moves may start. */
-  #restReason: string | undefined;
+  #pauseReason: string | undefined;
   #isPlanOutdated = false;
 
   constructor(options: BalancerOptions) {
@@ -44,7 +44,7 @@ export class Balancer {
 
   /** Whether the balancer must plan again even if the cluster does not change. */
   get hasWork(): boolean {
-    return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#restReason === undefined);
+    return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#pauseReason === undefined);
   }
 
   /**
@@ -53,7 +53,7 @@ export class Balancer {
    */
   async plan(clusterView: ClusterView, repairs: RepairPlan): Promise<readonly PlannedCopy[]> {
     const { clock, limits } = this.#options;
-    this.#restReason = this.#reasonToRest(clusterView, repairs);
+    this.#pauseReason = this.#reasonToPause(clusterView, repairs);
     const nowMs = clock.monotonicMs();
     const resent = this.#movesToResend(clusterView, nowMs);
     // The fair shares would be wrong until a new leader has heard from all nodes.
@@ -69,7 +69,7 @@ export class Balancer {
     const balance = planBalance(view);
     // Moves that spread replicas over more machines take priority over moves that even out the nodes.
     this.#plan = spread === undefined ? balance : { ...balance, ...spread, isStuck: false };
-    return this.#restReason === undefined ? [...resent, ...(await this.#chooseChunks(clusterView))] : resent;
+    return this.#pauseReason === undefined ? [...resent, ...(await this.#chooseChunks(clusterView))] : resent;
   }
 
   /**
@@ -103,7 +103,7 @@ export class Balancer {
     const { plannedMoves, plannedBytes, spreadPerMille, isStuck } = this.#plan;
     const stuck =
       "The nodes are unevenly filled, but no node with enough free space can take replicas without reducing their spread over zones and racks.";
-    const stoppedReason = this.#restReason ?? (isStuck ? stuck : "");
+    const stoppedReason = this.#pauseReason ?? (isStuck ? stuck : "");
     const hasWork = plannedMoves > 0 || isStuck;
     fleetProgress.setBalance({
       plannedMoves: BigInt(plannedMoves),
@@ -116,7 +116,7 @@ export class Balancer {
     });
   }
 
-  #reasonToRest({ nodes, memory, nowMs }: ClusterView, repairs: RepairPlan): string | undefined {
+  #reasonToPause({ nodes, memory, nowMs }: ClusterView, repairs: RepairPlan): string | undefined {
     if (readHousekeeping(this.#options.tables).isBalancePaused) return "An administrator paused balancing.";
     if (repairs.stoppedReason !== undefined) return repairs.stoppedReason;
     const isRepairing = repairs.copies.length > 0 || memory.active(nowMs).some(({ purpose }) => purpose !== "balance");

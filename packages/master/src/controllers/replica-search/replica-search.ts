@@ -109,14 +109,14 @@ export class ReplicaSearch implements Controller {
       if (!(await this.#search(situation, isLeading))) return 0;
       this.#searched = situation;
     }
-    const restMs = Math.max(0, this.#retryAtMs - clock.monotonicMs());
-    if (!isSearchPending(tables)) return restMs;
+    const pauseMs = Math.max(0, this.#retryAtMs - clock.monotonicMs());
+    if (!isSearchPending(tables)) return pauseMs;
     // After a restore, the masters cannot know which chunks are missing until the nodes have joined and their
     // inventories have been compared with the log.
     if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway))
-      return restMs;
+      return pauseMs;
     await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: clusterEpoch(now) }]);
-    return restMs;
+    return pauseMs;
   }
 
   /**

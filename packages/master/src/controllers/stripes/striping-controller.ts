@@ -91,9 +91,9 @@ class Striping {
   #lastResult = { smallBytes: 0, unplannedBytes: 0, plannedNodeCount: 0 };
   /** The layout when the last pass began. */
   #examinedLayout = "";
-  #restsUntilMs = 0;
-  /** The rest ends at this time already if chunks have left their stripes, because their replicas take up space. */
-  #restsBrieflyUntilMs = 0;
+  #pausedUntilMs = 0;
+  /** The pause ends at this time already if chunks have left their stripes, because their replicas take up space. */
+  #pausedBrieflyUntilMs = 0;
 
   constructor(options: StripingControllerOptions) {
     this.#options = options;
@@ -105,19 +105,19 @@ class Striping {
     const { clock, fleetProgress, backlog } = this.#options;
     const { unstripedBytes, stoppedReason, terms, layout, nodeCount } = await this.#observe();
     if (terms !== this.#terms)
-      [this.#terms, this.#running, this.#keptBytes, this.#restsUntilMs] = [terms, undefined, 0, 0];
+      [this.#terms, this.#running, this.#keptBytes, this.#pausedUntilMs] = [terms, undefined, 0, 0];
     const isExamined = unstripedBytes === this.#keptBytes && layout === this.#examinedLayout;
     const hasWork = this.#running !== undefined || (unstripedBytes > 0 && !isExamined);
-    const brieflyUntilMs = backlog.hasReturnedChunks ? this.#restsBrieflyUntilMs : Infinity;
-    const restMs = this.#running ? 0 : Math.min(this.#restsUntilMs, brieflyUntilMs) - clock.monotonicMs();
+    const brieflyUntilMs = backlog.hasReturnedChunks ? this.#pausedBrieflyUntilMs : Infinity;
+    const pauseMs = this.#running ? 0 : Math.min(this.#pausedUntilMs, brieflyUntilMs) - clock.monotonicMs();
     backlog.settledBytes = hasWork ? Math.min(backlog.settledBytes, unstripedBytes) : unstripedBytes;
     if (!hasWork) this.#failures.endPass();
-    if (!hasWork || stoppedReason !== undefined || restMs > 0) {
+    if (!hasWork || stoppedReason !== undefined || pauseMs > 0) {
       // The end of a repair changes no table, so it has to be waited for.
       const isIdle = !hasWork || (stoppedReason !== undefined && stoppedReason !== repairReason);
       const failureReason = isIdle ? "" : this.#failures.lastingReason;
       fleetProgress.setStriping({ ...this.#lastResult, stoppedReason: stoppedReason ?? "", failureReason });
-      return isIdle ? untilWoken : restMs;
+      return isIdle ? untilWoken : pauseMs;
     }
     if (this.#running === undefined) backlog.hasReturnedChunks = false;
     this.#running ??= {
@@ -174,9 +174,9 @@ class Striping {
     const nowMs = clock.monotonicMs();
     // After an administrator has asked for an immediate conversion, more chunks may still be receiving their class.
     const isUrgent = clock.wallMs() < readConversion(this.#tables).immediateAtMs + stripeDelayMs;
-    const urgentRestMs = doneBytes > 0 ? 0 : Math.max(secondMs, 10 * (nowMs - startedAtMs));
-    this.#restsUntilMs = nowMs + Math.min(isUrgent ? urgentRestMs : Infinity, Math.max(secondMs, stripeDelayMs / 4));
-    this.#restsBrieflyUntilMs = nowMs + (doneBytes > 0 ? 0 : Math.max(secondMs, nowMs - startedAtMs));
+    const urgentPauseMs = doneBytes > 0 ? 0 : Math.max(secondMs, 10 * (nowMs - startedAtMs));
+    this.#pausedUntilMs = nowMs + Math.min(isUrgent ? urgentPauseMs : Infinity, Math.max(secondMs, stripeDelayMs / 4));
+    this.#pausedBrieflyUntilMs = nowMs + (doneBytes > 0 ? 0 : Math.max(secondMs, nowMs - startedAtMs));
     // Chunks that left their stripes during this pass may have been missed, so they remain in the backlog.
     backlog.settledBytes = Math.min(
       unstripedBytes,
