@@ -1,13 +1,16 @@
-import { constants } from "node:fs";
+import { closeSync, constants, fsync, open } from "node:fs";
 import { access, link, mkdir, readdir, readFile, rename, stat, statfs, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
+import { promisify } from "node:util";
 import { ignoringKinds, plainBytes } from "@holdfast/base";
 import type { Disk } from "../../ports/disk.ts";
 import { lockNodeDirectory } from "./directory-lock.ts";
 import { diskCall } from "./disk-errors.ts";
 import { findFileSystemId } from "./file-system-id.ts";
 import { createFileDurably, openNodeFile, overwriteFileDurably } from "./node-file.ts";
-import { syncFolder } from "./write-file-durably.ts";
+
+const openDescriptor = promisify(open);
+const syncDescriptor = promisify(fsync);
 
 /** The `Disk` port for the local file system. */
 export function createNodeDisk(): Disk {
@@ -43,8 +46,17 @@ async function statOrUndefined(path: string): ReturnType<Disk["stat"]> {
   return found && { kind: "file", sizeBytes: found.size };
 }
 
-function syncDirectory(path: string): Promise<void> {
-  return diskCall(`sync folder ${path}`, () => syncFolder(path));
+/** Unlike `syncFolder`, this is used for every replica on a local disk, so it saves a step in the thread pool. */
+async function syncDirectory(path: string): Promise<void> {
+  await diskCall(`sync folder ${path}`, async () => {
+    const descriptor = await openDescriptor(path, "r");
+    try {
+      await syncDescriptor(descriptor);
+    } finally {
+      // Closing a folder writes nothing, so it need not go through the thread pool.
+      closeSync(descriptor);
+    }
+  });
 }
 
 /** Creates a folder and its missing ancestors, and syncs the parent of each new one. */
