@@ -12,3 +12,11 @@ export const stagedContentBytesMax = 32 * 1024;
 
 /** The largest file that is stored in a pack. For larger files, the overhead of a separate chunk is negligible. */
 export const packedFileBytesMax = 128 * 1024;
+
+/**
+ * Whether a client may send this many items, with this much content, in one `PutFiles` request. The limits keep the
+ * request, including the names, below the 1 MiB that the gateway and nginx allow.
+ */
+export function fitsPutFiles(itemCount: number, contentBytes: number): boolean {
+  return itemCount <= 128 && contentBytes <= 900 * 1024;
+}

@@ -1,15 +1,19 @@
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { ignoreSystemError, isHoldfastError, keptModifiedAtMs, must, packedFileBytesMax } from "@holdfast/base";
+import {
+  fitsPutFiles,
+  ignoreSystemError,
+  isHoldfastError,
+  keptModifiedAtMs,
+  must,
+  packedFileBytesMax,
+} from "@holdfast/base";
 import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import { conflictPolicies, requestIdFor, type StoredVersion, type UploadTarget } from "./upload-parts.ts";
 
-/** These limits keep a request, including the names, below the 1 MiB that the gateway and nginx allow. */
-const itemsMax = 128;
-const bytesMax = 900 * 1024;
 const gatherMs = 20;
 const timeoutMs = 60_000;
 
@@ -117,7 +121,7 @@ export class SmallFiles {
 }
 
 function hasRoomFor({ files, folders, sizeBytes }: Batch, addedBytes: number): boolean {
-  return files.length + folders.length < itemsMax && sizeBytes + addedBytes <= bytesMax;
+  return fitsPutFiles(files.length + folders.length + 1, sizeBytes + addedBytes);
 }
 
 /**

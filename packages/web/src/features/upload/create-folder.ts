@@ -5,7 +5,8 @@ import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { delay } from "../../lib/time.ts";
 import type { UploadEffect } from "./model/upload-item.ts";
-import { retriesMax, retryPauses, type UploadQueue } from "./model/upload-queue.ts";
+import type { UploadQueue } from "./model/upload-queue.ts";
+import { retriesMax, retryPauses } from "./model/upload-retries.ts";
 
 /** Creates a folder for an upload, and reports the result to the queue. Temporary failures are retried. */
 export async function createFolder(

@@ -6,18 +6,19 @@ import { after } from "../../lib/time.ts";
 const silenceMaxMs = 30_000;
 
 /**
- * Sends a PUT request with progress. Fails with `HoldfastError`: `unavailable` if the connection breaks or is silent
+ * Sends a request with progress, and returns the response's body. Fails with `HoldfastError`: `unavailable` if the connection breaks or is silent
  * for 30 s, `cancelled` if the signal aborts.
  */
 export function putBytes(
   url: string,
-  body: ArrayBuffer,
+  body: BufferSource,
   options: {
+    readonly method?: "POST";
     readonly headers: Readonly<Record<string, string>>;
     readonly signal: AbortSignal;
     readonly onProgress: (bytes: number) => void;
   },
-): Promise<void> {
+): Promise<ArrayBuffer> {
   return new Promise((resolve, reject) => {
     if (options.signal.aborted) return reject(cancelled());
     const request = new XMLHttpRequest();
@@ -35,11 +36,13 @@ export function putBytes(
     request.onloadend = () => {
       cancelSilence();
       options.signal.removeEventListener("abort", abort);
-      if (request.status >= 200 && request.status < 300) resolve();
+      const answer = (request.response as ArrayBuffer | null) ?? new ArrayBuffer(0);
+      if (request.status >= 200 && request.status < 300) resolve(answer);
       else if (options.signal.aborted) reject(cancelled());
-      else reject(errorFromHttp(request.status, request.responseText));
+      else reject(errorFromHttp(request.status, new TextDecoder().decode(answer)));
     };
-    request.open("PUT", url);
+    request.open(options.method ?? "PUT", url);
+    request.responseType = "arraybuffer";
     request.setRequestHeader(...pageMark);
     for (const [name, value] of Object.entries(options.headers)) request.setRequestHeader(name, value);
     request.send(body);

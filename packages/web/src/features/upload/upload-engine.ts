@@ -1,5 +1,6 @@
-import { ignoreHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import type { FileVersion } from "../../lib/addresses.ts";
+import { isRetryable } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
@@ -9,10 +10,11 @@ import { showToast } from "../../ui/toast-store.ts";
 import { warnIfAlsoReplaced } from "./concurrent-replace.ts";
 import { createFolder } from "./create-folder.ts";
 import type { ExistingFile } from "./existing-files.ts";
-import { isFinished, wholeFileKey, type UploadEffect, type UploadItem } from "./model/upload-item.ts";
+import { isFinished, wholeFileKey, type PutWhole, type UploadEffect, type UploadItem } from "./model/upload-item.ts";
 import { UploadQueue } from "./model/upload-queue.ts";
 import { hasUnfinished, summarize } from "./model/upload-summary.ts";
 import { openBatches, saveBatches, setClosed } from "./open-batches.ts";
+import { putGroup, type GroupResult } from "./put-group.ts";
 import type { SentContent } from "./saved-batches.ts";
 import { forgetUpload, recallNamesakes, recallUpload, rememberUpload, type FileIdentity } from "./upload-memory.ts";
 import { classifyFailure, sendRequest, type ItemEffect, type RequestOutcome } from "./upload-requests.ts";
@@ -129,6 +131,10 @@ async function execute(effect: UploadEffect): Promise<void> {
     await drive.abortUpload({ uploadId: effect.uploadId }).catch(ignoreHoldfastError);
     return;
   }
+  if (effect.kind === "putGroup") {
+    await executeGroup(effect.puts);
+    return runEffects();
+  }
   const { item } = effect;
   if (effect.kind === "stop") {
     stops.get(item.id)?.abort();
@@ -139,10 +145,7 @@ async function execute(effect: UploadEffect): Promise<void> {
   stops.set(item.id, stop);
   try {
     const part = effect.kind === "putPart" ? effect.part : wholeFileKey;
-    const onProgress = (bytes: number) => {
-      uploadQueue().progressed(item.id, part, bytes);
-      isDirty = true;
-    };
+    const onProgress = (bytes: number) => showProgress(item, bytes, part);
     const { bodyBytesMax } = uploadQueue();
     const context = { file: fileOf(item), signal: stop.signal, bodyBytesMax, onProgress };
     const outcome = await sendRequest(effect, { ...context, replacedEarlier: replacedEarlier.get(item.uploadId) });
@@ -151,6 +154,29 @@ async function execute(effect: UploadEffect): Promise<void> {
     if (!stop.signal.aborted) onFailure(effect, thrown);
   }
   runEffects();
+}
+
+async function executeGroup(puts: readonly PutWhole[]): Promise<void> {
+  const group = puts.map(({ item }) => item);
+  const stop = new AbortController();
+  for (const { id } of group) stops.set(id, stop);
+  const results = await putGroup(puts, { fileOf, signal: stop.signal, onProgress: showProgress }).catch(
+    (error: unknown): readonly GroupResult[] | "refused" =>
+      isRetryable(error) || isHoldfastError(error, "unauthenticated") ? puts.map((put) => ({ put, error })) : "refused",
+  );
+  if (stop.signal.aborted) return;
+  if (results === "refused") return uploadQueue().groupRefused(group);
+  uploadQueue().groupEnded(group);
+  for (const result of results) {
+    stops.delete(result.put.item.id);
+    if ("error" in result) onFailure(result.put, result.error);
+    else onOutcome(result.put.item, { kind: "completed", content: result.content });
+  }
+}
+
+function showProgress(item: UploadItem, bytes: number, part = wholeFileKey): void {
+  uploadQueue().progressed(item.id, part, bytes);
+  isDirty = true;
 }
 
 function onOutcome(item: UploadItem, outcome: RequestOutcome): void {

@@ -20,7 +20,7 @@ import { putBytes } from "./put-bytes.ts";
 import { hashRanges, readRange, type FileRange } from "./range-hashes.ts";
 import type { SentContent } from "./saved-batches.ts";
 
-export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "abort" | "stop" }>;
+export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "putGroup" | "abort" | "stop" }>;
 
 export interface RequestContext {
   readonly file: File;
@@ -55,10 +55,7 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
       };
       const whole = { offsetBytes: 0, lengthBytes: item.sizeBytes };
       const sha256 = await putRange(gatewayUrl(`api/v1/files?${query.toString()}`), whole, { ...context, headers });
-      return {
-        kind: "completed",
-        content: { sizeBytes: item.sizeBytes, partSizeBytes: item.sizeBytes, sha256s: [sha256] },
-      };
+      return { kind: "completed", content: wholeContent(item, sha256) };
     }
     case "putPart": {
       await putRange(gatewayUrl(`api/v1/uploads/${item.uploadId}/parts/${effect.part}`), effect, context);
@@ -71,7 +68,7 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
         name,
         parentId: BigInt(effect.parentId),
         sizeBytes: BigInt(item.sizeBytes),
-        conflict: policies[conflictOf(item)],
+        conflict: policyOf(item),
         bodyBytesMax: context.bodyBytesMax ?? 0,
         modifiedAtMs: BigInt(keptModifiedAtMs(context.file.lastModified)),
       };
@@ -174,6 +171,16 @@ async function putRange(
 function conflictOf(item: UploadItem): "keepBoth" | "replace" | "fail" {
   const choice = item.sent?.choice;
   return choice === "keepBoth" || choice === "replace" ? choice : "fail";
+}
+
+/** Returns what the server must do if the file's name is taken. */
+export function policyOf(item: UploadItem): ConflictPolicy {
+  return policies[conflictOf(item)];
+}
+
+/** Identifies the content of a file that is sent whole. */
+export function wholeContent({ sizeBytes }: UploadItem, sha256: string): SentContent {
+  return { sizeBytes, partSizeBytes: sizeBytes, sha256s: [sha256] };
 }
 
 const policies = {

@@ -61,6 +61,8 @@ export interface UploadItem {
   parts: UploadParts | undefined;
   /** The bytes sent so far by each open request, by part number. Other requests use the key `wholeFileKey`. */
   readonly inFlight: Map<number, number>;
+  /** The files that share this file's open request, including this one. It is undefined if the file is sent alone. */
+  group: readonly UploadItem[] | undefined;
   /** Bytes confirmed by the server. */
   storedBytes: number;
 }
@@ -109,8 +111,16 @@ export function makeItem(
     isOutOfSpace: false,
     parts: undefined,
     inFlight: new Map(),
+    group: undefined,
     storedBytes: 0,
   };
+}
+
+/** Uploads a file without dividing it into parts. */
+export interface PutWhole {
+  readonly kind: "putWhole";
+  readonly item: UploadItem;
+  readonly parentId: number;
 }
 
 /**
@@ -125,7 +135,9 @@ export type UploadEffect =
       readonly parentId: number;
       readonly name: string;
     }
-  | { readonly kind: "putWhole"; readonly item: UploadItem; readonly parentId: number }
+  | PutWhole
+  /** Sends small files in one request. The caller reports `groupRefused`, or `groupEnded` and a result for each file. */
+  | { readonly kind: "putGroup"; readonly puts: readonly PutWhole[] }
   | { readonly kind: "compare"; readonly item: UploadItem; readonly parentId: number }
   | { readonly kind: "findStoredParts"; readonly item: UploadItem }
   | { readonly kind: "start"; readonly item: UploadItem; readonly parentId: number }

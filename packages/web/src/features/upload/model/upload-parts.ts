@@ -1,5 +1,5 @@
 import { assert } from "@holdfast/base";
-import type { UploadItem, UploadParts } from "./upload-item.ts";
+import type { UploadEffect, UploadItem, UploadParts } from "./upload-item.ts";
 
 /** nginx's default limit for a request body. */
 const nginxBodyBytes = 1024 * 1024;
@@ -38,8 +38,17 @@ export function storedLength(item: UploadItem, parts: UploadParts): number {
   return bytes;
 }
 
+/** Returns the request for an active upload's next part, or for its commit. Returns undefined if neither is due. */
+export function takePartRequest(item: UploadItem): Extract<UploadEffect, { kind: "putPart" | "commit" }> | undefined {
+  const { parts } = item;
+  if (parts === undefined || item.status !== "uploading") return undefined;
+  const part = takeNextPart(parts);
+  if (part !== undefined) return { kind: "putPart", item, part, ...partRange(item, parts, part) };
+  return item.inFlight.size > 0 || parts.stored.size < parts.count ? undefined : { kind: "commit", item };
+}
+
 /** Returns the next part to send, failed parts first. Returns undefined if all parts are stored or in transit. */
-export function takeNextPart(parts: UploadParts): number | undefined {
+function takeNextPart(parts: UploadParts): number | undefined {
   while (parts.next < parts.count && parts.stored.has(parts.next)) parts.next += 1;
   const failedPart = parts.toResend.shift();
   if (failedPart !== undefined) return failedPart;

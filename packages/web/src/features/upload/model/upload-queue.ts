@@ -1,5 +1,6 @@
-import { assert, backOffMs, bodyBytesMin, must } from "@holdfast/base";
+import { assert, bodyBytesMin, must } from "@holdfast/base";
 import { t } from "../../../lib/i18n.ts";
+import { chooseGroup, firstRequestOf, groupCandidatesMax, mayJoinGroup } from "./first-request.ts";
 import {
   addFolder,
   folderFailed,
@@ -22,17 +23,8 @@ import {
   type UploadLimits,
   type UploadStatus,
 } from "./upload-item.ts";
-import { cutIntoParts, partRange, smallerBodyBytes, storedLength, takeNextPart } from "./upload-parts.ts";
-
-/** Smaller files are not compared with the stored file first, because uploading them is faster than a lookup. */
-const comparedFirstBytesMin = 64 * 1024;
-
-/** The range of the delay before a retry. */
-export const retryPauses = { minMs: 1000, maxMs: 16_000 };
-/** The number of retries before an item fails. */
-export const retriesMax = 5;
-/** While the device is offline, the attempts stay at this number, so that the upload soon notices a new connection. */
-const offlineAttempt = 2;
+import { cutIntoParts, smallerBodyBytes, storedLength, takePartRequest } from "./upload-parts.ts";
+import { scheduleRetry, type FailedAt } from "./upload-retries.ts";
 
 /**
  * Decides which requests to send next and how to react to failures. It does no I/O and has no timers: the caller
@@ -41,7 +33,7 @@ const offlineAttempt = 2;
 export class UploadQueue {
   readonly items = new Map<number, UploadItem>();
   readonly batches = new Map<number, UploadBatch>();
-  readonly #limits: UploadLimits;
+  readonly #limits: UploadLimits & { groupFilesMax: number };
   readonly #freshId: () => string;
   readonly #effects: UploadEffect[] = [];
   readonly #ready: number[] = [];
@@ -55,7 +47,7 @@ export class UploadQueue {
 
   /** `freshId` returns 32 random hex digits. A refused request is never repeated with the same id. */
   constructor(limits: UploadLimits, freshId: () => string) {
-    this.#limits = limits;
+    this.#limits = { ...limits, groupFilesMax: Infinity };
     this.#freshId = freshId;
   }
 
@@ -157,6 +149,21 @@ export class UploadQueue {
     this.#deactivate(item, "done");
   }
 
+  /** Records the end of a group's request. */
+  groupEnded(group: readonly UploadItem[]): void {
+    this.#requests -= 1;
+    for (const item of group) {
+      item.inFlight.clear();
+      item.group = undefined;
+    }
+  }
+
+  /** Sends a refused group again in smaller groups, and finally each file alone, so that it gets its own error. */
+  groupRefused(group: readonly UploadItem[]): void {
+    this.#limits.groupFilesMax = Math.min(this.#limits.groupFilesMax, Math.floor(group.length / 2));
+    this.#dissolve(group);
+  }
+
   /** Records the result of comparing an item with the existing file of the same name. */
   compared(id: number, result: "identical" | "different" | "absent"): void {
     const item = this.#settle(id);
@@ -168,12 +175,8 @@ export class UploadQueue {
     this.#deactivate(item, result === "identical" ? "identical" : "asking");
   }
 
-  /** Records a failed request. `jitter` is a random number in [0, 1). A device that is offline never gives up. */
-  failed(
-    id: number,
-    failure: UploadFailure,
-    at: { readonly part?: number; readonly nowMs: number; readonly jitter: number; readonly isOffline?: boolean },
-  ): void {
+  /** Records a failed request. */
+  failed(id: number, failure: UploadFailure, at: FailedAt): void {
     const item = this.#settle(id, at.part);
     if (at.part !== undefined && item.parts?.stored.has(at.part) === false) item.parts.toResend.push(at.part);
     if (failure.kind === "nameTaken") return this.#compareNext(item);
@@ -182,10 +185,7 @@ export class UploadQueue {
     if (failure.kind === "changed") return this.#compareAgain(item, failure.message);
     if (failure.kind === "lost") this.#restart(item);
     if (item.status === "retrying" && failure.kind === "retryable") return;
-    if (at.isOffline === true) item.attempt = Math.min(item.attempt, offlineAttempt);
-    if (failure.kind === "fatal" || item.attempt >= retriesMax) return this.#fail(item, failure.message);
-    item.retryAtMs = at.nowMs + backOffMs(retryPauses, item.attempt, at.jitter);
-    item.attempt += 1;
+    if (failure.kind === "fatal" || !scheduleRetry(item, at)) return this.#fail(item, failure.message);
     item.problem = failure.message;
     this.#deactivate(item, "retrying");
     this.#retrying.add(id);
@@ -250,31 +250,30 @@ export class UploadQueue {
     return false;
   }
 
-  /** Starts an item. Returns whether a request was planned. */
+  /** Starts an item, and the waiting items that can share its request. Returns whether a request was planned. */
   #begin(item: UploadItem): boolean {
-    const isCompared = item.comparison === "due" || this.#isLikelyStored(item);
-    item.status = isCompared ? "comparing" : "uploading";
-    this.#active.add(item.id);
-    if (item.parts !== undefined && !isCompared) return this.#planPart(item);
-    const folder = this.#batch(item.batchId).folders.get(item.folderPath);
-    const parentId = must(folder, "a queued item's folder is ready").entryId;
-    this.#requests += 1;
-    item.inFlight.set(wholeFileKey, 0);
-    if (isCompared) {
-      this.#effects.push({ kind: "compare", item, parentId });
-      return true;
+    const requestOf = (one: UploadItem) => firstRequestOf(one, this.#batch(one.batchId), this.isInParts(one));
+    const request = requestOf(item);
+    const isCompared = request.kind === "compare";
+    const puts = mayJoinGroup(request) ? chooseGroup(this.#waitingFrom(item).map(requestOf), this.#limits) : undefined;
+    const group = puts?.map((put) => put.item);
+    for (const member of group ?? [item]) {
+      member.status = isCompared ? "comparing" : "uploading";
+      member.group = group;
+      this.#active.add(member.id);
+      if (member.parts !== undefined && !isCompared) return this.#planPart(member);
+      if (!isCompared) member.sent ??= { isInParts: this.isInParts(member), choice: member.choice };
+      member.inFlight.set(wholeFileKey, 0);
     }
-    item.sent ??= { isInParts: this.isInParts(item), choice: item.choice };
-    if (item.isResumed) this.#effects.push({ kind: "findStoredParts", item });
-    else if (!item.sent.isInParts) this.#effects.push({ kind: "putWhole", item, parentId });
-    else this.#effects.push({ kind: "start", item, parentId });
+    this.#requests += 1;
+    this.#effects.push(puts === undefined ? request : { kind: "putGroup", puts });
     return true;
   }
 
-  /** Whether to compare a file with the stored file first, so that dropping a folder again does not re-upload it. */
-  #isLikelyStored(item: UploadItem): boolean {
-    const isFresh = item.comparison === "none" && item.sent === undefined && !item.isResumed && item.choice === "ask";
-    return isFresh && item.sizeBytes >= comparedFirstBytesMin && this.#batch(item.batchId).hasTakenName;
+  /** Returns an item and the next items that are waiting. */
+  #waitingFrom(first: UploadItem): UploadItem[] {
+    const next = this.#ready.slice(0, groupCandidatesMax).flatMap((id) => this.items.get(id) ?? []);
+    return [...new Set([first, ...next])].filter(({ status }) => status === "waiting");
   }
 
   /** Schedules a comparison of the item with the stored file, after the server has reported a name conflict. */
@@ -286,21 +285,12 @@ export class UploadQueue {
 
   /** Plans the next part of a multipart upload, or its commit. Returns whether a request was planned. */
   #planPart(item: UploadItem): boolean {
-    const { parts } = item;
-    if (parts === undefined || item.status !== "uploading" || item.inFlight.size >= this.#limits.partsPerFileMax)
-      return false;
-    const part = takeNextPart(parts);
-    if (part !== undefined) {
-      this.#requests += 1;
-      item.inFlight.set(part, 0);
-      this.#effects.push({ kind: "putPart", item, part, ...partRange(item, parts, part) });
-      return true;
-    }
-    if (item.inFlight.size > 0 || parts.stored.size < parts.count) return false;
-    item.status = "finishing";
+    const request = item.inFlight.size < this.#limits.partsPerFileMax ? takePartRequest(item) : undefined;
+    if (request === undefined) return false;
+    if (request.kind === "commit") item.status = "finishing";
     this.#requests += 1;
-    item.inFlight.set(wholeFileKey, 0);
-    this.#effects.push({ kind: "commit", item });
+    item.inFlight.set(request.kind === "commit" ? wholeFileKey : request.part, 0);
+    this.#effects.push(request);
     return true;
   }
 
@@ -349,12 +339,22 @@ export class UploadQueue {
 
   /** Stops an item's open requests, and notes their parts for sending again. */
   #interrupt(item: UploadItem): void {
+    if (item.group !== undefined) return this.#dissolve(item.group);
     if (item.inFlight.size === 0) return;
     this.#requests -= item.inFlight.size;
     if (item.parts !== undefined)
       item.parts.toResend.push(...[...item.inFlight.keys()].filter((part) => item.parts?.stored.has(part) === false));
     item.inFlight.clear();
     this.#effects.push({ kind: "stop", item });
+  }
+
+  /** Stops a group's request, and queues its files again. They keep their ids, because they may have been stored. */
+  #dissolve(group: readonly UploadItem[]): void {
+    this.groupEnded(group);
+    for (const item of group.toReversed()) {
+      this.#effects.push({ kind: "stop", item });
+      this.#requeue(item);
+    }
   }
 
   /** Marks an item as inactive and stops its requests. If the status is "retrying", the requests keep running. */
