@@ -10,6 +10,7 @@ const hashStepBytes = 256 * 1024;
 export async function sha256Of(bytes: ArrayBuffer): Promise<string> {
   if (isSecureContext) return toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)));
   const { sha256 } = await import("@noble/hashes/sha2.js");
+  if (bytes.byteLength <= hashStepBytes) return toHex(sha256(new Uint8Array(bytes)));
   return hashInSteps(sha256.create(), new Blob([bytes]));
 }
 

@@ -57,7 +57,8 @@ async function hashRange(file: File, range: FileRange): Promise<string> {
 }
 
 function sliceOf(file: File, { offsetBytes, lengthBytes }: FileRange): Blob {
-  return file.slice(offsetBytes, offsetBytes + lengthBytes);
+  // In Chromium, reading a small file through a slice takes three times as much processor time.
+  return offsetBytes === 0 && lengthBytes === file.size ? file : file.slice(offsetBytes, offsetBytes + lengthBytes);
 }
 
 function rethrowAsChanged(cause: unknown): never {

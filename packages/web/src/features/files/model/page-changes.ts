@@ -44,7 +44,8 @@ function findInsertionRow(folder: FolderPages, isBefore: (knownId: number) => bo
   let previous = -1;
   for (const number of numbers) {
     const ids = folder.pages.get(number)?.ids ?? [];
-    const offset = ids.findIndex((known) => isBefore(known));
+    // Comparing names is slow, so a page is searched only if the entry belongs before its last row.
+    const offset = ids.slice(-1).some(isBefore) ? ids.findIndex(isBefore) : -1;
     if (offset > 0 || (offset === 0 && previous === number - 1)) return number * pageRowsMax + offset;
     if (offset === 0) return undefined;
     previous = number;
