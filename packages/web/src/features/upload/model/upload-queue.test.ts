@@ -20,7 +20,7 @@ const described = (effects: readonly UploadEffect[]) =>
       ? `${effect.kind} ${effect.item.name}${effect.kind === "putPart" ? ` ${effect.part}` : ""}`
       : effect.kind === "makeFolder"
         ? `makeFolder ${effect.path} in ${effect.parentId}`
-        : `${effect.kind} ${effect.uploadId}`,
+        : `${effect.kind} ${effect.kind === "putGroup" ? effect.puts.length : effect.uploadId}`,
   );
 const drain = (nowMs = 0) => described(queue.drain(nowMs));
 
@@ -38,9 +38,11 @@ beforeEach(() => {
 });
 
 describe("upload queue", () => {
-  test("small files are sent in one request each, six at a time", () => {
-    const items = Array.from({ length: 8 }, (_, number) => add(`f${number}`, 50));
+  test("a few small files are sent in one request each, six at a time", () => {
+    const items = Array.from({ length: 6 }, (_, number) => add(`f${number}`, 50));
     expect(drain()).toEqual([0, 1, 2, 3, 4, 5].map((number) => `putWhole f${number}`));
+    for (const name of ["f6", "f7"]) add(name, 50);
+    expect(drain()).toEqual([]);
     queue.completed(items[0]?.id ?? 0);
     expect(drain()).toEqual(["putWhole f6"]);
     expect(drain()).toEqual([]);
@@ -370,8 +372,12 @@ describe("upload queue: folders and many files", () => {
     let sent = 0;
     for (let effect = pending.shift(); effect !== undefined; effect = pending.shift()) {
       if (effect.kind === "makeFolder") queue.folderCreated(effect.batchId, effect.path, 2);
-      if (effect.kind === "putWhole") queue.completed(effect.item.id);
-      if (effect.kind === "putWhole") sent += 1;
+      const group = effect.kind === "putGroup" ? effect.puts.map(({ item }) => item) : [];
+      if (group.length > 0) queue.groupEnded(group);
+      for (const { id } of effect.kind === "putWhole" ? [effect.item] : group) {
+        queue.completed(id);
+        sent += 1;
+      }
       pending.push(...queue.drain(0));
     }
     expect(sent).toBe(10_000);
