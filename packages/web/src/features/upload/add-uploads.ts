@@ -12,7 +12,14 @@ import { checkFreeSpace } from "./free-space.ts";
 import { droppedName, type BatchProgress } from "./model/batch-progress.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
 import { openBatches, type OpenBatch } from "./open-batches.ts";
-import { BatchLog, takeOver, type BatchTarget, type SavedBatch, type SavedHandles } from "./saved-batches.ts";
+import {
+  BatchLog,
+  savedBatches,
+  takeOver,
+  type BatchTarget,
+  type SavedBatch,
+  type SavedHandles,
+} from "./saved-batches.ts";
 import { withoutSent } from "./sent-files.ts";
 import { addFile, fileOf, refreshView, runEffects, uploadQueue } from "./upload-engine.ts";
 import { useUploads } from "./upload-view.ts";
@@ -37,7 +44,7 @@ export async function takeOffer(
     added.push(...items);
   };
   await queueFiles(
-    { ...target, chunks: isLinkPage ? withoutSent(chunks, account, log) : chunks, unreadable, onAdded },
+    { ...target, chunks: isLinkPage ? withoutSent(chunks, savedBatches(account), log) : chunks, unreadable, onAdded },
     { log, earlierCount: 0, isCounted: false, replaced: offer.replaced },
     partSizeBytes,
   );
@@ -77,7 +84,8 @@ export async function resumeBatch(batch: SavedBatch, handles: SavedHandles, part
     onUnreadable: (name) => unreadable.push(name),
   });
   const open = { log: new BatchLog(batch, batch), earlierCount: donePaths.size, isCounted: false };
-  await queueFiles({ ...batch, chunks, unreadable }, open, partSizeBytes);
+  const unsent = isLinkPage ? withoutSent(chunks, [batch], open.log) : chunks;
+  await queueFiles({ ...batch, chunks: unsent, unreadable }, open, partSizeBytes);
 }
 
 async function queueFiles(

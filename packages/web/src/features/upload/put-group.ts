@@ -5,10 +5,12 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import type { PutWhole, UploadItem } from "./model/upload-item.ts";
+import { openBatches } from "./open-batches.ts";
 import { putBytes } from "./put-bytes.ts";
 import { readRange } from "./range-hashes.ts";
-import type { SentContent } from "./saved-batches.ts";
+import type { SentContent, SentFile } from "./saved-batches.ts";
 import { policyOf, wholeContent } from "./upload-requests.ts";
+import { join } from "./walk-drop.ts";
 
 interface GroupContext {
   readonly fileOf: (item: UploadItem) => File;
@@ -47,6 +49,8 @@ export async function putGroup(puts: readonly PutWhole[], context: GroupContext)
     content: new Uint8Array(bytes),
     sha256: must(fromHex(sha256), "a hash is hex"),
   }));
+  for (const [batchId, ofBatch] of Map.groupBy(readable, ({ put }) => put.item.batchId))
+    await openBatches.get(batchId)?.log.sending(ofBatch.map(({ put, sha256 }) => sentFileOf(put.item, sha256)));
   const onProgress = (sentBytes: number) => {
     let remainingBytes = sentBytes;
     for (const { put } of readable) {
@@ -66,4 +70,8 @@ export async function putGroup(puts: readonly PutWhole[], context: GroupContext)
     return { put, error: new ConnectError("", Code.Internal, undefined, [{ desc: ErrorDetailSchema, value: error }]) };
   });
   return [...answered, ...reads.filter((read) => "error" in read)];
+}
+
+function sentFileOf(item: UploadItem, sha256: string): Required<SentFile> {
+  return { ...wholeContent(item, sha256), path: join(item.folderPath, item.name), requestId: item.uploadId };
 }

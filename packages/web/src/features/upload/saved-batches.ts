@@ -55,8 +55,10 @@ export interface SentContent {
 }
 
 /** A file that was sent through a link. */
-interface SentFile extends SentContent {
+export interface SentFile extends SentContent {
   readonly path: string;
+  /** The id of the request, if the record was stored before the answer. The file may or may not have arrived. */
+  readonly requestId?: string;
 }
 
 const prefix = "holdfast.batch.";
@@ -126,10 +128,19 @@ export class BatchLog {
     if (isLinkPage && content !== undefined) this.#done.push({ ...content, path });
   }
 
+  /** Records files that a visitor is about to send, so that they can be sent with the same ids after a reload. */
+  async sending(files: readonly Required<SentFile>[]): Promise<void> {
+    if (isLinkPage) await this.#append(files);
+  }
+
+  #append(records: readonly (string | SentFile)[]): Promise<void> {
+    return tryDatabase(() => set(`${this.#batchKey}/${randomHex(8)}`, records, store));
+  }
+
   /** Writes the newly uploaded paths, and the progress if it has changed. */
   save(progress: BatchProgress, isClosed: boolean): void {
     const done = this.#done.splice(0);
-    if (done.length > 0) void tryDatabase(() => set(`${this.#batchKey}/${randomHex(8)}`, done, store));
+    if (done.length > 0) void this.#append(done);
     const sources = { hasHandles: this.#hasHandles, hasCopies: this.#hasCopies };
     const batch = { ...this.#target, ...sources, basePath, batchKey: this.#batchKey, progress, isClosed };
     const text = JSON.stringify(batch);
@@ -198,9 +209,9 @@ export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise
   return { roots: saved.roots, donePaths: new Set(paths.filter((path) => typeof path === "string")) };
 }
 
-/** Returns the files that an account's interrupted batches have sent through a link, by their paths. */
-export async function loadSentFiles(account: string): Promise<ReadonlyMap<string, readonly SentContent[]>> {
-  const batchKeys = new Set(savedBatches(account).map(({ batchKey }) => batchKey));
+/** Returns the files that interrupted batches have sent through a link, by their paths. */
+export async function loadSentFiles(batches: readonly SavedBatch[]): Promise<ReadonlyMap<string, readonly SentFile[]>> {
+  const batchKeys = new Set(batches.map(({ batchKey }) => batchKey));
   const all = batchKeys.size === 0 ? [] : await readDatabase<readonly (string | SentFile)[]>();
   const done = all.flatMap(([key, part]) => (batchKeys.has(key.slice(0, key.indexOf("/"))) ? part : []));
   const sent = done.filter((file) => typeof file !== "string");

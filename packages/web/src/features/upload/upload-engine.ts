@@ -86,7 +86,7 @@ export function addFile(found: {
   readonly parentId: number;
   readonly folderPath: string;
   readonly file: File;
-  readonly requestId?: string;
+  readonly requestId?: string | undefined;
 }): UploadItem {
   const { file } = found;
   const target = uploadQueue();
