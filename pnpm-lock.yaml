@@ -476,6 +476,9 @@ importers:
       '@holdfast/tests-conformance':
         specifier: workspace:*
         version: link:../tests/conformance
+      '@holdfast/tests-e2e':
+        specifier: workspace:*
+        version: link:../tests/e2e
       '@holdfast/tests-harness':
         specifier: workspace:*
         version: link:../tests/harness

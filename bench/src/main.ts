@@ -18,6 +18,7 @@ import { measureSharing } from "./files/sharing.ts";
 import { measureSmallFiles } from "./files/small-files.ts";
 import { measureThumbnails } from "./files/thumbnails.ts";
 import { measureTransfer } from "./files/transfer.ts";
+import { measureWebUpload } from "./files/web-upload.ts";
 import { growthParts, measureGrowth } from "./growth/growth.ts";
 import type { Measurement } from "./measurement.ts";
 import { type AttackName, attackNames, defaultAttacks } from "./noisy-neighbour/attacks.ts";
@@ -68,6 +69,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       isOnLoopback: values.loopback,
     }),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
+  "web-upload": () => measureWebUpload(versusOptions()),
   "real-input": (options) =>
     withCluster(
       (cluster) => measureRealInput(cluster, { files: options.treeFiles, largeGibibytes: options.largeGibibytes }),
@@ -197,7 +199,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "rest", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "rest", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind", "web-upload" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" and "scale" use only the first
@@ -219,6 +221,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
                       "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 21 GB or more, multiplies its input
                       "extract", which needs zip, multiplies its 20,000 files, and also takes --loopback and --runs (at least 3)
                       "import", which needs .ci/install-s3-clients and also takes --runs and --loopback, multiplies its 20,000 objects
+                      "web-upload", which needs Chromium and also takes --against, --runs and --loopback, multiplies its 2,000 files
                       "photos" multiplies the 100,000 photos that it compares with 1,000
   --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
@@ -383,6 +386,7 @@ const rare = [
   "offsite",
   "import",
   "rewind",
+  "web-upload",
   "second-sync",
 ];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
