@@ -2,6 +2,8 @@ import { mkdir, mkdtemp, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { must } from "@holdfast/base";
+import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
+import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
@@ -30,6 +32,8 @@ describe.skipIf(mustSkipBrowser("grouped uploads"))("small files that the web ap
     await visitor.leave();
   });
 
+  const token = () => shown.cluster.bearer.Authorization.slice("Bearer ".length);
+
   /** Writes a folder of files that contain their own names, and returns its path. */
   async function writeFolder(name: string): Promise<string> {
     await mkdir(join(folder, name));
@@ -42,7 +46,7 @@ describe.skipIf(mustSkipBrowser("grouped uploads"))("small files that the web ap
 
   /** Opens an upload link to a new folder, with a password and a visitor's name. */
   async function visitLink(name: string, uploadBytesMax = 0n): Promise<Page> {
-    const links = clientOf(shown.cluster, LinkService, shown.cluster.bearer.Authorization.slice("Bearer ".length));
+    const links = clientOf(shown.cluster, LinkService, token());
     const settings = { isUploadOnly: true, password: "secret", visitorsMax: 1, uploadBytesMax };
     const { link } = await links.createLink({ entryId: await shown.makeFolder(name), ...settings });
     visitor = await shown.visit();
@@ -82,12 +86,25 @@ describe.skipIf(mustSkipBrowser("grouped uploads"))("small files that the web ap
     }
   });
 
+  test("a dropped folder is one action, which is undone without the previous drop", async () => {
+    visitor = await shown.enter({ path: `/f/${await shown.makeFolder("Undo")}` });
+    for (const name of ["Kept", "Undone"]) {
+      await dropPaths(visitor.page, [await writeFolder(name)]);
+      await visitor.page.locator(`[data-name=${name}][data-status=done]`).waitFor();
+    }
+    expect(await shown.names("/Undo")).toEqual(["Kept", "Undone"]);
+    const { action } = await clientOf(shown.cluster, ActivityService, token()).getLastAction({});
+    await clientOf(shown.cluster, RewindService, token()).startRewind({ terms: action?.undoTerms });
+    await expect.poll(() => shown.names("/Undo")).toEqual(["Kept"]);
+    expect(await shown.names("/Undo/Kept")).toEqual(names);
+  });
+
   test("all files arrive through a proxy that refuses every group", async () => {
-    visitor = await shown.enter();
+    visitor = await shown.enter({ path: `/f/${await shown.makeFolder("Proxy")}` });
     await visitor.page.route(putFiles, (route) => route.fulfill({ status: 413 }));
     await dropPaths(visitor.page, [await writeFolder("Refused")]);
     await visitor.page.getByText("8 files uploaded").waitFor();
-    expect(await shown.names("/Refused")).toEqual(names);
+    expect(await shown.names("/Proxy/Refused")).toEqual(names);
   });
 
   test("a link accepts the files that fit its limit, and a lost answer creates no duplicates", async () => {

@@ -4,6 +4,7 @@ import { t } from "../../lib/i18n.ts";
 import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { delay } from "../../lib/time.ts";
+import { actionHeaderOf } from "./action-header.ts";
 import type { UploadEffect } from "./model/upload-item.ts";
 import type { UploadQueue } from "./model/upload-queue.ts";
 import { retriesMax, retryPauses } from "./model/upload-retries.ts";
@@ -17,7 +18,8 @@ export async function createFolder(
   for (let attempt = 0; ; attempt++) {
     try {
       const parentId = BigInt(effect.parentId);
-      const answer = await drive.createFolder({ requestId, parentId, name: effect.name, keepExisting: true });
+      const folder = { requestId, parentId, name: effect.name, keepExisting: true };
+      const answer = await drive.createFolder(folder, { headers: actionHeaderOf(effect) });
       target.folderCreated(
         effect.batchId,
         effect.path,

@@ -4,6 +4,7 @@ import { fromHex, keptModifiedAtMs, must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { gatewayUrl } from "../../lib/base-path.ts";
+import { actionHeaderOf } from "./action-header.ts";
 import type { PutWhole, UploadItem } from "./model/upload-item.ts";
 import { openBatches } from "./open-batches.ts";
 import { putBytes } from "./put-bytes.ts";
@@ -27,7 +28,7 @@ export type GroupResult = { readonly put: PutWhole } & (
 const { input, output, name: methodName } = DriveService.method.putFiles;
 
 /**
- * Sends small files in one `PutFiles` request, and returns a result for each. Throws if the request fails as a whole.
+ * Sends small files of one batch in a `PutFiles` request, and returns a result for each. Throws if the request fails as a whole.
  * The Connect client is not used, because `fetch` does not report the progress of an upload.
  */
 export async function putGroup(puts: readonly PutWhole[], context: GroupContext): Promise<readonly GroupResult[]> {
@@ -49,8 +50,8 @@ export async function putGroup(puts: readonly PutWhole[], context: GroupContext)
     content: new Uint8Array(bytes),
     sha256: must(fromHex(sha256), "a hash is hex"),
   }));
-  for (const [batchId, ofBatch] of Map.groupBy(readable, ({ put }) => put.item.batchId))
-    await openBatches.get(batchId)?.log.sending(ofBatch.map(({ put, sha256 }) => sentFileOf(put.item, sha256)));
+  const { item: first } = must(puts[0], "a group is never empty");
+  await openBatches.get(first.batchId)?.log.sending(readable.map(({ put, sha256 }) => sentFileOf(put.item, sha256)));
   const onProgress = (sentBytes: number) => {
     let remainingBytes = sentBytes;
     for (const { put } of readable) {
@@ -58,10 +59,11 @@ export async function putGroup(puts: readonly PutWhole[], context: GroupContext)
       remainingBytes -= put.item.sizeBytes;
     }
   };
+  const headers = { "Content-Type": "application/proto", ...actionHeaderOf(first) };
   const answer = await putBytes(
     gatewayUrl(`${DriveService.typeName}/${methodName}`),
     toBinary(input, create(input, { files })),
-    { method: "POST", headers: { "Content-Type": "application/proto" }, signal: context.signal, onProgress },
+    { method: "POST", headers, signal: context.signal, onProgress },
   );
   const { results } = fromBinary(output, new Uint8Array(answer));
   const answered = readable.map(({ put, sha256 }, position) => {

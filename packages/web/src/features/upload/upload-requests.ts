@@ -13,6 +13,7 @@ import { gatewayUrl } from "../../lib/base-path.ts";
 import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
+import { actionHeaderOf } from "./action-header.ts";
 import { findExisting, type ExistingFile } from "./existing-files.ts";
 import type { UploadEffect, UploadFailure, UploadItem } from "./model/upload-item.ts";
 import { partRange } from "./model/upload-parts.ts";
@@ -50,6 +51,7 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
         conflict: conflictOf(item),
       });
       const headers = {
+        ...actionHeaderOf(item),
         "Idempotency-Key": item.uploadId,
         "X-Modified-At-Ms": String(keptModifiedAtMs(context.file.lastModified)),
       };
@@ -129,7 +131,7 @@ async function commit(item: UploadItem, context: RequestContext): Promise<SentCo
   const sha256s = await hashRanges(file, ranges, signal);
   const partSha256s = passesProxy ? sha256s.map((hex) => must(fromHex(hex), "a hash is hex")) : [];
   const whole = { uploadId: item.uploadId, sizeBytes: BigInt(item.sizeBytes), partSha256s };
-  await drive.commitUpload(whole, { signal, timeoutMs: 60_000 });
+  await drive.commitUpload(whole, { signal, timeoutMs: 60_000, headers: actionHeaderOf(item) });
   return { sizeBytes: item.sizeBytes, partSizeBytes: parts.partSizeBytes, sha256s };
 }
 

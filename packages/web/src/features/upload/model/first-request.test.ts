@@ -44,6 +44,13 @@ describe("groups of small files", () => {
     expect(drain()).toEqual([large.slice(1)]);
   });
 
+  test("files of different batches never share a request", () => {
+    const first = add(3, 10);
+    batchId = queue.openBatch({ parentId: 1, folderName: "My files" });
+    const second = add(3, 10);
+    expect(drain()).toEqual([first, second]);
+  });
+
   test("cancelling a file stops its group's request, and the other files are sent again with the same ids", () => {
     const [cancelled, ...others] = add(4, 10);
     const ids = others.map(({ uploadId }) => uploadId);

@@ -270,10 +270,12 @@ export class UploadQueue {
     return true;
   }
 
-  /** Returns an item and the next items that are waiting. */
+  /** Returns an item and the next waiting items of its batch. */
   #waitingFrom(first: UploadItem): UploadItem[] {
     const next = this.#ready.slice(0, groupCandidatesMax).flatMap((id) => this.items.get(id) ?? []);
-    return [...new Set([first, ...next])].filter(({ status }) => status === "waiting");
+    return [...new Set([first, ...next])].filter(
+      ({ status, batchId }) => status === "waiting" && batchId === first.batchId,
+    );
   }
 
   /** Schedules a comparison of the item with the stored file, after the server has reported a name conflict. */
