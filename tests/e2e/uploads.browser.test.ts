@@ -302,19 +302,22 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
 
   test("the upload of a folder continues after a reload, without duplicates", async () => {
     const { page } = visitor;
-    const count = 60;
+    const count = 140;
     await mkdir(join(folder, "interrupted"));
     for (let number = 0; number < count; number++)
       await writeFile(join(folder, "interrupted", `${number}.txt`), `text ${number}`);
-    const endLimit = await limitUploads(page, 4000);
+    // The files need two requests, of which only the first gets through before the reload.
+    let passCount = 1;
+    await page.route(/PutFiles$/, (route) => (passCount-- > 0 ? route.continue() : undefined));
     await dropPaths(page, [join(folder, "interrupted")]);
     const arrived = async () =>
       (await shown.find("/interrupted")) === undefined ? 0 : (await shown.names("/interrupted")).length;
     await expect.poll(arrived, { timeout: 60_000 }).toBeGreaterThan(5);
     page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
-    await page.reload();
+    await expect.poll(() => passCount).toBe(-1);
     expect(await arrived()).toBeLessThan(count);
-    await endLimit();
+    passCount = Infinity;
+    await page.reload();
     await expect.poll(arrived, { timeout: 30_000 }).toBe(count);
     await page.getByText(/files? uploaded$/).waitFor();
   });
@@ -331,6 +334,8 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     await rowOf(page, "Other").waitFor();
     await mkdir(join(folder, "Manual"));
     for (let number = 0; number < 7; number++) await writeFile(join(folder, "Manual", `${number}.txt`), `${number}`);
+    // Groups are refused, so that the files arrive one by one.
+    await page.route(/PutFiles$/, (route) => route.fulfill({ status: 413 }));
     let passCount = 3;
     await page.route(/api\/v1\/files\?/, (route) => (passCount-- > 0 ? route.continue() : undefined));
     await dropPaths(page, [join(folder, "Manual")]);

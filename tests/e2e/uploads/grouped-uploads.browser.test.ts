@@ -7,9 +7,9 @@ import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { clientOf } from "../../packages/gateway/src/testing/connect-clients.ts";
-import { dropPaths, mustSkipBrowser, type Visitor } from "./src/browser.ts";
-import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { clientOf } from "../../../packages/gateway/src/testing/connect-clients.ts";
+import { dropPaths, mustSkipBrowser, type Visitor } from "../src/browser.ts";
+import { startClusterPage, type ClusterPage } from "../src/cluster-page.ts";
 
 const names = Array.from({ length: 8 }, (_, number) => `${number}.txt`);
 const putFiles = /PutFiles$/;
