@@ -99,7 +99,7 @@ function startSession(socket: Socket, address: string, timers: Timers): ClientHt
   const overdue = timers.after(connectMsMax, () => session.destroy(new Error("the connection attempt timed out")));
   session.on("connect", () => {
     overdue.cancel();
-    configureSession(session, timers);
+    configureSession(session, "client", timers);
   });
   session.on("close", () => overdue.cancel());
   // The error is not reported here, because each stream on this connection reports it.

@@ -53,7 +53,7 @@ export class Http2Server {
         if (!dispatcher.paths.has(path)) return refuse(stream, unknownMethodTrailers);
         dispatcher.accept(path, new Http2ServerCall(stream, headers, { ...client, requestId, timers }), peer);
       });
-      configureSession(session, timers);
+      configureSession(session, "server", timers);
     });
   }
 

@@ -1,5 +1,6 @@
 import type { Http2Session, Settings } from "node:http2";
-import type { Timer, Timers } from "@holdfast/runtime";
+import { restHeartbeatMs, untilRestTickMs, type Timer, type Timers } from "@holdfast/runtime";
+import { createNodeClock } from "@holdfast/runtime/node";
 
 /**
  * The HTTP/2 settings for both clients and servers. The window size limits the amount of unread data on each stream.
@@ -17,30 +18,35 @@ const sessionWindowBytes = 32 * 1024 * 1024;
  */
 export const sessionMemoryMb = 512;
 
-const keepaliveIntervalMs = 10_000;
-const keepaliveTimeoutMs = 5_000;
+const pingTimeoutMs = 5000;
+const clock = createNodeClock();
+const untilPingMs = {
+  // A node must give up a frozen leader before the next leader has missed its reports for ten seconds. These moments are
+  // those of the heartbeats at rest, so the pings wake no machine.
+  client: () => untilRestTickMs(clock, restHeartbeatMs),
+  // A server pings only when the client's pings stay away.
+  server: () => 2 * restHeartbeatMs,
+};
 
 /**
  * Sets a connection's flow-control window, and starts pinging the peer. The connection is closed if a ping is not
  * answered in time.
  */
-export function configureSession(session: Http2Session, timers: Timers): void {
+export function configureSession(session: Http2Session, side: "client" | "server", timers: Timers): void {
   // Node emits "connect" even if the session was destroyed at the same moment.
   if (session.destroyed) return;
   session.setLocalWindowSize(sessionWindowBytes);
-  let overdue: Timer | undefined;
-  const beat = timers.every(keepaliveIntervalMs, () => {
-    if (session.closed || session.destroyed || overdue !== undefined) return;
-    overdue = timers.after(keepaliveTimeoutMs, () =>
-      session.destroy(new Error("the other side does not answer pings")),
-    );
-    session.ping(() => {
-      overdue?.cancel();
-      overdue = undefined;
-    });
-  });
-  session.on("close", () => {
-    beat.cancel();
-    overdue?.cancel();
-  });
+  let timer: Timer | undefined;
+  const planPing = (): void => {
+    timer?.cancel();
+    if (!session.destroyed) timer = timers.after(untilPingMs[side](), ping);
+  };
+  const ping = (): void => {
+    if (session.closed || session.destroyed) return;
+    timer = timers.after(pingTimeoutMs, () => session.destroy(new Error("the other side does not answer pings")));
+    session.ping(planPing);
+  };
+  planPing();
+  session.on("ping", planPing);
+  session.on("close", () => timer?.cancel());
 }
