@@ -1,4 +1,4 @@
-import { dayMs } from "./durations.ts";
+import { dayMs } from "./time/durations.ts";
 
 /** The limits of access requests. */
 export const accessRequestLimits = {

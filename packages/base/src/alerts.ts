@@ -1,4 +1,4 @@
-import { hourMs, minuteMs } from "./durations.ts";
+import { hourMs, minuteMs } from "./time/durations.ts";
 
 /** How long a problem must last before administrators are alerted. A machine can restart within this time. */
 export const alertDelayMs = 2 * minuteMs;

@@ -71,7 +71,7 @@ export {
   userIdOfActor,
 } from "./actor.ts";
 export { implicitTlsPort, joinAddress, splitAddress } from "./address.ts";
-export { isMaintenanceDue, untilMaintenanceMs } from "./daily-maintenance.ts";
+export { isMaintenanceDue, untilMaintenanceMs } from "./time/daily-maintenance.ts";
 export { alertDelayMs, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
 export {
   archiveStem,
@@ -85,8 +85,8 @@ export { tagsCrc32Of } from "./s3/object-tags.ts";
 export { AsyncQueue } from "./collections/async-queue.ts";
 export { commentLimits, deletesThread } from "./limits/comment-limits.ts";
 export { backupKeyIdOf } from "./formats/backup-key-id.ts";
-export { backOffMs } from "./back-off.ts";
-export type { BackOff } from "./back-off.ts";
+export { backOffMs } from "./time/back-off.ts";
+export type { BackOff } from "./time/back-off.ts";
 export {
   addDigests,
   bucketCount,
@@ -191,7 +191,7 @@ export {
 export { extractionLimits } from "./limits/extraction-limits.ts";
 export { labelledName, shortenedName } from "./names/labelled-name.ts";
 export { counted, groupDigits } from "./wording/counted.ts";
-export { dayMs, hourMs, minuteMs, secondMs } from "./durations.ts";
+export { dayMs, hourMs, minuteMs, secondMs } from "./time/durations.ts";
 export { sumOf } from "./sum-of.ts";
 export { distinctBytesFormat, formatBytes } from "./wording/format-bytes.ts";
 export { closestWords, didYouMean, formatTerms, helpColumns, wrapPieces, wrapText } from "./wording/help-text.ts";
@@ -230,7 +230,7 @@ export {
   isFileTime,
   keptModifiedAtMs,
   modifiedTimeOf,
-} from "./modification-time.ts";
+} from "./time/modification-time.ts";
 export { photosAtOnceMax, shownPhotoTimeMs } from "./photos.ts";
 export {
   checkName,

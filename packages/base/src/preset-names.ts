@@ -1,4 +1,4 @@
-import { dayMs, minuteMs } from "./durations.ts";
+import { dayMs, minuteMs } from "./time/durations.ts";
 
 /** A preset sets the delays and rates of the cluster's automatic maintenance. */
 export const presetNames = ["demo", "production", "test"] as const;

@@ -67,7 +67,6 @@ type NodePorts = Omit<ChunkserverPorts, "rest"> & { readonly rest: RestState };
 export async function buildChunkserver(config: ChunkserverConfig, realPorts: ChunkserverPorts): Promise<Chunkserver> {
   // Shutdown steps run in the reverse of the order in which they were registered.
   await using cleanup = new AsyncDisposableStack();
-  const { clock } = realPorts;
   const { drills, ports } = wrapPorts(config, realPorts, cleanup);
   const claimed = await claimDirectories(config, ports, cleanup);
   const { disks, directories, identity } = claimed;
@@ -75,7 +74,7 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   const masterAddresses = mastersOf(config, identity);
   await ports.enrol?.({ nodeUuid: node().nodeUuid, masterAddresses });
   const deltas = new DeltaLog();
-  const writes = new RecentWrites(clock, deltas);
+  const writes = new RecentWrites(ports.clock, deltas);
   let leaderTrashRetentionMs: number | undefined;
   const store = await openStore(config, ports, {
     disks,
@@ -86,9 +85,9 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
     hasCurrentFormat: () => identity.hasCurrentFormat,
     leaderTrashRetentionMs: () => leaderTrashRetentionMs,
   });
-  const meter = new LatencyMeter(clock);
+  const meter = new LatencyMeter(ports.clock);
   meter.onRequest(() => realPorts.rest?.keepAwake());
-  const background = new MeasuredStore(store, { meter, clock, isTimed: false });
+  const background = new MeasuredStore(store, { ...ports, meter, isTimed: false });
   const throttle = new CopyThrottle({ ...ports, meter, store, policy: config.replicate.throttle });
   throttle.start();
   cleanup.defer(() => throttle.stop());
@@ -98,7 +97,7 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   const copying = { ...ports, store: background, throttle };
   const backgroundReads = new BackgroundReads({ ...copying, readsMax, bytesPerSecondMax });
   const scrubber = new Scrubber({ ...ports, directories, store: background, policy: config.scrub });
-  const served = { store: new MeasuredStore(store, { meter, clock }), meter, node, address };
+  const served = { store: new MeasuredStore(store, { ...ports, meter }), meter, node, address };
   const leaderAddress = (): string | undefined => reporter.leaderAddress;
   const { stripes, replicator } = createFetchers(config, { ...copying, node, leaderAddress, listener: deltas });
   const listener = await listen(config, ports, { ...served, backgroundReads, scrubber, writes, stripes });

@@ -1,8 +1,8 @@
-import { featureLevels, isHoldfastError, masterReserveBytesDefault, taskActors } from "@holdfast/base";
+import { isHoldfastError, masterReserveBytesDefault, taskActors } from "@holdfast/base";
 import { formatOfLevel } from "@holdfast/catalogue/format";
 import { areAllNodesDown } from "@holdfast/domain/cluster";
 import { planInPlace } from "@holdfast/domain/files";
-import { hasLevel, needsUpgrade } from "@holdfast/domain/kernel";
+import { needsUpgrade } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
 import { resolveSettings } from "@holdfast/raft";
 import { neverRests, Semaphore } from "@holdfast/runtime";
@@ -23,6 +23,7 @@ import { ClusterClock } from "./clocks/cluster-clock.ts";
 import { writeCopiesMinDefault } from "./config.ts";
 import { ControllerRunner, type Controller } from "./controllers/controller.ts";
 import { createControllers } from "./controllers/create-controllers.ts";
+import { canAllRest } from "./controllers/feature-level/plan.ts";
 import { FleetProgress } from "./controllers/fleet-progress.ts";
 import { presetInForce, type PresetInForce } from "./controllers/preset-in-force.ts";
 import { RepairProgress } from "./controllers/repair/progress.ts";
@@ -259,7 +260,10 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit, accessIndex });
   const isHolding = (): boolean => rollbackGuard.isHolding || needsUpgrade(tables);
   raft.grantLeasesWhile(() => unlessDamaged(() => !isHolding()));
-  raft.restWhile(() => unlessDamaged(() => !isHolding() && hasLevel(tables, featureLevels.second)));
+  const machines = new MachineObserver(ports.clock, (machineId) => areAllNodesDown(tables, machineId));
+  raft.restWhile(() => unlessDamaged(() => !isHolding() && canAllRest(tables, machines)));
+  const resting = ports.metrics.gauge({ name: "holdfast_master_resting", help: "1 while the masters rest, else 0" });
+  ports.metrics.beforeRender(() => resting.set(raft.rest.isResting ? 1 : 0));
   const machineRest = ports.rest ?? neverRests;
   stateMachine.onWritten(() => machineRest.noteWork());
   const timeRecorder = new TimeRecorder({ store, submitter: { submit }, clock, rest: raft.rest });
@@ -279,7 +283,6 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     observedNodes: () => observer.observedNodes(),
     writeCopiesMin,
   });
-  const machines = new MachineObserver(ports.clock, (machineId) => areAllNodesDown(tables, machineId));
   return {
     clusterClock,
     clock,

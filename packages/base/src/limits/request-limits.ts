@@ -1,5 +1,5 @@
 /** Limits on requests. The receiving process enforces them, and senders need them in order to stay within them. */
-import { dayMs, minuteMs } from "../durations.ts";
+import { dayMs, minuteMs } from "../time/durations.ts";
 
 /** The maximum number of group members that one request can add or remove, counting additions and removals together. */
 export const membersAtOnceMax = 250;

@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs, secondMs } from "../durations.ts";
+import { dayMs, hourMs, minuteMs, secondMs } from "../time/durations.ts";
 
 /**
  * Parses a time such as "2026-12-30 14:00", "yesterday 14:00" or "2 hours ago" to milliseconds since 1970. A time

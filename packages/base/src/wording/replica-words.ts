@@ -1,5 +1,5 @@
-import { minuteMs } from "../durations.ts";
 import { describeStripeShape } from "../storage-class.ts";
+import { minuteMs } from "../time/durations.ts";
 import { unreadableReason, type UnreadableReason } from "../unreadable.ts";
 import { counted } from "./counted.ts";
 import { spanText } from "./span-text.ts";

@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs, secondMs } from "../durations.ts";
+import { dayMs, hourMs, minuteMs, secondMs } from "../time/durations.ts";
 
 const units = [
   ["day", dayMs],

@@ -58,8 +58,8 @@ export interface HistoryOptions {
 
 /**
  * Records the measurements behind the admin charts (ADR 41). The leader takes a sample every five seconds, or every
- * minute at rest, and the followers fetch the samples from the leader. Every master saves the samples in its own file. A master that was
- * offline fetches missing samples from the leader, and a new leader fetches missing samples from all other masters.
+ * minute at rest, and the followers fetch the samples from the leader. Every master saves the samples in its own file.
+ * A master that was offline fetches missing samples from the leader, and a new leader fetches them from all the others.
  */
 export class History {
   readonly store = new SampleStore();

@@ -162,8 +162,8 @@ export class GroupRest {
     this.#timer?.handle.cancel();
     this.#timer = undefined;
     if (dueAtMs === undefined) return;
-    const delayMs = Math.max(0, dueAtMs - clock.monotonicMs()) + (role === "leader" ? 0 : graceMs);
-    const handle = timers.after(delayMs, () => {
+    const delayMs = Math.max(0, dueAtMs - clock.monotonicMs());
+    const handle = timers.after(role === "leader" ? delayMs : delayMs + graceMs, () => {
       this.#hasExpired = true;
       scheduleTurn();
     });

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { dataFolderNames, HoldfastError, joinAddress, runFolderNames, secondMs, splitAddress } from "@holdfast/base";
-import { makeFilesPrivate, processRest, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
+import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
 import { Archiver } from "../backups/archiver.ts";
@@ -118,10 +118,7 @@ export async function startMachine(
     root,
     data,
     report,
-    onCrash: (crash) => {
-      crashes.note(crash, performance.now());
-      processRest.noteWork();
-    },
+    onCrash: (crash) => crashes.note(crash, performance.now()),
     isRestarted: !settings.noRestart,
     isEmbedded: !settings.processes,
     settings: options.environment,

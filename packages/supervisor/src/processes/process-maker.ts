@@ -1,6 +1,6 @@
 import path from "node:path";
 import { passedVariables } from "@holdfast/gateway/settings";
-import type { EnvironmentSettings } from "@holdfast/runtime/node";
+import { processRest, type EnvironmentSettings } from "@holdfast/runtime/node";
 import type { DataDirectory } from "../data-directory.ts";
 import type { PlannedProcess } from "../plan.ts";
 import type { Crash } from "./crashes.ts";
@@ -32,7 +32,12 @@ export type ProcessMaker = (plan: () => PlannedProcess) => Supervised;
 
 /** Returns a function that adds paths and settings to a planned process. */
 export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
-  const { root, data, isRestarted, ending, report, onCrash } = options;
+  const { root, data, isRestarted, ending, report } = options;
+  const onCrash = (crash: Crash): void => {
+    options.onCrash(crash);
+    // A resting supervisor would report the crash up to a minute late.
+    processRest.noteWork();
+  };
   const supervision = { runPath: data.runPath, nodePath: process.execPath, isRestarted, ending, report, onCrash };
   const Process = options.isEmbedded ? EmbeddedProcess : SupervisedProcess;
   return (plan) => {

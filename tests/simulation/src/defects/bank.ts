@@ -213,7 +213,13 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "tablesUnscrubbed",
     what: "a master never scrubs the rows that no request reads",
-    patches: [inMaster("audit/table-upkeep.ts", "clock.monotonicMs() - this.#scrubbedAtMs >= intervalMs", "false")],
+    patches: [
+      inMaster(
+        "audit/table-upkeep.ts",
+        "rest.isBusy ? ageMs >= intervalMs : isMaintenanceDue(clock.wallMs() - ageMs, clock.wallMs())",
+        "false",
+      ),
+    ],
   },
   // The patch is in Raft's own list.
   { name: "restingFollowerIgnoresCandidate", what: "a resting master is not woken by a candidate", patches: [] },

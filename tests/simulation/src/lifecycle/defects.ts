@@ -6,7 +6,7 @@ const file = "packages/domain/src";
 export const lifecycleDefects: readonly (Defect & { readonly violation: RegExp })[] = [
   {
     name: "lifecycleCountsJumps",
-    patches: [{ file: `${file}/kernel/time-record.ts`, find: "nowMs - startMs > stepMsMax", replace: "false" }],
+    patches: [{ file: `${file}/kernel/time-record.ts`, find: "lengthMs > stepMsMax", replace: "false" }],
     violation: /after a jump of the clocks, 1 files remain/,
   },
 ];

@@ -1,6 +1,9 @@
-import { minuteMs } from "@holdfast/base";
+import { create } from "@bufbuild/protobuf";
+import { hourMs, minuteMs } from "@holdfast/base";
+import { recordedTime } from "@holdfast/domain/kernel";
+import { GetHistoryRequestSchema } from "@holdfast/proto/fleet/v1/fleet";
 import type { SimWorld } from "@holdfast/runtime/sim";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { restingCluster } from "../world/resting-cluster.ts";
 
 test("in a minute without requests, but awake, only the periodic timers of ADR 56 fire", async () => {
@@ -93,6 +96,18 @@ test.each(phasesMs.flatMap((phaseMs) => [["pause", phaseMs] as const, ["powerCut
   },
 );
 
+test.each(phasesMs)("a leader that fails with a node %i ms after a heartbeat takes only that node down", async (ms) => {
+  const { world, masters } = await restingCluster(3);
+  const downIds = new Set<number>();
+  for (const master of masters)
+    master.onApplied(({ events }) => events.forEach((event) => event.kind === "nodeDown" && downIds.add(event.nodeId)));
+  await restUntilPhase(world, ms);
+  for (const name of ["node-1", `master-${masters[0]?.raft.status().leader}`]) world.machine(name).powerCut();
+  // The election takes up to six seconds, and the new leader then waits for ten.
+  await world.runFor(16_500);
+  expect(downIds.size).toBe(1);
+});
+
 test("a replica that is deleted at rest is noticed, and so is a node to which nobody can connect", async () => {
   const { world, network, eventsAtMs } = await restingCluster(3);
   await restUntilPhase(world, 20);
@@ -102,4 +117,57 @@ test("a replica that is deleted at rest is noticed, and so is a node to which no
   await restUntilPhase(world, 20);
   for (const { name } of world.machines()) if (name !== "node-2") network.setFirewall(name, "node-2", "reject");
   expect(await world.runUntil(() => eventsAtMs.has("nodeDown"), 1.5 * minuteMs)).toBe(true);
+});
+
+test("the charts have no gap at rest or on waking, and a request does not appear before it was made", async () => {
+  const { world, gateway, files, settle } = await restingCluster(3);
+  await restUntilPhase(world, 20);
+  await world.runFor(3.5 * minuteMs);
+  const wokeAtMs = gateway.clock.wallMs();
+  for (let number = 0; number < 20; number++) await settle(files().mkdir({ parent: { path: "/" }, name: `${number}` }));
+  await world.runFor(20_000);
+  const { samples } = await settle(gateway.masters.fleet.getHistory(create(GetHistoryRequestSchema)));
+  const recent = samples.filter(({ atMs }) => atMs > wokeAtMs - 4 * minuteMs);
+  expect(recent.slice(1).map(({ fromMs }) => fromMs)).toEqual(recent.slice(0, -1).map(({ atMs }) => atMs));
+  expect(recent.at(-1)?.atMs).toBeGreaterThan(wokeAtMs);
+  expect(recent.filter(({ atMs, commandsPerSecond }) => atMs < wokeAtMs && commandsPerSecond > 0)).toEqual([]);
+});
+
+test.each([1000, 30_000, 59_000])(
+  "a node that fails %i ms into a minute at rest causes an alert in time",
+  async (ms) => {
+    const { world, eventsAtMs } = await restingCluster(3);
+    // The problems of a new cluster, such as its missing backups, are reported first.
+    await world.runFor(10 * minuteMs + ms - (world.nowMs() % minuteMs));
+    eventsAtMs.clear();
+    world.machine("node-1").pause();
+    expect(await world.runUntil(() => eventsAtMs.has("alertIssued"), 100_000)).toBe(false);
+    expect(await world.runUntil(() => eventsAtMs.has("alertIssued"), 80_000)).toBe(true);
+  },
+);
+
+describe("the record of time", () => {
+  /** Rests for three hours, lets something happen, and returns the lengths of the gaps in hours after the next write. */
+  async function gapsAfter(happen: (cluster: Awaited<ReturnType<typeof restingCluster>>) => Promise<void>) {
+    const cluster = await restingCluster(1);
+    let gaps: readonly number[] = [];
+    await cluster.world.runFor(3 * hourMs);
+    await happen(cluster);
+    cluster.masters[0]?.onApplied(({ tables, atMs }) => {
+      gaps = recordedTime(tables, "storageClasses", { nowMs: atMs }).gaps.map(({ lengthMs }) => lengthMs / hourMs);
+    });
+    await cluster.settle(cluster.files().mkdir({ parent: { path: "/" }, name: "after" }));
+    return gaps.map(Math.round);
+  }
+
+  test("does not take a rest for a gap", async () => expect(await gapsAfter(async () => undefined)).toEqual([]));
+
+  test("takes a jump of the clocks at rest for a gap", async () => {
+    const jump = async ({ world }: { readonly world: SimWorld }): Promise<void> => {
+      for (const machine of world.machines()) machine.wallOffsetMs += 5 * hourMs;
+      await world.runFor(2 * minuteMs);
+    };
+    // As always, the gap includes the hour between two records.
+    expect(await gapsAfter(jump)).toEqual([6]);
+  });
 });

@@ -3,14 +3,21 @@ import { alertUrlTable, findAdministrators, readAlerts } from "@holdfast/domain/
 import { rebootingNodeIds } from "@holdfast/domain/cluster";
 import { readerOf } from "@holdfast/domain/store";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { restIntervalMs, type Clock, type KeyValueStore, type RestState, type Timers } from "@holdfast/runtime";
+import {
+  restIntervalMs,
+  type Clock,
+  type KeyValueStore,
+  type Rest,
+  type RestState,
+  type Timers,
+} from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { submitEvents } from "../../controllers/controller.ts";
 import { sampleIntervalMs } from "../../samples/sample-store.ts";
 import type { OverviewInput } from "../overview/input.ts";
 import { findProblems } from "../overview/problems.ts";
 import { isOffline, isResponding } from "../overview/states.ts";
-import { advanceTimings, planAlert, type Health, type Timings } from "./plan.ts";
+import { advanceTimings, hasRecentProblem, planAlert, type Health, type Timings } from "./plan.ts";
 
 /** After a longer time without an observation, this master no longer knows how long a problem has lasted. */
 const gapMsMax = 30 * secondMs;
@@ -22,6 +29,7 @@ interface AlertMonitorOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly rest: RestState;
+  readonly machineRest: Rest;
 }
 
 /** Follows the health problems on the leader, and commits the alerts and all-clears that are due. */
@@ -39,7 +47,7 @@ export class AlertMonitor {
 
   /** Call this with every sample while this master is the leader. Errors from `Submitter.submit` are passed on. */
   async observe(view: OverviewInput, signal: AbortSignal): Promise<void> {
-    const { store, submitter, clock, timers, rest } = this.#options;
+    const { store, submitter, clock, timers, rest, machineRest } = this.#options;
     const tables = readerOf(store);
     const nowMs = clock.monotonicMs();
     const { problems } = readAlerts(tables);
@@ -50,6 +58,8 @@ export class AlertMonitor {
     const countedMs = this.#wasResting && !rest.isResting ? Math.min(elapsedMs, sampleIntervalMs) : elapsedMs;
     [this.#observedAtMs, this.#wasResting] = [nowMs, rest.isResting];
     this.#timings = hasGap ? new Map() : advanceTimings(this.#timings, health, problems, countedMs);
+    // At rest, the next sample would delay the alert by up to a minute.
+    if (hasRecentProblem(this.#timings)) machineRest.keepAwake(2 * sampleIntervalMs);
     if (planAlert(this.#timings, problems, clock.wallMs()) === undefined) return;
     const slices = findAdministrators(tables);
     let slice = slices.next();

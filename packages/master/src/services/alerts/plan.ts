@@ -94,6 +94,11 @@ export function advanceTimings(
   return after;
 }
 
+/** Whether a problem has begun that will cause an alert if it lasts. */
+export function hasRecentProblem(timings: Timings): boolean {
+  return [...timings.values()].some((one) => one.problem && !one.isInhibited && one.presentMs < alertDelayMs);
+}
+
 /** Returns the alert or the all-clear that is due at the leader time `atMs`, if there is one. */
 export function planAlert(timings: Timings, stored: readonly AlertedProblem[], atMs: number): PlannedAlert | undefined {
   const alerted = stored.filter((one) => isOpenProblem(one) || atMs - one.clearedAtMs < dayMs);

@@ -41,10 +41,7 @@ import { TrimSender } from "./trim-sender.ts";
 
 /** The maximum number of queued commands for a slow stream. Additional commands are dropped and sent again later. */
 const waitingCommandsMax = 2000;
-/**
- * The maximum number of early replicas to remember. A replica is early if it was reported before its chunk was
- * committed.
- */
+/** The maximum number of remembered replicas that were reported before their chunk was committed. */
 const earlyReplicasMax = 20_000;
 /** The number of file checks whose state is remembered. */
 const fileChecksMax = 64;
@@ -111,8 +108,8 @@ export class HeartbeatSession {
   #joined: Joined | undefined;
   #isComparing = false;
   #mayRest = false;
-  /** Replicas that were reported before their chunk was committed, in order of arrival. */
-  readonly #early = new Map<number, HeldReplica>();
+  /** Replicas that were reported before their chunk was committed. */
+  readonly #early = createCache<number, HeldReplica>({ sizeMax: earlyReplicasMax });
   readonly #fileChecks = createCache<string, "running" | "finished">({ sizeMax: fileChecksMax });
 
   constructor(options: SessionOptions, { caller, onJoined }: SessionStart) {
@@ -160,7 +157,7 @@ export class HeartbeatSession {
    * before the commit.
    */
   onPlaced(chunkId: number): void {
-    const replica = this.#early.get(chunkId);
+    const replica = this.#early.peek(chunkId);
     if (replica !== undefined) this.#joined?.replicas.note("held", replica);
   }
 
@@ -358,11 +355,7 @@ export class HeartbeatSession {
     // rewritten or verified the replica.
     const isKnownDamaged = row?.corruptNodeIds.includes(joined.nodeId) === true;
     joined.replicas.note(kind === "added" && !isKnownDamaged ? "held" : kind, replica);
-    if (row !== undefined) return;
-    this.#early.set(replica.chunkId, replica);
-    if (this.#early.size <= earlyReplicasMax) return;
-    const [oldestChunkId] = this.#early.keys();
-    if (oldestChunkId !== undefined) this.#early.delete(oldestChunkId);
+    if (row === undefined) this.#early.set(replica.chunkId, replica);
   }
 
   /**
