@@ -12,7 +12,7 @@ function leader() {
     const refusal = identities.judge({ role: "machine", id: 1, name: "m", runId, address, committedAddress: "old" });
     return refusal?.reason ?? refusal?.kind ?? "accepted";
   };
-  return { identities, claim };
+  return { clock, identities, claim };
 }
 
 test.each([
@@ -33,6 +33,15 @@ test("a machine that has moved waits until its old address has been silent for t
   claim("a", "old");
   expect([claim("b", "new", 2999), claim("b", "new", 1)]).toEqual(["tooBusy", "accepted"]);
   expect(identities.listDuplicates()).toEqual([]);
+});
+
+test("a resting machine keeps its identity, and its silence counts from the moment that it is woken", () => {
+  const { clock, identities, claim } = leader();
+  claim("a", "old");
+  identities.noteRest("machine", 1, clock.monotonicMs() + 60_000);
+  expect(claim("b", "new", 30_000)).toBe("tooBusy");
+  identities.noteWake();
+  expect([claim("b", "new", 2999), claim("b", "new", 1)]).toEqual(["tooBusy", "accepted"]);
 });
 
 test("after an orderly stop, a machine is accepted at a new address without a wait", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { backupName, backupTimeMs, planPruning } from "./plan.ts";
+import { backupName, backupTimeMs, isBackupRecent, planPruning } from "./plan.ts";
 
 const dayMs = 86_400_000;
 
@@ -19,4 +19,10 @@ it("recognises only its own backup names, so that other folders are never delete
     undefined,
     undefined,
   ]);
+});
+
+it("renews a daily backup at midnight, and any other backup when its interval has passed", () => {
+  const isRecentAt = (day: number, intervalMs: number) => isBackupRecent(0.9 * dayMs, day * dayMs, intervalMs);
+  expect([0.8, 0.99, 1].map((day) => isRecentAt(day, dayMs))).toEqual([false, true, false]);
+  expect([1, 1.5].map((day) => isRecentAt(day, dayMs / 2))).toEqual([true, false]);
 });
