@@ -100,14 +100,13 @@ export function UploadProgress(): ReactNode {
           <p role="status">{headlineOf(summary, preparing)}</p>
           <Pace summary={summary} />
         </div>
-        {summary.moving > 0 && (
-          <IconButton label={t("Pause all")} onClick={() => changeAll("pause")}>
-            <Pause size={16} />
-          </IconButton>
-        )}
-        {summary.paused > 0 && summary.moving === 0 && (
-          <IconButton label={t("Resume all")} onClick={() => changeAll("resume")}>
-            <Play size={16} />
+        {/* One button does both, so that it keeps the focus. */}
+        {summary.moving + summary.paused > 0 && (
+          <IconButton
+            label={summary.moving > 0 ? t("Pause all") : t("Resume all")}
+            onClick={() => changeAll(summary.moving > 0 ? "pause" : "resume")}
+          >
+            {summary.moving > 0 ? <Pause size={16} /> : <Play size={16} />}
           </IconButton>
         )}
         {hasFailed && (

@@ -1,7 +1,8 @@
 import { must } from "@holdfast/base";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { UploadItem } from "./upload-item.ts";
+import { isFinished, wholeFileKey, type UploadItem } from "./upload-item.ts";
 import { UploadQueue } from "./upload-queue.ts";
+import { retriesMax } from "./upload-retries.ts";
 
 const limits = { partSizeBytes: 2 ** 23, requestsMax: 2, partsPerFileMax: 1, foldersMax: 1 };
 const failedAt = { nowMs: 0, jitter: 0 };
@@ -62,11 +63,21 @@ describe("groups of small files", () => {
     expect(cancelled?.status).toBe("cancelled");
   });
 
-  test("after a temporary failure, each file is retried alone", () => {
+  test("a file cannot be cancelled once its whole group has been sent, because it is probably stored", () => {
     const group = add(4, 10);
     drain();
-    queue.groupEnded(group);
-    for (const { id } of group) queue.failed(id, { kind: "retryable", message: "No answer." }, failedAt);
+    for (const { id } of group) queue.progressed(id, wholeFileKey, 10);
+    queue.cancel(must(group[0], "it was added").id);
+    expect([drain(), group.some(isFinished)]).toEqual([[], false]);
+  });
+
+  test("after temporary failures, the files stay together until their last attempt", () => {
+    const group = add(4, 10);
+    for (let attempt = 0; attempt < retriesMax; attempt++) {
+      expect(countsOf(drain(60_000))).toEqual([4]);
+      queue.groupEnded(group);
+      for (const { id } of group) queue.failed(id, { kind: "retryable", message: "" }, failedAt);
+    }
     expect(countsOf(drain(60_000))).toEqual([1, 1]);
   });
 

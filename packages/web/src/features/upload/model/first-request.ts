@@ -2,6 +2,7 @@
 import { fitsPutFiles, must, packedFileBytesMax } from "@holdfast/base";
 import type { UploadBatch } from "./upload-folders.ts";
 import type { PutWhole, UploadEffect, UploadItem } from "./upload-item.ts";
+import { retriesMax } from "./upload-retries.ts";
 
 /** Smaller files are not compared with the stored file first, because uploading them is faster than a lookup. */
 const comparedFirstBytesMin = 64 * 1024;
@@ -25,9 +26,10 @@ function isLikelyStored(item: UploadItem, batch: UploadBatch): boolean {
   return isFresh && item.sizeBytes >= comparedFirstBytesMin && batch.hasTakenName;
 }
 
-/** Whether a file may share a request. Automatic retries are sent alone, so that one file cannot make others fail. */
+/** Whether a file may share a request. The last automatic retry is sent alone, so that one file cannot make others fail. */
 export function mayJoinGroup(request: FirstRequest): request is PutWhole {
-  return request.kind === "putWhole" && request.item.sizeBytes <= packedFileBytesMax && request.item.attempt === 0;
+  const { kind, item } = request;
+  return kind === "putWhole" && item.sizeBytes <= packedFileBytesMax && item.attempt < retriesMax;
 }
 
 /**

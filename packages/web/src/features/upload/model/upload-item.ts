@@ -183,6 +183,12 @@ export function isFinished({ status }: Pick<UploadItem, "status">): boolean {
   return status === "done" || status === "identical" || status === "skipped" || status === "cancelled";
 }
 
+/** Whether it is too late to cancel an item, because the server has all of it and only the answer is missing. */
+export function awaitsAnswer(item: UploadItem): boolean {
+  const isSent = ({ inFlight, sizeBytes }: UploadItem) => (inFlight.get(wholeFileKey) ?? -1) >= Math.max(1, sizeBytes);
+  return item.parts === undefined && isSent(item.group?.at(-1) ?? item);
+}
+
 /** Returns the dropped folder that contains an item, or an empty string if the file was dropped directly. */
 export function topFolderOf({ folderPath }: Pick<UploadItem, "folderPath">): string {
   const slash = folderPath.indexOf("/");

@@ -12,6 +12,7 @@ import {
   type UploadBatch,
 } from "./upload-folders.ts";
 import {
+  awaitsAnswer,
   wholeFileKey,
   isFinished,
   makeItem,
@@ -219,7 +220,7 @@ export class UploadQueue {
 
   cancel(id: number): void {
     const item = this.#item(id);
-    if (isFinished(item)) return;
+    if (isFinished(item) || awaitsAnswer(item)) return;
     if (item.parts !== undefined || item.isResumed) this.#effects.push({ kind: "abort", uploadId: item.uploadId });
     this.#deactivate(item, "cancelled");
   }
