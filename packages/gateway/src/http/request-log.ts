@@ -38,6 +38,16 @@ const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
 export function isHealthCheck(path: string): boolean {
   return healthPaths.includes(path);
 }
+
+/** Sync apps call these routes, and PROPFIND, again and again while nothing happens. */
+const polledRoutes = new Set([
+  "SyncStatus",
+  "SyncConnectivity",
+  "SyncCapabilities",
+  "SyncUser",
+  "SyncUnknown",
+  "AppActivity",
+]);
 /** The status that is logged if the client disconnects first, as in nginx. */
 const clientClosedStatus = 499;
 const durationBoundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000];
@@ -89,8 +99,10 @@ export class RequestLog {
   #record(request: LoggedRequest, status: number, ms: number): void {
     const { method, route, requestId } = request;
     const fields = { method, route, requestId, status, ms: Math.round(ms * 10) / 10 };
-    // Health checks arrive every second, and fail routinely during startup.
-    if (request.isHealthCheck === true) this.#deps.logger.debug("http.request", fields);
+    const isPoll = (method === "PROPFIND" || polledRoutes.has(route)) && (status < 400 || status === 404);
+    // Health checks arrive every second, and fail routinely during startup. The lines for polls would keep a disk awake.
+    if (request.isHealthCheck === true || (isPoll && this.#deps.rest?.isBusy === false))
+      this.#deps.logger.debug("http.request", fields);
     else if (status < 500) this.#deps.logger.info("http.request", fields);
     else {
       this.#deps.logger.warn("http.request", fields);
