@@ -97,13 +97,13 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   const copying = { ...ports, store: background, throttle };
   const backgroundReads = new BackgroundReads({ ...copying, readsMax, bytesPerSecondMax });
   const scrubber = new Scrubber({ ...ports, directories, store: background, policy: config.scrub });
-  const served = { store: new MeasuredStore(store, { ...ports, meter }), meter, node, address };
+  const served = { store: new MeasuredStore(store, { ...ports, meter }), meter, node, address, backgroundReads };
   const leaderAddress = (): string | undefined => reporter.leaderAddress;
   const { stripes, replicator } = createFetchers(config, { ...copying, node, leaderAddress, listener: deltas });
-  const listener = await listen(config, ports, { ...served, backgroundReads, scrubber, writes, stripes });
+  const listener = await listen(config, ports, { ...served, scrubber, writes, stripes, reporter: () => reporter });
   cleanup.defer(() => listener.close(config.stopGraceMs));
   cleanup.defer(() => replicator.stop());
-  const reporter = new Reporter({
+  const reporter: Reporter = new Reporter({
     scrubber,
     ...ports,
     masterAddresses,
@@ -278,6 +278,7 @@ function listen(
     readonly scrubber: Scrubber;
     readonly writes: RecentWrites;
     readonly stripes: StripeWorker;
+    readonly reporter: () => Reporter;
   },
 ): Promise<Listener> {
   const data = createChunkDataService({ ...ports, ...deps, forwardLimits: config.forward });

@@ -53,6 +53,8 @@ export class Reporter {
   #running: Promise<void> | undefined;
   #stream: ReportStream | undefined;
   #streamAddress = "";
+  /** Ends the current stream, or the pause after it. */
+  #interruption = new AbortController();
   #sequence = 0;
   #failureCount = 0;
   /** A version mismatch is logged only once until a leader accepts this node again. */
@@ -74,6 +76,14 @@ export class Reporter {
     return this.isWelcome ? this.#streamAddress : undefined;
   }
 
+  /** Reconnects to a master that leads in a newer term than this node has seen, without waiting for the former leader. */
+  noteLeader(term: number, address: string): void {
+    const isConnecting = this.#stream !== undefined && address === this.#streamAddress;
+    if (term <= this.#options.term.term || isConnecting) return;
+    this.#masters.noteRedirect(address);
+    this.#interruption.abort();
+  }
+
   start(): void {
     this.#running = this.#run();
   }
@@ -81,15 +91,17 @@ export class Reporter {
   /** Ends the stream and waits until it is closed. Trims and fetches that it started may still be running. */
   async stop(): Promise<void> {
     this.#stopping.abort();
+    this.#interruption.abort();
     await this.#running;
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
+      this.#interruption = new AbortController();
       const end = await this.#runStream(this.#masters.next());
       const delayMs = this.#nextRetryDelayMs(end);
-      if (delayMs > 0 && !signal.aborted) await this.#sleep(delayMs);
+      if (delayMs > 0 && !this.#interruption.signal.aborted) await this.#sleep(delayMs);
     }
   }
 
@@ -97,7 +109,7 @@ export class Reporter {
     const { network, logger } = this.#options;
     const cancel = new AbortController();
     const onStop = (): void => cancel.abort();
-    this.#stopping.signal.addEventListener("abort", onStop);
+    this.#interruption.signal.addEventListener("abort", onStop);
     const nextSequence = (): number => ++this.#sequence;
     const stream = new ReportStream({ ...this.#options, nextSequence, cancel });
     this.#stream = stream;
@@ -123,7 +135,6 @@ export class Reporter {
       } else if (!this.#stopping.signal.aborted)
         logger.debug("chunkserver.heartbeat_broken", { address, reason: String(error) });
     } finally {
-      this.#stopping.signal.removeEventListener("abort", onStop);
       if (stream.isWelcome) {
         this.#isMismatchLogged = false;
         logger.info("chunkserver.leader_lost", { address, end });
@@ -231,6 +242,6 @@ export class Reporter {
   }
 
   async #sleep(delayMs: number): Promise<void> {
-    await this.#options.timers.sleep(delayMs, this.#stopping.signal).catch(ignoringKinds("cancelled"));
+    await this.#options.timers.sleep(delayMs, this.#interruption.signal).catch(ignoringKinds("cancelled"));
   }
 }

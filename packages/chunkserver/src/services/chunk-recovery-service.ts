@@ -10,6 +10,7 @@ import {
   stripeIndexBytesMax,
 } from "@holdfast/base";
 import {
+  AnnounceLeaderResponseSchema,
   DescribeReplicasResponseSchema,
   ListReplicasResponseSchema,
   ListTrashResponseSchema,
@@ -31,13 +32,25 @@ import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
 const replicasPerMessageMax = 500;
 const replicasPerPart = 2000;
 
+interface ChunkRecoveryServiceOptions extends ChunkControlServiceOptions {
+  readonly timers: Timers;
+  readonly reporter: () => { noteLeader(term: number, address: string): void };
+}
+
 /** Creates the handlers of `ChunkRecoveryService`. They never remove data. */
 export function createChunkRecoveryService({
   store,
   node,
   timers,
-}: ChunkControlServiceOptions & { readonly timers: Timers }): ServiceHandlers<typeof ChunkRecoveryService> {
+  reporter,
+}: ChunkRecoveryServiceOptions): ServiceHandlers<typeof ChunkRecoveryService> {
   return {
+    async announceLeader({ clusterId, term, leaderAddress }) {
+      checkCluster(node().clusterId, clusterId);
+      reporter().noteLeader(Number(term), leaderAddress);
+      return create(AnnounceLeaderResponseSchema);
+    },
+
     async listReplicas({ clusterId, bucket, part, ...request }) {
       checkCluster(node().clusterId, clusterId);
       if (bucket >= bucketCount) throw new HoldfastError("invalidArgument", `The bucket must be below ${bucketCount}.`);

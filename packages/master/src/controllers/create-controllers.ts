@@ -18,6 +18,7 @@ import { createFullDiskController, type FullDiskControllerOptions } from "./full
 import { createGarbageController, type GarbageControllerOptions } from "./garbage/controller.ts";
 import { createGauges } from "./gauges.ts";
 import { LifecycleController } from "./lifecycle-controller.ts";
+import { announceLeader } from "./liveness/announce-leader.ts";
 import { createLivenessController } from "./liveness/controller.ts";
 import { Prober } from "./liveness/prober.ts";
 import { createMastersController, type MastersControllerOptions } from "./masters/controller.ts";
@@ -62,10 +63,11 @@ export function createControllers(options: ControllersOptions): readonly Control
   const { store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
   const steps = { store, submitter: createPausingSubmitter({ submitter, clock, timers }), clock };
   const backlog = new StripingBacklog();
+  const onElected = (isLeading: () => boolean): void => announceLeader(options, isLeading);
   return [
     createInitialiser(options),
     createGauges({ store, copySets, observer, metrics }),
-    createLivenessController({ store, submitter, observer, prober: new Prober(options), clock, logger }),
+    createLivenessController({ ...options, prober: new Prober(options), onElected }),
     createReplicationController(options),
     createStripingController({ ...options, backlog }),
     createDissolvingController({ ...options, backlog }),

@@ -92,7 +92,10 @@ test.each(phasesMs.flatMap((phaseMs) => [["pause", phaseMs] as const, ["powerCut
     const { world, masters, files } = await restingCluster(3);
     await restUntilPhase(world, phaseMs);
     world.machine(`master-${masters[0]?.raft.status().leader}`)[fault]();
-    await world.settle(files().mkdir({ parent: { path: "/" }, name: "after" }), 1500);
+    const source = (async function* () {
+      yield new Uint8Array(300_000);
+    })();
+    await world.settle(files().write({ parent: { path: "/" }, name: "after" }, { source }), 1500);
   },
 );
 
@@ -102,7 +105,7 @@ test.each(phasesMs)("a leader that fails with a node %i ms after a heartbeat tak
   for (const master of masters)
     master.onApplied(({ events }) => events.forEach((event) => event.kind === "nodeDown" && downIds.add(event.nodeId)));
   await restUntilPhase(world, ms);
-  for (const name of ["node-1", `master-${masters[0]?.raft.status().leader}`]) world.machine(name).powerCut();
+  for (const name of ["node-1", `master-${masters[0]?.raft.status().leader}`]) world.machine(name).pause();
   // The election takes up to six seconds, and the new leader then waits for ten.
   await world.runFor(16_500);
   expect(downIds.size).toBe(1);

@@ -22,6 +22,8 @@ export interface LivenessControllerOptions {
   readonly submitter: Submitter;
   readonly observer: FleetObserver;
   readonly prober: Pick<Prober, "step">;
+  /** Called in the first step of each term. */
+  readonly onElected?: (isLeading: () => boolean) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -48,7 +50,8 @@ export function createLivenessController(options: LivenessControllerOptions): Co
     usesObservations: true,
     step: async (isLeading) => {
       const nowMs = clock.monotonicMs();
-      if (nextCheck?.isStillLeading() === true && nowMs - nextCheck.atMs > lateCheckMs) {
+      if (nextCheck?.isStillLeading() !== true) options.onElected?.(isLeading);
+      else if (nowMs - nextCheck.atMs > lateCheckMs) {
         logger.warn("liveness.late_look", { lateMs: Math.round(nowMs - nextCheck.atMs) });
         observer.forgive();
       }

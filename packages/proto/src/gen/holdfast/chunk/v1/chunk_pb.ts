@@ -12,7 +12,47 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/chunk/v1/chunk.proto.
  */
 export const file_holdfast_chunk_v1_chunk: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEikgEKEVdyaXRlQ2h1bmtSZXF1ZXN0EjAKBmhlYWRlchgBIAEoCzIeLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlSGVhZGVySAASDgoEZGF0YRgCIAEoDEgAEjIKB3RyYWlsZXIYAyABKAsyHy5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZVRyYWlsZXJIAEIHCgVmcmFtZSLiAQoLV3JpdGVIZWFkZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDGxlbmd0aF9ieXRlcxgEIAEoDRIxCgdmb3J3YXJkGAUgAygLMiAuaG9sZGZhc3QuY2h1bmsudjEuRm9yd2FyZFRhcmdldBIeChVyZXNlcnZlX3JlcGxpY2FfY291bnQYhAIgASgNEhwKE2lzX2hhc2hlZF9ieV9zZW5kZXIYhQIgASgIEhIKCWhhc19jcmMzMhiGAiABKAgiMQoNRm9yd2FyZFRhcmdldBIPCgdub2RlX2lkGAEgASgNEg8KB2FkZHJlc3MYAiABKAkiPAoMV3JpdGVUcmFpbGVyEg4KBmRpZ2VzdBgBIAEoDBISCgVjcmMzMhgCIAEoB0gAiAEBQggKBl9jcmMzMiKCAQoSV3JpdGVDaHVua1Jlc3BvbnNlEg8KB25vZGVfaWQYASABKA0SEgoKaXNfZHVyYWJsZRgCIAEoCBISCgplcnJvcl9raW5kGAMgASgNEhUKDWVycm9yX21lc3NhZ2UYBCABKAkSEgoFY3JjMzIYBSABKAdIAIgBAUIICgZfY3JjMzIiqwEKEFJlYWRDaHVua1JlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDG9mZnNldF9ieXRlcxgEIAEoDRIUCgxsZW5ndGhfYnl0ZXMYBSABKA0SFQoNaXNfYmFja2dyb3VuZBgGIAEoCBIaChJpc19mcm9tX3F1YXJhbnRpbmUYByABKAgiIQoRUmVhZENodW5rUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ+ChJMb2NhdGVDaHVua1JlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhYKDmlzX2Zvcl9leHRlbnRzGAQgASgIEhYKDWlzX2JhY2tncm91bmQYwAwgASgIIiMKE0xvY2F0ZUNodW5rUmVzcG9uc2USDAoEcGF0aBgBIAEoCSKTAQoRUmVhZEV4dGVudFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNEhQKDG9mZnNldF9ieXRlcxgEIAEoDRIUCgxsZW5ndGhfYnl0ZXMYBSABKA0SGAoQbG9jYWxfcmVhZF9ieXRlcxgGIAEoDSIiChJSZWFkRXh0ZW50UmVzcG9uc2USDAoEZGF0YRgBIAEoDCJMChBTdGF0Q2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSJrChFTdGF0Q2h1bmtSZXNwb25zZRISCgppc19wcmVzZW50GAEgASgIEhQKDGxlbmd0aF9ieXRlcxgCIAEoDRIOCgZkaWdlc3QYAyABKAwSEgoFY3JjMzIYBCABKAdIAIgBAUIICgZfY3JjMzIiPwoWR2V0VmVyaWZpY2F0aW9uUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhEKCWNodW5rX2lkcxgCIAMoBCI5ChdHZXRWZXJpZmljYXRpb25SZXNwb25zZRITCgZhZ2VfbXMYASABKARIAIgBAUIJCgdfYWdlX21zIhYKFEdldE5vZGVTdGF0dXNSZXF1ZXN0IqQBChVHZXROb2RlU3RhdHVzUmVzcG9uc2USEgoKY2x1c3Rlcl9pZBgBIAEoCRIRCglub2RlX3V1aWQYAiABKAkSDwoHbm9kZV9pZBgDIAEoDRITCgtjaHVua19jb3VudBgEIAEoBBISCgp1c2VkX2J5dGVzGAUgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAYgASgEEhIKCmRpc2tfc3RhdGUYByABKAkiRQoHUmVwbGljYRIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDSJbChNMaXN0UmVwbGljYXNSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSDgoGYnVja2V0GAIgASgNEgwKBHBhcnQYAyABKA0SEgoKcGFydF9jb3VudBgEIAEoDSJYChRMaXN0UmVwbGljYXNSZXNwb25zZRIsCghyZXBsaWNhcxgBIAMoCzIaLmhvbGRmYXN0LmNodW5rLnYxLlJlcGxpY2ESEgoKcGFydF9jb3VudBgCIAEoDSImChBMaXN0VHJhc2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkiQQoRTGlzdFRyYXNoUmVzcG9uc2USLAoIcmVwbGljYXMYASADKAsyGi5ob2xkZmFzdC5jaHVuay52MS5SZXBsaWNhIlEKFVJlc3RvcmVSZXBsaWNhUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iLAoWUmVzdG9yZVJlcGxpY2FSZXNwb25zZRISCgppc19wcmVzZW50GAEgASgIIlAKFFJlYWRQYWNrSW5kZXhSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDSJaChVSZWFkUGFja0luZGV4UmVzcG9uc2USMQoHZXh0ZW50cxgBIAMoCzIgLmhvbGRmYXN0LmNodW5rLnYxLkluZGV4ZWRFeHRlbnQSDgoGZGlnZXN0GAIgASgMIlsKF0Rlc2NyaWJlUmVwbGljYXNSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSLAoIcmVwbGljYXMYAiADKAsyGi5ob2xkZmFzdC5jaHVuay52MS5SZXBsaWNhIlEKGERlc2NyaWJlUmVwbGljYXNSZXNwb25zZRI1CghyZXBsaWNhcxgBIAMoCzIjLmhvbGRmYXN0LmNodW5rLnYxLkRlc2NyaWJlZFJlcGxpY2EioAEKEERlc2NyaWJlZFJlcGxpY2ESEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGZGlnZXN0GAQgASgMEhIKBWNyYzMyGAUgASgHSACIAQESFAoMaXNfc2V0X2FzaWRlGAYgASgIEgwKBHRhaWwYByABKAxCCAoGX2NyYzMyIl8KDUluZGV4ZWRFeHRlbnQSEgoKdmVyc2lvbl9pZBgBIAEoBBIUCgxvZmZzZXRfYnl0ZXMYAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDDLLAQoQQ2h1bmtEYXRhU2VydmljZRJdCgpXcml0ZUNodW5rEiQuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1JlcXVlc3QaJS5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZUNodW5rUmVzcG9uc2UoATABElgKCVJlYWRDaHVuaxIjLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRDaHVua1JlcXVlc3QaJC5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXNwb25zZTABMtEBChNDaHVua0NvbnRyb2xTZXJ2aWNlElYKCVN0YXRDaHVuaxIjLmhvbGRmYXN0LmNodW5rLnYxLlN0YXRDaHVua1JlcXVlc3QaJC5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXNwb25zZRJiCg1HZXROb2RlU3RhdHVzEicuaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1JlcXVlc3QaKC5ob2xkZmFzdC5jaHVuay52MS5HZXROb2RlU3RhdHVzUmVzcG9uc2UyywEKEENodW5rRmlsZVNlcnZpY2USXAoLTG9jYXRlQ2h1bmsSJS5ob2xkZmFzdC5jaHVuay52MS5Mb2NhdGVDaHVua1JlcXVlc3QaJi5ob2xkZmFzdC5jaHVuay52MS5Mb2NhdGVDaHVua1Jlc3BvbnNlElkKClJlYWRFeHRlbnQSJC5ob2xkZmFzdC5jaHVuay52MS5SZWFkRXh0ZW50UmVxdWVzdBolLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRFeHRlbnRSZXNwb25zZTJ9ChFDaHVua1NjcnViU2VydmljZRJoCg9HZXRWZXJpZmljYXRpb24SKS5ob2xkZmFzdC5jaHVuay52MS5HZXRWZXJpZmljYXRpb25SZXF1ZXN0GiouaG9sZGZhc3QuY2h1bmsudjEuR2V0VmVyaWZpY2F0aW9uUmVzcG9uc2UyiQQKFENodW5rUmVjb3ZlcnlTZXJ2aWNlEl8KDExpc3RSZXBsaWNhcxImLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RSZXBsaWNhc1JlcXVlc3QaJy5ob2xkZmFzdC5jaHVuay52MS5MaXN0UmVwbGljYXNSZXNwb25zZRJYCglMaXN0VHJhc2gSIy5ob2xkZmFzdC5jaHVuay52MS5MaXN0VHJhc2hSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFRyYXNoUmVzcG9uc2UwARJlCg5SZXN0b3JlUmVwbGljYRIoLmhvbGRmYXN0LmNodW5rLnYxLlJlc3RvcmVSZXBsaWNhUmVxdWVzdBopLmhvbGRmYXN0LmNodW5rLnYxLlJlc3RvcmVSZXBsaWNhUmVzcG9uc2USYgoNUmVhZFBhY2tJbmRleBInLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRQYWNrSW5kZXhSZXF1ZXN0GiguaG9sZGZhc3QuY2h1bmsudjEuUmVhZFBhY2tJbmRleFJlc3BvbnNlEmsKEERlc2NyaWJlUmVwbGljYXMSKi5ob2xkZmFzdC5jaHVuay52MS5EZXNjcmliZVJlcGxpY2FzUmVxdWVzdBorLmhvbGRmYXN0LmNodW5rLnYxLkRlc2NyaWJlUmVwbGljYXNSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("Ch1ob2xkZmFzdC9jaHVuay92MS9jaHVuay5wcm90bxIRaG9sZGZhc3QuY2h1bmsudjEiUQoVQW5ub3VuY2VMZWFkZXJSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSDAoEdGVybRgCIAEoBBIWCg5sZWFkZXJfYWRkcmVzcxgDIAEoCSIYChZBbm5vdW5jZUxlYWRlclJlc3BvbnNlIpIBChFXcml0ZUNodW5rUmVxdWVzdBIwCgZoZWFkZXIYASABKAsyHi5ob2xkZmFzdC5jaHVuay52MS5Xcml0ZUhlYWRlckgAEg4KBGRhdGEYAiABKAxIABIyCgd0cmFpbGVyGAMgASgLMh8uaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVUcmFpbGVySABCBwoFZnJhbWUi4gEKC1dyaXRlSGVhZGVyEhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxsZW5ndGhfYnl0ZXMYBCABKA0SMQoHZm9yd2FyZBgFIAMoCzIgLmhvbGRmYXN0LmNodW5rLnYxLkZvcndhcmRUYXJnZXQSHgoVcmVzZXJ2ZV9yZXBsaWNhX2NvdW50GIQCIAEoDRIcChNpc19oYXNoZWRfYnlfc2VuZGVyGIUCIAEoCBISCgloYXNfY3JjMzIYhgIgASgIIjEKDUZvcndhcmRUYXJnZXQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIjwKDFdyaXRlVHJhaWxlchIOCgZkaWdlc3QYASABKAwSEgoFY3JjMzIYAiABKAdIAIgBAUIICgZfY3JjMzIiggEKEldyaXRlQ2h1bmtSZXNwb25zZRIPCgdub2RlX2lkGAEgASgNEhIKCmlzX2R1cmFibGUYAiABKAgSEgoKZXJyb3Jfa2luZBgDIAEoDRIVCg1lcnJvcl9tZXNzYWdlGAQgASgJEhIKBWNyYzMyGAUgASgHSACIAQFCCAoGX2NyYzMyIqsBChBSZWFkQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxvZmZzZXRfYnl0ZXMYBCABKA0SFAoMbGVuZ3RoX2J5dGVzGAUgASgNEhUKDWlzX2JhY2tncm91bmQYBiABKAgSGgoSaXNfZnJvbV9xdWFyYW50aW5lGAcgASgIIiEKEVJlYWRDaHVua1Jlc3BvbnNlEgwKBGRhdGEYASABKAwifgoSTG9jYXRlQ2h1bmtSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIWCg5pc19mb3JfZXh0ZW50cxgEIAEoCBIWCg1pc19iYWNrZ3JvdW5kGMAMIAEoCCIjChNMb2NhdGVDaHVua1Jlc3BvbnNlEgwKBHBhdGgYASABKAkikwEKEVJlYWRFeHRlbnRSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEAoIY2h1bmtfaWQYAiABKAQSEgoKZ2VuZXJhdGlvbhgDIAEoDRIUCgxvZmZzZXRfYnl0ZXMYBCABKA0SFAoMbGVuZ3RoX2J5dGVzGAUgASgNEhgKEGxvY2FsX3JlYWRfYnl0ZXMYBiABKA0iIgoSUmVhZEV4dGVudFJlc3BvbnNlEgwKBGRhdGEYASABKAwiTAoQU3RhdENodW5rUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iawoRU3RhdENodW5rUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCBIUCgxsZW5ndGhfYnl0ZXMYAiABKA0SDgoGZGlnZXN0GAMgASgMEhIKBWNyYzMyGAQgASgHSACIAQFCCAoGX2NyYzMyIj8KFkdldFZlcmlmaWNhdGlvblJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIRCgljaHVua19pZHMYAiADKAQiOQoXR2V0VmVyaWZpY2F0aW9uUmVzcG9uc2USEwoGYWdlX21zGAEgASgESACIAQFCCQoHX2FnZV9tcyIWChRHZXROb2RlU3RhdHVzUmVxdWVzdCKkAQoVR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAkSEQoJbm9kZV91dWlkGAIgASgJEg8KB25vZGVfaWQYAyABKA0SEwoLY2h1bmtfY291bnQYBCABKAQSEgoKdXNlZF9ieXRlcxgFIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgGIAEoBBISCgpkaXNrX3N0YXRlGAcgASgJIkUKB1JlcGxpY2ESEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0iWwoTTGlzdFJlcGxpY2FzUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEg4KBmJ1Y2tldBgCIAEoDRIMCgRwYXJ0GAMgASgNEhIKCnBhcnRfY291bnQYBCABKA0iWAoUTGlzdFJlcGxpY2FzUmVzcG9uc2USLAoIcmVwbGljYXMYASADKAsyGi5ob2xkZmFzdC5jaHVuay52MS5SZXBsaWNhEhIKCnBhcnRfY291bnQYAiABKA0iJgoQTGlzdFRyYXNoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJIkEKEUxpc3RUcmFzaFJlc3BvbnNlEiwKCHJlcGxpY2FzGAEgAygLMhouaG9sZGZhc3QuY2h1bmsudjEuUmVwbGljYSJRChVSZXN0b3JlUmVwbGljYVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIQCghjaHVua19pZBgCIAEoBBISCgpnZW5lcmF0aW9uGAMgASgNIiwKFlJlc3RvcmVSZXBsaWNhUmVzcG9uc2USEgoKaXNfcHJlc2VudBgBIAEoCCJQChRSZWFkUGFja0luZGV4UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhAKCGNodW5rX2lkGAIgASgEEhIKCmdlbmVyYXRpb24YAyABKA0iWgoVUmVhZFBhY2tJbmRleFJlc3BvbnNlEjEKB2V4dGVudHMYASADKAsyIC5ob2xkZmFzdC5jaHVuay52MS5JbmRleGVkRXh0ZW50Eg4KBmRpZ2VzdBgCIAEoDCJbChdEZXNjcmliZVJlcGxpY2FzUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEiwKCHJlcGxpY2FzGAIgAygLMhouaG9sZGZhc3QuY2h1bmsudjEuUmVwbGljYSJRChhEZXNjcmliZVJlcGxpY2FzUmVzcG9uc2USNQoIcmVwbGljYXMYASADKAsyIy5ob2xkZmFzdC5jaHVuay52MS5EZXNjcmliZWRSZXBsaWNhIqABChBEZXNjcmliZWRSZXBsaWNhEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBmRpZ2VzdBgEIAEoDBISCgVjcmMzMhgFIAEoB0gAiAEBEhQKDGlzX3NldF9hc2lkZRgGIAEoCBIMCgR0YWlsGAcgASgMQggKBl9jcmMzMiJfCg1JbmRleGVkRXh0ZW50EhIKCnZlcnNpb25faWQYASABKAQSFAoMb2Zmc2V0X2J5dGVzGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwyywEKEENodW5rRGF0YVNlcnZpY2USXQoKV3JpdGVDaHVuaxIkLmhvbGRmYXN0LmNodW5rLnYxLldyaXRlQ2h1bmtSZXF1ZXN0GiUuaG9sZGZhc3QuY2h1bmsudjEuV3JpdGVDaHVua1Jlc3BvbnNlKAEwARJYCglSZWFkQ2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5SZWFkQ2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZENodW5rUmVzcG9uc2UwATLRAQoTQ2h1bmtDb250cm9sU2VydmljZRJWCglTdGF0Q2h1bmsSIy5ob2xkZmFzdC5jaHVuay52MS5TdGF0Q2h1bmtSZXF1ZXN0GiQuaG9sZGZhc3QuY2h1bmsudjEuU3RhdENodW5rUmVzcG9uc2USYgoNR2V0Tm9kZVN0YXR1cxInLmhvbGRmYXN0LmNodW5rLnYxLkdldE5vZGVTdGF0dXNSZXF1ZXN0GiguaG9sZGZhc3QuY2h1bmsudjEuR2V0Tm9kZVN0YXR1c1Jlc3BvbnNlMssBChBDaHVua0ZpbGVTZXJ2aWNlElwKC0xvY2F0ZUNodW5rEiUuaG9sZGZhc3QuY2h1bmsudjEuTG9jYXRlQ2h1bmtSZXF1ZXN0GiYuaG9sZGZhc3QuY2h1bmsudjEuTG9jYXRlQ2h1bmtSZXNwb25zZRJZCgpSZWFkRXh0ZW50EiQuaG9sZGZhc3QuY2h1bmsudjEuUmVhZEV4dGVudFJlcXVlc3QaJS5ob2xkZmFzdC5jaHVuay52MS5SZWFkRXh0ZW50UmVzcG9uc2UyfQoRQ2h1bmtTY3J1YlNlcnZpY2USaAoPR2V0VmVyaWZpY2F0aW9uEikuaG9sZGZhc3QuY2h1bmsudjEuR2V0VmVyaWZpY2F0aW9uUmVxdWVzdBoqLmhvbGRmYXN0LmNodW5rLnYxLkdldFZlcmlmaWNhdGlvblJlc3BvbnNlMvAEChRDaHVua1JlY292ZXJ5U2VydmljZRJfCgxMaXN0UmVwbGljYXMSJi5ob2xkZmFzdC5jaHVuay52MS5MaXN0UmVwbGljYXNSZXF1ZXN0GicuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFJlcGxpY2FzUmVzcG9uc2USWAoJTGlzdFRyYXNoEiMuaG9sZGZhc3QuY2h1bmsudjEuTGlzdFRyYXNoUmVxdWVzdBokLmhvbGRmYXN0LmNodW5rLnYxLkxpc3RUcmFzaFJlc3BvbnNlMAESZQoOUmVzdG9yZVJlcGxpY2ESKC5ob2xkZmFzdC5jaHVuay52MS5SZXN0b3JlUmVwbGljYVJlcXVlc3QaKS5ob2xkZmFzdC5jaHVuay52MS5SZXN0b3JlUmVwbGljYVJlc3BvbnNlEmIKDVJlYWRQYWNrSW5kZXgSJy5ob2xkZmFzdC5jaHVuay52MS5SZWFkUGFja0luZGV4UmVxdWVzdBooLmhvbGRmYXN0LmNodW5rLnYxLlJlYWRQYWNrSW5kZXhSZXNwb25zZRJrChBEZXNjcmliZVJlcGxpY2FzEiouaG9sZGZhc3QuY2h1bmsudjEuRGVzY3JpYmVSZXBsaWNhc1JlcXVlc3QaKy5ob2xkZmFzdC5jaHVuay52MS5EZXNjcmliZVJlcGxpY2FzUmVzcG9uc2USZQoOQW5ub3VuY2VMZWFkZXISKC5ob2xkZmFzdC5jaHVuay52MS5Bbm5vdW5jZUxlYWRlclJlcXVlc3QaKS5ob2xkZmFzdC5jaHVuay52MS5Bbm5vdW5jZUxlYWRlclJlc3BvbnNlYgZwcm90bzM");
+
+/**
+ * @generated from message holdfast.chunk.v1.AnnounceLeaderRequest
+ */
+export type AnnounceLeaderRequest = Message<"holdfast.chunk.v1.AnnounceLeaderRequest"> & {
+  /**
+   * @generated from field: string cluster_id = 1;
+   */
+  clusterId: string;
+
+  /**
+   * @generated from field: uint64 term = 2;
+   */
+  term: bigint;
+
+  /**
+   * @generated from field: string leader_address = 3;
+   */
+  leaderAddress: string;
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.AnnounceLeaderRequest.
+ * Use `create(AnnounceLeaderRequestSchema)` to create a new message.
+ */
+export const AnnounceLeaderRequestSchema: GenMessage<AnnounceLeaderRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 0);
+
+/**
+ * @generated from message holdfast.chunk.v1.AnnounceLeaderResponse
+ */
+export type AnnounceLeaderResponse = Message<"holdfast.chunk.v1.AnnounceLeaderResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.chunk.v1.AnnounceLeaderResponse.
+ * Use `create(AnnounceLeaderResponseSchema)` to create a new message.
+ */
+export const AnnounceLeaderResponseSchema: GenMessage<AnnounceLeaderResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_chunk_v1_chunk, 1);
 
 /**
  * @generated from message holdfast.chunk.v1.WriteChunkRequest
@@ -49,7 +89,7 @@ export type WriteChunkRequest = Message<"holdfast.chunk.v1.WriteChunkRequest"> &
  * Use `create(WriteChunkRequestSchema)` to create a new message.
  */
 export const WriteChunkRequestSchema: GenMessage<WriteChunkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 0);
+  messageDesc(file_holdfast_chunk_v1_chunk, 2);
 
 /**
  * @generated from message holdfast.chunk.v1.WriteHeader
@@ -114,7 +154,7 @@ export type WriteHeader = Message<"holdfast.chunk.v1.WriteHeader"> & {
  * Use `create(WriteHeaderSchema)` to create a new message.
  */
 export const WriteHeaderSchema: GenMessage<WriteHeader> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 1);
+  messageDesc(file_holdfast_chunk_v1_chunk, 3);
 
 /**
  * A node that also gets a replica.
@@ -140,7 +180,7 @@ export type ForwardTarget = Message<"holdfast.chunk.v1.ForwardTarget"> & {
  * Use `create(ForwardTargetSchema)` to create a new message.
  */
 export const ForwardTargetSchema: GenMessage<ForwardTarget> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 2);
+  messageDesc(file_holdfast_chunk_v1_chunk, 4);
 
 /**
  * @generated from message holdfast.chunk.v1.WriteTrailer
@@ -167,7 +207,7 @@ export type WriteTrailer = Message<"holdfast.chunk.v1.WriteTrailer"> & {
  * Use `create(WriteTrailerSchema)` to create a new message.
  */
 export const WriteTrailerSchema: GenMessage<WriteTrailer> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 3);
+  messageDesc(file_holdfast_chunk_v1_chunk, 5);
 
 /**
  * One node's acknowledgement. The first node also forwards the acknowledgements of the nodes after it.
@@ -212,7 +252,7 @@ export type WriteChunkResponse = Message<"holdfast.chunk.v1.WriteChunkResponse">
  * Use `create(WriteChunkResponseSchema)` to create a new message.
  */
 export const WriteChunkResponseSchema: GenMessage<WriteChunkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 4);
+  messageDesc(file_holdfast_chunk_v1_chunk, 6);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadChunkRequest
@@ -268,7 +308,7 @@ export type ReadChunkRequest = Message<"holdfast.chunk.v1.ReadChunkRequest"> & {
  * Use `create(ReadChunkRequestSchema)` to create a new message.
  */
 export const ReadChunkRequestSchema: GenMessage<ReadChunkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 5);
+  messageDesc(file_holdfast_chunk_v1_chunk, 7);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadChunkResponse
@@ -285,7 +325,7 @@ export type ReadChunkResponse = Message<"holdfast.chunk.v1.ReadChunkResponse"> &
  * Use `create(ReadChunkResponseSchema)` to create a new message.
  */
 export const ReadChunkResponseSchema: GenMessage<ReadChunkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 6);
+  messageDesc(file_holdfast_chunk_v1_chunk, 8);
 
 /**
  * @generated from message holdfast.chunk.v1.LocateChunkRequest
@@ -328,7 +368,7 @@ export type LocateChunkRequest = Message<"holdfast.chunk.v1.LocateChunkRequest">
  * Use `create(LocateChunkRequestSchema)` to create a new message.
  */
 export const LocateChunkRequestSchema: GenMessage<LocateChunkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 7);
+  messageDesc(file_holdfast_chunk_v1_chunk, 9);
 
 /**
  * @generated from message holdfast.chunk.v1.LocateChunkResponse
@@ -347,7 +387,7 @@ export type LocateChunkResponse = Message<"holdfast.chunk.v1.LocateChunkResponse
  * Use `create(LocateChunkResponseSchema)` to create a new message.
  */
 export const LocateChunkResponseSchema: GenMessage<LocateChunkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 8);
+  messageDesc(file_holdfast_chunk_v1_chunk, 10);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadExtentRequest
@@ -395,7 +435,7 @@ export type ReadExtentRequest = Message<"holdfast.chunk.v1.ReadExtentRequest"> &
  * Use `create(ReadExtentRequestSchema)` to create a new message.
  */
 export const ReadExtentRequestSchema: GenMessage<ReadExtentRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 9);
+  messageDesc(file_holdfast_chunk_v1_chunk, 11);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadExtentResponse
@@ -414,7 +454,7 @@ export type ReadExtentResponse = Message<"holdfast.chunk.v1.ReadExtentResponse">
  * Use `create(ReadExtentResponseSchema)` to create a new message.
  */
 export const ReadExtentResponseSchema: GenMessage<ReadExtentResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 10);
+  messageDesc(file_holdfast_chunk_v1_chunk, 12);
 
 /**
  * @generated from message holdfast.chunk.v1.StatChunkRequest
@@ -443,7 +483,7 @@ export type StatChunkRequest = Message<"holdfast.chunk.v1.StatChunkRequest"> & {
  * Use `create(StatChunkRequestSchema)` to create a new message.
  */
 export const StatChunkRequestSchema: GenMessage<StatChunkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 11);
+  messageDesc(file_holdfast_chunk_v1_chunk, 13);
 
 /**
  * @generated from message holdfast.chunk.v1.StatChunkResponse
@@ -481,7 +521,7 @@ export type StatChunkResponse = Message<"holdfast.chunk.v1.StatChunkResponse"> &
  * Use `create(StatChunkResponseSchema)` to create a new message.
  */
 export const StatChunkResponseSchema: GenMessage<StatChunkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 12);
+  messageDesc(file_holdfast_chunk_v1_chunk, 14);
 
 /**
  * @generated from message holdfast.chunk.v1.GetVerificationRequest
@@ -508,7 +548,7 @@ export type GetVerificationRequest = Message<"holdfast.chunk.v1.GetVerificationR
  * Use `create(GetVerificationRequestSchema)` to create a new message.
  */
 export const GetVerificationRequestSchema: GenMessage<GetVerificationRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 13);
+  messageDesc(file_holdfast_chunk_v1_chunk, 15);
 
 /**
  * @generated from message holdfast.chunk.v1.GetVerificationResponse
@@ -527,7 +567,7 @@ export type GetVerificationResponse = Message<"holdfast.chunk.v1.GetVerification
  * Use `create(GetVerificationResponseSchema)` to create a new message.
  */
 export const GetVerificationResponseSchema: GenMessage<GetVerificationResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 14);
+  messageDesc(file_holdfast_chunk_v1_chunk, 16);
 
 /**
  * @generated from message holdfast.chunk.v1.GetNodeStatusRequest
@@ -540,7 +580,7 @@ export type GetNodeStatusRequest = Message<"holdfast.chunk.v1.GetNodeStatusReque
  * Use `create(GetNodeStatusRequestSchema)` to create a new message.
  */
 export const GetNodeStatusRequestSchema: GenMessage<GetNodeStatusRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 15);
+  messageDesc(file_holdfast_chunk_v1_chunk, 17);
 
 /**
  * @generated from message holdfast.chunk.v1.GetNodeStatusResponse
@@ -599,7 +639,7 @@ export type GetNodeStatusResponse = Message<"holdfast.chunk.v1.GetNodeStatusResp
  * Use `create(GetNodeStatusResponseSchema)` to create a new message.
  */
 export const GetNodeStatusResponseSchema: GenMessage<GetNodeStatusResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 16);
+  messageDesc(file_holdfast_chunk_v1_chunk, 18);
 
 /**
  * @generated from message holdfast.chunk.v1.Replica
@@ -626,7 +666,7 @@ export type Replica = Message<"holdfast.chunk.v1.Replica"> & {
  * Use `create(ReplicaSchema)` to create a new message.
  */
 export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 17);
+  messageDesc(file_holdfast_chunk_v1_chunk, 19);
 
 /**
  * @generated from message holdfast.chunk.v1.ListReplicasRequest
@@ -666,7 +706,7 @@ export type ListReplicasRequest = Message<"holdfast.chunk.v1.ListReplicasRequest
  * Use `create(ListReplicasRequestSchema)` to create a new message.
  */
 export const ListReplicasRequestSchema: GenMessage<ListReplicasRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 18);
+  messageDesc(file_holdfast_chunk_v1_chunk, 20);
 
 /**
  * @generated from message holdfast.chunk.v1.ListReplicasResponse
@@ -690,7 +730,7 @@ export type ListReplicasResponse = Message<"holdfast.chunk.v1.ListReplicasRespon
  * Use `create(ListReplicasResponseSchema)` to create a new message.
  */
 export const ListReplicasResponseSchema: GenMessage<ListReplicasResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 19);
+  messageDesc(file_holdfast_chunk_v1_chunk, 21);
 
 /**
  * @generated from message holdfast.chunk.v1.ListTrashRequest
@@ -709,7 +749,7 @@ export type ListTrashRequest = Message<"holdfast.chunk.v1.ListTrashRequest"> & {
  * Use `create(ListTrashRequestSchema)` to create a new message.
  */
 export const ListTrashRequestSchema: GenMessage<ListTrashRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 20);
+  messageDesc(file_holdfast_chunk_v1_chunk, 22);
 
 /**
  * @generated from message holdfast.chunk.v1.ListTrashResponse
@@ -726,7 +766,7 @@ export type ListTrashResponse = Message<"holdfast.chunk.v1.ListTrashResponse"> &
  * Use `create(ListTrashResponseSchema)` to create a new message.
  */
 export const ListTrashResponseSchema: GenMessage<ListTrashResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 21);
+  messageDesc(file_holdfast_chunk_v1_chunk, 23);
 
 /**
  * @generated from message holdfast.chunk.v1.RestoreReplicaRequest
@@ -755,7 +795,7 @@ export type RestoreReplicaRequest = Message<"holdfast.chunk.v1.RestoreReplicaReq
  * Use `create(RestoreReplicaRequestSchema)` to create a new message.
  */
 export const RestoreReplicaRequestSchema: GenMessage<RestoreReplicaRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 22);
+  messageDesc(file_holdfast_chunk_v1_chunk, 24);
 
 /**
  * @generated from message holdfast.chunk.v1.RestoreReplicaResponse
@@ -774,7 +814,7 @@ export type RestoreReplicaResponse = Message<"holdfast.chunk.v1.RestoreReplicaRe
  * Use `create(RestoreReplicaResponseSchema)` to create a new message.
  */
 export const RestoreReplicaResponseSchema: GenMessage<RestoreReplicaResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 23);
+  messageDesc(file_holdfast_chunk_v1_chunk, 25);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadPackIndexRequest
@@ -803,7 +843,7 @@ export type ReadPackIndexRequest = Message<"holdfast.chunk.v1.ReadPackIndexReque
  * Use `create(ReadPackIndexRequestSchema)` to create a new message.
  */
 export const ReadPackIndexRequestSchema: GenMessage<ReadPackIndexRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 24);
+  messageDesc(file_holdfast_chunk_v1_chunk, 26);
 
 /**
  * @generated from message holdfast.chunk.v1.ReadPackIndexResponse
@@ -829,7 +869,7 @@ export type ReadPackIndexResponse = Message<"holdfast.chunk.v1.ReadPackIndexResp
  * Use `create(ReadPackIndexResponseSchema)` to create a new message.
  */
 export const ReadPackIndexResponseSchema: GenMessage<ReadPackIndexResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 25);
+  messageDesc(file_holdfast_chunk_v1_chunk, 27);
 
 /**
  * @generated from message holdfast.chunk.v1.DescribeReplicasRequest
@@ -853,7 +893,7 @@ export type DescribeReplicasRequest = Message<"holdfast.chunk.v1.DescribeReplica
  * Use `create(DescribeReplicasRequestSchema)` to create a new message.
  */
 export const DescribeReplicasRequestSchema: GenMessage<DescribeReplicasRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 26);
+  messageDesc(file_holdfast_chunk_v1_chunk, 28);
 
 /**
  * @generated from message holdfast.chunk.v1.DescribeReplicasResponse
@@ -870,7 +910,7 @@ export type DescribeReplicasResponse = Message<"holdfast.chunk.v1.DescribeReplic
  * Use `create(DescribeReplicasResponseSchema)` to create a new message.
  */
 export const DescribeReplicasResponseSchema: GenMessage<DescribeReplicasResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 27);
+  messageDesc(file_holdfast_chunk_v1_chunk, 29);
 
 /**
  * @generated from message holdfast.chunk.v1.DescribedReplica
@@ -925,7 +965,7 @@ export type DescribedReplica = Message<"holdfast.chunk.v1.DescribedReplica"> & {
  * Use `create(DescribedReplicaSchema)` to create a new message.
  */
 export const DescribedReplicaSchema: GenMessage<DescribedReplica> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 28);
+  messageDesc(file_holdfast_chunk_v1_chunk, 30);
 
 /**
  * @generated from message holdfast.chunk.v1.IndexedExtent
@@ -962,7 +1002,7 @@ export type IndexedExtent = Message<"holdfast.chunk.v1.IndexedExtent"> & {
  * Use `create(IndexedExtentSchema)` to create a new message.
  */
 export const IndexedExtentSchema: GenMessage<IndexedExtent> = /*@__PURE__*/
-  messageDesc(file_holdfast_chunk_v1_chunk, 29);
+  messageDesc(file_holdfast_chunk_v1_chunk, 31);
 
 /**
  * Reads and writes chunk data.
@@ -1074,7 +1114,7 @@ export const ChunkScrubService: GenService<{
   serviceDesc(file_holdfast_chunk_v1_chunk, 3);
 
 /**
- * Lets the leader search for missing chunks, and supports `holdfast admin fsck` (ADR 34).
+ * Lets the leader search for missing chunks and for its nodes, and supports `holdfast admin fsck` (ADR 34).
  *
  * @generated from service holdfast.chunk.v1.ChunkRecoveryService
  */
@@ -1130,6 +1170,16 @@ export const ChunkRecoveryService: GenService<{
     methodKind: "unary";
     input: typeof DescribeReplicasRequestSchema;
     output: typeof DescribeReplicasResponseSchema;
+  },
+  /**
+   * Makes a node that still reports to the leader of an earlier term reconnect. Errors: wrongCluster.
+   *
+   * @generated from rpc holdfast.chunk.v1.ChunkRecoveryService.AnnounceLeader
+   */
+  announceLeader: {
+    methodKind: "unary";
+    input: typeof AnnounceLeaderRequestSchema;
+    output: typeof AnnounceLeaderResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_chunk_v1_chunk, 4);
