@@ -280,7 +280,13 @@ export {
 } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
-export { fitsPutFiles, tinyFileBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./limits/small-files.ts";
+export {
+  batchReadLimits,
+  fitsPutFiles,
+  tinyFileBytesMax,
+  packedFileBytesMax,
+  stagedContentBytesMax,
+} from "./limits/small-files.ts";
 export { shareNumberOf } from "./share-number.ts";
 export {
   checkKey,

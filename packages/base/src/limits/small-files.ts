@@ -20,3 +20,6 @@ export const packedFileBytesMax = 128 * 1024;
 export function fitsPutFiles(itemCount: number, contentBytes: number): boolean {
   return itemCount <= 128 && contentBytes <= 900 * 1024;
 }
+
+/** The limits of one `GetFiles` request. */
+export const batchReadLimits = { filesMax: 256, bytesMax: 1024 * 1024 } as const;

@@ -27,6 +27,8 @@ export interface RemoteContent {
   readonly modifiedAtMs: number;
   /** The version that has this content. It is absent for a zip. */
   readonly file?: ListedVersion;
+  /** The content itself, if it has already arrived in a batch. */
+  readonly bytes?: Uint8Array | undefined;
 }
 
 /** Describes the content of a listed file. Throws `FinalError` if its content from an earlier time is missing. */
@@ -123,8 +125,9 @@ async function readResuming(
   session: Session,
   content: RemoteContent,
   signal: AbortSignal,
-  write: (part: Buffer, offsetBytes: number) => Promise<void>,
+  write: (part: Uint8Array, offsetBytes: number) => Promise<void>,
 ): Promise<void> {
+  if (content.bytes !== undefined) return write(content.bytes, 0);
   let offsetBytes = 0;
   const readRest = async (): Promise<void> => {
     if (offsetBytes >= content.sizeBytes) return;

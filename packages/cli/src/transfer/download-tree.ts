@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdir, stat, utimes } from "node:fs/promises";
 import { encodeFileTime, ignoreMissingFile, ignoreSystemError, keptModifiedAtMs, modifiedTimeOf } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { forEachConcurrently } from "@holdfast/runtime";
+import { createLimit, forEachConcurrently, type Limit } from "@holdfast/runtime";
 import { escapeNameWhole, safeLocalName } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { locally, localFailure } from "../local/local-failure.ts";
@@ -10,12 +10,14 @@ import { isLocalFolder } from "../local/local-folder.ts";
 import { isUnchanged } from "../local/plan.ts";
 import { SiblingNames } from "../local/sibling-names.ts";
 import { joinLocal } from "../local/walk-local.ts";
+import type { FileProgress } from "../progress.ts";
 import { childrenOf, findEntry, isFolder, joinPath, splitPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { contentOf, downloadFile } from "./download-file.ts";
 import { hasSameContent } from "./same-content.ts";
+import { SmallDownloads } from "./small-files.ts";
 import type { TransferReport } from "./transfer-report.ts";
-import { filesInFlightMax, timesOf } from "./upload-tree.ts";
+import { filesInFlightMax, smallFilesInFlightMax, timesOf } from "./upload-tree.ts";
 
 /** The settings that all files of one download share. */
 export interface TreeDownload {
@@ -38,11 +40,19 @@ export interface Wanted {
  * the download continues. See `TransferReport.failed` for the errors that end the command.
  */
 export async function downloadTree(download: TreeDownload, wanted: readonly Wanted[]): Promise<void> {
-  const options = { concurrencyMax: filesInFlightMax, signal: download.signal };
+  const smallFiles = new SmallDownloads(download.session, download.signal);
+  const limitFiles = createLimit(filesInFlightMax);
+  const options = { concurrencyMax: smallFilesInFlightMax, signal: download.signal };
   await forEachConcurrently(filesOf(download, wanted), options, async ({ file, folder }, signal) => {
-    await getFile({ ...download, signal }, file);
+    await getFile({ ...download, smallFiles, limitFiles, signal }, file);
     await folder?.release();
   });
+}
+
+interface FileDownload extends TreeDownload {
+  readonly smallFiles: SmallDownloads;
+  /** Limits the number of local files that are open, and with it the requests outside batches. */
+  readonly limitFiles: Limit;
 }
 
 interface FoundFile {
@@ -131,11 +141,11 @@ async function makeLocal(localPath: Buffer): Promise<boolean> {
   }
 }
 
-async function getFile(download: TreeDownload, wanted: Wanted): Promise<void> {
-  const { session, report, signal } = download;
+async function getFile(download: FileDownload, wanted: Wanted): Promise<void> {
+  const { session, report, smallFiles, limitFiles, signal } = download;
   const { entry, path, localPath } = wanted;
   const sizeBytes = Number(entry.sizeBytes);
-  let progress;
+  let progress: FileProgress | undefined;
   try {
     const content = contentOf(session, entry);
     report.noteEarlierVersion(wanted);
@@ -144,11 +154,14 @@ async function getFile(download: TreeDownload, wanted: Wanted): Promise<void> {
       there?.isFile() === true ? { sizeBytes: there.size, modifiedAtMs: keptModifiedAtMs(there.mtimeMs) } : undefined;
     const isSame =
       download.comparesContent && here !== undefined
-        ? await hasSameContent(download, localPath, entry)
+        ? await limitFiles(() => hasSameContent(download, localPath, entry), signal)
         : isUnchanged(timesOf(entry), here);
     if (isSame) return report.unchanged(wanted, sizeBytes);
-    progress = report.file(path, sizeBytes);
-    await downloadFile(session, content, { localPath, progress, signal });
+    const bytes = await smallFiles.tryGet(entry);
+    await limitFiles(async () => {
+      progress = report.file(path, sizeBytes);
+      await downloadFile(session, { ...content, bytes }, { localPath, progress, signal });
+    }, signal);
     report.done(wanted, sizeBytes);
   } catch (thrown) {
     progress?.failed();

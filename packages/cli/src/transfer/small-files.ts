@@ -1,58 +1,49 @@
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import {
-  fitsPutFiles,
-  ignoreSystemError,
-  isHoldfastError,
-  keptModifiedAtMs,
-  must,
-  packedFileBytesMax,
-} from "@holdfast/base";
-import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
+import { ignoreSystemError, keptModifiedAtMs, packedFileBytesMax, unreadableReason } from "@holdfast/base";
+import type {
+  CreateFolderRequestSchema,
+  GetFilesResponse,
+  PutFilesResponse,
+  SmallFileSchema,
+} from "@holdfast/proto/drive/v1/drive";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
+import { Batches, batchTimeoutMs } from "./batches.ts";
 import { conflictPolicies, requestIdFor, type StoredVersion, type UploadTarget } from "./upload-parts.ts";
 
-const gatherMs = 20;
-const timeoutMs = 60_000;
-
 type FolderRequest = MessageInitShape<typeof CreateFolderRequestSchema>;
+type WantedFile = Pick<Entry, "entryId" | "versionId">;
 
-/** The files and folders that have been collected for the next request. */
-interface Batch {
+interface PutRequest {
   readonly files: MessageInitShape<typeof SmallFileSchema>[];
   readonly folders: FolderRequest[];
-  sizeBytes: number;
-  readonly timer: NodeJS.Timeout;
-  /** Resolves to the server's response, or to undefined if the request failed. */
-  readonly answer: PromiseWithResolvers<PutFilesResponse | undefined>;
 }
 
 /**
- * Collects the small files and folders that are found within `gatherMs`, and sends them in one request. This class does
+ * Collects the small files and folders that are found close together, and sends them in one request. This class does
  * not report errors. If an item fails, the caller sends it again in a separate request with the same request id. That
  * separate request is retried, works with strict proxies, and reports its error.
  */
 export class SmallFiles {
-  readonly #session: Session;
-  readonly #signal: AbortSignal;
-  #batch: Batch | undefined;
-  /** Whether a batch has failed with a permanent error. If so, no more batches are sent. */
-  #isRefused = false;
+  readonly #batches: Batches<PutRequest, PutFilesResponse>;
 
   /**
    * `signal` must be the signal of the whole command. If the failure of an unrelated file could abort a batch, the
    * server might store files that the command does not count as uploaded.
    */
   constructor(session: Session, signal: AbortSignal) {
-    this.#signal = signal;
-    this.#session = session;
+    this.#batches = new Batches<PutRequest, PutFilesResponse>(
+      () => ({ files: [], folders: [] }),
+      (request) => session.drive.putFiles(request, { signal, timeoutMs: batchTimeoutMs }),
+    );
   }
 
   /** Tries to upload a file as part of a batch. Returns false if the caller must upload the file separately. */
   async tryPut(path: Buffer, found: Stats, target: UploadTarget): Promise<boolean> {
-    if (this.#isRefused || target.signal.aborted || !found.isFile() || found.size > packedFileBytesMax) return false;
+    if (this.#batches.isRefused || target.signal.aborted || !found.isFile() || found.size > packedFileBytesMax)
+      return false;
     const content = readUnchanged(path, found);
     if (content === undefined) return false;
     return (await this.tryPutContent(content, keptModifiedAtMs(found.mtimeMs), target)) !== undefined;
@@ -68,8 +59,11 @@ export class SmallFiles {
     target: UploadTarget,
   ): Promise<StoredVersion | undefined> {
     // A batch cannot carry a condition.
-    if (this.#isRefused || target.signal.aborted || target.ifVersionId !== undefined) return undefined;
-    const { files, answer } = this.#withRoomFor(content.length);
+    if (this.#batches.isRefused || target.signal.aborted || target.ifVersionId !== undefined) return undefined;
+    const {
+      request: { files },
+      answer,
+    } = this.#batches.withRoomFor(content.length);
     const position = files.length;
     const sha256 = hash("sha256", content, "buffer");
     files.push({
@@ -87,41 +81,42 @@ export class SmallFiles {
 
   /** Tries to create a folder as part of a batch. Returns undefined if the caller must create the folder separately. */
   async tryCreateFolder(request: FolderRequest, signal: AbortSignal): Promise<Entry | undefined> {
-    if (this.#isRefused || signal.aborted) return undefined;
-    const { folders, answer } = this.#withRoomFor(0);
+    if (this.#batches.isRefused || signal.aborted) return undefined;
+    const {
+      request: { folders },
+      answer,
+    } = this.#batches.withRoomFor(0);
     const position = folders.length;
     folders.push(request);
     return (await answer.promise)?.folderResults[position]?.entry;
   }
-
-  /** Returns a batch that can take one more item of this size. A full batch is sent first. */
-  #withRoomFor(sizeBytes: number): Batch {
-    if (this.#batch !== undefined && !hasRoomFor(this.#batch, sizeBytes)) this.#send();
-    this.#batch ??= {
-      files: [],
-      folders: [],
-      sizeBytes: 0,
-      timer: setTimeout(() => this.#send(), gatherMs),
-      answer: Promise.withResolvers(),
-    };
-    this.#batch.sizeBytes += sizeBytes;
-    return this.#batch;
-  }
-
-  #send(): void {
-    const { files, folders, timer, answer } = must(this.#batch, "only what was gathered is sent");
-    this.#batch = undefined;
-    clearTimeout(timer);
-    const sent = this.#session.drive.putFiles({ files, folders }, { signal: this.#signal, timeoutMs });
-    sent.then(answer.resolve, (error: unknown) => {
-      this.#isRefused ||= !isHoldfastError(error, "unavailable", "tooBusy");
-      answer.resolve(undefined);
-    });
-  }
 }
 
-function hasRoomFor({ files, folders, sizeBytes }: Batch, addedBytes: number): boolean {
-  return fitsPutFiles(files.length + folders.length + 1, sizeBytes + addedBytes);
+/**
+ * Downloads small files in batches. This class does not report errors. If a file fails, the caller requests it
+ * separately. That request is retried, works with older gateways, and reports its error.
+ */
+export class SmallDownloads {
+  readonly #batches: Batches<WantedFile[], GetFilesResponse>;
+
+  constructor(session: Session, signal: AbortSignal) {
+    this.#batches = new Batches<WantedFile[], GetFilesResponse>(
+      () => [],
+      (files) => session.drive.getFiles({ files, atMs: session.atMs }, { signal, timeoutMs: batchTimeoutMs }),
+    );
+  }
+
+  /** Tries to read a file as part of a batch. Returns undefined if the caller must download the file separately. */
+  async tryGet({ entryId, versionId, sizeBytes, unreadable }: Entry): Promise<Uint8Array | undefined> {
+    const isSmall = sizeBytes > 0n && sizeBytes <= packedFileBytesMax;
+    // An unreadable file would delay the other files of its batch.
+    if (this.#batches.isRefused || !isSmall || unreadableReason(unreadable) !== undefined) return undefined;
+    const { request: files, answer } = this.#batches.withRoomFor(Number(sizeBytes));
+    const position = files.length;
+    files.push({ entryId, versionId });
+    const result = (await answer.promise)?.results[position];
+    return result?.error === undefined ? result?.content : undefined;
+  }
 }
 
 /**

@@ -21,8 +21,8 @@ import type { UploadTarget } from "./upload-parts.ts";
  */
 export const filesInFlightMax = 16;
 
-/** The maximum number of small files that are uploaded at a time. It is enough to fill several batched requests. */
-const smallFilesInFlightMax = 512;
+/** The maximum number of small files that are transferred at a time. It is enough to fill several batched requests. */
+export const smallFilesInFlightMax = 512;
 
 /**
  * The maximum number of items that the local scan may find before they are uploaded. The limit is high because each

@@ -9,7 +9,7 @@ import {
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { gatewaysHeader, HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { parseRequestId, withClientRequestId } from "../fs/request-id.ts";
 import type { Gateway } from "../gateway.ts";
@@ -124,9 +124,12 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
     const { request, response } = exchange;
     response.setHeader("Cache-Control", "no-store");
     const served = methodByPath.get(request.url ?? "");
+    const isContent = served?.method === DriveService.method.getFiles;
     if (served !== undefined && isPlainUnary(exchange, served.method))
-      return serveUnary(exchange, { method: served.method, bytesMax: config.messageBytesMax }, (message, signal) =>
-        answer(deps, { exchange, served, request: message, signal }),
+      return serveUnary(
+        exchange,
+        { method: served.method, bytesMax: config.messageBytesMax, isContent },
+        (message, signal) => answer(deps, { exchange, served, request: message, signal }),
       );
     if (header(request, "expect") !== undefined) response.writeContinue();
     // Pause the request first. Otherwise, counting its bytes would consume the body before the library reads it.

@@ -44,8 +44,9 @@ const reachingOut: {
   search: () => [],
   listUploads: () => [],
   watch: () => [],
-  // This method reports refusals inside its response, so it has a separate test.
+  // These methods report refusals inside their responses, so they have separate tests.
   putFiles: () => [],
+  getFiles: () => [],
   createFolder: ({ outsideFolderId }) => [{ parentId: outsideFolderId, name: "x" }],
   moveEntry: ({ limitId, insideId, outsideFolderId, outsideFileId }) => [
     { entryId: outsideFileId, targetParentId: limitId },
@@ -205,6 +206,13 @@ describe("an app password that is limited to one folder", () => {
     for (const each of [results, folderResults])
       expect(each.map(({ error }) => error?.kind)).toEqual(files.map(() => ErrorKind.NOT_FOUND));
     expect(await everything()).toEqual(before);
+  });
+
+  test("cannot read files outside the folder with GetFiles", async () => {
+    const { results } = await clientOf(edge, DriveService, app).getFiles({
+      files: [{ entryId: places.outsideFileId }],
+    });
+    expect(results.map(({ error }) => error?.kind)).toEqual([ErrorKind.NOT_FOUND]);
   });
 
   test("cannot find items outside the folder by name, or see the folders above it", async () => {

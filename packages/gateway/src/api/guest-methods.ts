@@ -33,6 +33,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
   ...methodsNamed(DriveService, [
     "getEntry",
     "listFolder",
+    "getFiles",
     "getFileHashes",
     "getFileSha256",
     "search",

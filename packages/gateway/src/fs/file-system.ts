@@ -16,6 +16,7 @@ import { Locks } from "./locks.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
 import type { CommandOptions, RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
+import { readSmallFiles, type ReadResult, type WantedFile } from "./read-small-files.ts";
 import {
   clientIdOf,
   currentVersionId,
@@ -212,6 +213,11 @@ export class FileSystem {
    */
   async open(file: Ref, versionId = currentVersionId): Promise<OpenFile> {
     return openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
+  }
+
+  /** Reads whole files within `batchReadLimits`, and returns a result for each. Errors: invalidArgument, tooBusy. */
+  readSmallFiles(wanted: readonly WantedFile[]): Promise<ReadResult[]> {
+    return readSmallFiles(this.#deps, this.#requester, wanted);
   }
 
   /**

@@ -160,7 +160,7 @@ function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number
 }
 
 /** Without memory for reading ahead, a download continues with one piece of this size at a time. */
-const leanPieceBytes = 256 * 1024;
+export const leanPieceBytes = 256 * 1024;
 /**
  * A client with more downloads than this already keeps the nodes busy, so its downloads do not read several chunks
  * ahead.

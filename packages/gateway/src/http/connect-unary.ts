@@ -21,6 +21,13 @@ const utf8 = new TextDecoder();
 /** Answers a call. It may throw only `ConnectError`. */
 export type UnaryHandler = (request: Message, signal: AbortSignal) => Promise<Message>;
 
+interface UnaryCall {
+  readonly method: DescMethod;
+  readonly bytesMax: number;
+  /** Set if the response consists of file content, which is not compressed because that costs more than reading it. */
+  readonly isContent?: boolean;
+}
+
 /** Whether `serveUnary` can answer a request. Compressed requests and invalid headers are left to the library. */
 export function isPlainUnary({ request }: Exchange, method: DescMethod): boolean {
   const contentType = header(request, "content-type");
@@ -38,7 +45,7 @@ export function isPlainUnary({ request }: Exchange, method: DescMethod): boolean
  */
 export async function serveUnary(
   exchange: Exchange,
-  { method, bytesMax }: { readonly method: DescMethod; readonly bytesMax: number },
+  { method, bytesMax, isContent = false }: UnaryCall,
   handle: UnaryHandler,
 ): Promise<void> {
   const { request, response } = exchange;
@@ -54,7 +61,8 @@ export async function serveUnary(
     return send(response, codeToHttpStatus(thrown.code), "application/json", errorToJsonBytes(thrown, undefined));
   }
   let bytes = isBinary ? toBinary(method.output, answer) : Buffer.from(toJsonString(method.output, answer));
-  if (bytes.length >= compressedBytesMin && /(^|,)\s*gzip\s*(,|$)/.test(header(request, "accept-encoding") ?? "")) {
+  const acceptsGzip = /(^|,)\s*gzip\s*(,|$)/.test(header(request, "accept-encoding") ?? "");
+  if (bytes.length >= compressedBytesMin && acceptsGzip && !isContent) {
     bytes = await compress(bytes, { level: constants.Z_BEST_SPEED });
     response.setHeader("Content-Encoding", "gzip");
   }

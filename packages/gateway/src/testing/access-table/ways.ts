@@ -153,6 +153,10 @@ export const ways: readonly Way[] = [
     allFiles,
     fileRoute(({ olderVersionId }) => `content?version=${olderVersionId}`),
   ),
+  way("v", "many files' bytes", allFiles, ({ asker, entryId }) => callBatch(asker, "GetFiles", { entryId })),
+  way("h", "many files' older bytes", allFiles, ({ asker, entryId, olderVersionId: versionId }) =>
+    callBatch(asker, "GetFiles", { entryId, versionId }),
+  ),
   way("v", "hashes", allFiles, about("GetFileHashes")),
   way("v", "SHA-256", allFiles, about("GetFileSha256")),
   way("v", "replicas", allFiles, about("GetFileReplicas")),
@@ -180,10 +184,9 @@ export const ways: readonly Way[] = [
   ),
   way("a", "new file", folders, ({ asker, entryId }) => put(asker, { parentId: entryId, name: newName() })),
   way("a", "upload in parts", folders, ({ asker, entryId }) => upload(asker, { parentId: entryId, name: newName() })),
-  way("a", "many files", folders, async ({ asker, entryId }) => {
-    const answer = await asker.call("PutFiles", { files: [{ parentId: entryId, name: newName() }] });
-    return { ...answer, isServed: answer.isServed && !answer.body.includes('"error"') };
-  }),
+  way("a", "many files", folders, ({ asker, entryId }) =>
+    callBatch(asker, "PutFiles", { parentId: entryId, name: newName() }),
+  ),
 
   way("e", "replace", files, async (attempt) => put(attempt.asker, await addressOf(attempt))),
   way("e", "replace in parts", files, async (attempt) =>
@@ -233,6 +236,12 @@ export const ways: readonly Way[] = [
   way("p", "delete a version", files, about("PurgeVersion", olderVersion)),
   way("p", "delete permanently", all, about("PurgeEntry")),
 ];
+
+/** Sends a batch of one file, whose refusal is reported inside the response. */
+async function callBatch(asker: Asker, method: string, file: object): Promise<RawAnswer> {
+  const answer = await asker.call(method, { files: [file] });
+  return { ...answer, isServed: answer.isServed && !answer.body.includes('"error"') };
+}
 
 async function search({ asker, entryId, name }: Attempt): Promise<RawAnswer> {
   const answer = await asker.call("Search", { text: name, order: { by: 1 } });
