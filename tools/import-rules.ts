@@ -182,6 +182,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "ports.ts",
     "feed",
     ".",
+    "transfers",
     "write",
     "packs",
     "uploads",

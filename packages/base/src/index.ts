@@ -96,6 +96,25 @@ export {
   replicaDigest,
   subtractDigest,
 } from "./formats/bucket-digests.ts";
+export {
+  endOfRange,
+  gapsBetween,
+  sliceRanges,
+  wholeChunksOf,
+  withOffsets,
+  type ByteRange,
+} from "./bytes/byte-range.ts";
+export { firstBlockLength } from "./deltas/blocks.ts";
+export {
+  chooseSamples,
+  matchBlocks,
+  mergeMatches,
+  reverseMatch,
+  type HashedBlock,
+  type Match,
+} from "./deltas/matches.ts";
+export { planParts, segmentsOfPart } from "./deltas/plan.ts";
+export { deltaLimits, formatSegments, isStoredRange, parseSegments, type Segment } from "./deltas/segments.ts";
 export { ByteReader } from "./bytes/byte-reader.ts";
 export { ByteWriter } from "./bytes/byte-writer.ts";
 export { mebibyte } from "./byte-units.ts";

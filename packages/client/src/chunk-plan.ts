@@ -1,3 +1,4 @@
+import type { ByteRange } from "@holdfast/base";
 import type { ChunkLayout } from "@holdfast/proto/master/v1/content";
 
 /** The part of a file's byte range that lies in one chunk. */
@@ -12,11 +13,7 @@ export interface ChunkRead {
   readonly isWhole: boolean;
 }
 
-/** A range of bytes in a file. */
-export interface ByteRange {
-  readonly offsetBytes: number;
-  readonly lengthBytes: number;
-}
+export type { ByteRange };
 
 /** Splits a range into reads of single chunks, in order. Bytes beyond the end of the file are ignored. */
 export function planChunkReads(chunkLengthsBytes: readonly number[], range: ByteRange): ChunkRead[] {

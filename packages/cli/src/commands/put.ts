@@ -2,7 +2,7 @@ import { createReadStream, existsSync, type Stats } from "node:fs";
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import type { Readable } from "node:stream";
-import { formatBytes, handledElsewhere, HoldfastError, ignoreSystemError } from "@holdfast/base";
+import { deltaLimits, formatBytes, handledElsewhere, HoldfastError, ignoreSystemError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -144,6 +144,8 @@ async function putOne(
   const parentId = await parentIdOf(session, place);
   // A pipe such as <(command) has no size and can be read only once.
   if (!info.isFile()) return putStream(session, createReadStream(source), { ...place, remote, parentId }, context);
+  // Only a large file is compared with the file that it replaces.
+  const existing = info.size > deltaLimits.fileBytesMin ? await findEntry(session, remote) : undefined;
   const report = new TransferReport(context);
   const progress = report.file(name, info.size);
   const localPath = Buffer.from(source);
@@ -152,6 +154,7 @@ async function putOne(
       parentId,
       name,
       conflict: place.conflict,
+      existing,
       progress,
       signal: context.signal,
     });

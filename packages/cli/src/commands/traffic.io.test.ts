@@ -1,14 +1,15 @@
 /** Tests how many requests and bytes `get` and `put` need, and that they still work if a shortcut fails. */
 import { randomBytes } from "node:crypto";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import type { Command } from "../command.ts";
 import { startCountingProxy } from "../testing/counting-proxy.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
 import { get } from "./get.ts";
+import { put } from "./put.ts";
 
 const chunkSizeBytes = 512 * 1024;
 const cluster = await startHttpGateway({ chunkSizeBytes, gateway: { partSizeBytes: 2 * chunkSizeBytes } });
@@ -28,7 +29,7 @@ afterAll(async () => {
 const run = (command: Command, ...words: string[]) => proxy.measure(async () => command.run(words, recordedContext()));
 const countOf = (paths: readonly string[], pattern: RegExp) => paths.filter((one) => pattern.test(one)).length;
 /** Responds as version 0.2.0 does to the methods and routes that it lacks. */
-const asOldGateway = (url: string) => (/GetFiles$/.test(url) ? 404 : undefined);
+const asOldGateway = (url: string) => (/GetFiles$|GetFileBlocks$|\/ranges\?|\/deltas\//.test(url) ? 404 : undefined);
 
 test.each([
   ["in batches", () => undefined, 1],
@@ -43,4 +44,117 @@ test.each([
   expect(countOf(paths, /GetFiles$/)).toBeLessThan(30);
   for (const [number, bytes] of contents.entries())
     expect(bytes.equals(await readFile(path.join(directory, name, String(number))))).toBe(true);
+});
+
+const base = randomBytes(8 * chunkSizeBytes + 1000);
+/** Replaces some bytes with random ones. */
+const edit = (bytes: Buffer, at: number, removedBytes: number, addedBytes: number) =>
+  Buffer.concat([bytes.subarray(0, at), randomBytes(addedBytes), bytes.subarray(at + removedBytes)]);
+const inserted = edit(base, 1_200_000, 0, 10_000);
+let fileCount = 0;
+
+/** Stores a file and writes a local one. `send` transfers one over the other, and checks the result. */
+async function prepare(command: Command, before: Buffer, after: Buffer) {
+  const name = `file-${fileCount++}`;
+  const localPath = path.join(directory, name);
+  const entryId = await cluster.store(name, command === put ? before : after);
+  await writeFile(localPath, command === put ? after : before);
+  const words = command === put ? [localPath, `/${name}`] : ["--checksum", `/${name}`, localPath];
+  const send = async () => {
+    const traffic = await run(command, ...words);
+    const result = command === put ? await (await cluster.get(entryId)).bytes() : await readFile(localPath);
+    expect(after.equals(result)).toBe(true);
+    return traffic;
+  };
+  return { name, localPath, entryId: BigInt(entryId), send };
+}
+
+describe.each([
+  ["get", get],
+  ["put", put],
+])("%s over a large file", (_name, command) => {
+  test.each([
+    ["an overwrite", base, edit(base, 1_200_000, 10_000, 10_000)],
+    ["an insertion", base, inserted],
+    ["a deletion", base, edit(base, 0, 700_000, 0)],
+    ["appending", base, edit(base, base.length, 0, 10_000)],
+    ["two distant insertions", base, edit(edit(base, 4_000_000, 0, 500), 100, 0, 500)],
+    ["an edit of a file with one chunk", base.subarray(0, 400_000), edit(base.subarray(0, 400_000), 9000, 0, 1)],
+  ])("transfers little after %s", async (_edit, before, after) => {
+    const { bytes } = await (await prepare(command, before, after)).send();
+    expect(bytes).toBeLessThan(250_000);
+  });
+
+  test("compares only samples of an unrelated file", async () => {
+    const { bytes, paths } = await (
+      await prepare(command, randomBytes(17 * 2 ** 20), randomBytes(17 * 2 ** 20))
+    ).send();
+    expect([countOf(paths, /GetFileBlocks$/), countOf(paths, /ranges|deltas/)]).toEqual([8, 0]);
+    expect(bytes).toBeLessThan(17.1 * 2 ** 20);
+  });
+
+  test.each([
+    ["version 0.2.0 cannot list blocks", asOldGateway],
+    [
+      "a gateway of version 0.2.0 takes over",
+      (url: string) => (url.endsWith("Blocks") ? undefined : asOldGateway(url)),
+    ],
+  ])("transfers the whole file if %s", async (_reason, intercept) => {
+    const { send } = await prepare(command, base, inserted);
+    proxy.intercept = intercept;
+    expect((await send()).bytes).toBeGreaterThan(base.length);
+  });
+});
+
+/** Runs `change` once, before the first request whose URL matches. */
+function beforeFirst(pattern: RegExp, change: () => Promise<unknown>): void {
+  let changed: Promise<unknown> | undefined;
+  proxy.intercept = async (url) => void (pattern.test(url) && (await (changed ??= change())));
+}
+
+test.each([
+  ["changes", edit(base, 0, 1, 1).fill(0, 0, 99)],
+  ["shrinks", base.subarray(0, 100)],
+])("get downloads the whole file if the local file %s after the comparison", async (_change, changed) => {
+  const { localPath, send } = await prepare(get, base, inserted);
+  beforeFirst(/\/ranges/, () => writeFile(localPath, changed));
+  expect((await send()).bytes).toBeGreaterThan(base.length);
+});
+
+test("put sends the whole file if its base is deleted after the comparison", async () => {
+  const { name, localPath, entryId } = await prepare(put, base, inserted);
+  const files = cluster.gateway.files(cluster.caller, cluster.scope());
+  beforeFirst(/\/deltas/, () => files.remove({ id: entryId }, { isPermanent: true }));
+  await run(put, localPath, `/${name}`);
+  await run(get, `/${name}`, `${localPath}.stored`);
+  expect(inserted.equals(await readFile(`${localPath}.stored`))).toBe(true);
+});
+
+test("put stores what it has read if the local file changes after the comparison", async () => {
+  const { name, localPath, entryId } = await prepare(put, base, inserted);
+  const changed = edit(edit(inserted, 100, 9, 9), 1_100_000, 9, 9);
+  beforeFirst(/StartUpload$/, () => writeFile(localPath, changed));
+  await expect(run(put, localPath, `/${name}`)).rejects.toThrow("was modified during the upload");
+  expect(changed.equals(await (await cluster.get(String(entryId))).bytes())).toBe(true);
+});
+
+test("put starts again with smaller parts if a proxy accepts a short delta and then refuses a part", async () => {
+  const { send } = await prepare(put, base, edit(base, 2_000_000, 0, 2_000_000));
+  proxy.intercept = (_url, bodyBytes) => (bodyBytes > 600_000 ? 413 : undefined);
+  expect((await send()).bytes).toBeLessThan(base.length + 2_000_000);
+});
+
+test("put does not resume an interrupted delta that has more parts than the whole file", async () => {
+  const large = randomBytes(17 * chunkSizeBytes);
+  const { send } = await prepare(put, large, edit(edit(large, 3_300_000, 0, 9), 600_000, 0, 9));
+  proxy.intercept = (url) => (url.endsWith("CommitUpload") ? 401 : undefined);
+  await expect(send()).rejects.toThrow("To resume");
+  proxy.intercept = asOldGateway;
+  expect(countOf((await send()).paths, /AbortUpload$/)).toBe(1);
+});
+
+test("put of identical content sends no content and creates no version", async () => {
+  const { entryId, send } = await prepare(put, base, base);
+  expect((await send()).bytes).toBeLessThan(20_000);
+  expect(await cluster.gateway.files(cluster.caller, cluster.scope()).listVersions(entryId)).toHaveLength(1);
 });

@@ -1,5 +1,5 @@
 import type { FileHandle } from "node:fs/promises";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, type ByteRange } from "@holdfast/base";
 
 /** Reads a file or a stream from start to end, in pieces whose size the caller chooses. */
 export interface ByteReader {
@@ -9,6 +9,23 @@ export interface ByteReader {
   read(lengthBytes: number): Promise<Uint8Array>;
   /** Puts back the bytes that were read last, so that the next `read` returns them again. */
   unread(bytes: Uint8Array): void;
+  /** Returns to the start of the input. A stream does not have this function. */
+  readonly rewind?: () => void;
+}
+
+/** Reads a range of a file. Throws `precondition` if the file has shrunk. */
+export async function readRange(file: FileHandle, { offsetBytes, lengthBytes }: ByteRange): Promise<Uint8Array> {
+  const bytes = Buffer.allocUnsafe(lengthBytes);
+  for (let filledBytes = 0; filledBytes < lengthBytes;) {
+    const { bytesRead } = await file.read(bytes, filledBytes, lengthBytes - filledBytes, offsetBytes + filledBytes);
+    if (bytesRead === 0)
+      throw new HoldfastError(
+        "precondition",
+        "The local file was truncated during the upload, so it was not stored. Try again.",
+      );
+    filledBytes += bytesRead;
+  }
+  return bytes;
 }
 
 /** Reads a file of a known size. Throws `precondition` if the file shrinks while it is being read. */
@@ -17,22 +34,15 @@ export function readerOfFile(file: FileHandle, sizeBytes: number): ByteReader {
   return {
     sizeBytes,
     async read(lengthBytes) {
-      const bytes = Buffer.allocUnsafe(Math.min(lengthBytes, sizeBytes - offsetBytes));
-      for (let filledBytes = 0; filledBytes < bytes.length;) {
-        const place = offsetBytes + filledBytes;
-        const { bytesRead } = await file.read(bytes, filledBytes, bytes.length - filledBytes, place);
-        if (bytesRead === 0)
-          throw new HoldfastError(
-            "precondition",
-            "The local file was truncated during the upload, so it was not stored. Try again.",
-          );
-        filledBytes += bytesRead;
-      }
+      const bytes = await readRange(file, { offsetBytes, lengthBytes: Math.min(lengthBytes, sizeBytes - offsetBytes) });
       offsetBytes += bytes.length;
       return bytes;
     },
     unread(bytes) {
       offsetBytes -= bytes.length;
+    },
+    rewind() {
+      offsetBytes = 0;
     },
   };
 }

@@ -1,6 +1,20 @@
+import { constants } from "node:fs";
 import { lstat, open, rename, rm, type FileHandle } from "node:fs/promises";
 import type { Writable } from "node:stream";
-import { encodeFileTime, HoldfastError, ignoreMissingFile, ignoreSystemError, modifiedTimeOf } from "@holdfast/base";
+import {
+  deltaLimits,
+  encodeFileTime,
+  formatSegments,
+  gapsBetween,
+  HoldfastError,
+  ignoreHoldfastError,
+  ignoreMissingFile,
+  ignoreSystemError,
+  mebibyte,
+  modifiedTimeOf,
+  sliceRanges,
+  sumOf,
+} from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { RangeVerifier } from "@holdfast/runtime/hashes";
 import { displayPath } from "../local/escaped-name.ts";
@@ -10,10 +24,15 @@ import { temporaryPathBeside } from "../local/walk-local.ts";
 import { requireContent } from "../past-entries.ts";
 import type { FileProgress } from "../progress.ts";
 import type { Session } from "../session.ts";
+import { readRange } from "./byte-reader.ts";
+import { findMatches } from "./find-matches.ts";
 import { sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
-import { fetchHashedRanges } from "./same-content.ts";
+import { beginsWith, fetchHashedRanges } from "./same-content.ts";
 import { checkAfterFailure, requireWorthTrying, type ListedVersion } from "./unreadable.ts";
+
+/** The size of the pieces in which a local file is copied. */
+const copiedBytesMax = 4 * mebibyte;
 
 /** Content on the server that never changes, which is either a version of a file or a zip file. */
 export interface RemoteContent {
@@ -32,16 +51,20 @@ export interface RemoteContent {
 }
 
 /** Describes the content of a listed file. Throws `FinalError` if its content from an earlier time is missing. */
-export function contentOf({ atMs }: Session, entry: Entry): RemoteContent {
+export function contentOf(session: Session, entry: Entry): RemoteContent {
   requireContent(entry);
   return {
     name: entry.name,
-    address: `/api/v1/files/${entry.entryId}/content?version=${entry.versionId}${atMs === undefined ? "" : `&at=${atMs}`}`,
+    address: addressOf(session, entry, "content"),
     sizeBytes: Number(entry.sizeBytes),
     sha256: entry.sha256,
     modifiedAtMs: encodeFileTime(modifiedTimeOf(entry)),
     file: entry,
   };
+}
+
+function addressOf({ atMs }: Session, { entryId, versionId }: ListedVersion, resource: "content" | "ranges"): string {
+  return `/api/v1/files/${entryId}/${resource}?version=${versionId}${atMs === undefined ? "" : `&at=${atMs}`}`;
 }
 
 /** Where a download is saved, and how it reports progress and is cancelled. */
@@ -55,31 +78,21 @@ export interface DownloadTarget {
  * Downloads to a temporary file next to the target and then renames that file, so that an unfinished file never has the
  * final name. The download resumes if the connection breaks. A file is verified before the rename. Throws
  * `nameTaken` if the target exists and is not a regular file, because the rename would replace even a symbolic
- * link or `/dev/null`.
+ * link or `/dev/null`. If a large file is replaced, only the ranges that it lacks are downloaded.
  */
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
-  const { localPath, progress, signal } = target;
+  const { localPath, progress } = target;
   if (content.file !== undefined) requireWorthTrying(session, content.file);
-  const verifier = await verifierOf(session, content, signal);
   const temporary = temporaryPathBeside(localPath);
   const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "written", work);
   const replaced = await onDisk(() => lstat(localPath).catch(ignoreMissingFile));
   if (replaced?.isFile() === false)
     throw new HoldfastError("nameTaken", `${displayPath(localPath)} is not a regular file, so it was not replaced.`);
   // A private file must not become readable by others.
-  const file = await onDisk(() => open(temporary, "wx", replaced && replaced.mode & 0o777));
+  const file = await onDisk(() => open(temporary, "wx+", replaced && replaced.mode & 0o777));
   try {
-    await readResuming(session, content, signal, async (part, offsetBytes) => {
-      await onDisk(() => writeFully(file, part, offsetBytes));
-      verifier?.update(part);
-      progress.add(part.length);
-    });
-    if (verifier?.isMatch === false) {
-      throw new HoldfastError(
-        "checksumMismatch",
-        `${content.name} does not match its checksum, so it was not saved. Try again. If the error persists, the stored file may be damaged, so tell your administrator.`,
-      );
-    }
+    const isBuilt = replaced !== undefined && (await tryDelta(session, content, target, file));
+    if (!isBuilt) await downloadWhole(session, content, target, file);
     await onDisk(async () => {
       await file.utimes(new Date(), fileTime(content.modifiedAtMs));
       // Otherwise, a power failure could leave neither the old content nor the new one.
@@ -94,6 +107,79 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     await rm(temporary, { force: true }).catch(ignoreSystemError);
     throw error;
   }
+}
+
+async function downloadWhole(
+  session: Session,
+  content: RemoteContent,
+  { localPath, progress, signal }: DownloadTarget,
+  file: FileHandle,
+): Promise<void> {
+  const verifier = await verifierOf(session, content, signal);
+  await readResuming(session, content, signal, async (part, offsetBytes) => {
+    await locally(localPath, "written", () => writeFully(file, part, offsetBytes));
+    verifier?.update(part);
+    progress.add(part.length);
+  });
+  if (verifier?.isMatch === false) {
+    throw new HoldfastError(
+      "checksumMismatch",
+      `${content.name} does not match its checksum, so it was not saved. Try again. If the error persists, the stored file may be damaged, so tell your administrator.`,
+    );
+  }
+}
+
+/**
+ * Builds the content in `file` from the local file that it replaces and the ranges that this base lacks, and verifies
+ * the result. Returns false if that fails for any reason. The caller then downloads the whole file, which reports any
+ * lasting error.
+ */
+async function tryDelta(
+  session: Session,
+  content: RemoteContent,
+  target: DownloadTarget,
+  file: FileHandle,
+): Promise<boolean> {
+  const { localPath, progress, signal } = target;
+  const { file: version, sizeBytes } = content;
+  if (version === undefined || sizeBytes <= deltaLimits.fileBytesMin) return false;
+  let writtenBytes = 0;
+  const write = async (bytes: Uint8Array, offsetBytes: number): Promise<void> => {
+    await writeFully(file, bytes, offsetBytes);
+    writtenBytes += bytes.length;
+    progress.add(bytes.length);
+  };
+  const build = async (): Promise<boolean> => {
+    await using base = await open(localPath, constants.O_RDONLY | constants.O_NONBLOCK);
+    const local = { file: base, sizeBytes: (await base.stat()).size };
+    const found = await findMatches({ session, signal, local, remote: { ...version, sizeBytes }, base: "local" });
+    if (found === undefined) return false;
+    const missing = gapsBetween(found.matches, sizeBytes);
+    while (missing.length > 0) {
+      const ranges = missing.splice(0, deltaLimits.segmentsMax);
+      const address = `${addressOf(session, version, "ranges")}&segments=${formatSegments(ranges)}`;
+      const joined = { ...content, address, sizeBytes: sumOf(ranges, ({ lengthBytes }) => lengthBytes) };
+      await readResuming(session, joined, signal, async (part, offsetBytes) => {
+        let rest = part;
+        for (const range of sliceRanges(ranges, { offsetBytes, lengthBytes: part.length })) {
+          await write(rest.subarray(0, range.lengthBytes), range.offsetBytes);
+          rest = rest.subarray(range.lengthBytes);
+        }
+      });
+    }
+    for (const { offsetBytes, lengthBytes, baseOffsetBytes } of found.matches)
+      for (let doneBytes = 0; doneBytes < lengthBytes && !signal.aborted; doneBytes += copiedBytesMax) {
+        const piece = {
+          offsetBytes: baseOffsetBytes + doneBytes,
+          lengthBytes: Math.min(copiedBytesMax, lengthBytes - doneBytes),
+        };
+        await write(await readRange(base, piece), offsetBytes + doneBytes);
+      }
+    return !signal.aborted && beginsWith(file, found.chunks);
+  };
+  if (await build().catch(ignoreSystemError).catch(ignoreHoldfastError)) return true;
+  progress.add(-writtenBytes);
+  return false;
 }
 
 /**

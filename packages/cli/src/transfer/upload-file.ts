@@ -3,6 +3,7 @@ import { open } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { HoldfastError, isHoldfastError, keptModifiedAtMs, toHex } from "@holdfast/base";
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { HashedRange } from "@holdfast/runtime/hashes";
 import { displayPath } from "../local/escaped-name.ts";
 import { locally } from "../local/local-failure.ts";
@@ -12,6 +13,7 @@ import { type ByteReader, readerOfFile, readerOfStream } from "./byte-reader.ts"
 import { BodyRefusedError, readAll, sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
 import { beginsWith, hashedRange } from "./same-content.ts";
+import { findDelta } from "./upload-delta.ts";
 import { openUploadMemory } from "./upload-memory.ts";
 import { putInParts, requestIdFor, type StoredVersion, type Upload, type UploadTarget } from "./upload-parts.ts";
 
@@ -21,7 +23,7 @@ const singleRequestMaxBytes = 8 * 1024 * 1024;
 /**
  * Uploads a local file. A small file is sent in one request. A larger file is sent in parts, so that the upload can
  * continue if a gateway or master fails. If the command is interrupted (see `isInterruption`), the next call for the
- * same file sends only the missing parts.
+ * same file sends only the missing parts. If `existing` is a large file that is replaced, only the changes are sent.
  *
  * Throws the server's errors, or `precondition` if the file changes during the upload. If data was only appended, as
  * happens with a log file, the bytes that were read are still stored.
@@ -29,7 +31,7 @@ const singleRequestMaxBytes = 8 * 1024 * 1024;
 export async function uploadFile(
   session: Session,
   localPath: Buffer,
-  target: UploadTarget & { readonly progress: FileProgress },
+  target: UploadTarget & { readonly progress: FileProgress; readonly existing?: Entry | undefined },
 ): Promise<void> {
   const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "read", work);
   // Use O_NONBLOCK, because if the path is a named pipe, `open` would otherwise wait for a writer.
@@ -58,7 +60,11 @@ export async function uploadFile(
         `${changed} It was not stored. Upload it again when it has stopped changing.`,
       );
     };
-    await upload({ session, target, onStored, modifiedAtMs, memory, requireUnchanged }, source);
+    const { existing, conflict, signal } = target;
+    const local = { file, sizeBytes: before.size };
+    const isReplacing = existing?.kind === EntryKind.FILE && conflict === "replace";
+    const delta = isReplacing ? await onDisk(() => findDelta({ session, signal, local }, existing)) : undefined;
+    await upload({ session, target, onStored, modifiedAtMs, memory, delta, requireUnchanged }, source);
     target.progress.done();
     const after = await file.stat();
     if (before.size === after.size && before.mtimeMs === after.mtimeMs) return;
@@ -83,7 +89,8 @@ export async function uploadStream(session: Session, source: Readable, target: U
 export async function upload(work: Upload, source: ByteReader): Promise<StoredVersion> {
   const { bodyLimit } = work.session;
   for (;;) {
-    const whole = await readWhole(source, Math.min(singleRequestMaxBytes, bodyLimit.bytesMax));
+    const wholeBytesMax = Math.min(singleRequestMaxBytes, bodyLimit.bytesMax);
+    const whole = work.delta === undefined ? await readWhole(source, wholeBytesMax) : undefined;
     try {
       return await (whole === undefined ? putInParts(work, source) : putWhole(work, whole));
     } catch (error) {

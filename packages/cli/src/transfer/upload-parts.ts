@@ -16,6 +16,7 @@ import type { ByteReader } from "./byte-reader.ts";
 import { BodyRefusedError, readAll, sendBytes } from "./http-bytes.ts";
 import { newRequestId, withRetries } from "./retry.ts";
 import { hashedRange } from "./same-content.ts";
+import { encodePart, partLengthsOf, type UploadDelta } from "./upload-delta.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 const partsInFlightMax = 4;
@@ -45,7 +46,7 @@ export interface StoredVersion {
 export interface Upload {
   readonly session: Session;
   readonly target: UploadTarget;
-  /** Called with the number of bytes each time the server has stored more data. */
+  /** Called with the number of bytes each time the server has stored more data. It is negative after a restart. */
   readonly onStored: (bytes: number) => void;
   /**
    * The file's modification time. It is undefined for a stream, in which case the server uses the time of the upload.
@@ -56,6 +57,8 @@ export interface Upload {
    * second time.
    */
   readonly memory?: UploadMemory;
+  /** If set, parts refer to the ranges that the server already has, instead of repeating their bytes. */
+  readonly delta?: UploadDelta | undefined;
   /** Called with the hashes of the uploaded ranges before the upload is committed. Throws if the source has changed. */
   readonly requireUnchanged?: (ranges: readonly HashedRange[]) => Promise<void>;
 }
@@ -81,14 +84,29 @@ interface BegunUpload {
 }
 
 /** Finds the upload that an earlier run of the same command started, if the server still has it. */
-async function recall({ session, target, memory }: Upload): Promise<BegunUpload | undefined> {
+async function recall(
+  { session, target, memory, delta }: Upload,
+  source: ByteReader,
+): Promise<BegunUpload | undefined> {
   const uploadId = await memory?.recall();
   if (uploadId === undefined) return undefined;
   const ask = () => session.drive.getUpload({ uploadId });
   const { upload } = (await withRetries(ask, target.signal).catch(ignoringKinds("notFound"))) ?? {};
   if (upload === undefined) return undefined;
-  const stored = upload.parts.map(({ part, sha256 }) => [part, toHex(sha256)] as const);
-  return { uploadId, partSizeBytes: upload.partSizeBytes, storedSha256: new Map(stored) };
+  const { partSizeBytes, parts } = upload;
+  const partCount =
+    (delta && partLengthsOf(delta, partSizeBytes))?.length ?? Math.ceil((source.sizeBytes ?? Infinity) / partSizeBytes);
+  // The earlier run may have split the file differently. Parts can be replaced, but surplus ones cannot be removed.
+  if (parts.some(({ part }) => part >= partCount)) {
+    await abort(session, uploadId);
+    return undefined;
+  }
+  return { uploadId, partSizeBytes, storedSha256: new Map(parts.map(({ part, sha256 }) => [part, toHex(sha256)])) };
+}
+
+/** Aborting only frees the space sooner. If it fails, the upload expires automatically. */
+async function abort(session: Session, uploadId: string): Promise<void> {
+  await session.drive.abortUpload({ uploadId }).catch(ignoreHoldfastError);
 }
 
 async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
@@ -113,21 +131,43 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
 
 /**
  * Uploads a source in parts, resuming an earlier upload if there is one. Throws the server's errors. Throws
- * `BodyRefusedError` only if a proxy refuses the first part, and the source can then be read again from its start.
+ * `BodyRefusedError` only if the source can be read again from its start.
  */
 export async function putInParts(work: Upload, source: ByteReader): Promise<StoredVersion> {
   const { session, target, onStored, memory } = work;
-  const { uploadId, partSizeBytes, storedSha256 } = (await recall(work)) ?? (await start(work, source));
+  const { uploadId, partSizeBytes, storedSha256 } = (await recall(work, source)) ?? (await start(work, source));
+  let { delta } = work;
+  const partLengths = delta && partLengthsOf(delta, partSizeBytes);
+  const lengthOf = (part: number): number => partLengths?.[part] ?? partSizeBytes;
   let sizeBytes = 0;
   const ranges: HashedRange[] = [];
-  const putPart = async ({ part, bytes }: Part, signal: AbortSignal): Promise<void> => {
+  /** The hash of each part on the server. It differs from the part's SHA-256 if the part shares its chunks. */
+  const storedHashes: Uint8Array[] = [];
+  const putPart = async ({ part, offsetBytes, bytes }: Part, signal: AbortSignal): Promise<void> => {
     const range = hashedRange(bytes);
     ranges[part] = range;
+    storedHashes[part] = range.digest;
     const sha256 = toHex(range.digest);
-    const path = `/api/v1/uploads/${uploadId}/parts/${part}`;
-    const request = { method: "PUT", path, headers: { "X-Content-SHA256": sha256 }, body: bytes, signal } as const;
-    if (storedSha256.get(part) !== sha256)
-      await withRetries(async () => readAll(await sendBytes(session.profile, request)), signal);
+    const send = async (resource: string, body: Uint8Array): Promise<string> => {
+      const [path, headers] = [`/api/v1/uploads/${uploadId}/${resource}`, { "X-Content-SHA256": sha256 }];
+      return readAll(await sendBytes(session.profile, { method: "PUT", path, headers, body, signal }));
+    };
+    const tryDelta = async (): Promise<boolean> => {
+      const encoded = delta && encodePart(delta, { offsetBytes, bytes });
+      if (encoded === undefined) return false;
+      try {
+        const answer = JSON.parse(await send(`deltas/${part}?${encoded.query}`, encoded.body)) as { sha256: string };
+        storedHashes[part] = Buffer.from(answer.sha256, "hex");
+        return true;
+      } catch (error) {
+        if (!isHoldfastError(error)) throw error;
+        // The base may be gone, or the gateway may be too old. Any other lasting error occurs again for the bytes.
+        if (!isInterruption(error)) delta = undefined;
+        return false;
+      }
+    };
+    if (storedSha256.get(part) !== sha256 && !(await tryDelta()))
+      await withRetries(() => send(`parts/${part}`, bytes), signal);
     sizeBytes += bytes.length;
     onStored(bytes.length);
   };
@@ -135,17 +175,25 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<Stor
     const options = { concurrencyMax: partsInFlightMax, signal: target.signal };
     // Send the first part before reading any more, to find out whether a proxy accepts parts of this size. If the proxy
     // refuses, the part can still be put back, even if the source is a stream.
-    const first = await source.read(partSizeBytes);
-    await putPart({ part: 0, bytes: first }, target.signal).catch((error: unknown) => {
+    const first = await source.read(lengthOf(0));
+    await putPart({ part: 0, offsetBytes: 0, bytes: first }, target.signal).catch((error: unknown) => {
       source.unread(first);
       throw error;
     });
-    await forEachConcurrently(partsAfterFirst(source, partSizeBytes), options, putPart).catch(failWithoutRetry);
+    await forEachConcurrently(partsAfterFirst(source, first.length, lengthOf), options, putPart).catch(
+      (error: unknown) => {
+        // The first part of a delta can be much smaller than a later one, so a file starts again instead of failing.
+        if (!(error instanceof BodyRefusedError) || source.rewind === undefined) failWithoutRetry(error);
+        source.rewind();
+        onStored(-sizeBytes);
+        throw error;
+      },
+    );
     await work.requireUnchanged?.(ranges);
     // The part hashes let the server notice if another run of the same command has replaced a part. The hashes are
     // omitted if they would make the request too large for a proxy.
     const passesProxy = ranges.length * listedPartBytes <= session.bodyLimit.bytesMax;
-    const partSha256s = passesProxy ? ranges.map(({ digest }) => digest) : [];
+    const partSha256s = passesProxy ? storedHashes : [];
     const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s };
     const { entry } = await withRetries(() => session.drive.commitUpload(whole), target.signal);
     await memory?.forget();
@@ -153,16 +201,15 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<Stor
   } catch (error) {
     if (memory !== undefined && isInterruption(error)) throw error;
     await memory?.forget();
-    // Aborting only frees the space sooner. If it fails, the upload expires automatically.
-    await session.drive.abortUpload({ uploadId }).catch(ignoreHoldfastError);
+    await abort(session, uploadId);
     throw error;
   }
 }
 
 /**
  * Rethrows an error from any part except the first, replacing a `BodyRefusedError` with an ordinary error. The caller
- * would respond to `BodyRefusedError` by starting again. The earlier parts cannot be read a second time, so only the
- * end of the file would be stored.
+ * would respond to `BodyRefusedError` by starting again. The earlier parts of a stream cannot be read a second time,
+ * so only the end of the file would be stored.
  */
 function failWithoutRetry(error: unknown): never {
   if (!(error instanceof BodyRefusedError)) throw error;
@@ -175,13 +222,19 @@ function failWithoutRetry(error: unknown): never {
 
 interface Part {
   readonly part: number;
+  readonly offsetBytes: number;
   readonly bytes: Uint8Array;
 }
 
-async function* partsAfterFirst(source: ByteReader, partSizeBytes: number): AsyncGenerator<Part> {
-  for (let part = 1; ; part++) {
-    const bytes = await source.read(partSizeBytes);
+async function* partsAfterFirst(
+  source: ByteReader,
+  firstBytes: number,
+  lengthOf: (part: number) => number,
+): AsyncGenerator<Part> {
+  for (let part = 1, offsetBytes = firstBytes; ; part++) {
+    const bytes = await source.read(lengthOf(part));
     if (bytes.length === 0) return;
-    yield { part, bytes };
+    yield { part, offsetBytes, bytes };
+    offsetBytes += bytes.length;
   }
 }

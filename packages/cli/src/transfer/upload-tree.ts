@@ -188,7 +188,7 @@ async function putFile(
     } else
       await upload.limitFileRequests(async () => {
         progress = report.file(subject.path, size);
-        await uploadFile(session, path, { ...target, progress });
+        await uploadFile(session, path, { ...target, progress, existing: there });
       }, signal);
     report.done(subject, size);
   } catch (thrown) {

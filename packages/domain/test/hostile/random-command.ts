@@ -89,7 +89,8 @@ function randomFields(schema: DescMessage, source: Source): Fields {
 
 /** The probability that an optional field is set. Conditions are rare, because they mostly fail. */
 function presenceOf(schema: DescMessage, name: string): number {
-  if (/^if[A-Z]|[cC]onditions$|^extent$|^inlineCrc32$|^wholeFile$|^clientChecksums$|^shared$/.test(name)) return 0.02;
+  if (/^if[A-Z]|[cC]onditions$|^extent$|^inlineCrc32$|^wholeFile$|^clientChecksums$/.test(name)) return 0.02;
+  if (name === "shared") return 0.2;
   if (name === "object") return schema.name.includes("Multipart") ? 1 : 0.25;
   if (name === "lock" && schema.name === "SetObjectLock") return 1;
   if (["pieceName", "etag", "target", "upload", "versioning", "file", "settings", "terms"].includes(name)) return 1;
@@ -101,8 +102,9 @@ function lengthOf(name: string, random: SeededRandom): number {
   return ["chunks", "partSha256s", "granteeIds"].includes(name) ? 0 : random.pick([1, 1, 1, 2]);
 }
 
-/** Gives a command content that no other file has, inline or in chunks. */
+/** Gives a command content that no other file has, inline or in chunks, unless it shares the chunks of a version. */
 function withContent(fields: Fields, { random, world }: Source): Fields {
+  if (typeof fields["shared"] === "object") return { ...fields, shared: { ...fields["shared"], first: 0, count: 2 } };
   const isInline = "sizeBytes" in fields && random.chance(0.8);
   const lengthBytes = isInline ? random.pick([0, 40, 40, 40, 600]) : 1500;
   const inlineContent = random.bytes(isInline ? lengthBytes : 0);

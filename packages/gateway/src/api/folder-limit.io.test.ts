@@ -61,6 +61,7 @@ const reachingOut: {
   getCopy: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
   listVersions: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileHashes: ({ outsideFileId }) => [{ entryId: outsideFileId }],
+  getFileBlocks: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileSha256: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileReplicas: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getUsageBreakdown: () => [{}],
@@ -234,6 +235,7 @@ describe("an app password that is limited to one folder", () => {
     const owners = (await (await archive([outsideFolderId], edge.bearer)).json()) as { address: string };
     expect([
       await ask(`/files/${outsideFileId}/content`),
+      await ask(`/files/${outsideFileId}/ranges?segments=0-0`),
       await ask(`/files/${outsideFileId}/thumbnail`),
       await ask(`/files/${outsideFileId}/tags`),
       await ask(`/files/${outsideFileId}/text`),
@@ -242,7 +244,7 @@ describe("an app password that is limited to one folder", () => {
       (await archive([insideId, outsideFileId], headers)).status,
       (await fetch(edge.origin + owners.address, { headers })).status,
       (await fetch(edge.origin + owners.address, { headers: edge.bearer })).status,
-    ]).toEqual([404, 404, 404, 404, 404, 404, 404, 404, 200]);
+    ]).toEqual([404, 404, 404, 404, 404, 404, 404, 404, 404, 200]);
   });
 
   test("sees its folder as the top folder, and can use all features there", async () => {

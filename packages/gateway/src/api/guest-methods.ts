@@ -35,6 +35,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "listFolder",
     "getFiles",
     "getFileHashes",
+    "getFileBlocks",
     "getFileSha256",
     "search",
     "watch",

@@ -5,6 +5,7 @@ import { PropertyChangeSchema } from "@holdfast/proto/events/v1/files";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { DeadProperty, ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Entry, FileReplicas, Version, AccessConsent } from "@holdfast/proto/model/v1/model";
+import type { BlockHash } from "@holdfast/runtime/hashes";
 import type { BucketInfo } from "./bucket-types.ts";
 import { Bucket, listBuckets } from "./bucket.ts";
 import type { Caller } from "./caller.ts";
@@ -14,9 +15,8 @@ import type { ListedEntry } from "./listed-entry.ts";
 import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
-import type { CommandOptions, RequestScope } from "./ports.ts";
+import type { ByteRange, CommandOptions, RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
-import { readSmallFiles, type ReadResult, type WantedFile } from "./read-small-files.ts";
 import {
   clientIdOf,
   currentVersionId,
@@ -37,6 +37,8 @@ import { onBehalfOf, Requester } from "./requester.ts";
 import { searchNewest, type NewestQuery } from "./search-newest.ts";
 import { Stars } from "./stars.ts";
 import { SyncProgress } from "./sync-progress.ts";
+import { listBlocks } from "./transfers/deltas.ts";
+import { readSmallFiles, type ReadResult, type WantedFile } from "./transfers/read-small-files.ts";
 import { Trash } from "./trash.ts";
 import { NamedUpload } from "./uploads/named-upload.ts";
 import { Uploads } from "./uploads/uploads.ts";
@@ -213,6 +215,11 @@ export class FileSystem {
    */
   async open(file: Ref, versionId = currentVersionId): Promise<OpenFile> {
     return openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
+  }
+
+  /** Returns the content-defined blocks of a range. Errors: invalidArgument, and those of `OpenFile.read`. */
+  listBlocks(file: OpenFile, range: ByteRange): Promise<BlockHash[]> {
+    return listBlocks(this.#deps, { file, range }, this.#requester.scope);
   }
 
   /** Reads whole files within `batchReadLimits`, and returns a result for each. Errors: invalidArgument, tooBusy. */

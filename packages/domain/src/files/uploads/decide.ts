@@ -39,6 +39,7 @@ import {
   type UploadRecord,
 } from "../../tree/usage/upload-tables.ts";
 import { discarded, endCommittedUpload } from "./discard.ts";
+import { shareChunks } from "./shared-chunks.ts";
 
 /** The maximum size of a part. */
 export const partSizeBytesMax = 2 ** 30;
@@ -170,13 +171,16 @@ export function isOpen<U extends UploadRecord>(
   return upload !== undefined && upload.expiresAtMs > atMs;
 }
 
-/** Adds a part whose chunks are already durable. Sending the same content again changes nothing. */
+/**
+ * Adds a part whose chunks are already durable. Sending the same content again changes nothing. `source` is the file
+ * whose chunks the part shares, if the writer may read that version.
+ */
 export function decideStoreUploadPart(
   tables: TableReader,
   command: CommandOf<"storeUploadPart">,
-  context: UploadContext,
+  context: UploadContext & { readonly source: LocatedEntry | undefined },
 ): DecideResult {
-  const { uploadId, part, chunks, lengthBytes, sha256 } = command;
+  const { uploadId, part, chunks, shared, lengthBytes, sha256 } = command;
   const { upload, target } = context;
   if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
   // If the destination folder is in the writer's own trash, the upload may continue, because the folder can still be
@@ -185,7 +189,7 @@ export function decideStoreUploadPart(
   if (part >= uploadPartsMax) return invalid(`An upload can have at most ${uploadPartsMax} parts`);
   if (sha256.length !== sha256Bytes) return malformedSha256;
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
-  const problem = checkFileChunks(tables, { chunks, lengthBytes });
+  const problem = shared === undefined ? checkFileChunks(tables, { chunks, lengthBytes }) : undefined;
   if (problem !== undefined) return problem;
   const former = tables.get(uploadPartTable, [uploadId, part]);
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
@@ -193,18 +197,12 @@ export function decideStoreUploadPart(
   }
   const tooMuch = checkPartFits(tables, upload, { lengthBytes, replacedBytes: former?.lengthBytes }, context);
   if (tooMuch !== undefined) return tooMuch;
+  const own = { chunkIds: chunks.map((chunk) => chunk.chunkId), crc32: checksumOf(chunks) };
+  const content = shared === undefined ? ok(own) : shareChunks(tables, command, context);
+  if (!content.ok) return content;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;
-  const chunkIds = chunks.map((chunk) => chunk.chunkId);
-  const stored: DomainEvent = {
-    kind: "uploadPartStored",
-    uploadId,
-    part,
-    chunkIds,
-    lengthBytes,
-    sha256,
-    crc32: checksumOf(chunks),
-  };
+  const stored: DomainEvent = { kind: "uploadPartStored", uploadId, part, lengthBytes, sha256, ...content.value };
   return ok({
     events: [...written.value, stored],
     outcome: {},

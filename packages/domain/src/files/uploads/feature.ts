@@ -18,6 +18,7 @@ import { optional, ownAccount, ownWriter } from "../../kernel/resources.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { accessToStore, destination, ownView } from "../../tree/access/access.ts";
 import { uploadExpirySet } from "../../tree/usage/upload-tables.ts";
+import { fileToRead } from "../content/layout.ts";
 import { accessToContinue, cancellableUpload, ownUpload, ownUploadsNamed, plannedDestination } from "./access.ts";
 import {
   decideCommitNamedUpload,
@@ -56,7 +57,10 @@ export const uploadsFeature = [
   defineCommand("storeUploadPart", {
     onFullDisk: "refuse",
     identify: ({ uploadId, part }) => [uploadId, part],
-    access: ({ uploadId }) => accessToContinue(uploadId),
+    access: ({ uploadId, shared }) => ({
+      ...accessToContinue(uploadId),
+      source: optional(shared && fileToRead(shared.entryId, { versionId: BigInt(shared.versionId) })),
+    }),
     decide: decideStoreUploadPart,
   }),
   // A commit is allowed on a full disk, because the parts are already stored and a refusal would save no space.

@@ -16,10 +16,7 @@ import {
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ObjectWriteSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
-import { checksumOf, sha256Bytes } from "../../changes/content/checksums.ts";
-import { isLost } from "../../changes/content/lost-content.ts";
-import { isStaged } from "../../changes/content/staging.ts";
-import { wholeChunk } from "../../changes/content/version-content.ts";
+import { sha256Bytes } from "../../changes/content/checksums.ts";
 import { lifecycleOf } from "../../changes/objects/expiry-dates.ts";
 import { objectAt } from "../../changes/objects/object-access.ts";
 import { checkStatedLock } from "../../changes/objects/object-lock.ts";
@@ -31,17 +28,17 @@ import { decideStoreObject } from "../../changes/saving/store-object.ts";
 import { checkSegmentChunks, decideJoinPieces, decideSegment } from "../../files/uploads/decide-named.ts";
 import { checkNewUpload, isOpen, partSizeBytesMax, type UploadContext } from "../../files/uploads/decide.ts";
 import { discarded } from "../../files/uploads/discard.ts";
-import { segmentsOf, totalBytes } from "../../files/uploads/pieces.ts";
+import { segmentsOf } from "../../files/uploads/pieces.ts";
+import { shareChunks } from "../../files/uploads/shared-chunks.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf } from "../../kernel/evolve-context.ts";
-import { decided, invalid, refuse } from "../../kernel/refusals.ts";
+import { decided, invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../../tree/access/access.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { checkUploadLimit } from "../../tree/usage/account-limits.ts";
-import { readVersion } from "../../tree/versions/versions.ts";
 import { abortOf, noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 
 type Context = Omit<UploadContext, "upload" | "target"> & { readonly upload: MultipartUpload };
@@ -123,36 +120,17 @@ function ownBytes(tables: TableReader, command: SegmentCommand): SegmentFields {
   return ok({ inlineContent, sha256, crc32: crc32OfSmall(inlineContent) });
 }
 
-/**
- * Lets a segment share the chunks of an existing version. Three kinds of content cannot be shared: packed files,
- * because compaction moves them; chunks that another part already holds; and staged files, which have no chunk yet.
- */
 function sharedBytes(
   tables: TableReader,
   command: SegmentCommand,
   { upload, source }: { readonly upload: MultipartUpload; readonly source: LocatedEntry | undefined },
 ): SegmentFields {
-  const cannotShare = refuse(
-    "precondition",
-    "These chunks can't be shared. Send their bytes instead.",
-    "ChunksNotShareable",
-  );
-  const { versionId, first, count } = must(command.shared, "the segment shares chunks");
-  const version = readVersion(tables, versionId);
-  if (version === undefined || version.entryId !== source?.entryId) return cannotShare;
-  if (version.offsetBytes !== undefined || isStaged(version)) return cannotShare;
-  const chunkIds = version.chunkIds.slice(first, first + count);
-  const extents = chunkIds.map((chunkId) => wholeChunk(tables, chunkId));
-  if (command.chunks.length > 0 || totalBytes(extents) !== command.lengthBytes)
-    return invalid("The length of a segment must equal the length of the chunks that it shares");
   // A part that consists of a single segment replaces all segments stored under the same part number, which frees their
   // chunks.
   const isOnly = command.segment === 0 && command.etag !== undefined;
   const dropped = isOnly ? segmentsOf(tables, upload.uploadId, command.number) : [];
   const freedIds = new Set(dropped.flatMap((segment) => segment.chunkIds));
-  const isTaken = extents.some(({ chunkId, chunk }) => chunk.holderUploadId !== "" && !freedIds.has(chunkId));
-  if (isTaken || isLost(tables, chunkIds)) return cannotShare;
-  return ok({ chunkIds, crc32: checksumOf(extents), isShared: true });
+  return shareChunks(tables, command, { source, freedIds });
 }
 
 /** Joins the parts into an object, with the same rules as a PUT. A refusal leaves the upload unchanged. */

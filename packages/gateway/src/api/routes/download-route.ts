@@ -1,9 +1,19 @@
-import { decodeFileTime, HoldfastError } from "@holdfast/base";
+import {
+  decodeFileTime,
+  deltaLimits,
+  HoldfastError,
+  isStoredRange,
+  parseSegments,
+  sliceRanges,
+  sumOf,
+  type Segment,
+} from "@holdfast/base";
 import { callerAt, type Caller } from "../../fs/caller.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
 import { currentVersionId, type Ref } from "../../fs/refs.ts";
+import { readSegments, requireWithinFile } from "../../fs/transfers/deltas.ts";
 import type { Gateway } from "../../gateway.ts";
-import { answerContent } from "../../http/answer-content.ts";
+import { answerContent, type Content } from "../../http/answer-content.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
 import { versionEtag } from "../../http/headers/conditional.ts";
 import { contentDisposition } from "../../http/headers/content-disposition.ts";
@@ -25,6 +35,37 @@ export async function getContentByPath(gateway: Gateway, exchange: Exchange): Pr
   if (path === undefined)
     throw new HoldfastError("invalidArgument", 'The query parameter "path" is required, for example path=/notes.txt.');
   return download(gateway, exchange, { path });
+}
+
+/** `GET|HEAD /api/v1/files/<entryId>/ranges?segments=`: downloads several ranges of a file as one body. */
+export async function getRanges(
+  gateway: Gateway,
+  exchange: Exchange,
+  [entryId = ""]: readonly string[],
+): Promise<void> {
+  const { url, scope, response } = exchange;
+  const caller = await callerAtRequestedTime(exchange);
+  const ranges = requestedSegments(url);
+  if (!ranges.every(isStoredRange))
+    throw new HoldfastError("invalidArgument", "Each segment of a download must be a range, such as 0-99.");
+  const file = await gateway.files(caller, scope).open({ id: idOf(entryId) }, requestedVersionId(url));
+  requireWithinFile(file, ranges);
+  const joined: Content = {
+    sizeBytes: sumOf(ranges, ({ lengthBytes }) => lengthBytes),
+    read: (range, readScope) => readSegments(file, { segments: sliceRanges(ranges, range) }, readScope),
+  };
+  response.setHeader("Content-Type", "application/octet-stream");
+  await answerContent(exchange, joined, versionEtag(file.entry, file.versionId));
+}
+
+/** Returns the segments in the URL's query. Errors: invalidArgument. */
+export function requestedSegments(url: URL): readonly Segment[] {
+  const segments = parseSegments(queryText(url, "segments") ?? "");
+  if (segments !== undefined) return segments;
+  throw new HoldfastError(
+    "invalidArgument",
+    `The query parameter "segments" must list 1 to ${deltaLimits.segmentsMax} segments, such as 0-99,200-299.`,
+  );
 }
 
 /** Returns the version id in the URL's query, or `currentVersionId` if there is none. Errors: invalidArgument. */

@@ -6,11 +6,11 @@ import type { Mount } from "../../http/http-handler.ts";
 import { getArchive, postArchive } from "./archive-routes.ts";
 import { postBackup } from "./backup-route.ts";
 import { getLogo } from "./branding-routes.ts";
-import { getContent, getContentByPath } from "./download-route.ts";
+import { getContent, getContentByPath, getRanges } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
 import { documentRoute, getCapabilities, getThumbnail, getVideo } from "./thumbnail-route.ts";
-import { putFile, putImportedPart, putPart } from "./upload-routes.ts";
+import { putDelta, putFile, putImportedPart, putPart } from "./upload-routes.ts";
 
 interface Route {
   readonly name: string;
@@ -48,6 +48,14 @@ export const apiRoutes: readonly Route[] = [
     serve: putPart,
   },
   {
+    name: "PutDelta",
+    requires: "write",
+    isOpenToGuests: true,
+    methods: ["PUT"],
+    pattern: /^\/api\/v1\/uploads\/([^/]+)\/deltas\/([^/]+)$/,
+    serve: putDelta,
+  },
+  {
     name: "PutImportedPart",
     requires: "purge",
     methods: ["PUT"],
@@ -71,6 +79,7 @@ export const apiRoutes: readonly Route[] = [
     serve: getArchive,
   },
   fileRoute("GetContent", "content", getContent),
+  fileRoute("GetRanges", "ranges", getRanges),
   {
     name: "GetContentByPath",
     requires: "read",

@@ -11,6 +11,7 @@ import {
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { FileSystem } from "../../fs/file-system.ts";
 import { parseRequestId, withClientRequestId } from "../../fs/request-id.ts";
+import type { IncomingPart, StoredUploadPart } from "../../fs/uploads/uploads.ts";
 import type { Gateway } from "../../gateway.ts";
 import { sendJson } from "../../http/error-response.ts";
 import {
@@ -23,6 +24,7 @@ import {
   type Exchange,
 } from "../../http/exchange.ts";
 import { clusterPartOf, writeConditionOf } from "../../http/headers/conditional.ts";
+import { requestedSegments, requestedVersionId } from "./download-route.ts";
 
 const conflictByWord: Readonly<Record<string, ConflictPolicy>> = {
   fail: ConflictPolicy.FAIL,
@@ -72,13 +74,29 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
 }
 
 /** `PUT /api/v1/uploads/<uploadId>/parts/<n>`: uploads a part as the request body. */
-export async function putPart(
+export async function putPart(gateway: Gateway, exchange: Exchange, groups: readonly string[]): Promise<void> {
+  const files = gateway.files(await exchange.caller(), exchange.scope);
+  sendStoredPart(exchange, await files.uploads.storePart(incomingPart(gateway, exchange, groups)));
+}
+
+/**
+ * `PUT /api/v1/uploads/<uploadId>/deltas/<n>?base=&version=&segments=`: uploads a part that consists of ranges of a
+ * stored version and of the new bytes in the request body.
+ */
+export async function putDelta(gateway: Gateway, exchange: Exchange, groups: readonly string[]): Promise<void> {
+  const { url, scope } = exchange;
+  const files = gateway.files(await exchange.caller(), scope);
+  const [incoming, segments] = [incomingPart(gateway, exchange, groups), requestedSegments(url)];
+  const base = await files.open({ id: idOf(queryText(url, "base") ?? "") }, requestedVersionId(url));
+  sendStoredPart(exchange, await files.uploads.storeDelta(incoming, base, segments));
+}
+
+function incomingPart(
   gateway: Gateway,
   exchange: Exchange,
   [uploadId = "", partText = ""]: readonly string[],
-): Promise<void> {
+): IncomingPart {
   requireWholeBody(exchange);
-  const caller = await exchange.caller();
   const part = Number(partText);
   if (!/^[0-9]{1,7}$/.test(partText))
     throw new HoldfastError(
@@ -92,13 +110,11 @@ export async function putPart(
       `A part can have at most ${gateway.config.partSizeBytes} bytes. Nothing was stored.`,
     );
   }
-  const incoming = { uploadId, part, lengthBytes, sha256: announcedSha256(exchange), source: bodyOf(exchange) };
-  const stored = await gateway.files(caller, exchange.scope).uploads.storePart(incoming);
-  sendJson(exchange.response, 200, {
-    part: stored.part,
-    lengthBytes: stored.lengthBytes,
-    sha256: toHex(stored.sha256),
-  });
+  return { uploadId, part, lengthBytes, sha256: announcedSha256(exchange), source: bodyOf(exchange) };
+}
+
+function sendStoredPart({ response }: Exchange, { part, lengthBytes, sha256 }: StoredUploadPart): void {
+  sendJson(response, 200, { part, lengthBytes, sha256: toHex(sha256) });
 }
 
 /**

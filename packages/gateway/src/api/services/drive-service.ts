@@ -52,6 +52,13 @@ export const driveHandlers: Handlers<typeof DriveService> = {
       return { ranges: file.hashedRanges().map(({ lengthBytes, digest }) => ({ lengthBytes, sha256: digest })) };
     },
   },
+  getFileBlocks: {
+    requires: "read",
+    async handle({ entryId, versionId, offsetBytes, lengthBytes }, { files }) {
+      const file = await files.open({ id: entryId }, versionId);
+      return { blocks: await files.listBlocks(file, { offsetBytes: Number(offsetBytes), lengthBytes }) };
+    },
+  },
   getFileSha256: {
     requires: "read",
     async handle({ entryId }, { gateway, files, caller }) {

@@ -1,6 +1,14 @@
 import { createHash } from "node:crypto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, isFailedPrecondition, must, sumOf, tinyFileBytesMax, uploadPartsMax } from "@holdfast/base";
+import {
+  HoldfastError,
+  isFailedPrecondition,
+  must,
+  sumOf,
+  tinyFileBytesMax,
+  uploadPartsMax,
+  wholeChunksOf,
+} from "@holdfast/base";
 import { StoredPieceSchema } from "@holdfast/proto/master/v1/uploads";
 import type { Expiry } from "@holdfast/proto/model/v1/lifecycle";
 import {
@@ -35,7 +43,7 @@ import { newWriteId, writePiece } from "../write/write-piece.ts";
  * The maximum number of chunks that one command shares. A chunk has at most 64 MiB, so a segment's length fits into 32
  * bits.
  */
-const sharedChunksMax = 32;
+export const sharedChunksMax = 32;
 const completionAttemptsMax = 3;
 
 /** The digests that are stored with a part. */
@@ -150,7 +158,7 @@ export class MultipartUpload {
     { file, range }: { readonly file: OpenFile; readonly range: ByteRange },
     describe: (etag: string) => Promise<PartDigests>,
   ): Promise<PartDigests | undefined> {
-    const found = file.sizeBytes > tinyFileBytesMax ? wholeChunksOf(file, range) : undefined;
+    const found = file.sizeBytes > tinyFileBytesMax ? wholeChunksOf(file.hashedRanges(), range) : undefined;
     if (found === undefined) return undefined;
     const { first, chunks } = found;
     const digests = await describe(
@@ -252,16 +260,4 @@ export class MultipartUpload {
   async abort(): Promise<void> {
     await this.#requester.execute("abortMultipartUpload", { upload: this.#name });
   }
-}
-
-/**
- * Returns the chunks that make up a range, and the position of the first chunk. Returns undefined if the range begins
- * or ends inside a chunk.
- */
-function wholeChunksOf(file: OpenFile, { offsetBytes, lengthBytes }: ByteRange) {
-  const all = file.hashedRanges();
-  const borders = [0];
-  for (const chunk of all) borders.push((borders.at(-1) ?? 0) + chunk.lengthBytes);
-  const [first, end] = [borders.indexOf(offsetBytes), borders.indexOf(offsetBytes + lengthBytes)];
-  return first < 0 || end <= first ? undefined : { first, chunks: all.slice(first, end) };
 }

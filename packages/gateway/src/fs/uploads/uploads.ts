@@ -1,19 +1,35 @@
 import { create } from "@bufbuild/protobuf";
-import { bodyBytesMin, HoldfastError, must } from "@holdfast/base";
+import {
+  bodyBytesMin,
+  hashOfDigest,
+  HoldfastError,
+  ignoringKinds,
+  ignoringPrecondition,
+  isStoredRange,
+  must,
+  sumOf,
+  wholeChunksOf,
+  type Segment,
+} from "@holdfast/base";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { GetUploadResponse, ListUploadsRequest, ListUploadsResponse } from "@holdfast/proto/master/v1/uploads";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
+import { SharedChunksSchema } from "@holdfast/proto/model/v1/multipart";
+import { startChunkHash } from "@holdfast/runtime/hashes";
 import type { FileSystemDeps } from "../deps.ts";
 import { entryAfter } from "../entry-after.ts";
 import { atMost, requireConnected, requireSha256 } from "../limits/incoming-bytes.ts";
-import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
+import { ContentHasher, type ByteRange, type RequestScope, type WrittenBytes } from "../ports.ts";
+import type { OpenFile } from "../read-file.ts";
 import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "../refs.ts";
 import { derivedRequestId } from "../request-id.ts";
 import type { Requester } from "../requester.ts";
+import { readSegments, requireWithinFile } from "../transfers/deltas.ts";
 import { commitPart } from "../write/file-commit.ts";
 import { writeGuarded } from "../write/guarded-write.ts";
 import { saveContent } from "../write/save-content.ts";
 import { UploadMemory } from "../write/upload-memory.ts";
+import { sharedChunksMax } from "./multipart-upload.ts";
 import { verifyUpload, type WholeUpload } from "./verify-upload.ts";
 
 export interface IncomingPart {
@@ -126,6 +142,54 @@ export class Uploads {
       hasher.close();
       deps.bytes.release(chunks);
     }
+  }
+
+  /**
+   * Stores a part that consists of ranges of `base` and of the new bytes in `source`. A part that is one range of whole
+   * chunks shares them if possible. Errors: invalidArgument, and those of `storePart` and of `OpenFile.read`.
+   */
+  async storeDelta(incoming: IncomingPart, base: OpenFile, segments: readonly Segment[]): Promise<StoredUploadPart> {
+    const ranges = segments.filter(isStoredRange);
+    const lengthBytes = sumOf(segments, (segment) => segment.lengthBytes);
+    requireWithinFile(base, ranges);
+    if (incoming.lengthBytes !== lengthBytes - sumOf(ranges, (range) => range.lengthBytes))
+      throw new HoldfastError(
+        "invalidArgument",
+        "Content-Length must equal the number of new bytes. Nothing was stored.",
+      );
+    // A short request can cause a whole part to be written, so refuse it before any of that work.
+    const { partSizeBytes } = await this.get(incoming.uploadId);
+    if (lengthBytes > partSizeBytes)
+      throw new HoldfastError("tooLarge", `A part can have at most ${partSizeBytes} bytes. Nothing was stored.`);
+    const [only] = segments.length === 1 ? ranges : [];
+    const source = readSegments(base, { segments, body: incoming.source }, this.#requester.scope);
+    return (
+      (only && (await this.#sharePart(incoming, base, only))) ?? this.storePart({ ...incoming, lengthBytes, source })
+    );
+  }
+
+  /** Returns undefined if the range does not consist of whole chunks, or if the masters cannot share them. */
+  async #sharePart(
+    { uploadId, part }: IncomingPart,
+    base: OpenFile,
+    range: ByteRange,
+  ): Promise<StoredUploadPart | undefined> {
+    const found = wholeChunksOf(base.hashedRanges(), range);
+    if (found === undefined || found.chunks.length > sharedChunksMax) return undefined;
+    // The bytes are not read, so the stated SHA-256 cannot be trusted. The part gets a fingerprint instead, which uses
+    // BLAKE3 so that it cannot equal the SHA-256 of another part.
+    const fingerprint = startChunkHash();
+    for (const { digest } of found.chunks) fingerprint.update(digest);
+    const stored = { part, lengthBytes: range.lengthBytes, sha256: hashOfDigest(fingerprint.digest()) };
+    const version = { entryId: base.entry.entryId, versionId: base.versionId };
+    const shared = create(SharedChunksSchema, { ...version, first: found.first, count: found.chunks.length });
+    // A leader of version 0.2.0 cannot share chunks, and refuses the command as invalid.
+    const done = await this.#requester
+      .withNewId(this.#deps.random)
+      .execute("storeUploadPart", { uploadId, ...stored, shared })
+      .catch(ignoringPrecondition("ChunksNotShareable"))
+      .catch(ignoringKinds("invalidArgument"));
+    return done && stored;
   }
 
   /**

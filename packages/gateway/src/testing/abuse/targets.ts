@@ -73,7 +73,10 @@ function routeTarget({ name, requires, methods, pattern }: (typeof apiRoutes)[nu
   for (const method of methods)
     for (const id of [...entryIds, victim.uploadId, victim.archiveId])
       for (const parent of entryIds) {
-        const address = `${addressOf(id)}?${new URLSearchParams({ parent, name: victimFileName, conflict: "replace" })}`;
+        // A delta has ten new bytes, as many as the body. The range is long enough to contain a secret.
+        const delta = { base: parent, segments: method === "PUT" ? "0-19,10" : "0-19" };
+        const query = new URLSearchParams({ parent, name: victimFileName, conflict: "replace", ...delta });
+        const address = `${addressOf(id)}?${query}`;
         const body = method === "POST" ? JSON.stringify({ entryIds: [parent] }) : "taken over";
         const init = method === "GET" || method === "HEAD" ? { method } : { method, body };
         requests.set(`${method} ${address}`, async (to) => sendRequest(to, address, init));

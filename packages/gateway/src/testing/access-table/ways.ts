@@ -158,6 +158,30 @@ export const ways: readonly Way[] = [
     callBatch(asker, "GetFiles", { entryId, versionId }),
   ),
   way("v", "hashes", allFiles, about("GetFileHashes")),
+  way(
+    "v",
+    "blocks",
+    allFiles,
+    about("GetFileBlocks", () => ({ lengthBytes: 1 })),
+  ),
+  way(
+    "h",
+    "older blocks",
+    allFiles,
+    about("GetFileBlocks", (attempt) => ({ ...olderVersion(attempt), lengthBytes: 1 })),
+  ),
+  way(
+    "v",
+    "ranges",
+    allFiles,
+    fileRoute(() => "ranges?segments=0-0"),
+  ),
+  way(
+    "h",
+    "older ranges",
+    allFiles,
+    fileRoute(({ olderVersionId }) => `ranges?segments=0-0&version=${olderVersionId}`),
+  ),
   way("v", "SHA-256", allFiles, about("GetFileSha256")),
   way("v", "replicas", allFiles, about("GetFileReplicas")),
   way("v", "activity", alive, about("ListActivity", undefined, "activity")),
@@ -178,6 +202,7 @@ export const ways: readonly Way[] = [
   ),
   way("c", "recent", files, about("RecordOpening")),
   way("c", "copy", files, about("CopyEntry", intoTop)),
+  way("c", "base of a delta", files, (attempt) => sendDelta(attempt, 0n)),
 
   way("a", "new folder", folders, ({ asker, entryId }) =>
     asker.call("CreateFolder", { parentId: entryId, name: newName() }),
@@ -192,6 +217,7 @@ export const ways: readonly Way[] = [
   way("e", "replace in parts", files, async (attempt) =>
     upload(attempt.asker, { ...(await addressOf(attempt)), conflict: "CONFLICT_POLICY_REPLACE" }),
   ),
+  way("e", "older base of a delta", files, (attempt) => sendDelta(attempt, attempt.olderVersionId)),
   way("e", "lock by hand", files, lockByHand),
   way("e", "make private", files, about("MakeFilePrivate", undefined, "link")),
   way("e", "restore a version", files, about("RestoreVersion", olderVersion)),
@@ -241,6 +267,13 @@ export const ways: readonly Way[] = [
 async function callBatch(asker: Asker, method: string, file: object): Promise<RawAnswer> {
   const answer = await asker.call(method, { files: [file] });
   return { ...answer, isServed: answer.isServed && !answer.body.includes('"error"') };
+}
+
+/** Offers a version as the base of a delta. The range is too long, which only a caller who may use that base is told. */
+async function sendDelta({ asker, entryId }: Attempt, versionId: bigint): Promise<RawAnswer> {
+  const query = `base=${entryId}&version=${versionId}&segments=0-999999`;
+  const answer = await asker.send(`/api/v1/uploads/${"0".repeat(32)}/deltas/0?${query}`, { method: "PUT" });
+  return { ...answer, isServed: answer.body.includes("must end within the file") };
 }
 
 async function search({ asker, entryId, name }: Attempt): Promise<RawAnswer> {

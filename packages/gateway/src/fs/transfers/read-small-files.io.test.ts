@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { afterAll, expect, test, vi } from "vitest";
-import { clientOf } from "../testing/connect-clients.ts";
-import { startHttpGateway } from "../testing/http-gateway.ts";
+import { clientOf } from "../../testing/connect-clients.ts";
+import { startHttpGateway } from "../../testing/http-gateway.ts";
 
 const edge = await startHttpGateway({ gateway: { downloadSlotsMax: 8, transferWaitMsMax: 50 } });
 afterAll(() => edge.stop());

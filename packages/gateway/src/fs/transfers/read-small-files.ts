@@ -1,9 +1,9 @@
 import { batchReadLimits, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { mapAhead } from "@holdfast/runtime";
-import { clientOf } from "./caller.ts";
-import type { FileSystemDeps } from "./deps.ts";
-import { leanPieceBytes, openFile, type OpenFile } from "./read-file.ts";
-import type { Requester } from "./requester.ts";
+import { clientOf } from "../caller.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { leanPieceBytes, openFile, type OpenFile } from "../read-file.ts";
+import type { Requester } from "../requester.ts";
 
 /** The number of files that are opened at a time, and the number that are read at a time. */
 const filesAheadMax = 16;
