@@ -8,6 +8,7 @@ import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { PhotoService } from "@holdfast/proto/drive/v1/photos";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
@@ -41,6 +42,7 @@ export interface Session {
   /** If set, paths, listings and downloads refer to the files as they were at this time. See `openSessionAt`. */
   readonly atMs?: bigint;
   readonly drive: Client<typeof DriveService>;
+  readonly transfers: Client<typeof TransferService>;
   readonly shares: Client<typeof ShareService>;
   readonly guests: Client<typeof GuestService>;
   readonly guestAdmin: Client<typeof GuestAdminService>;
@@ -88,6 +90,7 @@ export async function openSession(): Promise<Session> {
     profile,
     bodyLimit: new BodyLimit(),
     drive: edgeClient(DriveService, profile),
+    transfers: edgeClient(TransferService, profile),
     shares: edgeClient(ShareService, profile),
     guests: edgeClient(GuestService, profile),
     guestAdmin: edgeClient(GuestAdminService, profile),

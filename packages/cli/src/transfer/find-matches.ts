@@ -101,7 +101,7 @@ async function compareBlocks({ session, signal, local, remote, base }: Compariso
   const { entryId, versionId } = remote;
   const remoteBlocks = await blocksIn(ranges.remote, async ({ offsetBytes, lengthBytes }) => {
     const request = { entryId, versionId, offsetBytes: BigInt(offsetBytes), lengthBytes };
-    return (await withRetries(() => session.drive.getFileBlocks(request, { signal }), signal)).blocks;
+    return (await withRetries(() => session.transfers.getFileBlocks(request, { signal }), signal)).blocks;
   });
   const localBlocks = await blocksIn(ranges.local, async (range) =>
     signal.aborted ? [] : hashBlocks([await readRange(local.file, range)]),

@@ -2,12 +2,8 @@ import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { ignoreSystemError, keptModifiedAtMs, packedFileBytesMax, unreadableReason } from "@holdfast/base";
-import type {
-  CreateFolderRequestSchema,
-  GetFilesResponse,
-  PutFilesResponse,
-  SmallFileSchema,
-} from "@holdfast/proto/drive/v1/drive";
+import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
+import type { GetFilesResponse } from "@holdfast/proto/drive/v1/transfers";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import { Batches, batchTimeoutMs } from "./batches.ts";
@@ -102,7 +98,7 @@ export class SmallDownloads {
   constructor(session: Session, signal: AbortSignal) {
     this.#batches = new Batches<WantedFile[], GetFilesResponse>(
       () => [],
-      (files) => session.drive.getFiles({ files, atMs: session.atMs }, { signal, timeoutMs: batchTimeoutMs }),
+      (files) => session.transfers.getFiles({ files, atMs: session.atMs }, { signal, timeoutMs: batchTimeoutMs }),
     );
   }
 

@@ -9,7 +9,8 @@ import {
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { gatewaysHeader, HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { parseRequestId, withClientRequestId } from "../fs/request-id.ts";
 import type { Gateway } from "../gateway.ts";
@@ -124,7 +125,7 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
     const { request, response } = exchange;
     response.setHeader("Cache-Control", "no-store");
     const served = methodByPath.get(request.url ?? "");
-    const isContent = served?.method === DriveService.method.getFiles;
+    const isContent = served?.method === TransferService.method.getFiles;
     if (served !== undefined && isPlainUnary(exchange, served.method))
       return serveUnary(
         exchange,

@@ -5,6 +5,7 @@ import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { PhotoService } from "@holdfast/proto/drive/v1/photos";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
@@ -63,6 +64,7 @@ import { securityHandlers } from "./services/security-service.ts";
 import { sessionHandlers } from "./services/session-service.ts";
 import { shareHandlers } from "./services/share-service.ts";
 import { teamAdminHandlers, teamHandlers } from "./services/team-service.ts";
+import { transferHandlers } from "./services/transfer-service.ts";
 import { warningHandlers } from "./services/warning-service.ts";
 import { webhookHandlers } from "./services/webhook-service.ts";
 
@@ -108,6 +110,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(DeviceService, deviceHandlers),
   ...methodsOf(DriveService, driveHandlers),
   ...methodsOf(PhotoService, photoHandlers),
+  ...methodsOf(TransferService, transferHandlers),
   ...methodsOf(ShareService, shareHandlers),
   ...methodsOf(GuestService, guestHandlers),
   ...methodsOf(GuestAdminService, guestAdminHandlers),

@@ -2,6 +2,7 @@ import { Code } from "@connectrpc/connect";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
@@ -44,9 +45,8 @@ const reachingOut: {
   search: () => [],
   listUploads: () => [],
   watch: () => [],
-  // These methods report refusals inside their responses, so they have separate tests.
+  // This method reports refusals inside its response, so it has a separate test.
   putFiles: () => [],
-  getFiles: () => [],
   createFolder: ({ outsideFolderId }) => [{ parentId: outsideFolderId, name: "x" }],
   moveEntry: ({ limitId, insideId, outsideFolderId, outsideFileId }) => [
     { entryId: outsideFileId, targetParentId: limitId },
@@ -61,7 +61,6 @@ const reachingOut: {
   getCopy: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
   listVersions: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileHashes: ({ outsideFileId }) => [{ entryId: outsideFileId }],
-  getFileBlocks: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileSha256: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileReplicas: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getUsageBreakdown: () => [{}],
@@ -209,11 +208,11 @@ describe("an app password that is limited to one folder", () => {
     expect(await everything()).toEqual(before);
   });
 
-  test("cannot read files outside the folder with GetFiles", async () => {
-    const { results } = await clientOf(edge, DriveService, app).getFiles({
-      files: [{ entryId: places.outsideFileId }],
-    });
+  test("cannot read files outside the folder in a batch, or list their blocks", async () => {
+    const [client, file] = [clientOf(edge, TransferService, app), { entryId: places.outsideFileId }];
+    const { results } = await client.getFiles({ files: [file] });
     expect(results.map(({ error }) => error?.kind)).toEqual([ErrorKind.NOT_FOUND]);
+    expect(await outcomeOf(client, "getFileBlocks", file)).toBe("notFound");
   });
 
   test("cannot find items outside the folder by name, or see the folders above it", async () => {

@@ -3,6 +3,7 @@ import { must } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { PhotoService } from "@holdfast/proto/drive/v1/photos";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { OfficeService } from "@holdfast/proto/office/v1/office";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
@@ -33,9 +34,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
   ...methodsNamed(DriveService, [
     "getEntry",
     "listFolder",
-    "getFiles",
     "getFileHashes",
-    "getFileBlocks",
     "getFileSha256",
     "search",
     "watch",
@@ -59,6 +58,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "abortUpload",
   ]),
   ...methodsNamed(PhotoService, ["listPhotos", "listPhotoYears"]),
+  ...methodsNamed(TransferService, ["getFiles", "getFileBlocks"]),
   ...methodsNamed(ShareService, ["listShares", "listSharedWithMe", "setShareHidden", "previewMove"]),
   ...methodsNamed(ActivityService, ["listNotifications", "markNotificationsRead", "setNotificationEmails"]),
   ...methodsNamed(ChangeService, ["countChanges"]),

@@ -5,7 +5,6 @@ import { entryAfter } from "../../fs/entry-after.ts";
 import type { Target } from "../../fs/refs.ts";
 import { searchFiles } from "../../search/search-files.ts";
 import type { Handlers } from "../call.ts";
-import { errorDetailOf } from "../connect-errors.ts";
 import { putFiles } from "../put-files.ts";
 
 /** How long `GetFileSha256` waits for a hash. It is shorter than the 15 seconds that the web app waits for an answer. */
@@ -34,29 +33,12 @@ export const driveHandlers: Handlers<typeof DriveService> = {
     requires: "read",
     handle: async ({ entryId }, { files }) => ({ replicas: await files.replicas(entryId) }),
   },
-  getFiles: {
-    requires: "read",
-    async handle({ files, atMs }, call) {
-      const read = await call.filesAt(atMs).readSmallFiles(files);
-      const refusalOf = (error: HoldfastError) => ({
-        error: errorDetailOf(error, call.scope.requestId, call.language),
-      });
-      return { results: read.map((result) => (result instanceof HoldfastError ? refusalOf(result) : result)) };
-    },
-  },
   getFileHashes: {
     requires: "read",
     async handle({ entryId, versionId, acceptsBlake3 }, { gateway, files, scope }) {
       const file = await files.open({ id: entryId }, versionId);
       if (!acceptsBlake3) return { ranges: await gateway.hasher.sha256RangesOf(file, scope) };
       return { ranges: file.hashedRanges().map(({ lengthBytes, digest }) => ({ lengthBytes, sha256: digest })) };
-    },
-  },
-  getFileBlocks: {
-    requires: "read",
-    async handle({ entryId, versionId, offsetBytes, lengthBytes }, { files }) {
-      const file = await files.open({ id: entryId }, versionId);
-      return { blocks: await files.listBlocks(file, { offsetBytes: Number(offsetBytes), lengthBytes }) };
     },
   },
   getFileSha256: {

@@ -1,6 +1,7 @@
 import { hash, randomBytes } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { SharedChunksSchema } from "@holdfast/proto/model/v1/multipart";
@@ -15,7 +16,8 @@ const chunkBytes = 65_536;
 const edge = await startHttpGateway({ gateway: { partSizeBytes: 2 * chunkBytes } });
 afterAll(() => edge.stop());
 afterEach(() => void vi.restoreAllMocks());
-const drive = clientOf(edge, DriveService, (await edge.signIn()).token);
+const { token } = await edge.signIn();
+const [drive, transfers] = [clientOf(edge, DriveService, token), clientOf(edge, TransferService, token)];
 const content = randomBytes(4 * chunkBytes);
 const firstChunks = `0-${2 * chunkBytes - 1}`;
 
@@ -48,9 +50,9 @@ test("ranges are sent as one body, which can be resumed", async () => {
 
 test("blocks are listed only for a limited range within the file", async () => {
   const entryId = BigInt(await edge.store("blocks", content));
-  await expect(drive.getFileBlocks({ entryId, lengthBytes: 2 ** 22 + 1 })).rejects.toThrow("at most 4194304 bytes");
+  await expect(transfers.getFileBlocks({ entryId, lengthBytes: 2 ** 22 + 1 })).rejects.toThrow("at most 4194304 bytes");
   for (const offsetBytes of [BigInt(content.length), 2n ** 63n])
-    await expect(drive.getFileBlocks({ entryId, offsetBytes, lengthBytes: 1 })).rejects.toThrow("within the file");
+    await expect(transfers.getFileBlocks({ entryId, offsetBytes, lengthBytes: 1 })).rejects.toThrow("within the file");
 });
 
 test("whole chunks are shared once and outlast their file, and everything else is rewritten", async () => {

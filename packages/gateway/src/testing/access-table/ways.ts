@@ -8,6 +8,7 @@ import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
 const services = {
   drive: "holdfast.drive.v1.DriveService",
   photo: "holdfast.drive.v1.PhotoService",
+  transfer: "holdfast.drive.v1.TransferService",
   share: "holdfast.sharing.v1.ShareService",
   accessRequest: "holdfast.sharing.v1.AccessRequestService",
   link: "holdfast.sharing.v1.LinkService",
@@ -153,22 +154,24 @@ export const ways: readonly Way[] = [
     allFiles,
     fileRoute(({ olderVersionId }) => `content?version=${olderVersionId}`),
   ),
-  way("v", "many files' bytes", allFiles, ({ asker, entryId }) => callBatch(asker, "GetFiles", { entryId })),
+  way("v", "many files' bytes", allFiles, ({ asker, entryId }) =>
+    callBatch(asker, "GetFiles", { entryId }, "transfer"),
+  ),
   way("h", "many files' older bytes", allFiles, ({ asker, entryId, olderVersionId: versionId }) =>
-    callBatch(asker, "GetFiles", { entryId, versionId }),
+    callBatch(asker, "GetFiles", { entryId, versionId }, "transfer"),
   ),
   way("v", "hashes", allFiles, about("GetFileHashes")),
   way(
     "v",
     "blocks",
     allFiles,
-    about("GetFileBlocks", () => ({ lengthBytes: 1 })),
+    about("GetFileBlocks", () => ({ lengthBytes: 1 }), "transfer"),
   ),
   way(
     "h",
     "older blocks",
     allFiles,
-    about("GetFileBlocks", (attempt) => ({ ...olderVersion(attempt), lengthBytes: 1 })),
+    about("GetFileBlocks", (attempt) => ({ ...olderVersion(attempt), lengthBytes: 1 }), "transfer"),
   ),
   way(
     "v",
@@ -264,8 +267,13 @@ export const ways: readonly Way[] = [
 ];
 
 /** Sends a batch of one file, whose refusal is reported inside the response. */
-async function callBatch(asker: Asker, method: string, file: object): Promise<RawAnswer> {
-  const answer = await asker.call(method, { files: [file] });
+async function callBatch(
+  asker: Asker,
+  method: string,
+  file: object,
+  service?: keyof typeof services,
+): Promise<RawAnswer> {
+  const answer = await asker.call(method, { files: [file] }, service);
   return { ...answer, isServed: answer.isServed && !answer.body.includes('"error"') };
 }
 

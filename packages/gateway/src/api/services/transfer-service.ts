@@ -1,0 +1,25 @@
+import { HoldfastError } from "@holdfast/base";
+import type { TransferService } from "@holdfast/proto/drive/v1/transfers";
+import type { Handlers } from "../call.ts";
+import { errorDetailOf } from "../connect-errors.ts";
+
+/** Handles batch reads, and lists the blocks for deltas. */
+export const transferHandlers: Handlers<typeof TransferService> = {
+  getFiles: {
+    requires: "read",
+    async handle({ files, atMs }, call) {
+      const read = await call.filesAt(atMs).readSmallFiles(files);
+      const refusalOf = (error: HoldfastError) => ({
+        error: errorDetailOf(error, call.scope.requestId, call.language),
+      });
+      return { results: read.map((result) => (result instanceof HoldfastError ? refusalOf(result) : result)) };
+    },
+  },
+  getFileBlocks: {
+    requires: "read",
+    async handle({ entryId, versionId, offsetBytes, lengthBytes }, { files }) {
+      const file = await files.open({ id: entryId }, versionId);
+      return { blocks: await files.listBlocks(file, { offsetBytes: Number(offsetBytes), lengthBytes }) };
+    },
+  },
+};
