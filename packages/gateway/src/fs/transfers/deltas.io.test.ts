@@ -3,8 +3,8 @@ import { create } from "@bufbuild/protobuf";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
+import { StoreUploadPart_SharedSchema } from "@holdfast/proto/master/v1/uploads";
 import { Role } from "@holdfast/proto/model/v1/model";
-import { SharedChunksSchema } from "@holdfast/proto/model/v1/multipart";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { newPerson } from "../../testing/access-table/scene.ts";
 import { apiOf } from "../../testing/calls.ts";
@@ -110,7 +110,7 @@ test("the masters share only the chunks of a version that the uploader may read"
       uploadId,
       lengthBytes: chunkBytes,
       sha256: randomBytes(32),
-      shared: create(SharedChunksSchema, { entryId, versionId, count: 1 }),
+      shared: create(StoreUploadPart_SharedSchema, { entryId, versionId, count: 1 }),
     });
   await expect(share(await currentId())).rejects.toThrow("can't be shared");
   const viewer = { entryId, granteeIds: [caller.userId], role: Role.VIEWER };

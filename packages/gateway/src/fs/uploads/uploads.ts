@@ -12,9 +12,13 @@ import {
   type Segment,
 } from "@holdfast/base";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
-import type { GetUploadResponse, ListUploadsRequest, ListUploadsResponse } from "@holdfast/proto/master/v1/uploads";
+import {
+  StoreUploadPart_SharedSchema,
+  type GetUploadResponse,
+  type ListUploadsRequest,
+  type ListUploadsResponse,
+} from "@holdfast/proto/master/v1/uploads";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
-import { SharedChunksSchema } from "@holdfast/proto/model/v1/multipart";
 import { startChunkHash } from "@holdfast/runtime/hashes";
 import type { FileSystemDeps } from "../deps.ts";
 import { entryAfter } from "../entry-after.ts";
@@ -182,7 +186,7 @@ export class Uploads {
     for (const { digest } of found.chunks) fingerprint.update(digest);
     const stored = { part, lengthBytes: range.lengthBytes, sha256: hashOfDigest(fingerprint.digest()) };
     const version = { entryId: base.entry.entryId, versionId: base.versionId };
-    const shared = create(SharedChunksSchema, { ...version, first: found.first, count: found.chunks.length });
+    const shared = create(StoreUploadPart_SharedSchema, { ...version, first: found.first, count: found.chunks.length });
     // A leader of version 0.2.0 cannot share chunks, and refuses the command as invalid.
     const done = await this.#requester
       .withNewId(this.#deps.random)
