@@ -60,7 +60,7 @@ export function createControllers(options: ControllersOptions): readonly Control
   // The controllers keep the step intervals of the initial preset, even if the preset changes later. The intervals only
   // determine how soon a controller notices new work.
   const preset = options.preset();
-  const { store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
+  const { store, copySets, submitter, observer, clock, timers, metrics } = options;
   const steps = { store, submitter: createPausingSubmitter({ submitter, clock, timers }), clock };
   const backlog = new StripingBacklog();
   const onElected = (isLeading: () => boolean): void => announceLeader(options, isLeading);
