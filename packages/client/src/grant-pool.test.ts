@@ -5,10 +5,10 @@ const places = [1, 2, 3].map((nodeId) => ({ nodeId, address: `node-${nodeId}` })
 const grant = { chunks: [{ chunkId: 1n, places }], lifetimeMs: 60_000n, copiesMin: 1, slowNodeIds: [] };
 
 /** Returns a pool on the machine of node 2. */
-function poolWith(execute: () => Promise<unknown>): GrantPool {
+function poolWith(execute: () => Promise<unknown>, wallMs = () => 0): GrantPool {
   return new GrantPool({
     masters: { execute },
-    clock: { monotonicMs: () => 0 },
+    clock: { monotonicMs: () => 0, wallMs },
     random: { bytes: (count: number) => new Uint8Array(count) },
     owner: "gateway-1",
     isLocal: (address: string) => address === "node-2",
@@ -37,4 +37,14 @@ it.each([
   const remove = vi.spyOn(signal, "removeEventListener");
   expect(await Promise.allSettled([pool.take(signal)])).toMatchObject([{ status }]);
   expect(remove.mock.calls).toEqual([["abort", add.mock.calls[0]?.[1]]]);
+});
+
+it("drops the grants that have expired while its machine was suspended", async () => {
+  let wallMs = 0;
+  const chunksOf = () => Array.from({ length: 50 }, () => ({ chunkId: BigInt(wallMs), places }));
+  const execute = async () => ({ outcome: { grant: { ...grant, chunks: chunksOf() } } });
+  const pool = poolWith(execute, () => wallMs);
+  await pool.take(new AbortController().signal);
+  wallMs = 3_600_000;
+  expect((await pool.take(new AbortController().signal)).chunkId).toBe(3_600_000n);
 });

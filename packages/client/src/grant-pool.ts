@@ -54,6 +54,8 @@ export class GrantPool {
   readonly #avoidUntilMs = new Map<number, number>();
   readonly #waiters: Waiter[] = [];
   #free: GrantedChunk[] = [];
+  /** How far the wall clock was ahead of the monotonic clock at the last request for grants. */
+  #wallOffsetMs = 0;
   /** The nodes that the leader considered slow when it issued the latest grant. */
   #slowNodeIds: readonly number[] = [];
   #batchCount = batchCountMin;
@@ -153,7 +155,9 @@ export class GrantPool {
   }
 
   #dropExpired(): void {
-    const nowMs = this.#options.clock.monotonicMs();
+    const { clock } = this.#options;
+    // The monotonic clock stops while the machine is suspended, but the grants still expire.
+    const nowMs = Math.max(clock.monotonicMs(), clock.wallMs() - this.#wallOffsetMs);
     const usable = this.#free.filter(({ usableUntilMs }) => usableUntilMs > nowMs);
     if (usable.length < this.#free.length) this.#batchCount = Math.max(batchCountMin, this.#batchCount / 2);
     this.#free = usable;
@@ -203,6 +207,7 @@ export class GrantPool {
     const { masters, clock, owner } = this.#options;
     const value = create(GrantChunksSchema, { ...request, gateway: owner });
     const askedAtMs = clock.monotonicMs();
+    this.#wallOffsetMs = clock.wallMs() - askedAtMs;
     const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope(signal));
     const grant = must(outcome?.grant, "a grant's outcome holds the grant");
     this.#slowNodeIds = grant.slowNodeIds;
