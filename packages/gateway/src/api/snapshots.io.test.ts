@@ -1,5 +1,6 @@
 /** Reads a snapshot through WebDAV, S3 and the API, after all of its files have been changed. */
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
 import { DavClient } from "../testing/dav-client.ts";
@@ -107,7 +108,14 @@ test("the API refuses everything that would show the present", async () => {
     if (outcome === "done") allowed.push(method.name);
   }
   // None of these methods reads anything but the snapshot.
-  expect(allowed.sort()).toEqual(["GetEntry", "GetFileHashes", "GetFileSha256", "GetUsage", "ListFolder", "WhoAmI"]);
+  const contentMethods = ["GetFileBlocks", "GetFileHashes", "GetFileSha256", "GetFiles"];
+  expect(allowed.sort()).toEqual(["GetEntry", ...contentMethods, "GetUsage", "ListFolder", "WhoAmI"]);
+  const transfers = clientOf(http, TransferService, dav.password);
+  const files = [{ entryId: fileId }];
+  expect(Buffer.from((await transfers.getFiles({ files })).results[0]?.content ?? []).toString()).toBe("old a.txt");
+  expect(await outcomeOf(transfers, "getFiles", { files, atMs: BigInt(Date.now()) })).toBe("denied");
+  // The present content has only six bytes.
+  expect((await transfers.getFileBlocks({ entryId: fileId, lengthBytes: 9 })).blocks).toHaveLength(1);
   const drive = clientOf(http, DriveService, dav.password);
   expect(await outcomeOf(drive, "getEntry", { entryId: fileId, atMs: BigInt(Date.now()) })).toBe("denied");
   expect(await drive.getUsage({})).toMatchObject({ usedBytes: 0n, freeBytes: 0n });
