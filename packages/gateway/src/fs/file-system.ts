@@ -70,9 +70,9 @@ export interface MkdirOptions extends SavingRules {
  * to, and otherwise moves it to the trash.
  */
 export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined; readonly bypassesTrash?: boolean } & (
-    | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: never }
-    | { readonly isPermanent: true; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: boolean }
-  );
+    | { readonly isPermanent?: false; readonly onlyIfTrashed?: never; readonly ifRevision?: bigint | undefined }
+    | { readonly isPermanent: true; readonly onlyIfTrashed?: boolean; readonly ifRevision?: never }
+  ) & { readonly onlyIfEmpty?: boolean };
 
 /** The attributes that clients can set. Omitted ones do not change. Times are in milliseconds since 1970. */
 export interface Attributes {
@@ -296,16 +296,16 @@ export class FileSystem {
    * invalidArgument (a root folder).
    */
   async remove(at: Ref, options: RemoveOptions = {}): Promise<void> {
-    const { ifEtag: ifTag, onlyIfEmpty = false, onlyIfTrashed, isPermanent } = options;
+    const { ifEtag: ifTag, onlyIfEmpty = false, onlyIfTrashed, ifRevision, isPermanent } = options;
     const requester = this.#requester;
     const { caller, scope } = requester;
     const isBypassWanted = options.bypassesTrash === true || caller.access.bypassesTrash === true;
     const bypassesTrash = (isBypassWanted && caller.access.mayDeletePermanently) || undefined;
-    const clientId = clientIdOf(caller, options);
+    const [fields, clientId] = [{ ...entryFields(at), ifTag, onlyIfEmpty }, clientIdOf(caller, options)];
     const command =
       isPermanent === true
-        ? requester.command("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed, onlyIfEmpty })
-        : requester.command("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, bypassesTrash, clientId });
+        ? requester.command("purgeEntry", { ...fields, onlyIfTrashed })
+        : requester.command("trashEntry", { ...fields, ifRevision, bypassesTrash, clientId });
     await this.#deps.bytes.groups.deleteOrMove(command, onBehalfOf(caller, scope));
   }
 

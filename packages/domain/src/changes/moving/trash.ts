@@ -6,7 +6,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { holdsAnything } from "../../tree/places/children.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { checkEtag } from "../checks/etag-conditions.ts";
+import { changedMeanwhile, checkEtag } from "../checks/etag-conditions.ts";
 import { isPrunable } from "../deletion/pruning.ts";
 import { purgeEvents } from "../deletion/purge.ts";
 import type { SaveContext } from "../saving/save-space.ts";
@@ -25,6 +25,7 @@ export function decideTrashEntry(
   if (entry.parentId === 0 && !isReceived) return invalid(phrase("The root folder can't be moved to the trash."));
   const unmet = checkEtag(tables, found, command.ifTag);
   if (unmet !== undefined) return unmet;
+  if ((command.ifRevision ?? entry.revision) !== entry.revision) return changedMeanwhile();
   if (command.onlyIfEmpty && holdsAnything(entry))
     return refuse("notEmpty", phrase('The folder "{name}" is not empty.', { name: entry.name }));
   const isBypassing = command.bypassesTrash === true && mayPurge(tables, writer, entryId);

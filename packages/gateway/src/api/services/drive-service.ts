@@ -97,8 +97,8 @@ export const driveHandlers: Handlers<typeof DriveService> = {
 
   trashEntry: {
     requires: "write",
-    handle: ({ entryId, onlyIfEmpty, ifTag }, { files }) =>
-      files.remove({ id: entryId }, { onlyIfEmpty, ifEtag: ifTag }),
+    handle: ({ entryId, onlyIfEmpty, ifTag, ifRevision }, { files }) =>
+      files.remove({ id: entryId }, { onlyIfEmpty, ifEtag: ifTag, ifRevision }),
   },
   purgeEntry: {
     requires: "purge",
