@@ -225,6 +225,9 @@ catalogs:
     idb-keyval:
       specifier: 6.3.0
       version: 6.3.0
+    ignore:
+      specifier: 7.0.19
+      version: 7.0.19
     immer:
       specifier: 11.2.10
       version: 11.2.10
@@ -572,9 +575,15 @@ importers:
       '@holdfast/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@holdfast/sync':
+        specifier: workspace:*
+        version: link:../sync
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
+      ignore:
+        specifier: 'catalog:'
+        version: 7.0.19
       saxes:
         specifier: 'catalog:'
         version: 6.0.0
@@ -1047,6 +1056,15 @@ importers:
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
+
+  packages/sync:
+    dependencies:
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      '@holdfast/runtime':
+        specifier: workspace:*
+        version: link:../runtime
 
   packages/text:
     dependencies:
@@ -4531,6 +4549,10 @@ packages:
 
   ignore@5.3.2:
     resolution: {integrity: sha512-hsBTNUqQTDwkWtcdYI2i06Y/nUBEsNEDJKjWdigLvegy8kDuJAS8uRlpkkcQpyEXL0Z/pjDy5HBmMjRCJ2gq+g==}
+    engines: {node: '>= 4'}
+
+  ignore@7.0.19:
+    resolution: {integrity: sha512-dCpERGuqnM2t8mqY1DeOi3McgAs3IgQvh/VR26Zlh6MAxw8xjhTt3P07W4jSxHltgraoTQ7cGosQpGmvB6by3A==}
     engines: {node: '>= 4'}
 
   immediate@3.0.6:
@@ -8625,6 +8647,8 @@ snapshots:
   ieee754@1.2.1: {}
 
   ignore@5.3.2: {}
+
+  ignore@7.0.19: {}
 
   immediate@3.0.6: {}
 

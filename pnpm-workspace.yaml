@@ -98,6 +98,7 @@ catalog:
   htmlparser2: 12.0.0
   iconv-lite: 0.7.0
   idb-keyval: 6.3.0
+  ignore: 7.0.19
   immer: 11.2.10
   intl-messageformat: 12.2.1
   knip: 6.44.2

@@ -18,6 +18,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
   chunkserver: ["base", "proto", "runtime", "observability", "rpc", "trust"],
   client: ["base", "proto", "runtime", "observability", "rpc"],
   offsite: ["base", "runtime"],
+  sync: ["base", "runtime"],
   previews: ["base", "runtime", "observability", "text"],
   gateway: [
     "base",
@@ -40,6 +41,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
     "runtime",
     "observability",
     "offsite",
+    "sync",
     "catalogue",
     "master/stopped-masters",
     "chunkserver/stopped-nodes",
@@ -200,5 +202,5 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   offsite: ["core", "target.ts", "repository.ts", "request-all.ts", "format", "chunk-index", "operations", ".", "node"],
   previews: ["core", "node", "decoders", "archives", "readers"],
   web: ["lib", "ui", "features", "app"],
-  cli: ["local", "transfer", "export", "rewind", "admin", "commands"],
+  cli: ["local", "transfer", "sync", "export", "rewind", "admin", "commands"],
 };

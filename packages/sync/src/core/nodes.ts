@@ -1,0 +1,67 @@
+/** The records of the three trees. A file or folder has the same `id` in each of them. */
+
+export type Side = "local" | "remote";
+
+/** The opposite of each side. */
+export const otherSide = { local: "remote", remote: "local" } as const;
+
+/** The id of the synced folder itself. */
+export const rootId = 0;
+
+export interface Place {
+  /** It is -1 for the root. */
+  readonly parentId: number;
+  /** The name in the form that the server stores. */
+  readonly name: string;
+}
+
+/** A file or folder as it was last seen on one side. */
+export interface TreeNode extends Place {
+  readonly id: number;
+  readonly kind: "file" | "folder";
+  /** What the side recognises the node by: its inode and birth time, or its entry id. */
+  readonly identity: string;
+  /** For a file, the SHA-256 of the local content or the id of the remote version. It is empty for a folder. */
+  readonly content: string;
+  readonly sizeBytes: number;
+  readonly modifiedAtMs: number;
+  /** Set if the content was not examined, because the node was ignored or moved when it was seen. */
+  readonly isSkipped?: true | undefined;
+  /** Why the node cannot be synced, as a sentence for the user. */
+  readonly problem?: string | undefined;
+}
+
+export interface LocalNode extends TreeNode {
+  /** The name in the form that the disk stores. */
+  readonly diskName: string;
+  /** The size, mtime and ctime that the file had when it was hashed. */
+  readonly stamp: string;
+  /** Set if the file was hashed so soon after a change that a second change could have left the same stamp. */
+  readonly isRacy?: true | undefined;
+}
+
+export interface RemoteNode extends TreeNode {
+  readonly revision: number;
+  /** The ETag. That of a folder was read before its listing, so it differs as soon as anything unseen is inside. */
+  readonly tag: string;
+  /** The SHA-256 in hex, or an empty string if the server has not computed it. */
+  readonly sha256: string;
+}
+
+/** The last state of a node on which both sides agreed. */
+export interface SyncedNode extends Place {
+  readonly id: number;
+  readonly kind: TreeNode["kind"];
+  readonly identity: Readonly<Record<Side, string>>;
+  readonly content: Readonly<Record<Side, string>>;
+}
+
+/** Compares two places exactly, so that a change of case counts as a move. */
+export function isSamePlace(one: Place, other: Place): boolean {
+  return one.parentId === other.parentId && one.name === other.name;
+}
+
+/** Returns only a node's place, so that it can be spread into another node. */
+export function placeOf({ parentId, name }: Place): Place {
+  return { parentId, name };
+}

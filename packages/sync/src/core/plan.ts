@@ -1,0 +1,213 @@
+/**
+ * Decides how to make the two sides equal (ADR 161). The existence, the content and the place of each node are merged
+ * separately. The operations of one plan may run in any order, and any of them may fail. Plan again afterwards, because
+ * an operation that depends on another one is left for a later plan.
+ */
+import { isParkedName } from "./names.ts";
+import { isSamePlace, otherSide, placeOf, type Place, type Side, type TreeNode } from "./nodes.ts";
+import type { NodeRow, Trees } from "./trees.ts";
+
+/** `side` is the side that an operation changes. */
+export type Operation = { readonly id: number } & (
+  | { readonly kind: "create" | "update" | "delete"; readonly side: Side }
+  | { readonly kind: "move"; readonly side: Side; readonly to: Place }
+  /** Moves a node to a temporary name in the root, because it blocks a node that it waits for. */
+  | { readonly kind: "park"; readonly side: Side }
+  /** Lets a node on this side count as new, although the other side has deleted it. */
+  | { readonly kind: "keep"; readonly side: Side }
+  /** Treats a local and a remote node as one if both are folders or equal files. Otherwise they conflict. */
+  | { readonly kind: "pair"; readonly localId: number }
+  /** Renames a local node to a conflicted copy, because the remote node `id` needs its name. */
+  | { readonly kind: "setAside"; readonly localId: number }
+  /** Changes only the synced tree. Without a place, it records that the contents agree. */
+  | { readonly kind: "record"; readonly place?: Place }
+  | { readonly kind: "forget" }
+);
+
+export interface Plan {
+  readonly operations: readonly Operation[];
+  /** The nodes that cannot be synced, with a sentence for the user. */
+  readonly problems: ReadonlyMap<number, string>;
+  /** The number of nodes that wait for another node. */
+  readonly waitingCount: number;
+}
+
+/** Whether a path within the synced folder is excluded from syncing. */
+export type IsIgnored = (path: string, kind: TreeNode["kind"]) => boolean;
+
+type Outcome = Operation | { readonly kind: "wait"; readonly forId?: number; readonly movesOn?: Side } | string;
+
+const twinProblem = "Another item in this folder has a name that this disk cannot tell apart. Rename one of them.";
+
+/** Plans the next operations. Its cost depends on the number of unsettled nodes, and not on the size of the trees. */
+export function plan(trees: Trees, isIgnored: IsIgnored): Plan {
+  const planner = new Planner(trees, isIgnored);
+  const operations: Operation[] = [];
+  const problems = new Map<number, string>();
+  const waiting = new Map<number, Extract<Outcome, { kind: "wait" }>>();
+  for (const id of trees.unsettledIds) {
+    const outcome = planner.decide(trees.rowOf(id));
+    if (typeof outcome === "string") problems.set(id, outcome);
+    else if (outcome?.kind === "wait") waiting.set(id, outcome);
+    else if (outcome !== undefined) operations.push(outcome);
+  }
+  // A local node that is paired or set aside must not do anything else in the same plan.
+  const contestedIds = new Set(
+    operations.flatMap((one) => ("localId" in one && one.localId !== one.id ? one.localId : [])),
+  );
+  const allowed = [...operations, ...planParking(waiting)].filter(({ id }) => !contestedIds.has(id));
+  return { operations: allowed, problems, waitingCount: waiting.size };
+}
+
+/** Finds the circles of nodes that wait for each other, and parks one node of each. */
+function planParking(waiting: ReadonlyMap<number, { readonly forId?: number; readonly movesOn?: Side }>): Operation[] {
+  const visitedIds = new Set<number>();
+  return [...waiting.keys()].flatMap((startId): Operation[] => {
+    const chain: number[] = [];
+    let id: number | undefined = startId;
+    for (; id !== undefined && !visitedIds.has(id); id = waiting.get(id)?.forId) {
+      visitedIds.add(id);
+      chain.push(id);
+    }
+    const circle = id !== undefined && chain.includes(id) ? chain.slice(chain.indexOf(id)) : [];
+    for (const memberId of circle) {
+      const side = waiting.get(memberId)?.movesOn;
+      if (side !== undefined) return [{ kind: "park", side, id: memberId }];
+    }
+    return [];
+  });
+}
+
+class Planner {
+  readonly #trees: Trees;
+  readonly #isIgnored: IsIgnored;
+  /** The places that the operations of this plan will fill. */
+  readonly #claimedPlaces = new Set<string>();
+  readonly #movingIds = { local: new Set<number>(), remote: new Set<number>() };
+
+  constructor(trees: Trees, isIgnored: IsIgnored) {
+    this.#trees = trees;
+    this.#isIgnored = isIgnored;
+  }
+
+  /** Returns an operation, a wait, a problem, or undefined for a node that is left alone. */
+  decide(row: NodeRow): Outcome | undefined {
+    const { id, local, remote, synced } = row;
+    if (this.#isExcluded(id)) return undefined;
+    if (this.#isFrozen(id)) return local?.problem ?? remote?.problem ?? { kind: "wait" };
+    const node = local ?? remote;
+    if (node === undefined) return { kind: "forget", id };
+    const side = local === undefined ? "remote" : "local";
+    if (synced === undefined) return this.#place(node, otherSide[side], node);
+    if (local === undefined || remote === undefined) return this.#mergeDeletion(node, side);
+    const isEdited = {
+      local: local.content !== synced.content.local,
+      remote: remote.content !== synced.content.remote,
+    };
+    if (isEdited.local && isEdited.remote) return { kind: "pair", id, localId: id };
+    if (isEdited.local || isEdited.remote)
+      return remote.sha256 === local.content
+        ? { kind: "record", id }
+        : { kind: "update", side: isEdited.local ? "remote" : "local", id };
+    return this.#mergePlace(local, remote);
+  }
+
+  #mergePlace(local: TreeNode, remote: TreeNode): Outcome {
+    const { id } = local;
+    if (isSamePlace(local, remote)) return { kind: "record", id, place: placeOf(local) };
+    if (this.#wantedPlace(id) === remote) return this.#place(local, "local", remote);
+    // With the local place as the synced one, it is the server that has moved the node, so the local move is undone.
+    return this.#wouldCycle(id) ? { kind: "record", id, place: placeOf(local) } : this.#place(remote, "remote", local);
+  }
+
+  /** Returns the side whose place of a node wins. If both have moved it, that is the server. */
+  #wantedPlace(id: number): TreeNode | undefined {
+    const { local, remote, synced } = this.#trees.rowOf(id);
+    if (local === undefined || remote === undefined || synced === undefined) return local ?? remote;
+    const hasServerMoved = !isSamePlace(remote, synced) && !isParkedName(remote.name);
+    return hasServerMoved || isSamePlace(local, synced) ? remote : local;
+  }
+
+  #wouldCycle(id: number): boolean {
+    const visitedIds = new Set<number>();
+    let aboveId = this.#wantedPlace(id)?.parentId;
+    for (; aboveId !== undefined && !visitedIds.has(aboveId); aboveId = this.#wantedPlace(aboveId)?.parentId)
+      visitedIds.add(aboveId);
+    return visitedIds.has(id);
+  }
+
+  /** Creates a node on one side, or moves it there, as soon as its place is free. */
+  #place({ id }: TreeNode, side: Side, to: Place): Outcome {
+    const tree = this.#trees.of(side);
+    const isMove = tree.get(id) !== undefined;
+    const waitFor = (forId: number): Outcome => ({ kind: "wait", forId, ...(isMove && { movesOn: side }) });
+    if (tree.get(to.parentId) === undefined || this.#isFrozen(to.parentId)) return waitFor(to.parentId);
+    const above = isMove ? tree.pathTo(to.parentId) : [];
+    // The target is still inside this node, so a folder in between has yet to move out.
+    if (above.some((node) => node.id === id)) return waitFor(above.findLast((node) => !this.#stays(node))?.id ?? id);
+    const key = `${side} ${tree.keyOf(to)}`;
+    // Two moves that are harmless alone can form a cycle together.
+    if (this.#claimedPlaces.has(key) || above.some((node) => this.#movingIds[side].has(node.id)))
+      return { kind: "wait" };
+    const occupant = tree.at(to);
+    const isFree = occupant === undefined || occupant.id === id;
+    if (!isFree && (side === "remote" || !this.#stays(occupant) || this.#isFrozen(occupant.id)))
+      return waitFor(occupant.id);
+    this.#claimedPlaces.add(key);
+    if (!isFree) return this.#contest(id, occupant);
+    if (isMove) this.#movingIds[side].add(id);
+    return isMove ? { kind: "move", side, id, to: placeOf(to) } : { kind: "create", side, id };
+  }
+
+  /** Whether a node is where it belongs, so that it will be neither moved nor deleted. */
+  #stays(node: TreeNode): boolean {
+    const { local, remote, synced } = this.#trees.rowOf(node.id);
+    const isDeleted = synced !== undefined && (local === undefined || remote === undefined);
+    return !isDeleted && isSamePlace(node, this.#wantedPlace(node.id) ?? node);
+  }
+
+  /** Decides between a remote node and the local node that has its name. */
+  #contest(id: number, occupant: TreeNode): Outcome {
+    const [own, other] = [this.#trees.rowOf(id), this.#trees.rowOf(occupant.id)];
+    if (other.remote !== undefined && this.#wantedPlace(occupant.id) === other.remote) return twinProblem;
+    const areNew = own.synced === undefined && other.synced === undefined;
+    return { kind: areNew && own.remote?.kind === occupant.kind ? "pair" : "setAside", id, localId: occupant.id };
+  }
+
+  /** Decides about a node that only `side` still has. The deletion loses to any change at or below the node. */
+  #mergeDeletion(node: TreeNode, side: Side): Outcome {
+    const [tree, other] = [this.#trees.of(side), this.#trees.of(otherSide[side])];
+    const { id, parentId } = node;
+    // The parent decides for its whole subtree.
+    if (other.get(parentId) === undefined && this.#trees.rowOf(parentId).synced !== undefined)
+      return { kind: "wait", forId: parentId };
+    const below = tree.subtreeOf(node, (child) => other.get(child.parentId) === undefined);
+    const leaving = below.filter((one) => other.get(one.id) !== undefined && !this.#stays(one));
+    if (below.some((one) => this.#isFrozen(one.id) || (!leaving.includes(one) && this.#hasChanged(one, side))))
+      return { kind: "keep", side, id };
+    return leaving[0] === undefined ? { kind: "delete", side, id } : { kind: "wait", forId: leaving[0].id };
+  }
+
+  #hasChanged(node: TreeNode, side: Side): boolean {
+    const { synced } = this.#trees.rowOf(node.id);
+    const isOnBothSides = this.#trees[otherSide[side]].get(node.id) !== undefined;
+    return synced === undefined || isOnBothSides || !isSamePlace(node, synced) || node.content !== synced.content[side];
+  }
+
+  #isExcluded(id: number): boolean {
+    return [this.#trees.of("local"), this.#trees.of("remote")].some((tree) => {
+      const node = tree.get(id);
+      return node !== undefined && node.parentId >= 0 && this.#isIgnored(tree.pathOf(id), node.kind);
+    });
+  }
+
+  /** Whether something about a node or a folder above it is unknown. Nothing is then done to it on either side. */
+  #isFrozen(id: number): boolean {
+    const nodes = [...this.#trees.local.pathTo(id), ...this.#trees.remote.pathTo(id)];
+    const isUnknown = (node: TreeNode | undefined): boolean => node?.isSkipped === true || node?.problem !== undefined;
+    const { local, remote } = this.#trees;
+    return (
+      nodes.some((node) => isUnknown(local.get(node.id)) || isUnknown(remote.get(node.id))) || this.#isExcluded(id)
+    );
+  }
+}

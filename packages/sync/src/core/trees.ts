@@ -1,0 +1,116 @@
+import { isSamePlace, placeOf, rootId } from "./nodes.ts";
+import type { LocalNode, Place, RemoteNode, Side, SyncedNode, TreeNode } from "./nodes.ts";
+import { Tree } from "./tree.ts";
+
+/** Everything that is known about one id. */
+export interface NodeRow {
+  readonly id: number;
+  readonly local?: LocalNode | undefined;
+  readonly remote?: RemoteNode | undefined;
+  readonly synced?: SyncedNode | undefined;
+}
+
+/**
+ * The whole state of a synced folder: both sides as they were last seen, and the state on which they last agreed. A node
+ * that is on both sides always has a synced state. A node without one is new on its side.
+ */
+export class Trees {
+  readonly local: Tree<LocalNode>;
+  readonly remote: Tree<RemoteNode>;
+  /** The nodes whose three states differ. Only they need planning. */
+  readonly unsettledIds = new Set<number>();
+  /** The nodes that have changed since the owner of this object last saved and cleared this set. */
+  readonly unsavedIds = new Set<number>();
+  readonly #synced = new Map<number, SyncedNode>();
+  #lastId = rootId;
+
+  /** `foldLocalName` returns the same text for all names that the disk cannot tell apart. */
+  constructor(foldLocalName: (name: string) => string, rows: Iterable<NodeRow> = []) {
+    const onChange = (id: number): void => this.#noteChange(id);
+    this.local = new Tree(foldLocalName, onChange);
+    this.remote = new Tree((name) => name, onChange);
+    for (const { id, local, remote, synced } of rows) {
+      if (synced !== undefined) this.setSynced(synced);
+      if (local !== undefined) this.local.set(local);
+      if (remote !== undefined) this.remote.set(remote);
+      this.#lastId = Math.max(this.#lastId, id, synced?.parentId ?? rootId);
+    }
+    this.unsavedIds.clear();
+  }
+
+  /** Returns the tree of one side, for code that treats both alike. */
+  of(side: Side): Tree<TreeNode> {
+    return this[side];
+  }
+
+  rowOf(id: number): NodeRow {
+    return { id, local: this.local.get(id), remote: this.remote.get(id), synced: this.#synced.get(id) };
+  }
+
+  newId(): number {
+    return ++this.#lastId;
+  }
+
+  allSynced(): Iterable<SyncedNode> {
+    return this.#synced.values();
+  }
+
+  /** Returns the synced nodes that one side no longer has. */
+  missingOn(side: Side): SyncedNode[] {
+    return [...this.unsettledIds].flatMap((id) => (this[side].get(id) ? [] : (this.#synced.get(id) ?? [])));
+  }
+
+  setSynced(node: SyncedNode): void {
+    this.#synced.set(node.id, node);
+    this.#noteChange(node.id);
+  }
+
+  /** Records that both sides have the same content. The synced place changes only if one is given. */
+  agree(id: number, place?: Place): void {
+    const { local, remote, synced } = this.rowOf(id);
+    if (local === undefined || remote === undefined) return;
+    this.setSynced({
+      id,
+      kind: local.kind,
+      ...placeOf(place ?? synced ?? local),
+      identity: { local: local.identity, remote: remote.identity },
+      content: { local: local.content, remote: remote.content },
+    });
+  }
+
+  /** Forgets the synced state of a node, so that it counts as new. It must be on at most one side. */
+  forget(id: number): void {
+    this.#synced.delete(id);
+    this.#noteChange(id);
+  }
+
+  /** Gives a local node another id, in order to pair it with a remote node or to separate it from one. */
+  renumberLocal(node: LocalNode, id: number): void {
+    for (const child of this.local.childrenOf(node.id)) this.local.set({ ...child, parentId: id });
+    this.local.remove(node);
+    this.local.set({ ...node, id });
+  }
+
+  /** Forgets everything. The next sync is then a merge, which deletes nothing. */
+  clear(): void {
+    for (const tree of [this.of("local"), this.of("remote")]) {
+      const root = tree.get(rootId);
+      if (root !== undefined) tree.remove(root);
+    }
+    for (const id of this.#synced.keys()) this.forget(id);
+  }
+
+  #noteChange(id: number): void {
+    this.unsavedIds.add(id);
+    const { local, remote, synced } = this.rowOf(id);
+    const isGone = local === undefined && remote === undefined && synced === undefined;
+    if (id === rootId || isGone || (isAsSynced(local, synced, "local") && isAsSynced(remote, synced, "remote")))
+      this.unsettledIds.delete(id);
+    else this.unsettledIds.add(id);
+  }
+}
+
+function isAsSynced(node: TreeNode | undefined, synced: SyncedNode | undefined, side: Side): boolean {
+  if (node === undefined || synced === undefined || node.isSkipped || node.problem !== undefined) return false;
+  return isSamePlace(node, synced) && node.content === synced.content[side] && node.identity === synced.identity[side];
+}

@@ -1,0 +1,130 @@
+import { HoldfastError, must } from "@holdfast/base";
+import { expect, test } from "vitest";
+import type { Item, MemoryTree } from "./testing/memory-tree.ts";
+import { SimulatedComputer, SimulatedServer } from "./testing/simulated-computer.ts";
+
+const at = (tree: MemoryTree, path: string): Item => must(tree.find(path), "the item exists");
+
+/** Returns a server and a computer that have synced these items. The text of a folder is null. */
+async function syncedWith(items: Readonly<Record<string, string | null>>, options = {}) {
+  const server = new SimulatedServer();
+  for (const [path, text] of Object.entries(items)) {
+    const slash = path.lastIndexOf("/");
+    server.create(server.find(path.slice(0, Math.max(0, slash))), path.slice(slash + 1), text ?? undefined);
+  }
+  const computer = new SimulatedComputer(server, options);
+  await computer.sync();
+  computer.steps.length = 0;
+  return { server, computer, disk: computer.disk };
+}
+
+test("renaming a folder is one request, and an edit follows it", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1", "a/y": "2" });
+  disk.move(at(disk, "a"), disk.root, "b");
+  server.write(at(server, "a/x"), "edited");
+  await computer.sync();
+  expect(disk.snapshot()).toEqual({ b: null, "b/x": "edited", "b/y": "2" });
+  expect(computer.steps.map(({ operation }) => operation.kind).toSorted()).toEqual(["move", "update"]);
+});
+
+test("if two moves would form a cycle, the local one is undone", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, b: null });
+  disk.move(at(disk, "a"), at(disk, "b"), "a");
+  server.move(at(server, "b"), at(server, "a"), "b");
+  await computer.sync();
+  expect([disk.snapshot(), server.snapshot()]).toEqual([0, 1].map(() => ({ a: null, "a/b": null })));
+});
+
+test("an unreadable folder is reported, stays on the server, and stops nothing else", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1" });
+  computer.unreadableIds.add(at(disk, "a").id);
+  computer.restart();
+  disk.create(disk.root, "new", "2");
+  expect(await computer.sync()).toMatchObject({
+    isUpToDate: false,
+    stuck: [{ path: "a/", reason: "a cannot be read." }],
+  });
+  expect(server.snapshot()).toEqual({ a: null, "a/x": "1", new: "2" });
+});
+
+test("a twin that the disk cannot hold is reported and never deleted, and a change of case is a move", async () => {
+  const { server, computer, disk } = await syncedWith({ twin: "1", Twin: "2", name: "3" }, { ignoresCase: true });
+  const { id } = at(server, "name");
+  disk.move(at(disk, "name"), disk.root, "NAME");
+  expect((await computer.sync()).stuck).toEqual([{ path: "Twin", reason: expect.stringContaining("tell apart") }]);
+  expect([server.snapshot(), at(server, "NAME").id]).toEqual([{ twin: "1", Twin: "2", NAME: "3" }, id]);
+});
+
+test("a file that is missing for less than two seconds is not deleted", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  const { id } = at(server, "a");
+  disk.remove(at(disk, "a"));
+  await computer.runPass();
+  await computer.runPass(1999);
+  disk.create(disk.root, "a", "2");
+  await computer.sync();
+  expect([server.snapshot(), at(server, "a").id]).toEqual([{ a: "2" }, id]);
+});
+
+test("a file that moves between two listings is not deleted", async () => {
+  const { server, computer } = await syncedWith({ a: null, "a/x": "1" });
+  server.create(at(server, "a"), "y", "2");
+  let callCount = 0;
+  // The fourth call returns the listing of the root.
+  computer.onCall = (port) =>
+    void (port === "server" && ++callCount === 4 && server.move(at(server, "a/x"), server.root, "x"));
+  await computer.sync();
+  expect(computer.steps.map(({ operation, path }) => `${operation.kind} ${path}`)).toEqual(["create a/y", "move x"]);
+});
+
+test("after a restore of the server, the newer local files reach it", async () => {
+  const { server, computer, disk } = await syncedWith({ lost: "1", edited: "new" });
+  for (const name of ["lost", "edited"]) server.remove(at(server, name));
+  server.create(server.root, "edited", "old");
+  server.epoch++;
+  await computer.sync();
+  const files = { lost: "1", edited: "old", "edited (conflicted copy, test)": "new" };
+  expect([disk.snapshot(), server.snapshot()]).toEqual([files, files]);
+});
+
+test.each([
+  ["after a pause", 5000],
+  ["as soon as it changes", 0],
+])("a refused file stays, is reported, and is tried again %s", async (_when, afterMs) => {
+  const { server, computer, disk } = await syncedWith({});
+  const create = server.create.bind(server);
+  server.create = (folder, name, text) => {
+    if (name === "refused") throw new HoldfastError("quotaExceeded", "There is no space.");
+    return create(folder, name, text);
+  };
+  for (const name of ["refused", "other"]) disk.create(disk.root, name, name);
+  expect((await computer.sync()).stuck).toEqual([{ path: "refused", reason: "There is no space." }]);
+  expect(server.snapshot()).toEqual({ other: "other" });
+  server.create = create;
+  await computer.runPass();
+  expect(server.snapshot()).toEqual({ other: "other" });
+  if (afterMs === 0) disk.write(at(disk, "refused"), "smaller");
+  await computer.runPass(afterMs);
+  expect(server.snapshot()).toEqual(disk.snapshot());
+});
+
+test("a large deletion is held even if it arrives in small pieces", async () => {
+  const names = Array.from({ length: 40 }, (_none, number) => `${number}`);
+  const { server, computer, disk } = await syncedWith(Object.fromEntries(names.map((name) => [name, name])));
+  for (const name of names) {
+    disk.remove(at(disk, name));
+    await computer.sync();
+  }
+  expect([(await computer.sync()).held, server.list().length]).toEqual([[{ side: "remote", fileCount: 20 }], 20]);
+});
+
+test("a folder that is no longer ignored is synced without a restart", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1" });
+  computer.isIgnored = (path) => path.startsWith("a");
+  disk.create(at(disk, "a"), "local", "2");
+  server.create(at(server, "a"), "remote", "3");
+  expect([(await computer.sync()).isUpToDate, computer.steps]).toEqual([true, []]);
+  computer.isIgnored = () => false;
+  await computer.sync();
+  expect([Object.keys(disk.snapshot()).length, disk.snapshot()]).toEqual([4, server.snapshot()]);
+});

@@ -1,0 +1,288 @@
+import { backOffMs, isHoldfastError, minuteMs, secondMs, type HoldfastError } from "@holdfast/base";
+import { forEachConcurrently } from "@holdfast/runtime";
+import { DeletionGuard, type HeldDeletion } from "./core/deletion-guard.ts";
+import { isConflictName } from "./core/names.ts";
+import { rootId } from "./core/nodes.ts";
+import { plan, type Operation, type Plan } from "./core/plan.ts";
+import { Trees, type NodeRow } from "./core/trees.ts";
+import { LocalTrash } from "./local-trash.ts";
+import { readRemote, scanLocal, type Observation } from "./observe.ts";
+import { changedMeanwhile, Operations } from "./operations.ts";
+import type { ServerPosition, SyncPorts } from "./ports.ts";
+
+/** A local item counts as deleted only if a scan of everything still misses it after this time. */
+const absenceMs = 2 * secondMs;
+const saveIntervalMs = secondMs;
+const retryPauses = { minMs: 5 * secondMs, maxMs: 5 * minuteMs };
+/** This many operations fill several batched requests. The server port limits the larger transfers. */
+const concurrencyMax = 512;
+
+/** An operation, as the user sees it. The path of a folder ends with a slash. */
+export interface SyncStep {
+  readonly operation: Operation;
+  readonly path: string;
+  /** The number of bytes that the step transfers at most. */
+  readonly sizeBytes: number;
+}
+
+export interface SyncStatus {
+  readonly isUpToDate: boolean;
+  readonly stuck: readonly { readonly path: string; readonly reason: string }[];
+  /** The paths of the conflicted copies. */
+  readonly conflicts: readonly string[];
+  readonly held: readonly HeldDeletion[];
+}
+
+export interface PassResult {
+  readonly status: SyncStatus;
+  /** The time after which another pass can continue even if nothing changes. It is undefined if the work is done. */
+  readonly continuesInMs: number | undefined;
+  /** The time after which a stuck item should be tried again. */
+  readonly retriesInMs: number | undefined;
+}
+
+export interface SyncListener {
+  /** Called with the steps that are about to start, and again with each one that has succeeded. */
+  onPlanned?(steps: readonly SyncStep[]): void;
+  onDone?(step: SyncStep): void;
+  /** Called once in each pass that has held deletions. It returns the user's answer, if there is one. */
+  answerHeld?(held: readonly HeldDeletion[]): "confirm" | "restore" | undefined;
+}
+
+interface Failure {
+  readonly reason: string;
+  readonly count: number;
+  readonly retryAtMs: number;
+  /** The node as it was at the failure. If it changes, the next attempt does not wait. */
+  readonly row: NodeRow;
+  /** Whether the operation only needs a new look at both sides. */
+  readonly isOutdated: boolean;
+}
+
+/**
+ * Keeps a local and a remote folder equal (ADR 161). The caller runs a pass whenever something may have changed. Only
+ * observations are stored, and no queue, so the start after a crash is an ordinary start. Calls must not overlap.
+ */
+export class SyncEngine {
+  readonly #observation: Observation;
+  readonly #listener: SyncListener;
+  readonly #operations: Operations;
+  readonly #trash: LocalTrash;
+  readonly #guard: DeletionGuard;
+  readonly #failures = new Map<number, Failure>();
+  #position: ServerPosition | undefined;
+  #isRemoteExact = false;
+  /** The monotonic time since which each synced node has been missing locally. */
+  #missingSinceMs = new Map<number, number>();
+  #scannedAllAtMs = -Infinity;
+  #savedAtMs = -Infinity;
+  #saving: Promise<void> = Promise.resolve();
+
+  constructor(ports: SyncPorts, listener: SyncListener, signal: AbortSignal) {
+    const { position, rows } = ports.state.load();
+    this.#observation = { trees: new Trees(ports.disk.foldName, rows), ports, signal };
+    this.#position = position;
+    this.#listener = listener;
+    this.#trash = new LocalTrash(ports);
+    this.#operations = new Operations(this.#observation, this.#trash);
+    this.#guard = new DeletionGuard(this.#observation.trees);
+  }
+
+  /** Whether the synced folder contains a folder with this identity. */
+  hasLocalFolder(identity: string): boolean {
+    return this.#observation.trees.local.withIdentity(identity) !== undefined;
+  }
+
+  /** Looks at both sides, and returns the first steps of a pass without running them. A new folder is one step. */
+  async preview(): Promise<readonly SyncStep[]> {
+    await this.#observe("all");
+    return this.#plan().operations.map((operation) => this.#stepOf(operation));
+  }
+
+  /**
+   * Looks at both sides, and does everything that is possible now. `changed` has the identities of the local folders to
+   * scan. The failure of one item is reported in the result. Errors that concern all items are thrown, for example if the
+   * server is unreachable or one of the two folders has disappeared.
+   */
+  async runPass(changed: ReadonlySet<string> | "all"): Promise<PassResult> {
+    const { signal } = this.#observation;
+    try {
+      await this.#observe(changed);
+      this.#askAboutDeletions();
+      const startedAtMs = this.#nowMs();
+      const failedIds = new Set<number>();
+      for (;;) {
+        const planned = this.#plan();
+        const held = this.#guard.listHeld(this.#nowMs());
+        const steps = planned.operations
+          .filter((one) => !failedIds.has(one.id) && this.#readyAtMs(one, held) <= startedAtMs)
+          .map((one) => this.#stepOf(one));
+        if (steps.length === 0) return this.#resultOf(planned, held);
+        this.#listener.onPlanned?.(steps);
+        await forEachConcurrently(steps, { concurrencyMax, signal }, async (step) => {
+          if (!(await this.#run(step))) failedIds.add(step.operation.id);
+        });
+      }
+    } finally {
+      await this.#save();
+    }
+  }
+
+  async #observe(changed: ReadonlySet<string> | "all"): Promise<void> {
+    const { trees, ports, signal } = this.#observation;
+    ports.state.requirePresent();
+    let exactness: Awaited<ReturnType<typeof readRemote>>;
+    let scansAll = changed === "all";
+    while (exactness === undefined) {
+      const root = await ports.server.readRoot(signal);
+      if (root.epoch !== this.#position?.epoch || root.treeRevision < this.#position.treeRevision) {
+        trees.clear();
+        scansAll = true;
+      }
+      this.#position = { epoch: root.epoch, treeRevision: root.treeRevision };
+      exactness = await readRemote(this.#observation, root);
+    }
+    this.#isRemoteExact = exactness === "exact";
+    const nowMs = this.#nowMs();
+    if (changed === "all") this.#trash.tidy();
+    scansAll ||=
+      trees.local.get(rootId) === undefined || [...this.#failures.values()].some(({ isOutdated }) => isOutdated);
+    scansAll ||= [...this.#missingSinceMs.values()].some(
+      (sinceMs) => sinceMs + absenceMs <= nowMs && sinceMs + absenceMs > this.#scannedAllAtMs,
+    );
+    await scanLocal(this.#observation, scansAll ? "all" : changed);
+    if (scansAll) this.#scannedAllAtMs = nowMs;
+    const sinceMsOf = (id: number): number => this.#missingSinceMs.get(id) ?? this.#nowMs();
+    this.#missingSinceMs = new Map(trees.missingOn("local").map(({ id }) => [id, sinceMsOf(id)]));
+  }
+
+  #askAboutDeletions(): void {
+    const held = this.#guard.listHeld(this.#nowMs());
+    const answer = held.length === 0 ? undefined : this.#listener.answerHeld?.(held);
+    if (answer !== undefined) for (const { side } of held) this.#guard[answer](side);
+  }
+
+  #plan(): Plan {
+    return plan(this.#observation.trees, this.#observation.ports.isIgnored);
+  }
+
+  /** Returns the monotonic time from which a pass may run an operation. */
+  #readyAtMs(operation: Operation, held: readonly HeldDeletion[]): number {
+    const [failure, { local, remote }] = [
+      this.#failures.get(operation.id),
+      this.#observation.trees.rowOf(operation.id),
+    ];
+    const isSame = failure !== undefined && failure.row.local === local && failure.row.remote === remote;
+    const retryAtMs = isSame ? failure.retryAtMs : -Infinity;
+    if (operation.kind !== "delete" && operation.kind !== "keep") return retryAtMs;
+    if (operation.kind === "delete" && held.some(({ side }) => side === operation.side)) return Infinity;
+    const confirmedAtMs = (this.#missingSinceMs.get(operation.id) ?? this.#nowMs()) + absenceMs;
+    if (operation.side === "local" || confirmedAtMs <= this.#scannedAllAtMs) return retryAtMs;
+    return Math.max(confirmedAtMs, this.#nowMs() + 1);
+  }
+
+  /** Returns whether the step has succeeded. */
+  async #run(step: SyncStep): Promise<boolean> {
+    const { operation } = step;
+    try {
+      if (operation.kind === "delete" || operation.kind === "keep") await this.#confirmAbsence(operation);
+      if (operation.kind === "delete" && !this.#failures.has(operation.id))
+        this.#guard.noteDeletion(operation.side, operation.id, this.#nowMs());
+      await this.#operations.run(operation);
+    } catch (error) {
+      if (!isHoldfastError(error) || concernsAll(error)) throw error;
+      this.#noteFailure(operation.id, error);
+      return false;
+    }
+    this.#failures.delete(operation.id);
+    this.#listener.onDone?.(step);
+    if (this.#nowMs() - this.#savedAtMs >= saveIntervalMs) await this.#save();
+    return true;
+  }
+
+  /** Listings that were read at different times can miss an entry that has only moved. */
+  async #confirmAbsence({ id }: Operation): Promise<void> {
+    const { trees, ports, signal } = this.#observation;
+    const { remote, synced } = trees.rowOf(id);
+    if (remote !== undefined || synced === undefined || this.#isRemoteExact) return;
+    if (await ports.server.contains(synced.identity.remote, signal)) throw changedMeanwhile();
+  }
+
+  #noteFailure(id: number, error: HoldfastError): void {
+    const count = (this.#failures.get(id)?.count ?? 0) + 1;
+    const isOutdated = count <= 2 && isHoldfastError(error, "versionConflict", "nameTaken", "notFound", "wouldCycle");
+    const retryAtMs = this.#nowMs() + (isOutdated ? 0 : backOffMs(retryPauses, count - 1));
+    this.#failures.set(id, {
+      reason: error.message,
+      count,
+      retryAtMs,
+      row: this.#observation.trees.rowOf(id),
+      isOutdated,
+    });
+    if (error.kind === "noSpace" && count === 1 && this.#failures.size === 1) this.#trash.tidy({ isSpaceShort: true });
+  }
+
+  #resultOf({ operations, problems, waitingCount }: Plan, held: readonly HeldDeletion[]): PassResult {
+    const { trees } = this.#observation;
+    const plannedIds = new Set(operations.map(({ id }) => id));
+    for (const id of this.#failures.keys()) if (!plannedIds.has(id)) this.#failures.delete(id);
+    const isStuck = (id: number): boolean => this.#failures.get(id)?.isOutdated === false;
+    const delayMsOf = (some: readonly Operation[]): number | undefined => {
+      const atMs = some.reduce((earliestMs, one) => Math.min(earliestMs, this.#readyAtMs(one, held)), Infinity);
+      return atMs === Infinity ? undefined : Math.max(0, atMs - this.#nowMs());
+    };
+    const failed = [...this.#failures].flatMap(([id, { reason }]) => (isStuck(id) ? [[id, reason] as const] : []));
+    const status = {
+      isUpToDate: operations.length + problems.size + waitingCount === 0 && this.#isRemoteExact,
+      stuck: [...problems, ...failed].map(([id, reason]) => ({ path: this.#pathOf(id), reason })),
+      conflicts: [...trees.local.all()].filter(({ name }) => isConflictName(name)).map(({ id }) => this.#pathOf(id)),
+      held,
+    };
+    return {
+      status,
+      continuesInMs: this.#isRemoteExact ? delayMsOf(operations.filter(({ id }) => !isStuck(id))) : 0,
+      retriesInMs: delayMsOf(operations.filter(({ id }) => isStuck(id))),
+    };
+  }
+
+  #stepOf(operation: Operation): SyncStep {
+    const { local, remote } = this.#observation.trees.rowOf(operation.id);
+    const isTransfer = operation.kind === "create" || operation.kind === "update";
+    const source = isTransfer ? (operation.side === "local" ? remote : local) : undefined;
+    const prefersRemote = "side" in operation && operation.side === "local" && operation.kind === "move";
+    return { operation, path: this.#pathOf(operation.id, prefersRemote), sizeBytes: source?.sizeBytes ?? 0 };
+  }
+
+  #pathOf(id: number, prefersRemote = false): string {
+    const { trees } = this.#observation;
+    const tree = trees.of(prefersRemote || trees.local.get(id) === undefined ? "remote" : "local");
+    return tree.pathOf(id) + (tree.get(id)?.kind === "folder" ? "/" : "");
+  }
+
+  /** The state must never say that a file is on the disk before it would survive a power failure there. */
+  #save(): Promise<void> {
+    const { trees, ports } = this.#observation;
+    this.#savedAtMs = this.#nowMs();
+    const save = async (): Promise<void> => {
+      const [position, rows] = [this.#position, [...trees.unsavedIds].map((id) => trees.rowOf(id))];
+      if (rows.length === 0) return;
+      trees.unsavedIds.clear();
+      try {
+        await ports.disk.flush();
+        ports.state.save(position, rows);
+      } catch (error) {
+        for (const { id } of rows) trees.unsavedIds.add(id);
+        throw error;
+      }
+    };
+    return (this.#saving = this.#saving.then(save, save));
+  }
+
+  #nowMs(): number {
+    return this.#observation.ports.clock.monotonicMs();
+  }
+}
+
+function concernsAll(error: HoldfastError): boolean {
+  return isHoldfastError(error, "cancelled", "unauthenticated", "notLeader", "unavailable", "deadline", "tooBusy");
+}

@@ -1,0 +1,8 @@
+export type { HeldDeletion } from "./core/deletion-guard.ts";
+export { stateFolderName } from "./core/names.ts";
+export type { IsIgnored } from "./core/plan.ts";
+export type { NodeRow } from "./core/trees.ts";
+export { SyncEngine, type PassResult, type SyncListener, type SyncStatus, type SyncStep } from "./engine.ts";
+export { changedMeanwhile } from "./operations.ts";
+export type { DiskItem, LocalFile, RemoteItem, RemotePlace, RemoteRoot, ServerPosition } from "./ports.ts";
+export type { SyncDisk, SyncPorts, SyncServer, SyncState } from "./ports.ts";

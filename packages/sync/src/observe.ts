@@ -1,0 +1,169 @@
+/** Brings the local and the remote tree up to date. Each side is read first, and then recorded in one step. */
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { forEachConcurrently } from "@holdfast/runtime";
+import { applyScan, type ScannedItem } from "./core/identify.ts";
+import { stateFolderName } from "./core/names.ts";
+import { rootId, type RemoteNode, type Side } from "./core/nodes.ts";
+import type { Trees } from "./core/trees.ts";
+import type { DiskItem, RemoteItem, RemoteRoot, SyncPorts } from "./ports.ts";
+
+/** The coarsest file times, those of FAT, have steps of two seconds. */
+const racyMs = 2000;
+const concurrencyMax = 8;
+/** These files are neither synced nor a reason to keep their folder. */
+const disposableNames: ReadonlySet<string> = new Set([".DS_Store", "Thumbs.db"]);
+
+/** Whether a file with this modification time could change now without getting another stamp. */
+export function isRacy({ clock }: SyncPorts, modifiedAtMs: number): true | undefined {
+  return Math.abs(clock.wallMs() - modifiedAtMs) <= racyMs || undefined;
+}
+
+/** Whether the trees should contain an item. The state folder of another client in a subfolder is left out too. */
+export function isVisible({ name }: { readonly name: string }): boolean {
+  return name !== stateFolderName && !disposableNames.has(name);
+}
+
+/** Appends a name to a path within the synced folder. The root's path is empty. */
+export function joinPath(folderPath: string, name: string): string {
+  return folderPath === "" ? name : `${folderPath}/${name}`;
+}
+
+/** Returns the nodes that were skipped but are no longer ignored, and all folders above them and above `changedIds`. */
+function idsToRevisit(trees: Trees, side: Side, { isIgnored }: SyncPorts, changedIds: readonly number[] = []) {
+  const tree = trees.of(side);
+  const includedIds = [...trees.unsettledIds].filter((id) => {
+    const node = tree.get(id);
+    return node?.isSkipped === true && !isIgnored(tree.pathOf(id), node.kind);
+  });
+  return new Set([...includedIds, ...changedIds].flatMap((id) => tree.pathTo(id).map((node) => node.id)));
+}
+
+type Scanned = { -readonly [Field in keyof ScannedItem]: ScannedItem[Field] };
+
+interface Found {
+  readonly item: Scanned;
+  readonly path: string;
+  readonly diskPath: string;
+  /** Whether everything at and below this item is scanned. */
+  readonly scansAll: boolean;
+}
+
+/** Scans the folders with the given identities, or all folders, and hashes the files that may have changed. */
+export async function scanLocal(observation: Observation, changed: ReadonlySet<string> | "all"): Promise<void> {
+  const { trees, ports, signal } = observation;
+  const changedIds = changed === "all" ? [] : [...changed].flatMap((one) => trees.local.withIdentity(one)?.id ?? []);
+  const revisitedIds = idsToRevisit(trees, "local", ports, changedIds).add(rootId);
+  const root = ports.disk.stat("");
+  if (root === undefined) throw new HoldfastError("notFound", "The local folder has disappeared.");
+  const found: Found[] = [
+    { item: scanned({ ...root, name: "" }, undefined), path: "", diskPath: "", scansAll: changed === "all" },
+  ];
+  const unhashed: Found[] = [];
+  for (const one of found) {
+    const { item, scansAll } = one;
+    if (item.isSkipped || item.problem !== undefined) continue;
+    const node = trees.local.withIdentity(item.identity);
+    const known = node?.isSkipped || node?.problem !== undefined ? undefined : node;
+    if (item.kind !== "file") {
+      if (scansAll || known === undefined || revisitedIds.has(known.id))
+        for (const child of listFolder(ports, { ...one, scansAll: scansAll || known === undefined })) found.push(child);
+    } else if (known?.stamp === item.stamp && !known.isRacy) item.content = known.content;
+    else unhashed.push(one);
+  }
+  await forEachConcurrently(unhashed, { concurrencyMax, signal }, async ({ item, diskPath }) => {
+    item.isRacy = isRacy(ports, item.modifiedAtMs);
+    const hashing = ports.disk.hash(diskPath, item.identity, signal);
+    item.content = await hashing.catch((error: unknown) => noteProblem(item, error));
+  });
+  ports.state.requirePresent();
+  applyScan(
+    trees,
+    found.map(({ item }) => item),
+  );
+}
+
+function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPath, scansAll }: Found): Found[] {
+  try {
+    const children = disk.list(diskPath, folder.identity).filter(isVisible);
+    folder.isListed = true;
+    return children.map((child) => {
+      const paths = { path: joinPath(path, child.name), diskPath: joinPath(diskPath, child.diskName) };
+      const isSkipped = isIgnored(paths.path, child.kind === "folder" ? "folder" : "file") || undefined;
+      return { item: { ...scanned(child, folder), isSkipped }, ...paths, scansAll };
+    });
+  } catch (error) {
+    if (folder.parent === undefined) throw error;
+    noteProblem(folder, error);
+    return [];
+  }
+}
+
+function scanned(item: DiskItem, parent: ScannedItem | undefined): Scanned {
+  // A folder's own times change with its contents, and mean nothing here.
+  const times = item.kind === "file" ? {} : { stamp: "", sizeBytes: 0, modifiedAtMs: 0 };
+  return { ...item, ...times, parent, content: "", isListed: false };
+}
+
+function noteProblem(item: Scanned, error: unknown): string {
+  if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
+  // An item that has moved during the scan is looked at again by the next one.
+  if (error.kind === "notFound") item.isSkipped = true;
+  else item.problem = error.message;
+  return "";
+}
+
+export interface Observation {
+  readonly trees: Trees;
+  readonly ports: SyncPorts;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Lists the remote folders whose ETag has changed. Returns "exact" if the tree now shows the server at one moment, and
+ * "approximate" if it changed meanwhile, so that a missing entry may only have moved. Returns undefined, and records
+ * nothing, if the listings contradict each other.
+ */
+export async function readRemote(
+  { trees, ports, signal }: Observation,
+  root: RemoteRoot,
+): Promise<"exact" | "approximate" | undefined> {
+  const { server, isIgnored } = ports;
+  const revisitedIds = idsToRevisit(trees, "remote", ports);
+  if (trees.remote.get(rootId)?.tag === root.tag && revisitedIds.size === 0) return "exact";
+  const missingIds = new Map(trees.missingOn("remote").map(({ id, identity }) => [identity.remote, id]));
+  const { epoch, treeRevision: _treeRevision, ...rootItem } = root;
+  const rootNode = { ...rootItem, id: rootId, parentId: -1, name: "" };
+  const nodes: RemoteNode[] = [rootNode];
+  const listedIds: number[] = [];
+  let level: { readonly node: RemoteNode; readonly path: string }[] = [{ node: rootNode, path: "" }];
+  const noteChild = (item: RemoteItem, parentId: number, path: string): void => {
+    const known = trees.remote.withIdentity(item.identity);
+    const id = known?.id ?? missingIds.get(item.identity) ?? trees.newId();
+    const isSkipped = (item.kind === "folder" && isIgnored(path, "folder")) || undefined;
+    const node = { ...item, id, parentId, isSkipped };
+    nodes.push(node);
+    const isCurrent =
+      known?.tag === item.tag && !known.isSkipped && known.problem === undefined && !revisitedIds.has(id);
+    if (item.kind === "folder" && !isSkipped && item.problem === undefined && !isCurrent) level.push({ node, path });
+  };
+  let hasVanished = false;
+  while (level.length > 0) {
+    const folders = level;
+    level = [];
+    await forEachConcurrently(folders, { concurrencyMax, signal }, async ({ node, path }) => {
+      const items = await server.list(node, signal).catch((error: unknown) => {
+        if (!isHoldfastError(error, "notFound")) throw error;
+        hasVanished = true;
+        return [];
+      });
+      listedIds.push(node.id);
+      for (const item of items.filter(isVisible)) noteChild(item, node.id, joinPath(path, item.name));
+    });
+    if (hasVanished || new Set(nodes.map(({ identity }) => identity)).size < nodes.length) return undefined;
+  }
+  // Listings from after a restore must never be compared with the synced tree from before it.
+  const after = await server.readRoot(signal);
+  if (after.epoch !== epoch || after.treeRevision < root.treeRevision) return undefined;
+  trees.remote.applyListings(listedIds, nodes);
+  return after.tag === root.tag ? "exact" : "approximate";
+}

@@ -1,0 +1,252 @@
+import { exhaustive, HoldfastError, must } from "@holdfast/base";
+import { conflictName, parkedName } from "./core/names.ts";
+import { placeOf, rootId, type LocalNode, type Place, type RemoteNode, type Side } from "./core/nodes.ts";
+import type { Operation } from "./core/plan.ts";
+import type { Trees } from "./core/trees.ts";
+import type { LocalTrash } from "./local-trash.ts";
+import { isRacy, isVisible, joinPath, type Observation } from "./observe.ts";
+import type { DiskItem, LocalFile, RemotePlace, SyncPorts } from "./ports.ts";
+
+/** Returns the error for an operation that was planned for a state that no longer exists. */
+export function changedMeanwhile(): HoldfastError {
+  return new HoldfastError("versionConflict", "This item keeps changing. It is synced once it has stopped.");
+}
+
+/**
+ * Carries out operations, and records their results in the trees. Each operation checks that its side is as the plan saw
+ * it. Local paths are computed at the last moment, because other operations move folders in the meantime.
+ */
+export class Operations {
+  readonly #trees: Trees;
+  readonly #ports: SyncPorts;
+  readonly #signal: AbortSignal;
+  readonly #trash: LocalTrash;
+
+  constructor({ trees, ports, signal }: Observation, trash: LocalTrash) {
+    this.#trees = trees;
+    this.#ports = ports;
+    this.#signal = signal;
+    this.#trash = trash;
+  }
+
+  /** Errors: those of the ports, and versionConflict if the side has changed since it was last seen. */
+  async run(operation: Operation): Promise<void> {
+    const { id } = operation;
+    switch (operation.kind) {
+      case "create":
+      case "update":
+        return operation.side === "local" ? this.#storeLocal(id) : this.#storeRemote(id);
+      case "delete":
+        return this.#delete(operation.side, id);
+      case "move":
+        return this.#move(operation.side, id, operation.to);
+      case "park": {
+        const node = must(this.#trees[operation.side].get(id), "a parked node exists");
+        return this.#move(
+          operation.side,
+          id,
+          this.#freePlace(rootId, (attempt) => parkedName(node, attempt + id)),
+        );
+      }
+      case "pair":
+        return this.#pair(id, this.#local(operation.localId));
+      case "setAside":
+        return this.#setAside(this.#local(operation.localId));
+      case "record":
+        return this.#trees.agree(id, operation.place);
+      case "keep":
+      case "forget":
+        return this.#trees.forget(id);
+      default:
+        return exhaustive(operation);
+    }
+  }
+
+  async #storeRemote(id: number): Promise<void> {
+    const { server } = this.#ports;
+    const [local, replaced] = [this.#local(id), this.#trees.remote.get(id)];
+    const place = placeOf(replaced ?? local);
+    if (local.kind === "folder") {
+      this.#trees.remote.set({ ...(await server.createFolder(this.#remotePlace(place), this.#signal)), id, ...place });
+    } else {
+      const stored = await server.upload(this.#fileOf(local), { ...this.#remotePlace(place), replaced }, this.#signal);
+      const { kind, sizeBytes, modifiedAtMs, content: sha256 } = local;
+      // No revision matches -1, so the entry cannot be moved or deleted until it has been listed again.
+      const unknown = { revision: -1, tag: "" };
+      this.#trees.remote.set({ id, ...place, kind, sizeBytes, modifiedAtMs, sha256, ...unknown, ...stored });
+    }
+    this.#trees.agree(id);
+  }
+
+  async #storeLocal(id: number): Promise<void> {
+    const { disk, server } = this.#ports;
+    const [remote, replaced] = [this.#remote(id), this.#trees.local.get(id)];
+    const place = placeOf(replaced ?? remote);
+    const diskName = replaced?.diskName ?? disk.diskNameOf(remote.name);
+    const targetPath = (): string => joinPath(this.#checkedPath(place.parentId), diskName);
+    if (remote.kind === "folder") {
+      disk.createFolder(targetPath());
+      const created = disk.stat(targetPath());
+      if (created?.kind !== "folder" || this.#trees.local.withIdentity(created.identity)) throw changedMeanwhile();
+      // A folder is watched from its first listing on.
+      const isSkipped = disk.list(targetPath(), created.identity).length > 0 || undefined;
+      return this.#noteStored({ ...created, id, ...place, kind: "folder", content: "", isSkipped });
+    }
+    const path = this.#trash.newDownloadPath();
+    try {
+      await server.download(remote, { path, basePath: replaced && this.#pathOf(id) }, this.#signal);
+      const downloaded = disk.stat(path);
+      if (downloaded === undefined) throw changedMeanwhile();
+      const content = remote.sha256 || (await disk.hash(path, downloaded.identity, this.#signal));
+      if (replaced !== undefined) {
+        await this.#requireSameContent([replaced]);
+        this.#discard(replaced);
+      }
+      disk.move(path, targetPath());
+      // The move has changed the ctime. If anything else has changed, the empty stamp causes a new hash.
+      const moved = disk.stat(targetPath());
+      const stamp = moved !== undefined && isSameFile(moved, downloaded) ? moved.stamp : "";
+      const file = { ...downloaded, stamp, diskName, isRacy: isRacy(this.#ports, downloaded.modifiedAtMs) };
+      this.#noteStored({ ...file, id, ...place, kind: "file", content });
+    } catch (error) {
+      disk.erase(path);
+      throw error;
+    }
+  }
+
+  #noteStored(node: LocalNode): void {
+    this.#trees.local.set(node);
+    this.#trees.agree(node.id);
+  }
+
+  async #delete(side: Side, id: number): Promise<void> {
+    const tree = this.#trees.of(side);
+    const top = must(tree.get(id), "a node that is deleted exists");
+    const nodes = tree.subtreeOf(top);
+    if (side === "remote") await this.#ports.server.trash(this.#remote(id), this.#signal);
+    else {
+      await this.#requireSameContent(this.#trees.local.subtreeOf(this.#local(id)));
+      this.#discard(this.#local(id));
+    }
+    tree.remove(top);
+    for (const node of nodes) this.#trees.forget(node.id);
+  }
+
+  /** Moves a node to the local trash if it is as the scan saw it, both before and after that move. */
+  #discard(node: LocalNode): void {
+    const { disk } = this.#ports;
+    const isIntact = (path: string): boolean =>
+      node.kind === "file" ? isSameFile(disk.stat(path), node) : this.#isAsScanned(node, path);
+    const folderPath = this.#checkedPath(node.parentId);
+    if (!this.#isAsScanned(node, this.#pathOf(node.id)) || !this.#trash.add(folderPath, node, isIntact))
+      throw changedMeanwhile();
+  }
+
+  #isAsScanned(node: LocalNode, path: string): boolean {
+    const { disk } = this.#ports;
+    const item = disk.stat(path);
+    if (item?.identity !== node.identity) return false;
+    if (node.kind === "file") return item.stamp === node.stamp;
+    const children = this.#trees.local.childrenOf(node.id);
+    return (
+      disk.list(path).filter(isVisible).length === children.length &&
+      children.every((child) => this.#isAsScanned(child, joinPath(path, child.diskName)))
+    );
+  }
+
+  async #move(side: Side, id: number, to: Place): Promise<void> {
+    if (side === "local") this.#moveLocal(this.#local(id), to);
+    else {
+      const node = this.#remote(id);
+      const { identity, revision } = await this.#ports.server.move(node, this.#remotePlace(to), this.#signal);
+      // A move to another owner can create a copy, which the next listing shows.
+      if (identity !== node.identity) throw changedMeanwhile();
+      this.#trees.remote.set({ ...node, ...to, revision });
+    }
+    this.#trees.agree(id, to);
+  }
+
+  #moveLocal(node: LocalNode, to: Place): void {
+    const { disk } = this.#ports;
+    const diskName = disk.diskNameOf(to.name);
+    disk.move(this.#checkedPath(node.id), joinPath(this.#checkedPath(to.parentId), diskName));
+    this.#trees.local.set({ ...this.#local(node.id), ...to, diskName });
+  }
+
+  async #pair(id: number, { id: localId, kind, content }: LocalNode): Promise<void> {
+    const { remote, synced } = this.#trees.rowOf(id);
+    const current = must(remote, "a paired node is on the server");
+    const versionId =
+      kind === "folder" || current.sha256 === content
+        ? current.content
+        : await this.#ports.server.findVersion(current, this.#fileOf(this.#local(localId)), this.#signal);
+    // Without a synced state, a file that equals an older version is merely out of date. With one, it was changed back.
+    if (versionId === current.content || (versionId !== undefined && synced === undefined)) {
+      if (localId !== id) this.#trees.renumberLocal(this.#local(localId), id);
+      this.#trees.agree(id);
+      const agreed = must(this.#trees.rowOf(id).synced, "the sides have agreed");
+      return this.#trees.setSynced({ ...agreed, content: { local: content, remote: versionId } });
+    }
+    this.#setAside(this.#local(localId));
+    if (localId !== id) return;
+    this.#trees.renumberLocal(this.#local(id), this.#trees.newId());
+    this.#trees.forget(id);
+  }
+
+  #setAside(node: LocalNode): void {
+    const label = this.#ports.conflictLabel();
+    this.#moveLocal(
+      node,
+      this.#freePlace(node.parentId, (attempt) => conflictName(node, label, attempt)),
+    );
+  }
+
+  /** Returns the first of a series of names that neither side uses in a folder. */
+  #freePlace(parentId: number, nameOf: (attempt: number) => string): Place {
+    for (let attempt = 1; ; attempt++) {
+      const place = { parentId, name: nameOf(attempt) };
+      if (this.#trees.local.at(place) === undefined && this.#trees.remote.at(place) === undefined) return place;
+    }
+  }
+
+  /** Hashes the files again whose stamp does not prove that they are unchanged. */
+  async #requireSameContent(nodes: readonly LocalNode[]): Promise<void> {
+    for (const { id, identity, content } of nodes.filter((node) => node.kind === "file" && node.isRacy))
+      if ((await this.#ports.disk.hash(this.#pathOf(id), identity, this.#signal)) !== content) throw changedMeanwhile();
+  }
+
+  /** Returns the path of a node after checking that the node is there, so that a link in its place is never followed. */
+  #checkedPath(id: number): string {
+    const path = this.#pathOf(id);
+    if (this.#ports.disk.stat(path)?.identity !== this.#local(id).identity) throw changedMeanwhile();
+    return path;
+  }
+
+  #pathOf(id: number): string {
+    return this.#trees.local
+      .pathTo(id)
+      .map(({ diskName }) => diskName)
+      .join("/");
+  }
+
+  #fileOf(node: LocalNode): LocalFile {
+    return { ...node, path: this.#pathOf(node.id) };
+  }
+
+  #remotePlace({ parentId, name }: Place): RemotePlace {
+    return { parent: this.#remote(parentId), name };
+  }
+
+  #local(id: number): LocalNode {
+    return must(this.#trees.local.get(id), "no other operation of the plan has removed the local node");
+  }
+
+  #remote(id: number): RemoteNode {
+    return must(this.#trees.remote.get(id), "no other operation of the plan has removed the remote node");
+  }
+}
+
+/** Compares a file with its state before a move, which has changed its ctime. */
+function isSameFile(now: DiskItem | undefined, before: DiskItem | LocalNode): boolean {
+  return (["identity", "sizeBytes", "modifiedAtMs"] as const).every((field) => now?.[field] === before[field]);
+}

@@ -1,0 +1,104 @@
+/**
+ * What the engine needs from the outside. A local path is relative to the synced folder, and consists of disk names and
+ * slashes. The root's path is empty. All failures are `HoldfastError`s with a message for the user.
+ */
+import type { Clock } from "@holdfast/runtime";
+import type { LocalNode, RemoteNode } from "./core/nodes.ts";
+import type { IsIgnored } from "./core/plan.ts";
+import type { NodeRow } from "./core/trees.ts";
+
+/** What the disk says about a file or folder, without following links. */
+export interface DiskItem extends Pick<
+  LocalNode,
+  "name" | "diskName" | "identity" | "stamp" | "sizeBytes" | "modifiedAtMs" | "problem"
+> {
+  readonly kind: "file" | "folder" | "other";
+}
+
+/** The synced folder. Most calls are synchronous, so that no other operation can come between a check and a change. */
+export interface SyncDisk {
+  /** Returns the same text for all names that the disk cannot tell apart. */
+  readonly foldName: (name: string) => string;
+  /** Throws if the disk cannot hold the name. */
+  diskNameOf(name: string): string;
+  /** Returns undefined if nothing is at the path. */
+  stat(path: string): DiskItem | undefined;
+  /** Errors: notFound, also if `identity` is given and another folder is at the path. */
+  list(path: string, identity?: string): DiskItem[];
+  /** Returns the SHA-256 of a file in hex. Errors: notFound, also if another file is at the path. */
+  hash(path: string, identity: string, signal: AbortSignal): Promise<string>;
+  createFolder(path: string): void;
+  /** Moves an item. Errors: nameTaken if the target exists. */
+  move(fromPath: string, toPath: string): void;
+  /** Deletes an item and everything in it. The engine uses this only inside its own folder. */
+  erase(path: string): void;
+  /** Makes all earlier moves and new folders durable. */
+  flush(): Promise<void>;
+}
+
+/** An entry on the server. Its `identity` is the entry id. */
+export type RemoteItem = Omit<RemoteNode, "id" | "parentId" | "isSkipped">;
+
+/** A place on the server. */
+export interface RemotePlace {
+  readonly parent: RemoteItem;
+  readonly name: string;
+}
+
+export interface RemoteRoot extends RemoteItem {
+  /** It differs after a restore, and for another folder or cluster. */
+  readonly epoch: string;
+  /** It never decreases within an epoch. */
+  readonly treeRevision: number;
+}
+
+/** A local file as it was when it was hashed. */
+export type LocalFile = LocalNode & { readonly path: string };
+
+/** The remote folder. Every change has a condition, and fails with versionConflict or nameTaken if it does not hold. */
+export interface SyncServer {
+  readRoot(signal: AbortSignal): Promise<RemoteRoot>;
+  list(folder: RemoteItem, signal: AbortSignal): Promise<RemoteItem[]>;
+  /** Whether an entry is anywhere inside the synced folder now. */
+  contains(entryId: string, signal: AbortSignal): Promise<boolean>;
+  createFolder(place: RemotePlace, signal: AbortSignal): Promise<RemoteItem>;
+  move(item: RemoteItem, to: RemotePlace, signal: AbortSignal): Promise<RemoteItem>;
+  trash(item: RemoteItem, signal: AbortSignal): Promise<void>;
+  /** Stores a file if its stamp stays the same. It replaces only the version of `replaced`. */
+  upload(
+    file: LocalFile,
+    to: RemotePlace & { readonly replaced: RemoteItem | undefined },
+    signal: AbortSignal,
+  ): Promise<Pick<RemoteItem, "identity" | "content">>;
+  /** Writes a verified and durable copy of a version to a new local file. It may reuse the content of `basePath`. */
+  download(
+    item: RemoteItem,
+    to: { readonly path: string; readonly basePath: string | undefined },
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Returns the id of a version that has the same content as the local file, and prefers the current one. */
+  findVersion(item: RemoteItem, file: LocalFile, signal: AbortSignal): Promise<string | undefined>;
+}
+
+/** The position in the server's history that the stored trees belong to. */
+export type ServerPosition = Pick<RemoteRoot, "epoch" | "treeRevision">;
+
+/** The stored trees. A store that is damaged or was copied must be empty. */
+export interface SyncState {
+  load(): { readonly position: ServerPosition | undefined; readonly rows: Iterable<NodeRow> };
+  /** Stores the rows in one transaction. A row that has only an id is deleted. */
+  save(position: ServerPosition | undefined, rows: readonly NodeRow[]): void;
+  /** Throws if the synced folder no longer contains this store, for example because its disk was unplugged. */
+  requirePresent(): void;
+}
+
+export interface SyncPorts {
+  readonly disk: SyncDisk;
+  readonly server: SyncServer;
+  readonly state: SyncState;
+  readonly clock: Clock;
+  /** It must also be true for everything below an ignored folder. */
+  readonly isIgnored: IsIgnored;
+  /** Returns the computer's name and today's date, for the names of conflicted copies. */
+  readonly conflictLabel: () => string;
+}

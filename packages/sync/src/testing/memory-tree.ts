@@ -1,0 +1,111 @@
+import { HoldfastError } from "@holdfast/base";
+
+/** A file or folder of a simulated disk or server. A file's content is a short text. */
+export interface Item {
+  readonly id: number;
+  readonly children: Map<string, Item> | undefined;
+  parent: Item | undefined;
+  name: string;
+  /** The contents that the file has had, each with the number of the change that stored it. */
+  readonly versions: { readonly number: number; readonly text: string }[];
+  /** The number of the last change of the item, and of the last change below it. */
+  revision: number;
+  treeRevision: number;
+}
+
+/** A tree of files in memory, which serves as a disk and as a server. */
+export class MemoryTree {
+  readonly root: Item;
+  readonly #items = new Map<number, Item>();
+  readonly #fold: (name: string) => string;
+  #changeCount = 0;
+  /** Called with each folder whose children change. */
+  onChange: (folder: Item) => void = () => undefined;
+
+  constructor(fold = (name: string) => name) {
+    this.#fold = fold;
+    this.root = this.#newItem(undefined);
+  }
+
+  get changeCount(): number {
+    return this.#changeCount;
+  }
+
+  /** Returns undefined if the item is no longer in the tree. */
+  withId(id: string): Item | undefined {
+    const item = this.#items.get(Number(id));
+    return item !== undefined && isWithin(item, this.root) ? item : undefined;
+  }
+
+  childOf(folder: Item | undefined, name: string): Item | undefined {
+    return folder?.children?.get(this.#fold(name));
+  }
+
+  find(path: string): Item | undefined {
+    return path === ""
+      ? this.root
+      : path.split("/").reduce<Item | undefined>((at, name) => this.childOf(at, name), this.root);
+  }
+
+  /** Returns everything below a folder by its path, except the client's own folder. */
+  list(folder = this.root, prefix = ""): [string, Item][] {
+    const children = [...(folder.children?.values() ?? [])].filter(({ name }) => name !== ".holdfast");
+    return children.flatMap((item) => [[prefix + item.name, item], ...this.list(item, `${prefix}${item.name}/`)]);
+  }
+
+  /** Returns the text of each file, and null for each folder. */
+  snapshot(): Record<string, string | null> {
+    return Object.fromEntries(this.list().map(([path, item]) => [path, textOf(item) ?? null]));
+  }
+
+  /** Creates a file, or a folder if there is no text. */
+  create(folder: Item | undefined, name: string, text?: string): Item {
+    const item = this.#newItem(text);
+    this.move(item, folder, name);
+    return item;
+  }
+
+  write(file: Item, text: string): void {
+    file.versions.push({ number: this.#touch(file), text });
+  }
+
+  move(item: Item, folder: Item | undefined, name: string): void {
+    if (folder?.children === undefined) throw new HoldfastError("notFound", "The folder does not exist.");
+    if ((this.childOf(folder, name) ?? item) !== item) throw new HoldfastError("nameTaken", "The name is taken.");
+    if (isWithin(folder, item)) throw new HoldfastError("wouldCycle", "The folder is inside the item.");
+    this.remove(item);
+    folder.children.set(this.#fold(name), Object.assign(item, { parent: folder, name }));
+    this.#touch(item);
+  }
+
+  remove(item: Item): void {
+    this.#touch(item);
+    item.parent?.children?.delete(this.#fold(item.name));
+    item.parent = undefined;
+  }
+
+  #touch(item: Item): number {
+    item.revision = ++this.#changeCount;
+    for (let above = item.parent; above !== undefined; above = above.parent) above.treeRevision = item.revision;
+    if (item.parent !== undefined) this.onChange(item.parent);
+    return item.revision;
+  }
+
+  #newItem(text: string | undefined): Item {
+    const id = ++this.#changeCount;
+    const children = text === undefined ? new Map<string, Item>() : undefined;
+    const versions = text === undefined ? [] : [{ number: id, text }];
+    const item = { id, children, parent: undefined, name: "", versions, revision: id, treeRevision: id };
+    this.#items.set(id, item);
+    return item;
+  }
+}
+
+/** Returns the current content of a file, or undefined for a folder. */
+export function textOf(item: Item | undefined): string | undefined {
+  return item?.versions.at(-1)?.text;
+}
+
+function isWithin(item: Item, folder: Item): boolean {
+  return item === folder || (item.parent !== undefined && isWithin(item.parent, folder));
+}
