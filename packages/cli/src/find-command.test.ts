@@ -126,7 +126,7 @@ describe("a command line", () => {
     ["admin offsite lss", 'Did you mean "backup ls"?'],
     ["link rm 1", 'Did you mean "link revoke"?'],
     ["rewind photos", 'If it is a path, write "/photos".'],
-    ["status", 'Did you mean "admin status"?'],
+    ["status", 'Did you mean "sync status" or "admin status"?'],
     ["admin node darin a", 'Did you mean "admin node drain"?'],
     ["admin node join-token lss", 'Did you mean "admin node join-token ls"?'],
     ["frobnicate", '"frobnicate".\nFor details, run: holdfast help'],

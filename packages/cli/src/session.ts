@@ -121,20 +121,9 @@ export async function openSession(): Promise<Session> {
 
 /** Creates a client for one of a gateway's services. A failed call always throws a `HoldfastError`. */
 export function edgeClient<S extends DescService>(service: S, profile: Target): Client<S> {
-  if (profile.server.startsWith("https:")) trustSystemAuthorities();
-  const authorise: Interceptor = (next) => (request) => {
-    for (const [name, value] of Object.entries(headersOf(profile))) request.header.set(name, value);
-    return next(request);
-  };
-  const transport = createConnectTransport({
-    baseUrl: profile.server,
-    httpVersion: "1.1",
-    interceptors: [authorise, followGateways(profile)],
-    useBinaryFormat: true,
-  });
+  const client = plainClient(service, profile);
   // Convert errors in a proxy instead of an interceptor, because the Connect library wraps every error that an
   // interceptor throws in its own error type.
-  const client: Client<S> = createClient(service, transport);
   return new Proxy(client, {
     get(target, name, receiver) {
       const call: unknown = Reflect.get(target, name, receiver);
@@ -153,6 +142,26 @@ export function edgeClient<S extends DescService>(service: S, profile: Target): 
       return (...parameters: readonly unknown[]) => withPasswordAgain(profile, () => attempt(parameters));
     },
   });
+}
+
+/** Streams the changes of the user's files from now on. Convert its errors with `toHoldfastError`. */
+export function watchChanges({ profile }: Session, signal: AbortSignal) {
+  return plainClient(DriveService, profile).watch({}, { signal });
+}
+
+function plainClient<S extends DescService>(service: S, profile: Target): Client<S> {
+  if (profile.server.startsWith("https:")) trustSystemAuthorities();
+  const authorise: Interceptor = (next) => (request) => {
+    for (const [name, value] of Object.entries(headersOf(profile))) request.header.set(name, value);
+    return next(request);
+  };
+  const transport = createConnectTransport({
+    baseUrl: profile.server,
+    httpVersion: "1.1",
+    interceptors: [authorise, followGateways(profile)],
+    useBinaryFormat: true,
+  });
+  return createClient(service, transport);
 }
 
 /**

@@ -27,9 +27,8 @@ export function commandNamesOf(installation: Installation, program?: string): Co
 const firstWords =
   `COMMAND activity admin app-password backup cat changes comment completion cp df du encrypt export extract folder get group
   guest help import init jobs join link locks login logout ls master metadata mkdir mv node notifications put ready rewind rm s3
-  search service share sso star start stat storage-class suspended team trash undo unlock unstar user versions warnings whoami`.split(
-    /\s+/,
-  );
+  search service share sso star start stat storage-class suspended sync team trash undo unlock unstar user versions warnings
+  whoami`.split(/\s+/);
 const commandPattern = new RegExp(
   String.raw`(?<![\w/.-]|-u )(?:npx )?holdfast(\s+)(?:(start (?=--))|(?=(?:${firstWords.join("|")})(?![\w-]|\.\w)))`,
   "g",

@@ -91,8 +91,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
   // A private file must not become readable by others.
   const file = await onDisk(() => open(temporary, "wx+", replaced && replaced.mode & 0o777));
   try {
-    const isBuilt = replaced !== undefined && (await tryDelta(session, content, target, file));
-    if (!isBuilt) await downloadWhole(session, content, target, file);
+    await writeContent(session, content, { ...target, basePath: replaced && localPath }, file);
     await onDisk(async () => {
       await file.utimes(new Date(), fileTime(content.modifiedAtMs));
       // Otherwise, a power failure could leave neither the old content nor the new one.
@@ -107,6 +106,19 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     await rm(temporary, { force: true }).catch(ignoreSystemError);
     throw error;
   }
+}
+
+/** Writes the verified content to an empty file. It downloads only the ranges that the file at `basePath` lacks. */
+export async function writeContent(
+  session: Session,
+  content: RemoteContent,
+  target: DownloadTarget & { readonly basePath: Buffer | undefined },
+  file: FileHandle,
+): Promise<void> {
+  const { basePath } = target;
+  const isBuilt =
+    basePath !== undefined && (await tryDelta(session, content, { ...target, localPath: basePath }, file));
+  if (!isBuilt) await downloadWhole(session, content, target, file);
 }
 
 async function downloadWhole(

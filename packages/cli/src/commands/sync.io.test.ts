@@ -1,0 +1,264 @@
+/** Tests `holdfast sync` with real disks and a real gateway. The engine's own tests cover races and crashes. */
+import { randomBytes } from "node:crypto";
+import {
+  appendFileSync,
+  closeSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+} from "node:fs";
+import { renameSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync, writeSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import type { Command } from "../command.ts";
+import { exitCodeOf } from "../exit-code.ts";
+import { openSession } from "../session.ts";
+import { startCountingProxy } from "../testing/counting-proxy.ts";
+import { recordedContext } from "../testing/recorded-context.ts";
+import { sync, syncConfirm, syncRestore, syncStatus } from "./sync.ts";
+
+const chunkSizeBytes = 512 * 1024;
+const cluster = await startHttpGateway({ chunkSizeBytes, gateway: { partSizeBytes: 2 * chunkSizeBytes } });
+const proxy = await startCountingProxy(cluster.origin);
+const directory = mkdtempSync(path.join(tmpdir(), "holdfast-sync-"));
+vi.stubEnv("HOLDFAST_SERVER", proxy.origin);
+vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
+vi.stubEnv("XDG_CONFIG_HOME", directory);
+const { drive } = await openSession();
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  proxy.stop();
+  await cluster.stop();
+  rmSync(directory, { recursive: true });
+});
+
+/** A local folder that is synced with a remote one. */
+class Laptop {
+  readonly root = mkdtempSync(path.join(directory, "laptop-"));
+  readonly remote: string;
+
+  constructor(remote: string) {
+    this.remote = remote;
+  }
+
+  at(name: string): string {
+    return path.join(this.root, name);
+  }
+
+  write(files: Readonly<Record<string, string | Buffer>>): void {
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(path.dirname(this.at(name)), { recursive: true });
+      writeFileSync(this.at(name), content);
+    }
+  }
+
+  /** Returns the text of each file. The computer's name and the date are left out of the names of conflicted copies. */
+  files(folder = ""): Record<string, string> {
+    const found = readdirSync(this.at(folder), { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
+    const names = found.map(({ parentPath, name }) => path.relative(this.at(folder), path.join(parentPath, name)));
+    const shown = names.filter((name) => !name.startsWith(".holdfast/"));
+    return Object.fromEntries(
+      shown.map((name) => [
+        name.replace(/copy, .*?\)/, "copy)"),
+        readFileSync(this.at(path.join(folder, name)), "utf8"),
+      ]),
+    );
+  }
+
+  async run(command: Command, ...words: string[]) {
+    const context = recordedContext();
+    const code = await command.run([this.root, ...words], context).then(() => 0, exitCodeOf);
+    return { code, text: [...context.notes, ...context.lines].join("\n") };
+  }
+
+  syncOnce(...words: string[]) {
+    return this.run(sync, this.remote, "--once", ...words);
+  }
+
+  /** Syncs until the test ends. */
+  startSyncing(): void {
+    const stop = new AbortController();
+    const running = sync.run([this.root, this.remote], { ...recordedContext(), signal: stop.signal }).catch(exitCodeOf);
+    onTestFinished(async () => {
+      stop.abort();
+      expect(await running).toBe(130);
+    });
+  }
+}
+
+/** Returns two laptops that have synced these files with a new remote folder. */
+async function laptopsWith(files: Readonly<Record<string, string | Buffer>>): Promise<[Laptop, Laptop]> {
+  const name = randomBytes(6).toString("hex");
+  await drive.createFolder({ name });
+  const laptops = [new Laptop(`/${name}`), new Laptop(`/${name}`)] satisfies [Laptop, Laptop];
+  laptops[0].write(files);
+  await syncInTurn(...laptops);
+  return laptops;
+}
+
+async function syncInTurn(...laptops: readonly Laptop[]): Promise<void> {
+  for (const laptop of laptops) expect(await laptop.syncOnce()).toMatchObject({ code: 0 });
+}
+
+const entryIdOf = async ({ remote }: Laptop, name: string) =>
+  (await drive.getEntry({ path: `${remote}/${name}` })).entry?.entryId;
+const manyFiles = Object.fromEntries(Array.from({ length: 30 }, (_none, number) => [`many/${number}`, `${number}`]));
+
+describe.concurrent("holdfast sync --once", () => {
+  test("merges a rename, an edit, a conflict and a deletion", async () => {
+    const [one, other] = await laptopsWith({
+      "docs/a.txt": "a",
+      "docs/b.txt": "b",
+      "old/c": "c",
+      "old/d": "d",
+      empty: "",
+    });
+    const entryId = await entryIdOf(one, "docs/a.txt");
+    renameSync(one.at("docs"), one.at("papers"));
+    rmSync(one.at("old"), { recursive: true });
+    one.write({ "papers/b.txt": "first" });
+    other.write({ "docs/a.txt": "edited", "docs/b.txt": "second", "old/c": "still needed" });
+    await syncInTurn(one, other, one);
+    const conflict = { "papers/b.txt": "first", "papers/b (conflicted copy).txt": "second" };
+    const files = { "papers/a.txt": "edited", ...conflict, "old/c": "still needed", empty: "" };
+    expect([one.files(), other.files()]).toEqual([files, files]);
+    expect(await entryIdOf(one, "papers/a.txt")).toBe(entryId);
+    expect((await one.run(syncStatus)).text).toMatch(/not syncing now. It was up to date.*\nconflict: papers\/b \(/);
+    expect(Object.values(other.files(".holdfast/trash"))).toEqual(["d"]);
+  });
+
+  test("takes an editor's save for a new version, and notices an edit that keeps the size and the time", async () => {
+    const [one, other] = await laptopsWith({ saved: "1", hidden: "1" });
+    const [entryId, { mtime }] = [await entryIdOf(one, "saved"), statSync(one.at("hidden"))];
+    renameSync(one.at("saved"), one.at("saved~"));
+    one.write({ saved: "2", hidden: "2" });
+    utimesSync(one.at("hidden"), mtime, mtime);
+    await syncInTurn(one, other);
+    expect([other.files(), await entryIdOf(one, "saved")]).toEqual([
+      { saved: "2", "saved~": "1", hidden: "2" },
+      entryId,
+    ]);
+  });
+
+  test("never follows a link that has replaced a folder, and keeps that folder on the server", async () => {
+    const [one, other] = await laptopsWith({ "folder/a": "a" });
+    const outside = new Laptop("");
+    rmSync(one.at("folder"), { recursive: true });
+    symlinkSync(outside.root, one.at("folder"));
+    other.write({ "folder/b": "b", c: "c" });
+    await syncInTurn(other);
+    expect(await one.syncOnce()).toEqual({
+      code: 8,
+      text: expect.stringContaining("not synced: folder/: Symbolic links"),
+    });
+    await syncInTurn(other);
+    expect([outside.files(), one.files(), other.files()]).toEqual([
+      {},
+      { c: "c" },
+      { "folder/a": "a", "folder/b": "b", c: "c" },
+    ]);
+  });
+
+  test("leaves ignored and excluded items alone, also when their parent is deleted", async () => {
+    const [one, other] = await laptopsWith({
+      ".holdfastignore": "*.o",
+      "p/big/a": "a",
+      "p/b": "b",
+      "q/c": "c",
+      "r/d": "d",
+    });
+    const third = new Laptop(one.remote);
+    await third.syncOnce("--exclude", "p/big");
+    other.write({ "q/c.o": "object", "r/.DS_Store": "" });
+    for (const name of ["p", "q", "r"]) rmSync(third.at(name), { recursive: true });
+    expect(await third.syncOnce("--exclude", "p/big")).toMatchObject({ code: 0 });
+    await syncInTurn(other, one);
+    expect(other.files()).toEqual({ ".holdfastignore": "*.o", "p/big/a": "a", "q/c.o": "object" });
+    expect(one.files()).toEqual({ ".holdfastignore": "*.o", "p/big/a": "a" });
+  });
+
+  test.each([
+    ["damaged", (file: string) => writeFileSync(file, randomBytes(8192))],
+    ["lost", (file: string) => rmSync(file)],
+    ["restored from a backup", (file: string) => [cpSync(file, `${file}.copy`), renameSync(`${file}.copy`, file)]],
+  ])("deletes nothing if its state is %s", async (_what, harm) => {
+    const [one, other] = await laptopsWith({ deleted: "d", outdated: "1" });
+    other.write({ outdated: "2" });
+    await syncInTurn(other);
+    rmSync(one.at("deleted"));
+    harm(one.at(".holdfast/state.sqlite"));
+    await syncInTurn(one);
+    expect(one.files()).toEqual({ deleted: "d", outdated: "2" });
+  });
+
+  test("asks before it deletes most files, in either direction", async () => {
+    const [one, other] = await laptopsWith({ ...manyFiles, kept: "k" });
+    rmSync(one.at("many"), { recursive: true });
+    expect(await one.syncOnce()).toEqual({
+      code: 8,
+      text: expect.stringContaining("30 files disappeared from this computer"),
+    });
+    await one.run(syncConfirm);
+    await syncInTurn(one);
+    expect(await other.syncOnce()).toEqual({
+      code: 8,
+      text: expect.stringContaining("30 files disappeared from the server"),
+    });
+    await other.run(syncRestore);
+    await syncInTurn(other, one);
+    expect(one.files()).toEqual({ ...manyFiles, kept: "k" });
+  });
+
+  test("brings back what a program writes to a file that was replaced while it was open", async () => {
+    const [one, other] = await laptopsWith({ log: "1" });
+    const descriptor = openSync(one.at("log"), "a");
+    other.write({ log: "2" });
+    await syncInTurn(other, one);
+    writeSync(descriptor, " and more");
+    closeSync(descriptor);
+    await syncInTurn(one, other);
+    expect(other.files()).toEqual({ log: "2", "log (conflicted copy)": "1 and more" });
+  });
+
+  test("deletes nothing if the remote folder is gone, and nothing in a dry run", async () => {
+    const [one] = await laptopsWith({ a: "a", b: "b" });
+    rmSync(one.at("a"));
+    expect(await one.run(sync, one.remote, "--dry-run")).toEqual({ code: 0, text: "delete on server: a" });
+    expect(await entryIdOf(one, "a")).toBeDefined();
+    await drive.trashEntry({ entryId: (await entryIdOf(one, "")) ?? 0n });
+    expect([(await one.syncOnce()).code, one.files()]).toEqual([3, { b: "b" }]);
+  });
+});
+
+test("a deletion does not remove an entry that somebody has moved since it was listed", async () => {
+  const { entry } = await drive.createFolder({ name: "moved" });
+  const { entryId = 0n, tag: ifTag, revision: ifRevision } = entry ?? {};
+  await drive.moveEntry({ entryId, targetName: "moved away" });
+  await expect(drive.trashEntry({ entryId, ifTag, ifRevision })).rejects.toMatchObject({ kind: "versionConflict" });
+});
+
+test("only the changed part of a large file travels", async () => {
+  const [one, other] = await laptopsWith({ large: randomBytes(6_000_000) });
+  appendFileSync(one.at("large"), randomBytes(100_000));
+  const { bytes } = await proxy.measure(() => syncInTurn(one, other));
+  expect(bytes).toBeLessThan(400_000);
+  expect(readFileSync(other.at("large")).equals(readFileSync(one.at("large")))).toBe(true);
+});
+
+test("without --once, changes arrive as they happen, also in a folder that has been renamed", async () => {
+  const [one, other] = await laptopsWith({ "a/b/file": "1" });
+  for (const laptop of [one, other]) laptop.startSyncing();
+  renameSync(one.at("a"), one.at("c"));
+  await expect.poll(() => other.files()).toEqual({ "c/b/file": "1" });
+  expect((await one.syncOnce()).code).toBe(4);
+  other.write({ "c/b/file": "2", "c/b/new/file": "3" });
+  await expect.poll(() => one.files()).toEqual({ "c/b/file": "2", "c/b/new/file": "3" });
+  rmSync(one.at("c/b/new/file"));
+  await expect.poll(() => other.files()).toEqual({ "c/b/file": "2" });
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+});

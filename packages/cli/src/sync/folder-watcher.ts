@@ -1,0 +1,85 @@
+import { lstatSync, watch, type FSWatcher } from "node:fs";
+import path from "node:path";
+import { ignoreSystemError, isSystemError } from "@holdfast/base";
+import { stateFolderName } from "@holdfast/sync";
+import { identityOf } from "./local-disk.ts";
+
+/** Linux does not report that its queue of events has overflowed, so this many events mean that some may be lost. */
+const trustedEventsMax = 1000;
+
+/**
+ * Collects the folders in which something has changed. On Linux, it watches each folder by its inode, because Node's
+ * recursive mode misses edits after a folder has been renamed.
+ */
+export class FolderWatcher implements Disposable {
+  /** Set once the system has refused a watch, so that some changes are found only by a scan of everything. */
+  isIncomplete = false;
+  readonly #onChange: () => void;
+  readonly #watchers = new Map<string, FSWatcher>();
+  #changed = new Set<string>();
+  #eventCount = 0;
+
+  constructor(root: string, onChange: () => void) {
+    this.#onChange = onChange;
+    if (process.platform === "linux") return;
+    this.#start("", () =>
+      watch(root, { recursive: true }, (_event, name) => {
+        if (name?.split(path.sep)[0] !== stateFolderName)
+          this.#note(name === null ? undefined : identityAt(path.join(root, path.dirname(name))));
+      }),
+    );
+  }
+
+  /** Call this for each folder before it is listed. */
+  add(folderPath: Buffer, identity: string): void {
+    if (process.platform === "linux" && !this.#watchers.has(identity))
+      this.#start(identity, () => watch(folderPath, () => this.#note(identity)));
+  }
+
+  /** Stops watching the folders that have left the synced folder. */
+  retain(isWanted: (identity: string) => boolean): void {
+    for (const [identity, watcher] of this.#watchers) {
+      if (identity === "" || isWanted(identity)) continue;
+      watcher.close();
+      this.#watchers.delete(identity);
+    }
+  }
+
+  /** Returns the identities of the folders that have changed since the last call. */
+  take(): ReadonlySet<string> | "all" {
+    const changed = this.#eventCount >= trustedEventsMax ? "all" : this.#changed;
+    [this.#changed, this.#eventCount] = [new Set(), 0];
+    return changed;
+  }
+
+  [Symbol.dispose](): void {
+    for (const watcher of this.#watchers.values()) watcher.close();
+  }
+
+  #start(key: string, start: () => FSWatcher): void {
+    try {
+      this.#watchers.set(
+        key,
+        start().on("error", () => (this.isIncomplete = true)),
+      );
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      // A folder that is gone or unreadable is reported by the scan.
+      this.isIncomplete ||= !["ENOENT", "EACCES"].includes(error.code);
+    }
+  }
+
+  #note(identity: string | undefined): void {
+    this.#eventCount += identity === undefined ? trustedEventsMax : 1;
+    if (identity !== undefined) this.#changed.add(identity);
+    this.#onChange();
+  }
+}
+
+function identityAt(folderPath: string): string | undefined {
+  try {
+    return identityOf(lstatSync(folderPath, { bigint: true }));
+  } catch (error) {
+    return ignoreSystemError(error);
+  }
+}

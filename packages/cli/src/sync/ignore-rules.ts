@@ -1,0 +1,51 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { isSystemError, normaliseName } from "@holdfast/base";
+import type { IsIgnored } from "@holdfast/sync";
+import ignore from "ignore";
+import { localFailure } from "../local/local-failure.ts";
+
+/** The lock files and swap files of editors, and the folders that systems create at the top of a disk. */
+const builtInPatterns = [
+  [".~lock.*#", "~$*", ".*.sw[a-p]", ".#*", ".goutputstream-*", "._*", "desktop.ini", ".fuse_hidden*"],
+  ["/lost+found", "/.Trash-*", "/.Trashes", "/.Spotlight-V100", "/.fseventsd", "/$RECYCLE.BIN"],
+  ["/System Volume Information"],
+].flat();
+
+/** Decides which paths are not synced: built-in patterns, those of `.holdfastignore`, and the excluded paths. */
+export class IgnoreRules {
+  readonly #file: string;
+  readonly #excluded: readonly string[];
+  #text: string | undefined;
+  #patterns = ignore();
+
+  /** The excluded paths are relative to the synced folder. */
+  constructor(root: string, excluded: readonly string[]) {
+    this.#file = path.join(root, ".holdfastignore");
+    this.#excluded = excluded.map((one) => `${normaliseName(one).replaceAll(/^\.?\/+|\/+$/g, "")}/`);
+  }
+
+  /** Reads `.holdfastignore` again, and returns whether it has changed. Errors: those of the disk. */
+  reload(): boolean {
+    const text = this.#read() ?? "";
+    if (text === this.#text) return false;
+    this.#text = text;
+    this.#patterns = ignore({ ignorecase: false, allowRelativePaths: true })
+      .add(builtInPatterns)
+      .add(normaliseName(text));
+    return true;
+  }
+
+  readonly isIgnored: IsIgnored = (itemPath, kind) =>
+    this.#excluded.some((excluded) => `${itemPath}/`.startsWith(excluded)) ||
+    this.#patterns.ignores(kind === "folder" ? `${itemPath}/` : itemPath);
+
+  #read(): string | undefined {
+    try {
+      return readFileSync(this.#file, "utf8");
+    } catch (thrown) {
+      if (isSystemError(thrown) && thrown.code === "ENOENT") return undefined;
+      throw localFailure(thrown, this.#file, "read");
+    }
+  }
+}

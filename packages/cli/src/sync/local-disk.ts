@@ -1,0 +1,234 @@
+import { createHash, randomBytes } from "node:crypto";
+import { constants, linkSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, unlinkSync } from "node:fs";
+import type { BigIntStats } from "node:fs";
+import { open } from "node:fs/promises";
+import { HoldfastError, ignoreMissingFile, isSystemError, keptModifiedAtMs, mebibyte } from "@holdfast/base";
+import { nameCollisionKey } from "@holdfast/base";
+import { forEachConcurrently } from "@holdfast/runtime";
+import { stateFolderName, type DiskItem, type SyncDisk } from "@holdfast/sync";
+import { escapeName, escapeNameWhole, safeLocalName } from "../local/escaped-name.ts";
+import { localFailure, locally } from "../local/local-failure.ts";
+import { joinLocal } from "../local/walk-local.ts";
+import { stateFileName } from "./stored-state.ts";
+
+/** Node creates files with these names on Windows, but other programs can then neither open nor delete them. */
+const refusedOnWindows = /[<>:"\\|?*]|[. ]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i;
+const movedPath = `${stateFolderName}/moved`;
+
+/** Returns the `stamp` of a file. */
+export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
+  return `${size} ${mtimeNs} ${ctimeNs}`;
+}
+
+const runId = randomBytes(4).toString("hex");
+
+/**
+ * Returns the `identity` of a file or folder. The birth time tells apart two items that have used the same inode. A disk
+ * without birth times may number its inodes anew with each mount, as exfat-fuse does, so they count only for this run.
+ */
+export function identityOf({ ino, birthtimeNs }: BigIntStats): string {
+  return `${ino} ${birthtimeNs || runId}`;
+}
+
+/** A synced folder on a real disk. A disk name is a string with one character for each byte of the name. */
+export class LocalDisk implements SyncDisk {
+  readonly foldName: SyncDisk["foldName"];
+  /** Called with each folder just before it is listed, so that a watcher misses no later change. */
+  onListing: (path: Buffer, identity: string) => void = () => undefined;
+  readonly #root: Buffer;
+  readonly #device: bigint;
+  readonly #unflushedPaths = new Set<string>();
+
+  /** `root` is an absolute path without links, and must contain the state file. */
+  constructor(root: string) {
+    this.#root = Buffer.from(root);
+    this.#device = lstatSync(this.#root, { bigint: true }).dev;
+    const ignoresCase = this.stat(`${stateFolderName}/${stateFileName.toUpperCase()}`) !== undefined;
+    this.foldName = ignoresCase ? nameCollisionKey : (name) => name;
+  }
+
+  absolute(path: string): Buffer {
+    return path === "" ? this.#root : joinLocal(this.#root, Buffer.from(path, "latin1"));
+  }
+
+  diskNameOf(name: string): string {
+    if (process.platform === "win32" && refusedOnWindows.test(name))
+      throw new HoldfastError("invalidArgument", "Windows does not allow this name. Rename the item in the web app.");
+    return safeLocalName(name).toString("latin1");
+  }
+
+  stat(path: string): DiskItem | undefined {
+    const info = this.#attempt(path, "read", () => this.#lstat(path));
+    return info && this.#itemOf(path.slice(path.lastIndexOf("/") + 1), info);
+  }
+
+  list(path: string, identity?: string): DiskItem[] {
+    return this.#attempt(path, "read", () => {
+      const folder = lstatSync(this.absolute(path), { bigint: true });
+      requireIdentity(folder, identity);
+      if (!path.startsWith(`${stateFolderName}/`)) this.onListing(this.absolute(path), identityOf(folder));
+      const diskNames = readdirSync(this.absolute(path), "latin1");
+      const present = new Set(diskNames);
+      return diskNames.flatMap((diskName) => {
+        const info = this.#lstat(path === "" ? diskName : `${path}/${diskName}`);
+        const item = info && this.#itemOf(diskName, info);
+        if (item === undefined) return [];
+        // As in `put`, a name that differs from a sibling only in its Unicode normalisation is escaped.
+        const normalised = Buffer.from(item.name).toString("latin1");
+        const isTwin = normalised !== diskName && present.has(normalised) && !item.name.includes("\u201b");
+        return isTwin ? { ...item, name: escapeNameWhole(Buffer.from(diskName, "latin1")) } : item;
+      });
+    });
+  }
+
+  hash(path: string, identity: string, signal: AbortSignal): Promise<string> {
+    return locally(this.absolute(path), "read", async () => {
+      await using file = await this.open(path);
+      const sha256 = createHash("sha256");
+      const info = await file.stat({ bigint: true });
+      requireIdentity(info, identity);
+      const buffer = Buffer.allocUnsafe(Math.min(Number(info.size) + 1, mebibyte));
+      for (let read = await file.read(buffer); read.bytesRead > 0; read = await file.read(buffer)) {
+        if (signal.aborted) throw new HoldfastError("cancelled", "Interrupted.");
+        sha256.update(buffer.subarray(0, read.bytesRead));
+      }
+      return sha256.digest("hex");
+    });
+  }
+
+  /** Opens a file for reading. It neither follows a link nor waits for the writer of a named pipe. */
+  open(path: string) {
+    const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
+    return locally(this.absolute(path), "read", () => open(this.absolute(path), flags));
+  }
+
+  createFolder(path: string): void {
+    this.#createName(path, () => mkdirSync(this.absolute(path)));
+    this.#noteChanged(path);
+  }
+
+  move(fromPath: string, toPath: string): void {
+    if (this.stat(fromPath) === undefined) throw new HoldfastError("notFound", "The item has disappeared.");
+    this.#createName(toPath, () => {
+      // Nothing can be in the way inside our own folder, and a rename there cannot miss a save.
+      if (toPath.startsWith(`${stateFolderName}/`) || !this.#tryLink(fromPath, toPath)) this.#rename(fromPath, toPath);
+      else if (fromPath.startsWith(`${stateFolderName}/`)) unlinkSync(this.absolute(fromPath));
+      else this.#removeOldName(fromPath, toPath);
+    });
+    this.#noteChanged(fromPath);
+    this.#noteChanged(toPath);
+  }
+
+  erase(path: string): void {
+    this.#attempt(path, "written", () => rmSync(this.absolute(path), { recursive: true, force: true }));
+  }
+
+  async flush(): Promise<void> {
+    const paths = [...this.#unflushedPaths];
+    this.#unflushedPaths.clear();
+    // Windows cannot sync a folder, and NTFS journals its changes in order.
+    if (process.platform === "win32") return;
+    await forEachConcurrently(paths, { concurrencyMax: 8, signal: new AbortController().signal }, (path) =>
+      locally(this.absolute(path), "written", async () => {
+        await using folder = await open(this.absolute(path), constants.O_RDONLY | constants.O_NONBLOCK).catch(
+          ignoreMoved,
+        );
+        await folder?.sync();
+      }),
+    );
+  }
+
+  /** Unlike a rename, a link never replaces its target. Returns false for a folder, and on disks without links. */
+  #tryLink(fromPath: string, toPath: string): boolean {
+    if (this.#lstat(fromPath)?.isFile() !== true) return false;
+    try {
+      linkSync(this.absolute(fromPath), this.absolute(toPath));
+      return true;
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      return false;
+    }
+  }
+
+  /** An editor may have replaced the file since it was linked, so the old name is taken away before it is examined. */
+  #removeOldName(fromPath: string, toPath: string): void {
+    try {
+      renameSync(this.absolute(fromPath), this.absolute(movedPath));
+    } catch (error) {
+      // Windows refuses this while the file is open.
+      if (this.#lstat(fromPath)?.ino === this.#lstat(toPath)?.ino) unlinkSync(this.absolute(toPath));
+      throw error;
+    }
+    if (this.#lstat(movedPath)?.ino === this.#lstat(toPath)?.ino) unlinkSync(this.absolute(movedPath));
+    else this.move(movedPath, fromPath);
+  }
+
+  #rename(fromPath: string, toPath: string): void {
+    const [from, to] = [fromPath, toPath].map((path) => this.foldName(Buffer.from(path, "latin1").toString()));
+    if (from !== to && this.#lstat(toPath) !== undefined)
+      throw new HoldfastError(
+        "nameTaken",
+        "This disk already has an item with this name, or with one that it treats as equal.",
+      );
+    renameSync(this.absolute(fromPath), this.absolute(toPath));
+  }
+
+  /** Disks refuse a name with different errors. exfat-fuse says that it does not exist. */
+  #createName(path: string, create: () => void): void {
+    try {
+      create();
+    } catch (thrown) {
+      const isRefusal = isSystemError(thrown) && ["EINVAL", "EILSEQ", "ENOENT"].includes(thrown.code);
+      if (!isRefusal || this.stat(folderOf(path))?.kind !== "folder")
+        throw localFailure(thrown, this.absolute(path), "written");
+      throw new HoldfastError("invalidArgument", "This disk cannot hold this name. Rename the item in the web app.");
+    }
+  }
+
+  #noteChanged(path: string): void {
+    if (!path.startsWith(`${stateFolderName}/`)) this.#unflushedPaths.add(folderOf(path));
+  }
+
+  #lstat(path: string): BigIntStats | undefined {
+    return lstatSync(this.absolute(path), { bigint: true, throwIfNoEntry: false });
+  }
+
+  #itemOf(diskName: string, info: BigIntStats): DiskItem {
+    const kind = info.isFile() ? "file" : info.isDirectory() ? "folder" : "other";
+    const isMountPoint = kind === "folder" && info.dev !== this.#device;
+    const what = isMountPoint ? "Mount points" : info.isSymbolicLink() ? "Symbolic links" : "Special files";
+    return {
+      name: escapeName(Buffer.from(diskName, "latin1")),
+      diskName,
+      kind: isMountPoint ? "other" : kind,
+      identity: isMountPoint ? `device ${info.dev}` : identityOf(info),
+      stamp: stampOf(info),
+      sizeBytes: Number(info.size),
+      modifiedAtMs: keptModifiedAtMs(Number(info.mtimeMs)),
+      problem:
+        isMountPoint || kind === "other" ? `${what} are not synced. Add this one to .holdfastignore.` : undefined,
+    };
+  }
+
+  #attempt<T>(path: string, verb: "read" | "written", work: () => T): T {
+    try {
+      return work();
+    } catch (thrown) {
+      throw localFailure(thrown, this.absolute(path), verb);
+    }
+  }
+}
+
+/** A folder that has been moved since it was changed was synced with that move, as far as a journal orders them. */
+function ignoreMoved(error: unknown): undefined {
+  return isSystemError(error) && error.code === "ENOTDIR" ? undefined : ignoreMissingFile(error);
+}
+
+function requireIdentity(info: BigIntStats, identity = identityOf(info)): void {
+  if (identityOf(info) !== identity || info.isSymbolicLink())
+    throw new HoldfastError("notFound", "Another item has taken the place of this one.");
+}
+
+function folderOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf("/")));
+}
