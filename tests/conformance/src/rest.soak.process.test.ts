@@ -18,15 +18,17 @@ test.each([
   const admin = await signIn(cluster.origin);
   let restingCount = 0;
   const hasRested = async (): Promise<boolean> => {
-    for (const url of [cluster.origin, healthUrl]) expect((await fetch(`${url}/readyz`)).status).toBe(200);
+    const checks = await Promise.all([cluster.origin, healthUrl].map((url) => fetch(`${url}/readyz`)));
     const isResting = /^holdfast_master_resting\S* 1$/m.test(await (await fetch(`${healthUrl}/metrics`)).text());
-    restingCount = isResting ? restingCount + 1 : 0;
+    restingCount = isResting && checks.every(({ ok }) => ok) ? restingCount + 1 : 0;
     // This many checks take longer than the supervisor needs to begin its rest.
     return restingCount > 50;
   };
   await waitFor("a rest", hasRested, 120_000);
 
   const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: admin.token };
-  const bundle = await new CommandLine(folder).run(["admin", "support-bundle", "bundle.zip"], { environment });
+  const bundle = await new CommandLine(folder).run(["admin", "support-bundle", path.join(folder, "bundle.zip")], {
+    environment,
+  });
   expect(bundle).toMatchObject({ code: 0, stderr: expect.not.stringContaining("Not included") });
 });

@@ -216,7 +216,7 @@ describe("uploading and downloading folders", () => {
     let isHolding = true;
     const held = Promise.withResolvers<void>();
     const { proxy, environment } = await startProxy((incoming, outgoing) => {
-      const [, part] = /\/parts\/(\d+)$/.exec(incoming.url ?? "") ?? [];
+      const [, part] = /\/(?:parts|deltas)\/(\d+)(?:\?|$)/.exec(incoming.url ?? "") ?? [];
       // The first part is sent on its own, so it has been stored by the time another part arrives.
       if (part !== undefined && part !== "0" && isHolding) return held.resolve();
       if (part !== undefined) parts.push(part);
@@ -234,7 +234,7 @@ describe("uploading and downloading folders", () => {
     expect(parts.splice(0).sort()).toEqual(["0", "1", "2"]);
     const back = await holdfast.ok(["cat", "/film"]);
     expect(back.stdout.equals(await readFile(source))).toBe(true);
-    // The upload is finished, so the same command starts a new one.
+    // The upload is finished, so the same command starts a new one, whose parts are deltas.
     await holdfast.ok(next, { environment });
     expect(parts.sort()).toEqual(["0", "1", "2"]);
   });
