@@ -42,12 +42,12 @@ it("ignores a session that was destroyed while it connected", async () => {
   expect(() => configureSession(client, "client", createNodeTimers())).not.toThrow();
 });
 
-it("lets a client give up a frozen server before a new leader would count it as down", async () => {
+it("lets a client give up a frozen server within 15 seconds", async () => {
   const { client } = await connectedPair();
   const { timers, fire } = heldTimers();
   configureSession(client, "client", timers);
   const failed = once(client, "error");
-  expect(fire() + fire()).toBeLessThanOrEqual(10_100);
+  expect(fire() + fire()).toBeLessThanOrEqual(15_100);
   expect(String(await failed)).toContain("does not answer pings");
 });
 

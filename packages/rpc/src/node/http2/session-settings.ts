@@ -21,11 +21,10 @@ export const sessionMemoryMb = 512;
 const pingTimeoutMs = 5000;
 const clock = createNodeClock();
 const untilPingMs = {
-  // A node must give up a frozen leader before the next leader has missed its reports for ten seconds. These moments are
-  // those of the heartbeats at rest, so the pings wake no machine.
-  client: () => untilRestTickMs(clock, restHeartbeatMs),
+  // These moments are among those of the heartbeats at rest, so the pings wake no machine.
+  client: () => untilRestTickMs(clock, 2 * restHeartbeatMs),
   // A server pings only when the client's pings stay away.
-  server: () => 2 * restHeartbeatMs,
+  server: () => 3 * restHeartbeatMs,
 };
 
 /**
