@@ -71,7 +71,7 @@ export {
   userIdOfActor,
 } from "./actor.ts";
 export { implicitTlsPort, joinAddress, splitAddress } from "./address.ts";
-export { isMaintenanceDue, untilMaintenanceMs } from "./time/daily-maintenance.ts";
+export { isMaintenanceDue, maintenanceStartMs, untilMaintenanceMs } from "./time/daily-maintenance.ts";
 export { alertDelayMs, alertUrlRecipientId, allClearDelayMs } from "./alerts.ts";
 export {
   archiveStem,

@@ -6,10 +6,15 @@ import { dayMs } from "./durations.ts";
 
 /** Whether a daily task that last ran at `lastAtMs` must run again. It also must if the clock was set far back. */
 export function isMaintenanceDue(lastAtMs: number, nowMs: number): boolean {
-  return Math.floor(lastAtMs / dayMs) !== Math.floor(nowMs / dayMs);
+  return maintenanceStartMs(lastAtMs) !== maintenanceStartMs(nowMs);
 }
 
 /** Returns the time until the next maintenance begins. */
 export function untilMaintenanceMs(nowMs: number): number {
   return dayMs - (nowMs % dayMs);
+}
+
+/** Returns the time at which the last maintenance began, at or before `atMs`. An infinite time stays infinite. */
+export function maintenanceStartMs(atMs: number): number {
+  return Math.floor(atMs / dayMs) * dayMs;
 }

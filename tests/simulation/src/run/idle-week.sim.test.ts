@@ -35,5 +35,5 @@ test("an idle cluster uses its disks only in the first minutes of each day, and 
   expect(latestMs).toBeLessThan(3 * minuteMs);
   // There are three replicas of six files.
   expect(scrubbedBytes() - scrubbedBeforeBytes).toBe(dayCount * 3 * 6 * 20_000);
-  expect([...eventsAtMs.keys()]).toEqual(["timeNoted"]);
+  expect([...eventsAtMs.keys()].toSorted()).toEqual(["activityTidied", "timeNoted"]);
 }, 900_000);

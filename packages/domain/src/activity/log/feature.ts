@@ -1,3 +1,4 @@
+import { maintenanceStartMs } from "@holdfast/base";
 import { defineController, defineEvent, defineQuery, defineReaction, unannounced } from "../../kernel/feature.ts";
 import { pageLimit } from "../../kernel/page-limit.ts";
 import { profileName } from "../../kernel/profiles.ts";
@@ -26,7 +27,7 @@ export const activityFeature = (deps: ActivityDeps) => [
 
   defineController("activity-tidying", {
     interval: "expiryIntervalMs",
-    dueAtMs: (tables) => earliestTimeMs(tables, tidyingSet),
+    dueAtMs: (tables) => maintenanceStartMs(earliestTimeMs(tables, tidyingSet)),
     decide: (tables, { atMs }) => decideTidyActivity(tables, atMs),
   }),
 

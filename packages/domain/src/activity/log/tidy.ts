@@ -1,5 +1,5 @@
-/** Once a day, an owner's expired activity is deleted, and the names of permanently deleted entries are erased. */
-import { dayMs, must } from "@holdfast/base";
+/** In the daily maintenance, expired activity is deleted, and the names of permanently deleted entries are erased. */
+import { dayMs, maintenanceStartMs, must } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
@@ -32,7 +32,8 @@ export const activityLifetimeMs = 180 * dayMs;
 export function decideTidyActivity(tables: TableReader, atMs: number): Decision {
   const [ownerId] = firstIds(tables, tidyingSet, 1);
   const tidyAtMs = ownerId === undefined ? undefined : tables.get(ownerActivityTable, [ownerId])?.tidyAtMs;
-  if (ownerId === undefined || tidyAtMs === undefined || tidyAtMs > atMs) return { events: [], outcome: {} };
+  if (ownerId === undefined || tidyAtMs === undefined || maintenanceStartMs(tidyAtMs) > atMs)
+    return { events: [], outcome: {} };
   const isRemoved = tables.get(usersTable, [ownerId]) === undefined;
   const time = recordedTime(tables, "activity", { nowMs: atMs });
   const expired: { actorId: number; number: number }[] = [];
