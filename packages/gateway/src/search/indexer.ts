@@ -274,7 +274,9 @@ export class Indexer {
     await this.#note(changed);
     for (const file of changed) if (this.#changed.get(file.entryId) === file) this.#changed.delete(file.entryId);
     const { walk, noted } = progress;
-    if (walk === undefined && noted !== undefined && index > noted.index) progress.noted = { ...noted, index };
+    // An idle gateway does not wake its disk only to record that no file has changed.
+    const isWorthSaving = changed.length > 0 || this.#deps.rest?.isBusy !== false;
+    if (isWorthSaving && walk === undefined && noted && index > noted.index) progress.noted = { ...noted, index };
     if (walk === undefined || this.#ownerBytesMax === 0) return untilWoken;
     return this.#advance(walk);
   }
