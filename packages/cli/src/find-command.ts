@@ -65,8 +65,9 @@ export function requireCommand(words: readonly string[]): {
   const subcommands = [...subcommandsOf(name).keys()];
   // A command such as `rewind` has both subcommands and a remote path as its argument.
   const takesPath = command?.arguments !== undefined;
-  // The first argument of `sync` is a local folder, whose name is often a plain word.
-  const isPath = takesPath && (/[/.]/.test(word ?? "") || (name === "sync" && rest.length > 1));
+  // The name of a local folder is often a plain word.
+  const takesLocalFolder = Object.values(command?.arguments ?? {})[0]?.value.source === "localFolder";
+  const isPath = takesPath && (/[/.]/.test(word ?? "") || (takesLocalFolder && rest.length > 1));
   if (word !== undefined && subcommands.length > 0 && !isPath)
     throw unknownCommand(name, word, takesPath ? ` If it is a path, write "/${word}".` : "");
   if (command !== undefined) return { command, rest };

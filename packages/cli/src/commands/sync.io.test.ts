@@ -242,6 +242,17 @@ test("a deletion does not remove an entry that somebody has moved since it was l
   await expect(drive.trashEntry({ entryId, ifTag, ifRevision })).rejects.toMatchObject({ kind: "versionConflict" });
 });
 
+test("the status is not up to date while a file is being transferred", async () => {
+  const [one] = await laptopsWith({});
+  one.startSyncing();
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+  const during = Promise.withResolvers<{ readonly text: string }>();
+  proxy.intercept = (url) => void (url.endsWith("/PutFiles") && during.resolve(one.run(syncStatus)));
+  onTestFinished(() => void (proxy.intercept = () => undefined));
+  one.write({ new: "1" });
+  expect((await during.promise).text).toContain("and is not up to date");
+});
+
 test("only the changed part of a large file travels", async () => {
   const [one, other] = await laptopsWith({ large: randomBytes(6_000_000) });
   appendFileSync(one.at("large"), randomBytes(100_000));

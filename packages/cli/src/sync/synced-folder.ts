@@ -17,7 +17,7 @@ import { describeAttention, takeAnswer, writeStatus } from "./status-file.ts";
 import { StoredState } from "./stored-state.ts";
 
 /** A pass begins once nothing has changed for `quietMs`, but no later than `gatherMsMax` after the first change. */
-const quietMs = 100;
+const quietMs = 50;
 const gatherMsMax = 2 * secondMs;
 /** `--once` gives up on reaching a moment without changes after this many passes. */
 const passesMax = 20;
@@ -44,6 +44,8 @@ export class SyncedFolder implements Disposable {
   readonly #engine: SyncEngine;
   #progress: Progress | undefined;
   #status = { ...unknownStatus, error: undefined as string | undefined, sinceMs: Date.now() };
+  /** A dry run writes no status, and so keeps that of the last real run. */
+  #hasWrittenStatus = false;
   /** The number of changes that have been noticed on either side. */
   #changeCount = 0;
   #wake: (() => void) | undefined;
@@ -64,7 +66,10 @@ export class SyncedFolder implements Disposable {
     this.#engine = new SyncEngine(
       { disk, server, state, clock: createNodeClock(), isIgnored: this.#rules.isIgnored, conflictLabel },
       {
-        onPlanned: (steps) => this.#addToTotals(steps),
+        onPlanned: (steps) => {
+          this.#setStatus({ ...this.#status, isUpToDate: false }, undefined);
+          this.#addToTotals(steps);
+        },
         onDone: (step) => this.#report(step),
         answerHeld: (held) => takeAnswer(root, held),
       },
@@ -122,7 +127,8 @@ export class SyncedFolder implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    writeStatus(this.#options.root, { ...this.#status, remote: this.#options.remote.path, pid: undefined });
+    if (this.#hasWrittenStatus)
+      writeStatus(this.#options.root, { ...this.#status, remote: this.#options.remote.path, pid: undefined });
     this.#state[Symbol.dispose]();
   }
 
@@ -145,7 +151,8 @@ export class SyncedFolder implements Disposable {
     const { root, remote } = this.#options;
     const before = this.#status;
     const status = { isUpToDate, stuck, conflicts, held, error, sinceMs: before.sinceMs };
-    if (JSON.stringify(status) === JSON.stringify(before)) return;
+    if (this.#hasWrittenStatus && JSON.stringify(status) === JSON.stringify(before)) return;
+    this.#hasWrittenStatus = true;
     this.#status = { ...status, sinceMs: Date.now() };
     writeStatus(root, { ...this.#status, remote: remote.path, pid: process.pid });
     const known = new Set(describeAttention(before));
@@ -184,13 +191,9 @@ export class SyncedFolder implements Disposable {
     if (this.#changeCount === seenCount)
       await pause(timeoutMs, AbortSignal.any([signal, changed.signal])).catch(ignoreHoldfastError);
     this.#wake = undefined;
-    for (
-      let [waitedMs, count] = [0, -1];
-      count !== this.#changeCount && waitedMs < gatherMsMax;
-      waitedMs += quietMs / 2
-    ) {
+    for (let [waitedMs, count] = [0, -1]; count !== this.#changeCount && waitedMs < gatherMsMax; waitedMs += quietMs) {
       count = this.#changeCount;
-      await pause(quietMs / 2, signal);
+      await pause(quietMs, signal);
     }
   }
 
