@@ -6,13 +6,15 @@ import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegen
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { ErrorDetail } from "../../errors/v1/errors_pb.ts";
 import { file_holdfast_errors_v1_errors } from "../../errors/v1/errors_pb.ts";
+import type { Entry } from "../../model/v1/model_pb.ts";
+import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file holdfast/drive/v1/transfers.proto.
  */
 export const file_holdfast_drive_v1_transfers: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9kcml2ZS92MS90cmFuc2ZlcnMucHJvdG8SEWhvbGRmYXN0LmRyaXZlLnYxIl0KD0dldEZpbGVzUmVxdWVzdBIsCgVmaWxlcxgBIAMoCzIdLmhvbGRmYXN0LmRyaXZlLnYxLldhbnRlZEZpbGUSEgoFYXRfbXMYAiABKARIAIgBAUIICgZfYXRfbXMiMgoKV2FudGVkRmlsZRIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEIkUKEEdldEZpbGVzUmVzcG9uc2USMQoHcmVzdWx0cxgBIAMoCzIgLmhvbGRmYXN0LmRyaXZlLnYxLkdldEZpbGVSZXN1bHQiZAoNR2V0RmlsZVJlc3VsdBIuCgVlcnJvchgBIAEoCzIfLmhvbGRmYXN0LmVycm9ycy52MS5FcnJvckRldGFpbBISCgp2ZXJzaW9uX2lkGAIgASgEEg8KB2NvbnRlbnQYAyABKAwiaAoUR2V0RmlsZUJsb2Nrc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBIUCgxvZmZzZXRfYnl0ZXMYAyABKAQSFAoMbGVuZ3RoX2J5dGVzGAQgASgNIkUKFUdldEZpbGVCbG9ja3NSZXNwb25zZRIsCgZibG9ja3MYASADKAsyHC5ob2xkZmFzdC5kcml2ZS52MS5CbG9ja0hhc2giLwoJQmxvY2tIYXNoEhQKDGxlbmd0aF9ieXRlcxgBIAEoDRIMCgRoYXNoGAIgASgMMsoBCg9UcmFuc2ZlclNlcnZpY2USUwoIR2V0RmlsZXMSIi5ob2xkZmFzdC5kcml2ZS52MS5HZXRGaWxlc1JlcXVlc3QaIy5ob2xkZmFzdC5kcml2ZS52MS5HZXRGaWxlc1Jlc3BvbnNlEmIKDUdldEZpbGVCbG9ja3MSJy5ob2xkZmFzdC5kcml2ZS52MS5HZXRGaWxlQmxvY2tzUmVxdWVzdBooLmhvbGRmYXN0LmRyaXZlLnYxLkdldEZpbGVCbG9ja3NSZXNwb25zZWIGcHJvdG8z", [file_holdfast_errors_v1_errors]);
+  fileDesc("CiFob2xkZmFzdC9kcml2ZS92MS90cmFuc2ZlcnMucHJvdG8SEWhvbGRmYXN0LmRyaXZlLnYxIl0KD0dldEZpbGVzUmVxdWVzdBIsCgVmaWxlcxgBIAMoCzIdLmhvbGRmYXN0LmRyaXZlLnYxLldhbnRlZEZpbGUSEgoFYXRfbXMYAiABKARIAIgBAUIICgZfYXRfbXMiMgoKV2FudGVkRmlsZRIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEIkUKEEdldEZpbGVzUmVzcG9uc2USMQoHcmVzdWx0cxgBIAMoCzIgLmhvbGRmYXN0LmRyaXZlLnYxLkdldEZpbGVSZXN1bHQiZAoNR2V0RmlsZVJlc3VsdBIuCgVlcnJvchgBIAEoCzIfLmhvbGRmYXN0LmVycm9ycy52MS5FcnJvckRldGFpbBISCgp2ZXJzaW9uX2lkGAIgASgEEg8KB2NvbnRlbnQYAyABKAwiaAoUR2V0RmlsZUJsb2Nrc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBIUCgxvZmZzZXRfYnl0ZXMYAyABKAQSFAoMbGVuZ3RoX2J5dGVzGAQgASgNIkUKFUdldEZpbGVCbG9ja3NSZXNwb25zZRIsCgZibG9ja3MYASADKAsyHC5ob2xkZmFzdC5kcml2ZS52MS5CbG9ja0hhc2giLwoJQmxvY2tIYXNoEhQKDGxlbmd0aF9ieXRlcxgBIAEoDRIMCgRoYXNoGAIgASgMIn0KFFNldEV4ZWN1dGFibGVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSFQoNaXNfZXhlY3V0YWJsZRgDIAEoCBIYCgtpZl9yZXZpc2lvbhgEIAEoBEgAiAEBQg4KDF9pZl9yZXZpc2lvbiJAChVTZXRFeGVjdXRhYmxlUmVzcG9uc2USJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeTKuAgoPVHJhbnNmZXJTZXJ2aWNlElMKCEdldEZpbGVzEiIuaG9sZGZhc3QuZHJpdmUudjEuR2V0RmlsZXNSZXF1ZXN0GiMuaG9sZGZhc3QuZHJpdmUudjEuR2V0RmlsZXNSZXNwb25zZRJiCg1HZXRGaWxlQmxvY2tzEicuaG9sZGZhc3QuZHJpdmUudjEuR2V0RmlsZUJsb2Nrc1JlcXVlc3QaKC5ob2xkZmFzdC5kcml2ZS52MS5HZXRGaWxlQmxvY2tzUmVzcG9uc2USYgoNU2V0RXhlY3V0YWJsZRInLmhvbGRmYXN0LmRyaXZlLnYxLlNldEV4ZWN1dGFibGVSZXF1ZXN0GiguaG9sZGZhc3QuZHJpdmUudjEuU2V0RXhlY3V0YWJsZVJlc3BvbnNlYgZwcm90bzM", [file_holdfast_errors_v1_errors, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.drive.v1.GetFilesRequest
@@ -193,6 +195,59 @@ export const BlockHashSchema: GenMessage<BlockHash> = /*@__PURE__*/
   messageDesc(file_holdfast_drive_v1_transfers, 6);
 
 /**
+ * @generated from message holdfast.drive.v1.SetExecutableRequest
+ */
+export type SetExecutableRequest = Message<"holdfast.drive.v1.SetExecutableRequest"> & {
+  /**
+   * 32 random hex digits or a UUID. Use the same id for every retry.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: bool is_executable = 3;
+   */
+  isExecutable: boolean;
+
+  /**
+   * If set, the request fails with versionConflict unless the file has this revision.
+   *
+   * @generated from field: optional uint64 if_revision = 4;
+   */
+  ifRevision?: bigint | undefined;
+};
+
+/**
+ * Describes the message holdfast.drive.v1.SetExecutableRequest.
+ * Use `create(SetExecutableRequestSchema)` to create a new message.
+ */
+export const SetExecutableRequestSchema: GenMessage<SetExecutableRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_drive_v1_transfers, 7);
+
+/**
+ * @generated from message holdfast.drive.v1.SetExecutableResponse
+ */
+export type SetExecutableResponse = Message<"holdfast.drive.v1.SetExecutableResponse"> & {
+  /**
+   * @generated from field: holdfast.model.v1.Entry entry = 1;
+   */
+  entry?: Entry | undefined;
+};
+
+/**
+ * Describes the message holdfast.drive.v1.SetExecutableResponse.
+ * Use `create(SetExecutableResponseSchema)` to create a new message.
+ */
+export const SetExecutableResponseSchema: GenMessage<SetExecutableResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_drive_v1_transfers, 8);
+
+/**
  * Saves requests and bytes for clients that keep local copies of files.
  *
  * @generated from service holdfast.drive.v1.TransferService
@@ -219,6 +274,17 @@ export const TransferService: GenService<{
     methodKind: "unary";
     input: typeof GetFileBlocksRequestSchema;
     output: typeof GetFileBlocksResponseSchema;
+  },
+  /**
+   * Sets or clears the executable bit of a file without creating a version. Errors: notFound, denied, locked,
+   * invalidArgument (a folder), versionConflict, precondition (the cluster is not fully upgraded).
+   *
+   * @generated from rpc holdfast.drive.v1.TransferService.SetExecutable
+   */
+  setExecutable: {
+    methodKind: "unary";
+    input: typeof SetExecutableRequestSchema;
+    output: typeof SetExecutableResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_drive_v1_transfers, 0);

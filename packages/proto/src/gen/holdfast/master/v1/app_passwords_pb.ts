@@ -6,7 +6,7 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
-import type { FirstSyncState } from "../../events/v1/accounts_pb.ts";
+import type { DeviceReport, FirstSyncState } from "../../events/v1/accounts_pb.ts";
 import { file_holdfast_events_v1_accounts } from "../../events/v1/accounts_pb.ts";
 import type { Principal } from "./principal_pb.ts";
 import { file_holdfast_master_v1_principal } from "./principal_pb.ts";
@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/app_passwords.proto.
  */
 export const file_holdfast_master_v1_app_passwords: GenFile = /*@__PURE__*/
-  fileDesc("CiZob2xkZmFzdC9tYXN0ZXIvdjEvYXBwX3Bhc3N3b3Jkcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIqMCChFDcmVhdGVBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSIwoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCEgAiAEBEhsKDmJ5cGFzc2VzX3RyYXNoGHMgASgISAGIAQESGgoMcGlubmVkX2F0X21zGIAPIAEoBEgCiAEBQhkKF19tYXlfZGVsZXRlX3Blcm1hbmVudGx5QhEKD19ieXBhc3Nlc190cmFzaEIPCg1fcGlubmVkX2F0X21zIrICCgtDcmVhdGVTM0tleRIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCBIVCg1hY2Nlc3Nfa2V5X2lkGAggASgJEhgKEGVuY3J5cHRlZF9zZWNyZXQYCSABKAwSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgAiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAYgBAUITChFfbWF5X2xvY2tfb2JqZWN0c0IPCg1fcGlubmVkX2F0X21zIocBCg1TZXRGaXJzdFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIVCg1hY2Nlc3Nfa2V5X2lkGAIgASgJEhgKEGVuY3J5cHRlZF9zZWNyZXQYAyABKAwSEwoLZmluZ2VycHJpbnQYBCABKAwSGgoSaXNfZm9yX25ld19jbHVzdGVyGAUgASgIIhoKGEdldEZpcnN0UzNLZXlTYWx0UmVxdWVzdCIpChlHZXRGaXJzdFMzS2V5U2FsdFJlc3BvbnNlEgwKBHNhbHQYASABKAkigAEKC1Jlc2VhbFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMEiUKF2Zvcm1lcl9lbmNyeXB0ZWRfc2VjcmV0GLgSIAEoDEgAiAEBQhoKGF9mb3JtZXJfZW5jcnlwdGVkX3NlY3JldCJkCg5FbmRBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIaCgxwYXVzZXNfcnVsZXMYgBQgASgISACIAQFCDwoNX3BhdXNlc19ydWxlcyIqChBDb25maXJtU3VzcGVuZGVkEhYKDmNyZWRlbnRpYWxfaWRzGAEgAygJImAKFExpc3RTdXNwZW5kZWRSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwikwEKFUxpc3RTdXNwZW5kZWRSZXNwb25zZRI8CgtjcmVkZW50aWFscxgBIAMoCzInLmhvbGRmYXN0Lm1hc3Rlci52MS5TdXNwZW5kZWRDcmVkZW50aWFsEiIKFWFyZV9yZXN0cmljdGlvbnNfa2VwdBgCIAEoCEgAiAEBQhgKFl9hcmVfcmVzdHJpY3Rpb25zX2tlcHQiwwEKE1N1c3BlbmRlZENyZWRlbnRpYWwSFQoNY3JlZGVudGlhbF9pZBgBIAEoCRIMCgRraW5kGAIgASgJEgwKBG5hbWUYAyABKAkSFQoNY3JlYXRlZF9hdF9tcxgEIAEoBBIPCgdsaW5rX2lkGAUgASgEEhAKCGVudHJ5X2lkGAYgASgEEhIKCmdyYW50ZWVfaWQYByABKAQSDgoGZGV0YWlsGAggASgJEhsKEmRldGFpbF9waHJhc2VfanNvbhiUCiABKAkiYQoJUmVjb3JkVXNlEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgdhZGRyZXNzGAIgASgJEhsKDW11c3RfYmVfZmlyc3QYsAQgASgISACIAQFCEAoOX211c3RfYmVfZmlyc3QiWgoPUmVjb3JkRmlyc3RTeW5jEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIxCgVzdGF0ZRgCIAEoDjIiLmhvbGRmYXN0LmV2ZW50cy52MS5GaXJzdFN5bmNTdGF0ZSK8BAoLQXBwUGFzc3dvcmQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDAoEbmFtZRgDIAEoCRIUCgxpc19yZWFkX29ubHkYBCABKAgSEQoJZm9sZGVyX2lkGAUgASgEEhUKDWNyZWF0ZWRfYXRfbXMYBiABKAQSFQoNZXhwaXJlc19hdF9tcxgHIAEoBBIXCg9sYXN0X3VzZWRfYXRfbXMYCCABKAQSFAoMbGFzdF9hZGRyZXNzGAkgASgJEhMKC2ZvbGRlcl9wYXRoGAogASgJEh4KFm1heV9kZWxldGVfcGVybWFuZW50bHkYCyABKAgSFgoNYWNjZXNzX2tleV9pZBiABSABKAkSFgoOYnlwYXNzZXNfdHJhc2gYcyABKAgSHwoWaXNfZmlyc3Rfc3luY19yZWNvcmRlZBjMCCABKAgSFwoOaXNfc3luY19wYXVzZWQYzQggASgIEhwKE25lZWRzX2pvdXJuYWxfY2hlY2sYzgggASgIEhoKEXNlZXNfdGVhbV9mb2xkZXJzGOANIAEoCBIYChBtYXlfbG9ja19vYmplY3RzGHggASgIEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAIgBARIaChFpc19tb21lbnRfZXhwaXJlZBiBDyABKAgSGgoRcnVsZV9mb2xkZXJfY291bnQYgBQgASgNEhoKEXJ1bGVfZm9sZGVyX3BhdGhzGIEUIAMoCUIPCg1fcGlubmVkX2F0X21zIkUKFUdldEFwcFBhc3N3b3JkUmVxdWVzdBIUCgx0b2tlbl9zaGEyNTYYASABKAwSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQioQEKFkdldEFwcFBhc3N3b3JkUmVzcG9uc2USNQoMYXBwX3Bhc3N3b3JkGAEgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkFwcFBhc3N3b3JkEiYKBHVzZXIYAiABKAsyGC5ob2xkZmFzdC5tYXN0ZXIudjEuVXNlchINCgVpbmRleBgDIAEoBBIZChBlbmNyeXB0ZWRfc2VjcmV0GIAFIAEoDCImChRMaXN0QWxsUzNLZXlzUmVxdWVzdBIOCgZjdXJzb3IYASABKAwiVgoVTGlzdEFsbFMzS2V5c1Jlc3BvbnNlEi0KBGtleXMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhbGVkUzNLZXkSDgoGY3Vyc29yGAIgASgMIj4KC1NlYWxlZFMzS2V5EhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGAoQZW5jcnlwdGVkX3NlY3JldBgCIAEoDCJCChdMaXN0QXBwUGFzc3dvcmRzUmVxdWVzdBIPCgd1c2VyX2lkGAEgASgEEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEImEKGExpc3RBcHBQYXNzd29yZHNSZXNwb25zZRI2Cg1hcHBfcGFzc3dvcmRzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkFwcFBhc3N3b3JkEg0KBWluZGV4GAIgASgEYgZwcm90bzM", [file_holdfast_events_v1_accounts, file_holdfast_master_v1_principal, file_holdfast_master_v1_users]);
+  fileDesc("CiZob2xkZmFzdC9tYXN0ZXIvdjEvYXBwX3Bhc3N3b3Jkcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIqMCChFDcmVhdGVBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSIwoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCEgAiAEBEhsKDmJ5cGFzc2VzX3RyYXNoGHMgASgISAGIAQESGgoMcGlubmVkX2F0X21zGIAPIAEoBEgCiAEBQhkKF19tYXlfZGVsZXRlX3Blcm1hbmVudGx5QhEKD19ieXBhc3Nlc190cmFzaEIPCg1fcGlubmVkX2F0X21zIrICCgtDcmVhdGVTM0tleRIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCBIVCg1hY2Nlc3Nfa2V5X2lkGAggASgJEhgKEGVuY3J5cHRlZF9zZWNyZXQYCSABKAwSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgAiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAYgBAUITChFfbWF5X2xvY2tfb2JqZWN0c0IPCg1fcGlubmVkX2F0X21zIocBCg1TZXRGaXJzdFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIVCg1hY2Nlc3Nfa2V5X2lkGAIgASgJEhgKEGVuY3J5cHRlZF9zZWNyZXQYAyABKAwSEwoLZmluZ2VycHJpbnQYBCABKAwSGgoSaXNfZm9yX25ld19jbHVzdGVyGAUgASgIIhoKGEdldEZpcnN0UzNLZXlTYWx0UmVxdWVzdCIpChlHZXRGaXJzdFMzS2V5U2FsdFJlc3BvbnNlEgwKBHNhbHQYASABKAkigAEKC1Jlc2VhbFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMEiUKF2Zvcm1lcl9lbmNyeXB0ZWRfc2VjcmV0GLgSIAEoDEgAiAEBQhoKGF9mb3JtZXJfZW5jcnlwdGVkX3NlY3JldCJkCg5FbmRBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIaCgxwYXVzZXNfcnVsZXMYgBQgASgISACIAQFCDwoNX3BhdXNlc19ydWxlcyIqChBDb25maXJtU3VzcGVuZGVkEhYKDmNyZWRlbnRpYWxfaWRzGAEgAygJImAKFExpc3RTdXNwZW5kZWRSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwikwEKFUxpc3RTdXNwZW5kZWRSZXNwb25zZRI8CgtjcmVkZW50aWFscxgBIAMoCzInLmhvbGRmYXN0Lm1hc3Rlci52MS5TdXNwZW5kZWRDcmVkZW50aWFsEiIKFWFyZV9yZXN0cmljdGlvbnNfa2VwdBgCIAEoCEgAiAEBQhgKFl9hcmVfcmVzdHJpY3Rpb25zX2tlcHQiwwEKE1N1c3BlbmRlZENyZWRlbnRpYWwSFQoNY3JlZGVudGlhbF9pZBgBIAEoCRIMCgRraW5kGAIgASgJEgwKBG5hbWUYAyABKAkSFQoNY3JlYXRlZF9hdF9tcxgEIAEoBBIPCgdsaW5rX2lkGAUgASgEEhAKCGVudHJ5X2lkGAYgASgEEhIKCmdyYW50ZWVfaWQYByABKAQSDgoGZGV0YWlsGAggASgJEhsKEmRldGFpbF9waHJhc2VfanNvbhiUCiABKAkiYQoJUmVjb3JkVXNlEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgdhZGRyZXNzGAIgASgJEhsKDW11c3RfYmVfZmlyc3QYsAQgASgISACIAQFCEAoOX211c3RfYmVfZmlyc3QiWgoPUmVjb3JkRmlyc3RTeW5jEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIxCgVzdGF0ZRgCIAEoDjIiLmhvbGRmYXN0LmV2ZW50cy52MS5GaXJzdFN5bmNTdGF0ZSJWCgxSZXBvcnREZXZpY2USFAoMdG9rZW5fc2hhMjU2GAEgASgMEjAKBnJlcG9ydBgCIAEoCzIgLmhvbGRmYXN0LmV2ZW50cy52MS5EZXZpY2VSZXBvcnQifQoMRGV2aWNlU3RhdHVzEg0KBXN0YXRlGAEgASgJEjAKBnJlcG9ydBgCIAEoCzIgLmhvbGRmYXN0LmV2ZW50cy52MS5EZXZpY2VSZXBvcnQSEgoKc2Vlbl9hdF9tcxgDIAEoBBIYChB1cF90b19kYXRlX2F0X21zGAQgASgEIu8ECgtBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIVCg1leHBpcmVzX2F0X21zGAcgASgEEhcKD2xhc3RfdXNlZF9hdF9tcxgIIAEoBBIUCgxsYXN0X2FkZHJlc3MYCSABKAkSEwoLZm9sZGVyX3BhdGgYCiABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgLIAEoCBIWCg1hY2Nlc3Nfa2V5X2lkGIAFIAEoCRIWCg5ieXBhc3Nlc190cmFzaBhzIAEoCBIfChZpc19maXJzdF9zeW5jX3JlY29yZGVkGMwIIAEoCBIXCg5pc19zeW5jX3BhdXNlZBjNCCABKAgSHAoTbmVlZHNfam91cm5hbF9jaGVjaxjOCCABKAgSGgoRc2Vlc190ZWFtX2ZvbGRlcnMY4A0gASgIEhgKEG1heV9sb2NrX29iamVjdHMYeCABKAgSGgoMcGlubmVkX2F0X21zGIAPIAEoBEgAiAEBEhoKEWlzX21vbWVudF9leHBpcmVkGIEPIAEoCBIaChFydWxlX2ZvbGRlcl9jb3VudBiAFCABKA0SGgoRcnVsZV9mb2xkZXJfcGF0aHMYgRQgAygJEjEKBmRldmljZRjIGiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRGV2aWNlU3RhdHVzQg8KDV9waW5uZWRfYXRfbXMiRQoVR2V0QXBwUGFzc3dvcmRSZXF1ZXN0EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCKhAQoWR2V0QXBwUGFzc3dvcmRSZXNwb25zZRI1CgxhcHBfcGFzc3dvcmQYASABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuQXBwUGFzc3dvcmQSJgoEdXNlchgCIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg0KBWluZGV4GAMgASgEEhkKEGVuY3J5cHRlZF9zZWNyZXQYgAUgASgMIiYKFExpc3RBbGxTM0tleXNSZXF1ZXN0Eg4KBmN1cnNvchgBIAEoDCJWChVMaXN0QWxsUzNLZXlzUmVzcG9uc2USLQoEa2V5cxgBIAMoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5TZWFsZWRTM0tleRIOCgZjdXJzb3IYAiABKAwiPgoLU2VhbGVkUzNLZXkSFQoNYWNjZXNzX2tleV9pZBgBIAEoCRIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMIkIKF0xpc3RBcHBQYXNzd29yZHNSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQiYQoYTGlzdEFwcFBhc3N3b3Jkc1Jlc3BvbnNlEjYKDWFwcF9wYXNzd29yZHMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuQXBwUGFzc3dvcmQSDQoFaW5kZXgYAiABKARiBnByb3RvMw", [file_holdfast_events_v1_accounts, file_holdfast_master_v1_principal, file_holdfast_master_v1_users]);
 
 /**
  * Creates an app password. Errors: notFound (account or folder), denied (the account is disabled), nameTaken,
@@ -539,6 +539,75 @@ export const RecordFirstSyncSchema: GenMessage<RecordFirstSync> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 12);
 
 /**
+ * Stores the report of the device that uses an app password, unless it equals the stored one. Errors: notFound,
+ * invalidArgument, precondition (the report changes too often).
+ *
+ * @generated from message holdfast.master.v1.ReportDevice
+ */
+export type ReportDevice = Message<"holdfast.master.v1.ReportDevice"> & {
+  /**
+   * Hash of the app password.
+   *
+   * @generated from field: bytes token_sha256 = 1;
+   */
+  tokenSha256: Uint8Array;
+
+  /**
+   * @generated from field: holdfast.events.v1.DeviceReport report = 2;
+   */
+  report?: DeviceReport | undefined;
+};
+
+/**
+ * Describes the message holdfast.master.v1.ReportDevice.
+ * Use `create(ReportDeviceSchema)` to create a new message.
+ */
+export const ReportDeviceSchema: GenMessage<ReportDevice> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_app_passwords, 13);
+
+/**
+ * What is known about a device that has sent a report. Times are in ms since 1970.
+ *
+ * @generated from message holdfast.master.v1.DeviceStatus
+ */
+export type DeviceStatus = Message<"holdfast.master.v1.DeviceStatus"> & {
+  /**
+   * "upToDate", "syncing" or "stuck" at seen_at_ms, or "unknown" if that was more than 26 hours ago.
+   *
+   * @generated from field: string state = 1;
+   */
+  state: string;
+
+  /**
+   * The last report.
+   *
+   * @generated from field: holdfast.events.v1.DeviceReport report = 2;
+   */
+  report?: DeviceReport | undefined;
+
+  /**
+   * The time of that report, or of the last recorded use of the app password if that is later.
+   *
+   * @generated from field: uint64 seen_at_ms = 3;
+   */
+  seenAtMs: bigint;
+
+  /**
+   * The last time at which the device is known to have been up to date; 0 = never.
+   *
+   * @generated from field: uint64 up_to_date_at_ms = 4;
+   */
+  upToDateAtMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.DeviceStatus.
+ * Use `create(DeviceStatusSchema)` to create a new message.
+ */
+export const DeviceStatusSchema: GenMessage<DeviceStatus> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_app_passwords, 14);
+
+/**
  * @generated from message holdfast.master.v1.AppPassword
  */
 export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
@@ -688,6 +757,13 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
    * @generated from field: repeated string rule_folder_paths = 2561;
    */
   ruleFolderPaths: string[];
+
+  /**
+   * Absent unless a sync client has sent a report.
+   *
+   * @generated from field: holdfast.master.v1.DeviceStatus device = 3400;
+   */
+  device?: DeviceStatus | undefined;
 };
 
 /**
@@ -695,7 +771,7 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
  * Use `create(AppPasswordSchema)` to create a new message.
  */
 export const AppPasswordSchema: GenMessage<AppPassword> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 13);
+  messageDesc(file_holdfast_master_v1_app_passwords, 15);
 
 /**
  * @generated from message holdfast.master.v1.GetAppPasswordRequest
@@ -721,7 +797,7 @@ export type GetAppPasswordRequest = Message<"holdfast.master.v1.GetAppPasswordRe
  * Use `create(GetAppPasswordRequestSchema)` to create a new message.
  */
 export const GetAppPasswordRequestSchema: GenMessage<GetAppPasswordRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 14);
+  messageDesc(file_holdfast_master_v1_app_passwords, 16);
 
 /**
  * @generated from message holdfast.master.v1.GetAppPasswordResponse
@@ -759,7 +835,7 @@ export type GetAppPasswordResponse = Message<"holdfast.master.v1.GetAppPasswordR
  * Use `create(GetAppPasswordResponseSchema)` to create a new message.
  */
 export const GetAppPasswordResponseSchema: GenMessage<GetAppPasswordResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 15);
+  messageDesc(file_holdfast_master_v1_app_passwords, 17);
 
 /**
  * @generated from message holdfast.master.v1.ListAllS3KeysRequest
@@ -778,7 +854,7 @@ export type ListAllS3KeysRequest = Message<"holdfast.master.v1.ListAllS3KeysRequ
  * Use `create(ListAllS3KeysRequestSchema)` to create a new message.
  */
 export const ListAllS3KeysRequestSchema: GenMessage<ListAllS3KeysRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 16);
+  messageDesc(file_holdfast_master_v1_app_passwords, 18);
 
 /**
  * @generated from message holdfast.master.v1.ListAllS3KeysResponse
@@ -804,7 +880,7 @@ export type ListAllS3KeysResponse = Message<"holdfast.master.v1.ListAllS3KeysRes
  * Use `create(ListAllS3KeysResponseSchema)` to create a new message.
  */
 export const ListAllS3KeysResponseSchema: GenMessage<ListAllS3KeysResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 17);
+  messageDesc(file_holdfast_master_v1_app_passwords, 19);
 
 /**
  * See CreateS3Key.
@@ -828,7 +904,7 @@ export type SealedS3Key = Message<"holdfast.master.v1.SealedS3Key"> & {
  * Use `create(SealedS3KeySchema)` to create a new message.
  */
 export const SealedS3KeySchema: GenMessage<SealedS3Key> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 18);
+  messageDesc(file_holdfast_master_v1_app_passwords, 20);
 
 /**
  * @generated from message holdfast.master.v1.ListAppPasswordsRequest
@@ -852,7 +928,7 @@ export type ListAppPasswordsRequest = Message<"holdfast.master.v1.ListAppPasswor
  * Use `create(ListAppPasswordsRequestSchema)` to create a new message.
  */
 export const ListAppPasswordsRequestSchema: GenMessage<ListAppPasswordsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 19);
+  messageDesc(file_holdfast_master_v1_app_passwords, 21);
 
 /**
  * @generated from message holdfast.master.v1.ListAppPasswordsResponse
@@ -878,5 +954,5 @@ export type ListAppPasswordsResponse = Message<"holdfast.master.v1.ListAppPasswo
  * Use `create(ListAppPasswordsResponseSchema)` to create a new message.
  */
 export const ListAppPasswordsResponseSchema: GenMessage<ListAppPasswordsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 20);
+  messageDesc(file_holdfast_master_v1_app_passwords, 22);
 
