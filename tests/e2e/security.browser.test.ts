@@ -106,6 +106,15 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
     await item("Photo frame")
       .getByText(/^Used just now/)
       .waitFor();
+    for (const report of [{ isUpToDate: true }, { stuckCount: 2, conflictCount: 1 }])
+      await fetch(`${cluster.origin}/holdfast.devices.v1.DeviceService/ReportDevice`, {
+        method: "POST",
+        body: JSON.stringify({ report }),
+        headers: { Authorization: `Bearer ${password}`, "Content-Type": "application/json" },
+      });
+    await item("Photo frame")
+      .getByText(/^Sync is stuck .* 2 items cannot be synced · 1 conflicted copy · Last up to date: just now/)
+      .waitFor();
     await page.getByRole("button", { name: "Revoke Photo frame" }).press("Enter");
     await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).press("Enter");
     await page.getByText("App password “Photo frame” revoked").waitFor();

@@ -120,6 +120,7 @@ export const orderedFamily = {
   orphanedPlaces: 0xea,
   departuresByKey: 0xee,
   pinnedMoments: 0xef,
+  stuckDevices: 0x92,
   folderClasses: 0x85,
   lifecyclesOfDevice: 0xca,
   webhookQueues: 0x99,

@@ -69,6 +69,7 @@ describe("every Connect method", () => {
     const others = [...methodByPath.keys()].filter((path) => isOpen(path) && !path.includes("DriveService"));
     expect(others.map((path) => path.slice(path.lastIndexOf("/") + 1))).toEqual([
       "WhoAmI",
+      "ReportDevice",
       ...["ListPhotos", "ListPhotoYears", "GetFiles", "GetFileBlocks"],
       ...[
         "SetShares",

@@ -1,9 +1,12 @@
-import { create } from "@bufbuild/protobuf";
+import { create, equals } from "@bufbuild/protobuf";
 import { appPasswordIdOf, HoldfastError, phrase } from "@holdfast/base";
 import type { EndAppPasswordRequest } from "@holdfast/proto/drive/v1/drive";
+import { DeviceReportSchema, type DeviceReport } from "@holdfast/proto/events/v1/accounts";
 import {
   EndAppPasswordSchema,
+  GetAppPasswordRequestSchema,
   ListAppPasswordsRequestSchema,
+  ReportDeviceSchema,
   type AppPassword,
 } from "@holdfast/proto/master/v1/app_passwords";
 import type { Random } from "@holdfast/runtime";
@@ -73,6 +76,8 @@ export interface AppPasswords {
   ): Promise<void>;
   /** Revokes the app password that the caller signed in with, even if it is restricted. Errors: notFound. */
   endOwn(caller: Caller, scope: RequestScope): Promise<void>;
+  /** Stores a report with the app password that the caller signed in with. Errors: invalidArgument, precondition. */
+  report(caller: Caller, report: DeviceReport | undefined, scope: RequestScope): Promise<void>;
 }
 
 /** Implements `AppPasswords` with the masters' services. */
@@ -128,6 +133,8 @@ export function createAppPasswords(deps: {
       cache.drop(tokenSha256);
     },
 
+    report: (caller, report, scope) => reportDevice(masters, caller, report, scope),
+
     async end(caller, { appPasswordId, pausesRules }, scope) {
       const found = (await list(caller, scope)).find((own) => own.appPasswordId === appPasswordId);
       if (found === undefined)
@@ -140,4 +147,16 @@ export function createAppPasswords(deps: {
       cache.drop(tokenSha256);
     },
   };
+}
+
+async function reportDevice(masters: Masters, caller: Caller, report: DeviceReport | undefined, scope: RequestScope) {
+  const { tokenSha256, access } = caller;
+  if (!access.isApp) return;
+  // Even a command that changes nothing makes a resting leader write to its log (ADR 160), so a query comes first.
+  const own = await masters.queries.getAppPassword(create(GetAppPasswordRequestSchema, { tokenSha256 }), scope);
+  const stored = own.appPassword?.device?.report;
+  if (stored && report && equals(DeviceReportSchema, stored, report)) return;
+  // The command has no principal, for the same reason as in `endOwn`.
+  const value = create(ReportDeviceSchema, { tokenSha256, report });
+  await masters.execute({ case: "reportDevice", value }, { ...scope, actor: actorOf(caller) });
 }

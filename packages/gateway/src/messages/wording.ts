@@ -144,7 +144,7 @@ const massChangeAdvice = phrase(
 
 /** Returns the path in the web app that a notification leads to. */
 function pathOf({ kind, folderId, entryId, threadId }: Notification): string {
-  if (kind === "accessSuspended") return "/security";
+  if (kind === "accessSuspended" || kind === "deviceStuck") return "/security";
   if (kind === "massChange") return "/";
   if (threadId !== 0n) return `/f/${folderId}?preview=${entryId}&comment=${threadId}`;
   if (kind === "historyLeftInTrash") return "/trash";

@@ -73,7 +73,9 @@ export const appPasswordLs = defineCommand({
     const appPasswords = await listWithSuspension("appPasswords");
     output.document({ appPasswords: appPasswords.map(documentOf) });
     if (appPasswords.length === 0) return output.line("You have no app passwords.");
-    output.line(formatTable(["NAME", "ACCESS", "EXPIRES", "LAST USED"], appPasswords.map(rowOf)));
+    const syncHeading = appPasswords.some(({ device }) => device !== undefined) ? ["SYNC"] : [];
+    const rows = appPasswords.map((one) => [...rowOf(one), ...syncHeading.map(() => describeSync(one))]);
+    output.line(formatTable(["NAME", "ACCESS", "EXPIRES", "LAST USED", ...syncHeading], rows));
   },
 });
 
@@ -264,7 +266,32 @@ function documentOf(appPassword: OwnCredential): object {
     expiresAtMs: expiresAtMs === 0n ? undefined : expiresAtMs,
     lastUsedAtMs: lastUsedAtMs === 0n ? undefined : lastUsedAtMs,
     lastAddress,
+    sync: syncDocumentOf(appPassword),
   };
+}
+
+function syncDocumentOf({ device }: OwnCredential): object | undefined {
+  if (device?.report === undefined) return undefined;
+  const { state, seenAtMs, upToDateAtMs } = device;
+  const { stuckCount, conflictCount, heldFileCount } = device.report;
+  return { state, seenAtMs, upToDateAtMs: upToDateAtMs || undefined, stuckCount, conflictCount, heldFileCount };
+}
+
+function describeSync({ device }: OwnCredential): string {
+  if (device?.report === undefined) return "";
+  const { state, report, upToDateAtMs } = device;
+  const counts = [
+    report.stuckCount > 0 && `${report.stuckCount} not synced`,
+    report.heldFileCount > 0 && `${report.heldFileCount} waiting for deletion`,
+    report.conflictCount > 0 && `${report.conflictCount} in conflict`,
+  ];
+  return [
+    state !== "upToDate" && state,
+    ...(state === "unknown" ? [] : counts),
+    upToDateAtMs > 0n && `last up to date ${formatTime(upToDateAtMs)}`,
+  ]
+    .filter(Boolean)
+    .join(", ");
 }
 
 function rowOf(appPassword: OwnCredential): string[] {

@@ -1,15 +1,24 @@
 import { deviceIdOf } from "@holdfast/base";
+import { inboxChanged } from "../../activity/notifications/recipients.ts";
 import { forgetSyncProgress } from "../../files/desktop-sync/progress.ts";
 import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
 import { rememberDevice } from "../../kernel/device-names.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import {
+  accountEvent,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { currentEpoch } from "../../kernel/suspension.ts";
 import { userName } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
-import type { Tables } from "../../store/tables.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
 import { destination } from "../../tree/access/access.ts";
 import { isTeamFoldersNameFree } from "../../tree/places/team-folders.ts";
@@ -22,6 +31,16 @@ import {
   decideResealS3Key,
   isS3Key,
 } from "./decide.ts";
+import {
+  cancelNotice,
+  decideNotice,
+  decideReportDevice,
+  deviceStuck,
+  evolveDeviceReported,
+  forgetReport,
+  keepUpToDateTime,
+  noticeDueAtMs,
+} from "./device-reports.ts";
 import { decideRecordFirstSync, evolveFirstSyncRecorded } from "./first-sync.ts";
 import { pinMoment, unpinMoment } from "./pinned-moments.ts";
 import { getAppPassword, listAllS3Keys, listAppPasswords } from "./queries.ts";
@@ -41,6 +60,12 @@ export const appPasswordsFeature = [
   defineCommand("resealS3Key", { ...accountCommand, decide: decideResealS3Key }),
   defineCommand("endAppPassword", { ...accountCommand, decide: decideEndAppPassword }),
   defineCommand("recordFirstSync", { ...accountCommand, decide: decideRecordFirstSync }),
+  defineCommand("reportDevice", {
+    ...accountCommand,
+    since: "second",
+    onFullDisk: "refuse",
+    decide: decideReportDevice,
+  }),
 
   defineEvent("appPasswordCreated", {
     ...unannounced,
@@ -54,22 +79,40 @@ export const appPasswordsFeature = [
     evolve: (tables, { tokenSha256, address }, context) => {
       const present = tables.get(appPasswordTable, [tokenSha256]);
       if (present === undefined) return;
+      keepUpToDateTime(tables, tokenSha256, dateOf(context));
       tables.set(appPasswordTable, [tokenSha256], { ...present, lastUsedAtMs: dateOf(context), lastAddress: address });
     },
     describe: ({ tokenSha256 }, tables) => {
       const name = tables.get(appPasswordTable, [tokenSha256])?.name ?? "";
       return `${isS3Key(tables, tokenSha256) ? "S3 key" : "App password"} "${name}" used`;
     },
-    changes: ({ tokenSha256 }, tables) => {
-      const userId = tables.get(appPasswordTable, [tokenSha256])?.userId;
-      return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
-    },
+    changes: listChanged,
     timeline: accountEvent,
   }),
   defineEvent("firstSyncRecorded", {
     ...unannounced,
     evolve: evolveFirstSyncRecorded,
     describe: () => "The progress of a desktop client's first sync was recorded",
+  }),
+  defineEvent("deviceReported", {
+    ...unannounced,
+    since: "second",
+    evolve: evolveDeviceReported,
+    describe: () => "A sync client reported its state",
+    changes: listChanged,
+  }),
+  defineEvent("stuckDeviceNoticed", {
+    ...unannounced,
+    since: "second",
+    evolve: cancelNotice,
+    describe: ({ userId }, tables) => `A sync client of ${userName(tables, userId)} has been stuck for a day`,
+    changes: ({ userId }) => [inboxChanged(userId)],
+    notifications: [
+      {
+        kind: deviceStuck,
+        notice: ({ userId, tokenSha256 }) => ({ recipientIds: [userId], entryId: 0, detail: deviceIdOf(tokenSha256) }),
+      },
+    ],
   }),
   defineEvent("appPasswordEnded", {
     ...unannounced,
@@ -117,7 +160,14 @@ export const appPasswordsFeature = [
   defineQuery("listAllS3Keys", { access: permittedByGateway, answer: listAllS3Keys, files: "none" }),
   defineQuery("getAppPassword", { access: permittedByGateway, answer: getAppPassword, files: "none" }),
   defineQuery("listAppPasswords", { access: permittedByGateway, answer: listAppPasswords, files: "none" }),
+
+  defineController("stuck-devices", { interval: "expiryIntervalMs", dueAtMs: noticeDueAtMs, decide: decideNotice }),
 ];
+
+function listChanged({ tokenSha256 }: { readonly tokenSha256: Uint8Array }, tables: TableReader): FeedChange[] {
+  const userId = tables.get(appPasswordTable, [tokenSha256])?.userId;
+  return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
+}
 
 /** Requires access to the folder to which the app password will be limited. The folder id 0 means the root folder. */
 function accountAndFolder({ folderId }: { readonly folderId: number }) {
@@ -159,6 +209,7 @@ function removeAppPassword(
   rememberDevice(tables, tokenSha256, atMs);
   tables.delete(appPasswordTable, [tokenSha256]);
   forgetSyncProgress(tables, deviceIdOf(tokenSha256));
+  forgetReport(tables, tokenSha256);
   unpinMoment(tables, tokenSha256, present);
   orderedRemove(tables, appPasswordsSet(present.userId), newestFirstKey(present.createdAtMs, tokenSha256));
 }

@@ -37,6 +37,7 @@ import { shownFormerPath } from "../../tree/listings/shown.ts";
 import { asSession } from "../../tree/places/team-folders.ts";
 import { userToWire } from "../users/queries.ts";
 import { appPasswordsOf } from "./decide.ts";
+import { deviceStatusOf } from "./device-reports.ts";
 import { isFirstSyncFinal, isSyncPaused, needsJournalCheck } from "./first-sync.ts";
 import { isMomentExpired, momentExpired } from "./pinned-moments.ts";
 
@@ -65,7 +66,7 @@ export function getAppPassword(
   const s3Key = tables.get(s3KeyTable, [tokenSha256]);
   if (found.folderId === 0 && s3Key === undefined) requireNoSuspendedShare(tables, found.userId);
   return create(GetAppPasswordResponseSchema, {
-    appPassword: appPasswordToWire(tables, tokenSha256, found),
+    appPassword: appPasswordToWire(tables, tokenSha256, found, read),
     encryptedSecret: s3Key?.encryptedSecret ?? new Uint8Array(0),
     user: userToWire(found.userId, user, { withHash: false }),
     index: read.index,
@@ -106,7 +107,7 @@ export function* listAppPasswords(
       yield;
     }
     appPasswords.push({
-      ...appPasswordToWire(tables, tokenSha256, found),
+      ...appPasswordToWire(tables, tokenSha256, found, read),
       folderPath,
       isMomentExpired: isExpired,
       ruleFolderCount: orderedCount(tables, ruleFolders),
@@ -125,7 +126,12 @@ export function listAllS3Keys(tables: TableReader, request: ListAllS3KeysRequest
   });
 }
 
-function appPasswordToWire(tables: TableReader, tokenSha256: Uint8Array, appPassword: AppPasswordRecord): AppPassword {
+function appPasswordToWire(
+  tables: TableReader,
+  tokenSha256: Uint8Array,
+  appPassword: AppPasswordRecord,
+  { dateMs }: QueryContext,
+): AppPassword {
   const accessKeyId = tables.get(s3KeyTable, [tokenSha256])?.accessKeyId ?? "";
   return messageOf(AppPasswordSchema, {
     ...appPassword,
@@ -134,5 +140,6 @@ function appPasswordToWire(tables: TableReader, tokenSha256: Uint8Array, appPass
     isFirstSyncRecorded: isFirstSyncFinal(appPassword),
     isSyncPaused: isSyncPaused(tables, appPassword),
     needsJournalCheck: needsJournalCheck(tables, appPassword),
+    device: deviceStatusOf(tables, tokenSha256, dateMs),
   });
 }

@@ -53,4 +53,10 @@ export const secondLevelSampleEvents: readonly DomainEvent[] = [
     providerSession: { issuer: "https://id.example.org", sessionId: "7" },
     confirmedAtMs: 2,
   },
+  {
+    kind: "deviceReported",
+    tokenSha256: new Uint8Array(32).fill(77),
+    report: { isUpToDate: false, stuckCount: 1, conflictCount: 2, heldFileCount: 30 },
+  },
+  { kind: "stuckDeviceNoticed", tokenSha256: new Uint8Array(32).fill(77), userId: 1 },
 ];

@@ -48,6 +48,10 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
   },
   getAppData: { requires: "person", handle: (request, { query }) => query("getAppData", request) },
   setAppData: { requires: "person", handle: (request, { execute }) => execute("setAppData", request) },
+  reportDevice: {
+    requires: "read",
+    handle: ({ report }, { gateway, caller, scope }) => gateway.appPasswords.report(caller, report, scope),
+  },
   getDeviceRequest: {
     requires: "person",
     async handle({ request }, { gateway, scope, info }) {

@@ -133,7 +133,7 @@ interface ItemProps {
 
 /** Returns the page that a notification opens. */
 function targetOf({ kind, entryId, folderId, threadId }: Notification) {
-  if (kind === "accessSuspended") return linkOptions({ to: "/security" });
+  if (kind === "accessSuspended" || kind === "deviceStuck") return linkOptions({ to: "/security" });
   if (kind === "alert") return linkOptions({ to: "/admin" });
   if (kind === "historyLeftInTrash") return linkOptions({ to: "/trash" });
   if (kind === "massChange") return linkOptions({ to: "/" });

@@ -1,4 +1,5 @@
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
+import type { DeviceStatus } from "@holdfast/proto/master/v1/app_passwords";
 import { Link } from "@tanstack/react-router";
 import { Folder, KeyRound, Plus } from "lucide-react";
 import { useRef, useState, type ReactNode } from "react";
@@ -66,7 +67,9 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
             icon={appPassword.folderId === 0n ? KeyRound : Folder}
             title={appPassword.name}
             tags={tagsOf(appPassword)}
-            detail={[appPassword.accessKeyId, describeUse(appPassword)].filter(Boolean).join(" · ")}
+            detail={[appPassword.accessKeyId, ...describeSync(appPassword.device), describeUse(appPassword)]
+              .filter(Boolean)
+              .join(" · ")}
             action={
               <Button
                 onClick={() => setRevoked(appPassword)}
@@ -162,4 +165,29 @@ function describeUse({ lastUsedAtMs, lastAddress }: AppPasswordInfo): string {
   if (lastUsedAtMs === 0n) return t("Not used yet");
   const when = formatWhen(Number(lastUsedAtMs), nowMs());
   return lastAddress === "" ? t("Used {when}", { when }) : t("Used {when} from {ip}", { when, ip: lastAddress });
+}
+
+/** Describes a sync client. Each state has a time, because the computer may have been switched off since. */
+function describeSync(device: DeviceStatus | undefined): readonly (string | false)[] {
+  if (device?.report === undefined) return [];
+  const { state, report, seenAtMs, upToDateAtMs } = device;
+  const when = formatWhen(Number(seenAtMs), nowMs());
+  const counts = [
+    report.stuckCount > 0 &&
+      t("{count, plural, one {# item cannot be synced} other {# items cannot be synced}}", {
+        count: report.stuckCount,
+      }),
+    report.heldFileCount > 0 &&
+      t("{count, plural, one {# deletion needs confirmation} other {# deletions need confirmation}}", {
+        count: report.heldFileCount,
+      }),
+    report.conflictCount > 0 &&
+      t("{count, plural, one {# conflicted copy} other {# conflicted copies}}", { count: report.conflictCount }),
+  ];
+  return [
+    state === "syncing" && t("Syncing (last seen: {when})", { when }),
+    state === "stuck" && t("Sync is stuck (last seen: {when})", { when }),
+    ...(state === "unknown" ? [t("Sync status unknown")] : counts),
+    upToDateAtMs > 0n && t("Last up to date: {when}", { when: formatWhen(Number(upToDateAtMs), nowMs()) }),
+  ];
 }
