@@ -253,6 +253,15 @@ test("the status is not up to date while a file is being transferred", async () 
   expect((await during.promise).text).toContain("and is not up to date");
 });
 
+test("small files are replaced in a batch", async () => {
+  const [one, other] = await laptopsWith({ a: "1", b: "1" });
+  one.write({ a: "22", b: "22" });
+  const { paths } = await proxy.measure(() => syncInTurn(one));
+  expect(paths.filter((url) => url.startsWith("/api/v1/files"))).toEqual([]);
+  await syncInTurn(other);
+  expect(other.files()).toEqual({ a: "22", b: "22" });
+});
+
 test("only the changed part of a large file travels", async () => {
   const [one, other] = await laptopsWith({ large: randomBytes(6_000_000) });
   appendFileSync(one.at("large"), randomBytes(100_000));

@@ -6,8 +6,10 @@ import path from "node:path";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import type { Command } from "../command.ts";
+import { openSession } from "../session.ts";
 import { startCountingProxy } from "../testing/counting-proxy.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
+import { SmallFiles } from "../transfer/small-files.ts";
 import { get } from "./get.ts";
 import { put } from "./put.ts";
 
@@ -44,6 +46,23 @@ test.each([
   expect(countOf(paths, /GetFiles$/)).toBeLessThan(30);
   for (const [number, bytes] of contents.entries())
     expect(bytes.equals(await readFile(path.join(directory, name, String(number))))).toBe(true);
+});
+
+test.each([
+  ["the gateway", (ifVersionId?: bigint) => ifVersionId],
+  ["version 0.2.0, which ignores the condition,", () => undefined],
+])("%s does not let a batch replace a file that has changed", async (name, conditionOf) => {
+  const session = await openSession();
+  const entryId = await cluster.store(name, Buffer.from("listed"));
+  const { entry } = await session.drive.getEntry({ entryId: BigInt(entryId) });
+  await cluster.store(name, Buffer.from("changed"));
+  const putFiles: typeof session.drive.putFiles = ({ files = [] }) =>
+    session.drive.putFiles({ files: files.map((file) => ({ ...file, ifVersionId: conditionOf(file.ifVersionId) })) });
+  const { signal } = new AbortController();
+  const smallFiles = new SmallFiles({ ...session, drive: { ...session.drive, putFiles } }, signal);
+  const target = { parentId: 0n, name, conflict: "replace", ifVersionId: entry?.versionId ?? 0n, signal } as const;
+  expect(await smallFiles.tryPutContent(Buffer.from("mine"), 0, target)).toBeUndefined();
+  expect(await (await cluster.get(entryId)).text()).toBe("changed");
 });
 
 const base = randomBytes(8 * chunkSizeBytes + 1000);

@@ -104,7 +104,7 @@ export class RemoteFolder implements SyncServer {
       ...(to.replaced ? { conflict: "replace", ifVersionId: BigInt(to.replaced.content) } : { conflict: "fail" }),
     };
     const { entryId, versionId } = await this.#withProgress(file, async (progress) => {
-      const isSmall = file.sizeBytes <= packedFileBytesMax && to.replaced === undefined;
+      const isSmall = file.sizeBytes <= packedFileBytesMax;
       const bytes = isSmall ? await this.#withFile(file, signal, (opened) => readUnchanged(opened, file)) : undefined;
       const batched = bytes && (await this.#smallUploads.tryPutContent(bytes, file.modifiedAtMs, target));
       if (batched !== undefined) progress.add(file.sizeBytes);

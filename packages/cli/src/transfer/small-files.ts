@@ -54,8 +54,7 @@ export class SmallFiles {
     modifiedAtMs: number,
     target: UploadTarget,
   ): Promise<StoredVersion | undefined> {
-    // A batch cannot carry a condition.
-    if (this.#batches.isRefused || target.signal.aborted || target.ifVersionId !== undefined) return undefined;
+    if (this.#batches.isRefused || target.signal.aborted) return undefined;
     const {
       request: { files },
       answer,
@@ -66,7 +65,9 @@ export class SmallFiles {
       requestId: requestIdFor(target, sha256),
       parentId: target.parentId,
       name: target.name,
-      conflict: conflictPolicies[target.conflict],
+      // The condition overrides the policy. Version 0.2.0 ignores the condition, and must then replace nothing.
+      conflict: conflictPolicies[target.ifVersionId === undefined ? target.conflict : "fail"],
+      ifVersionId: target.ifVersionId,
       modifiedAtMs: BigInt(modifiedAtMs),
       content,
       sha256,

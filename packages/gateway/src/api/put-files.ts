@@ -31,7 +31,7 @@ export async function putFiles({ files, folders }: PutFilesRequest, { gateway, c
   );
   const stored = files.map((file, position) =>
     filesAt(position)
-      .write({ parent: { id: file.parentId }, name: file.name }, bodyOf(file), { onConflict: file.conflict })
+      .write({ parent: { id: file.parentId }, name: file.name }, bodyOf(file), { onConflict: file.conflict, ifVersionId: file.ifVersionId })
       .then(({ entryId, versionId, name }) => ({ entryId, versionId, name }), refusalOf),
   );
   const [folderResults, results] = await Promise.all([Promise.all(created), Promise.all(stored)]);

@@ -217,6 +217,9 @@ export const ways: readonly Way[] = [
   ),
 
   way("e", "replace", files, async (attempt) => put(attempt.asker, await addressOf(attempt))),
+  way("e", "replace in a batch", files, async (attempt) =>
+    callBatch(attempt.asker, "PutFiles", { ...(await addressOf(attempt)), ifVersionId: "0" }),
+  ),
   way("e", "replace in parts", files, async (attempt) =>
     upload(attempt.asker, { ...(await addressOf(attempt)), conflict: "CONFLICT_POLICY_REPLACE" }),
   ),
