@@ -253,6 +253,20 @@ test("the status is not up to date while a file is being transferred", async () 
   expect((await during.promise).text).toContain("and is not up to date");
 });
 
+test("nothing is deleted in a new epoch, and nothing is synced with a server that has no epoch", async () => {
+  const [one] = await laptopsWith({ a: "a", b: "b" });
+  const { queries } = cluster.gateway.masters;
+  const { getEntry } = queries;
+  let epoch: string | undefined;
+  using spy = vi.spyOn(queries, "getEntry");
+  spy.mockImplementation(async (...asked) => ({ ...(await getEntry(...asked)), epoch }));
+  rmSync(one.at("a"));
+  await expect(sync.run([one.root, one.remote, "--once"], recordedContext())).rejects.toThrow("upgrade");
+  epoch = "restored";
+  await syncInTurn(one);
+  expect(one.files()).toEqual({ a: "a", b: "b" });
+});
+
 test("small files are replaced in a batch", async () => {
   const [one, other] = await laptopsWith({ a: "1", b: "1" });
   one.write({ a: "22", b: "22" });

@@ -52,12 +52,15 @@ export class RemoteFolder implements SyncServer {
 
   async readRoot(signal: AbortSignal): Promise<RemoteRoot> {
     const { rootId } = this.#options;
-    const entry = (await this.#find(rootId, signal))?.entry;
+    const { entry, epoch } = (await this.#find(rootId, signal)) ?? {};
     if (entry === undefined)
       throw new HoldfastError("notFound", "The remote folder was deleted or is no longer shared. Nothing was deleted.");
-    // A folder's ETag names its cluster and its epoch (ADR 81).
-    const epoch = `${rootId}${/^f\d+-\d+((-c[0-9a-f]+)?(-e[0-9a-z]+)?)/.exec(entry.tag)?.[1] ?? ""}`;
-    return { ...itemOf(entry), epoch, treeRevision: Number(entry.treeRevision ?? 0) };
+    if (epoch === undefined)
+      throw new HoldfastError(
+        "precondition",
+        "The server is too old for `holdfast sync`. Nothing was changed. Ask your administrator to upgrade all its machines.",
+      );
+    return { ...itemOf(entry), epoch: `${rootId}${epoch}`, treeRevision: Number(entry.treeRevision ?? 0) };
   }
 
   async list({ identity }: RemoteItem, signal: AbortSignal): Promise<RemoteItem[]> {

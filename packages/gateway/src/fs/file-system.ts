@@ -54,6 +54,7 @@ export interface EntryInPlace {
   readonly ancestors: Entry[];
   /** The log index at which the masters answered the query. */
   readonly index: bigint;
+  readonly epoch?: string | undefined;
 }
 
 export interface MkdirOptions extends SavingRules {
@@ -151,7 +152,7 @@ export class FileSystem {
       ? query("getEntry", { entryId: at.id })
       : query("resolvePath", { path: validPath(at.path) }));
     const entry = must(answer.entry, "a found entry is in the answer");
-    return { entry, ancestors: answer.ancestors, index: answer.index };
+    return { entry, ancestors: answer.ancestors, index: answer.index, epoch: answer.epoch };
   }
 
   /** Lists one page of a folder, by offset or after a cursor. `limit` is at most 16,000, and 0 means 200. */

@@ -45,6 +45,7 @@ import {
 } from "../../tree/access/access.ts";
 import { propertiesOf } from "../../tree/entries/dead-properties.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
+import { shownEpoch } from "../../tree/entries/etags.ts";
 import { evolveFoldersMeasured } from "../../tree/entries/heights.ts";
 import {
   entryOf,
@@ -233,14 +234,15 @@ export const entriesFeature = [
       const place = yield* getEntry(tables, context);
       const { entry } = place;
       const properties = withProperties === true ? [...propertiesOf(tables, Number(entry.entryId), entry)] : [];
-      return create(GetEntryResponseSchema, { ...place, properties, index: context.index });
+      return create(GetEntryResponseSchema, { ...place, properties, index: context.index, epoch: shownEpoch(tables) });
     },
     files: ({ entry }) => [entry],
   }),
   defineQuery("resolvePath", {
     access: ({ path }) => ({ found: listedEntry({ path }), view: ownView }),
     *answer(tables, _request, context) {
-      return create(ResolvePathResponseSchema, { ...(yield* getEntry(tables, context)), index: context.index });
+      const place = yield* getEntry(tables, context);
+      return create(ResolvePathResponseSchema, { ...place, index: context.index, epoch: shownEpoch(tables) });
     },
     files: ({ entry }) => [entry],
   }),
