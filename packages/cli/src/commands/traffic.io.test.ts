@@ -1,6 +1,6 @@
 /** Tests how many requests and bytes `get` and `put` need, and that they still work if a shortcut fails. */
 import { randomBytes } from "node:crypto";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { chmod, mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
@@ -63,6 +63,30 @@ test.each([
   const target = { parentId: 0n, name, conflict: "replace", ifVersionId: entry?.versionId ?? 0n, signal } as const;
   expect(await smallFiles.tryPutContent(Buffer.from("mine"), 0, target)).toBeUndefined();
   expect(await (await cluster.get(entryId)).text()).toBe("changed");
+});
+
+test("put and get carry the executable bit in a batch, in one request and in parts", async () => {
+  const [source, target] = [await mkdtemp(path.join(directory, "bit-")), await mkdtemp(path.join(directory, "bit-"))];
+  const sizes = [10, 200_000, 9 * 2 ** 20];
+  const names = [...sizes.map(String), "plain"];
+  for (const size of sizes) await writeFile(path.join(source, String(size)), randomBytes(size), { mode: 0o755 });
+  await writeFile(path.join(source, "plain"), "text");
+  await run(put, "-r", source, "/programs");
+  await run(get, "-r", "/programs/.", target);
+  const modes = await Promise.all(names.map(async (name) => (await stat(path.join(target, name))).mode & 0o100));
+  expect(modes).toEqual([0o100, 0o100, 0o100, 0]);
+
+  await chmod(path.join(source, "10"), 0o644);
+  await run(put, path.join(source, "10"), "/programs");
+  const { drive, transfers } = await openSession();
+  const { entry } = await drive.getEntry({ path: "/programs/10" });
+  expect(entry?.isExecutable).toBeUndefined();
+  const change = { entryId: entry?.entryId ?? 0n, isExecutable: true, ifRevision: entry?.revision };
+  expect((await transfers.setExecutable(change)).entry?.isExecutable).toBe(true);
+  const listed: (boolean | undefined)[] = [];
+  for await (const page of cluster.gateway.files(cluster.caller, cluster.scope()).list({ path: "/programs" }))
+    listed.push(...page.entries.map(({ isExecutable }) => isExecutable));
+  expect(listed).toEqual([true, true, true, undefined]);
 });
 
 const base = randomBytes(8 * chunkSizeBytes + 1000);

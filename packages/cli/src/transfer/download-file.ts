@@ -18,6 +18,7 @@ import {
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { RangeVerifier } from "@holdfast/runtime/hashes";
 import { displayPath } from "../local/escaped-name.ts";
+import { executableMode } from "../local/executable.ts";
 import { fileTime } from "../local/file-time.ts";
 import { locally } from "../local/local-failure.ts";
 import { temporaryPathBeside } from "../local/walk-local.ts";
@@ -44,6 +45,7 @@ export interface RemoteContent {
   /** The SHA-256 of the content, or an empty array if it is not known. */
   readonly sha256: Uint8Array;
   readonly modifiedAtMs: number;
+  readonly isExecutable?: boolean | undefined;
   /** The version that has this content. It is absent for a zip. */
   readonly file?: ListedVersion;
   /** The content itself, if it has already arrived in a batch. */
@@ -59,6 +61,7 @@ export function contentOf(session: Session, entry: Entry): RemoteContent {
     sizeBytes: Number(entry.sizeBytes),
     sha256: entry.sha256,
     modifiedAtMs: encodeFileTime(modifiedTimeOf(entry)),
+    isExecutable: entry.isExecutable,
     file: entry,
   };
 }
@@ -88,8 +91,9 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
   const replaced = await onDisk(() => lstat(localPath).catch(ignoreMissingFile));
   if (replaced?.isFile() === false)
     throw new HoldfastError("nameTaken", `${displayPath(localPath)} is not a regular file, so it was not replaced.`);
-  // A private file must not become readable by others.
-  const file = await onDisk(() => open(temporary, "wx+", replaced && replaced.mode & 0o777));
+  // A private file must not become readable by others. A program stays executable, because most uploads lack the bit.
+  const mode = (replaced?.mode ?? 0o666) & 0o777;
+  const file = await onDisk(() => open(temporary, "wx+", content.isExecutable === true ? executableMode(mode) : mode));
   try {
     await writeContent(session, content, { ...target, basePath: replaced && localPath }, file);
     await onDisk(async () => {

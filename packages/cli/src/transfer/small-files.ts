@@ -5,6 +5,7 @@ import { ignoreSystemError, keptModifiedAtMs, packedFileBytesMax, unreadableReas
 import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
 import type { GetFilesResponse } from "@holdfast/proto/drive/v1/transfers";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { isExecutableMode } from "../local/executable.ts";
 import type { Session } from "../session.ts";
 import { Batches, batchTimeoutMs } from "./batches.ts";
 import { conflictPolicies, requestIdFor, type StoredVersion, type UploadTarget } from "./upload-parts.ts";
@@ -42,7 +43,8 @@ export class SmallFiles {
       return false;
     const content = readUnchanged(path, found);
     if (content === undefined) return false;
-    return (await this.tryPutContent(content, keptModifiedAtMs(found.mtimeMs), target)) !== undefined;
+    const withBit = { ...target, isExecutable: isExecutableMode(found.mode) };
+    return (await this.tryPutContent(content, keptModifiedAtMs(found.mtimeMs), withBit)) !== undefined;
   }
 
   /**
@@ -69,6 +71,7 @@ export class SmallFiles {
       conflict: conflictPolicies[target.ifVersionId === undefined ? target.conflict : "fail"],
       ifVersionId: target.ifVersionId,
       modifiedAtMs: BigInt(modifiedAtMs),
+      isExecutable: target.isExecutable,
       content,
       sha256,
     });

@@ -6,6 +6,7 @@ import { HoldfastError, isHoldfastError, keptModifiedAtMs, toHex } from "@holdfa
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { HashedRange } from "@holdfast/runtime/hashes";
 import { displayPath } from "../local/escaped-name.ts";
+import { isExecutableMode } from "../local/executable.ts";
 import { locally } from "../local/local-failure.ts";
 import type { FileProgress } from "../progress.ts";
 import type { Session } from "../session.ts";
@@ -64,7 +65,8 @@ export async function uploadFile(
     const local = { file, sizeBytes: before.size };
     const isReplacing = existing?.kind === EntryKind.FILE && conflict === "replace";
     const delta = isReplacing ? await onDisk(() => findDelta({ session, signal, local }, existing)) : undefined;
-    await upload({ session, target, onStored, modifiedAtMs, memory, delta, requireUnchanged }, source);
+    const withBit = { ...target, isExecutable: isExecutableMode(before.mode) };
+    await upload({ session, target: withBit, onStored, modifiedAtMs, memory, delta, requireUnchanged }, source);
     target.progress.done();
     const after = await file.stat();
     if (before.size === after.size && before.mtimeMs === after.mtimeMs) return;
@@ -120,6 +122,7 @@ async function putWhole(work: Upload, bytes: Uint8Array): Promise<StoredVersion>
     "X-Content-SHA256": toHex(range.digest),
     "Idempotency-Key": requestIdFor(target, range.digest),
     ...(modifiedAtMs === undefined ? {} : { "X-Modified-At-Ms": String(modifiedAtMs) }),
+    ...(target.isExecutable === undefined ? {} : { "X-Executable": String(target.isExecutable) }),
     ...(target.ifVersionId === undefined ? {} : { "If-Match": `"v${target.ifVersionId}"` }),
   };
   const path = `/api/v1/files?${query}`;

@@ -33,6 +33,8 @@ export interface UploadTarget {
   readonly conflict: "replace" | "fail";
   /** If set, the upload fails with `versionConflict` unless it replaces exactly this version. */
   readonly ifVersionId?: bigint;
+  /** If this is undefined, a file that is replaced keeps its executable bit. */
+  readonly isExecutable?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -194,7 +196,7 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<Stor
     // omitted if they would make the request too large for a proxy.
     const passesProxy = ranges.length * listedPartBytes <= session.bodyLimit.bytesMax;
     const partSha256s = passesProxy ? storedHashes : [];
-    const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s };
+    const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s, isExecutable: target.isExecutable };
     const { entry } = await withRetries(() => session.drive.commitUpload(whole), target.signal);
     await memory?.forget();
     return must(entry, "the answer has the stored file");

@@ -208,11 +208,12 @@ describe("an app password that is limited to one folder", () => {
     expect(await everything()).toEqual(before);
   });
 
-  test("cannot read files outside the folder in a batch, or list their blocks", async () => {
+  test("cannot read files outside the folder in a batch, list their blocks or make them executable", async () => {
     const [client, file] = [clientOf(edge, TransferService, app), { entryId: places.outsideFileId }];
     const { results } = await client.getFiles({ files: [file] });
     expect(results.map(({ error }) => error?.kind)).toEqual([ErrorKind.NOT_FOUND]);
     expect(await outcomeOf(client, "getFileBlocks", file)).toBe("notFound");
+    expect(await outcomeOf(client, "setExecutable", file)).toBe("notFound");
   });
 
   test("cannot find items outside the folder by name, or see the folders above it", async () => {

@@ -31,16 +31,20 @@ export async function putFiles({ files, folders }: PutFilesRequest, { gateway, c
   );
   const stored = files.map((file, position) =>
     filesAt(position)
-      .write({ parent: { id: file.parentId }, name: file.name }, bodyOf(file), { onConflict: file.conflict, ifVersionId: file.ifVersionId })
+      .write({ parent: { id: file.parentId }, name: file.name }, bodyOf(file), {
+        onConflict: file.conflict,
+        ifVersionId: file.ifVersionId,
+      })
       .then(({ entryId, versionId, name }) => ({ entryId, versionId, name }), refusalOf),
   );
   const [folderResults, results] = await Promise.all([Promise.all(created), Promise.all(stored)]);
   return { results, folderResults };
 }
 
-function bodyOf({ modifiedAtMs, content, sha256 }: SmallFile): FileBody {
+function bodyOf({ modifiedAtMs, isExecutable, content, sha256 }: SmallFile): FileBody {
   return {
     modifiedAtMs,
+    isExecutable,
     source: once(content),
     lengthBytes: content.length,
     sha256: sha256.length === 0 ? undefined : sha256,

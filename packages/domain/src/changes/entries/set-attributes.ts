@@ -2,6 +2,7 @@ import { checkModifiedAt, must, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { hasLocks } from "../../tree/access/locks.ts";
@@ -15,7 +16,7 @@ import {
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import type { NumberedEntry } from "../../tree/places/lookup.ts";
-import { checkEtag } from "../checks/etag-conditions.ts";
+import { changedMeanwhile, checkEtag } from "../checks/etag-conditions.ts";
 import { checkClientChecksums } from "../content/checksums.ts";
 
 /** The times that a client supplies for an entry. */
@@ -88,11 +89,34 @@ export function withTimes(decided: DecideResult, times: StatedTimes): DecideResu
   return checkTimes(times) ?? withSet(decided, { modifiedAtMs: storedTime(modifiedAtMs), birthAtMs });
 }
 
+/** Sets or clears the executable bit of a file. */
+export function decideSetExecutable(
+  { isExecutable, ifRevision }: CommandOf<"setExecutable">,
+  { entryId, entry }: LocatedEntry,
+): DecideResult {
+  if (entry.kind !== entryKind.file) return invalid("Only a file can be executable.");
+  if (ifRevision !== undefined && ifRevision !== entry.revision) return changedMeanwhile();
+  // The event is written even if the bit does not change, so that a late retry cannot undo a newer change.
+  return withSet(ok({ events: [], outcome: { entryId } }), { isExecutable });
+}
+
+/**
+ * Adds a change of the executable bit to a decision that stores a file. Below feature level 12, the file is stored
+ * without it, because an upload must not fail during an upgrade.
+ */
+export function withExecutable(tables: TableReader, decided: DecideResult, isExecutable?: boolean): DecideResult {
+  if (isExecutable === undefined || !decided.ok || !hasLevel(tables, featureLevels.second)) return decided;
+  const wasExecutable = tables.get(entryTable, [decided.value.outcome.entryId ?? 0])?.isExecutable === true;
+  return isExecutable === wasExecutable ? decided : withSet(decided, { isExecutable });
+}
+
 /**
  * Adds the original's attributes to a decision that copies an entry or moves its content onto another file. The target
  * gets the original's creation time, and the original's dead properties replace its own (RFC 4918, section 9.8.4).
+ * It becomes executable if the original is, but never loses that bit, because many apps upload to a temporary name.
  */
-export function withAttributesOf(tables: TableReader, decided: DecideResult, original: NumberedEntry): DecideResult {
+export function withAttributesOf(tables: TableReader, stored: DecideResult, original: NumberedEntry): DecideResult {
+  const decided = withExecutable(tables, stored, original.isExecutable);
   if (!decided.ok) return decided;
   const { entryId = 0, isReplaced = false } = decided.value.outcome;
   // When an app saves through a temporary file, only the content is taken from that file.

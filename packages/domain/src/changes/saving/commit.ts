@@ -9,6 +9,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import type { Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayReplace } from "../../tree/access/access.ts";
 import { checkEntryName, nameTaken } from "../../tree/entries/entry-names.ts";
@@ -26,7 +27,7 @@ import type { IncomingContent } from "../content/same-content.ts";
 import { checkStagingRoom } from "../content/staging.ts";
 import { contentOf } from "../content/version-content.ts";
 import { chooseName } from "../entries/new-entries.ts";
-import { withTimes } from "../entries/set-attributes.ts";
+import { withExecutable, withTimes } from "../entries/set-attributes.ts";
 import { transience, type MayBeSaving } from "../entries/transient-entries.ts";
 import { decideResave, type ComparisonContext } from "./resave.ts";
 import { checkRestored, withRestoredVersion, type RestoredAttributes } from "./restored.ts";
@@ -40,6 +41,8 @@ export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget,
   /** The modification time that the client supplied, or 0 if it supplied none. */
   readonly modifiedAtMs: number;
   readonly birthAtMs?: number | undefined;
+  /** If this is undefined, a file that is replaced keeps its executable bit. */
+  readonly isExecutable?: boolean | undefined;
   /** The leader time at which the upload started, if an earlier command started it. */
   readonly startedAtMs?: number;
   /** The file that the content is copied or moved from. */
@@ -100,7 +103,9 @@ export function decideContent(tables: TableReader, content: Content, requestCont
     content.restored === undefined
       ? (decideAsFormerFile(tables, content, context) ?? decideStoring(tables, content, context))
       : decideRestoring(tables, { ...content, restored: content.restored }, context);
-  return withTimes(stored, { birthAtMs: content.birthAtMs });
+  // A stranger must not put a program on the owner's computer.
+  const isExecutable = writerKindOf(context.writer.restrictedWriterId) === "visitor" ? undefined : content.isExecutable;
+  return withExecutable(tables, withTimes(stored, { birthAtMs: content.birthAtMs }), isExecutable);
 }
 
 /** Stores one file of a folder copy. It never replaces a file, and never deletes older versions to free up space. */

@@ -252,7 +252,7 @@ export function decideCopyObject(
       : noContent;
   const { modifiedAtMs } = command.replacesHeaders ? command : entry;
   const stored = decideStoreObject(tables, write, context, (now, place) =>
-    decideContent(now, { ...content, ...place, modifiedAtMs }, context),
+    decideContent(now, { ...content, ...place, modifiedAtMs, isExecutable: entry.isExecutable }, context),
   );
   if (!stored.ok) return stored;
   const sourceVersionId = versioningIn(tables, entry.parentId) && idText(context.source.item);

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { decideContinuePurge } from "../../changes/deletion/purge.ts";
 import { evolve, rulesOfEvent } from "../../features.ts";
+import { writerIdOf } from "../../kernel/writer-ids.ts";
 import { checkAgreement, rows } from "../../testing/check-agreement.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { MountedDrive } from "../../testing/mounted-drive.ts";
@@ -19,6 +20,66 @@ beforeEach(() => {
   drive = new MountedDrive(world, world.user().userId, 7);
   drive.mkdir("/a");
   drive.put("/a/f", "one");
+});
+
+describe("the executable bit", () => {
+  const bits = (...paths: string[]) => paths.map((path) => drive.stat(path).isExecutable === true);
+  const change = (path: string, isExecutable: boolean, ifRevision?: number) =>
+    ({
+      kind: "setExecutable",
+      userId: drive.userId,
+      entryId: Number(drive.stat(path).entryId),
+      isExecutable,
+      ifRevision,
+    }) as const;
+
+  it.each(["one", ""])("is changed only by an upload that states it, even with the same content", (text) => {
+    drive.put("/g", text, { isExecutable: true });
+    expect(bits("/g")).toEqual([true]);
+    drive.put("/g", "two");
+    const { entryId, versionId } = drive.stat("/g");
+    drive.put("/g.partial", "three");
+    drive.move("/g.partial", "/g");
+    world.must({
+      kind: "restoreVersion",
+      userId: drive.userId,
+      entryId: Number(entryId),
+      versionId: Number(versionId),
+    });
+    expect([drive.texts("/g").at(-1), ...bits("/g")]).toEqual(["two", true]);
+    drive.put("/g", "two", { isExecutable: false });
+    expect(bits("/g")).toEqual([false]);
+  });
+
+  it("is kept by copies and moves", () => {
+    drive.put("/a/g", "one", { isExecutable: true });
+    drive.copy("/a/g", "/copy");
+    drive.copy("/a", "/b");
+    drive.move("/a/g", "/a/f");
+    expect(bits("/copy", "/b/g", "/b/f", "/a/f")).toEqual([true, true, false, true]);
+  });
+
+  it("can be changed alone, which changes the folder's ETag and reaches the change feed", () => {
+    const [before, folderTag] = [drive.stat("/a/f"), drive.stat("/a").tag];
+    world.must(change("/a/f", true, Number(before.revision)));
+    expect(drive.stat("/a/f")).toMatchObject({ isExecutable: true, tag: before.tag, versionId: before.versionId });
+    expect(drive.stat("/a").tag).not.toBe(folderTag);
+    expect(world.run(change("/a/f", false, Number(before.revision)))).toBe("versionConflict");
+    expect(world.run(change("/a", true))).toBe("invalidArgument");
+    const event = { kind: "attributesSet", entryId: 9, propertyChanges: [], isExecutable: false } as const;
+    const { changes } = rulesOfEvent(event);
+    expect(changes !== "none" && changes(event, world.tables)).toEqual([{ kind: "entry", entryId: 9 }]);
+  });
+
+  it("is not stored for a visitor, or while version 0.2.0 may run", () => {
+    world.writer = { folderId: 0, restrictedWriterId: writerIdOf("visitor", 1) };
+    drive.put("/visitor", "one", { isExecutable: true });
+    world.writer = { folderId: 0 };
+    world.fold([{ kind: "featureLevelRaised", level: 11 }]);
+    drive.put("/early", "one", { isExecutable: true });
+    expect(bits("/visitor", "/early")).toEqual([false, false]);
+    expect(world.run(change("/early", true))).toBe("precondition");
+  });
 });
 
 describe("times and checksums", () => {

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import { decideSetAttributes } from "../../changes/entries/set-attributes.ts";
+import { decideSetAttributes, decideSetExecutable } from "../../changes/entries/set-attributes.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { aboutFiles, defineCommand, defineEvent } from "../../kernel/feature.ts";
@@ -16,20 +16,20 @@ import { readVersion, writeVersion } from "../../tree/versions/versions.ts";
 type AttributesSet = EventOf<"attributesSet">;
 
 /** Returns whether sync clients and the web app need to learn of a change. Neither of them reads dead properties. */
-function isVisible({ modifiedAtMs, birthAtMs, clientChecksums }: AttributesSet): boolean {
-  return (modifiedAtMs ?? birthAtMs ?? clientChecksums) !== undefined;
+function isVisible({ modifiedAtMs, birthAtMs, clientChecksums, isExecutable }: AttributesSet): boolean {
+  return (modifiedAtMs ?? birthAtMs ?? clientChecksums ?? isExecutable) !== undefined;
 }
 
 /**
- * Sets times and checksums. A file keeps its ETag, because a new ETag would make sync clients download the file again.
- * Clients notice the change through the ETags of the parent folders instead.
+ * Sets times, checksums and the executable bit. A file keeps its ETag, because a new ETag would make sync clients
+ * download the file again. Clients notice the change through the ETags of the parent folders instead.
  */
 function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveContext): void {
   const { entryId } = event;
   const entry = entryOf(tables, entryId);
-  const { modifiedAtMs = entry.modifiedAtMs, birthAtMs = entry.birthAtMs } = event;
+  const { modifiedAtMs = entry.modifiedAtMs, birthAtMs = entry.birthAtMs, isExecutable = entry.isExecutable } = event;
   const change = { modifiedAtMs, clientChecksums: event.clientChecksums ?? entry.clientChecksums };
-  tables.set(entryTable, [entryId], { ...entry, ...change, birthAtMs, revision: context.index });
+  tables.set(entryTable, [entryId], { ...entry, ...change, birthAtMs, isExecutable, revision: context.index });
   const isFile = entry.kind === entryKind.file;
   if (isFile && entry.onlyVersion === undefined) {
     const version = must(readVersion(tables, entry.versionId), "a file has a version");
@@ -53,7 +53,7 @@ function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propert
   if (entry.hasProperties !== hasProperties) tables.set(entryTable, [entryId], { ...entry, hasProperties });
 }
 
-/** The attributes that clients can set on an entry: times, checksums and dead properties (ADR 57). */
+/** The attributes that clients can set on an entry: times, checksums, the executable bit and dead properties (ADR 57). */
 export const attributesFeature = [
   defineCommand("setAttributes", {
     onFullDisk: "refuse",
@@ -68,6 +68,13 @@ export const attributesFeature = [
     ],
     access: ({ entryId, path }) => ({ found: aliveEntry("edit", idOrPath(entryId, path)) }),
     decide: (tables, set, { found }) => decideSetAttributes(tables, set, found),
+  }),
+  defineCommand("setExecutable", {
+    since: "second",
+    onFullDisk: "refuse",
+    identify: ({ entryId, isExecutable, ifRevision }) => [entryId, isExecutable, ifRevision],
+    access: ({ entryId }) => ({ found: aliveEntry("edit", entryId) }),
+    decide: (_tables, set, { found }) => decideSetExecutable(set, found),
   }),
 
   defineEvent("attributesSet", {

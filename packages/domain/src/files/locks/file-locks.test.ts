@@ -50,7 +50,8 @@ test("a manual lock blocks others for months, even with its token, and its holde
   world.atMs += 300 * dayMs;
   const restoring = { kind: "restoreVersion", userId: 0, entryId: fileId, versionId: fileId } as const;
   const renaming = moveEntry({ entryId: fileId, targetName: "b" });
-  for (const command of [saving(), startUpload(replacing), restoring, renaming, trashing(fileId)])
+  const executing = { kind: "setExecutable", entryId: fileId, isExecutable: true } as const;
+  for (const command of [saving(), startUpload(replacing), restoring, renaming, executing, trashing(fileId)])
     expect([command.kind, run(ann, command, byHand.token), run(bob, command)]).toEqual([
       command.kind,
       "locked",

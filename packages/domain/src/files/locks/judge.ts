@@ -137,8 +137,11 @@ function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly Fe
  * Returns whether locks apply to an attribute change. Timestamps and Windows attributes are exempt, because Microsoft
  * Office omits the lock token when it sets them on a locked document.
  */
-function isProtected({ propertyChanges, propertiesSourceId, clientChecksums }: EventOf<"attributesSet">): boolean {
-  return (propertiesSourceId ?? clientChecksums) !== undefined || propertyChanges.some(isProtectedProperty);
+function isProtected(event: EventOf<"attributesSet">): boolean {
+  const { propertyChanges, propertiesSourceId, clientChecksums, isExecutable } = event;
+  return (
+    (propertiesSourceId ?? clientChecksums ?? isExecutable) !== undefined || propertyChanges.some(isProtectedProperty)
+  );
 }
 
 function leaving(tables: TableReader, entryId: number, isMoved = false): readonly Touch[] {

@@ -267,6 +267,7 @@ export function decideCommitUpload(
     ifVersionId: upload.ifVersionId,
     clientChecksums: command.clientChecksums,
     birthAtMs: command.birthAtMs,
+    isExecutable: command.isExecutable,
     clientId: command.clientId,
     startedAtMs: startedAtMsOf(upload),
     restored: command.wholeFile?.restored,

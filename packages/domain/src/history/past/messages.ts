@@ -62,6 +62,7 @@ export function pastMessage(view: PastView, one: PastEntry): Entry {
     tag: version === undefined ? pastEtag(view, entryId) : versionEtag(view.cachedTables, version.versionId),
     clientChecksums: version?.clientChecksums,
     birthAtMs: entry.birthAtMs === undefined ? undefined : BigInt(entry.birthAtMs),
+    isExecutable: entry.isExecutable,
     unreadable: Unreadable.UNSPECIFIED,
     role: ownerId === view.account.userId ? undefined : one.role,
     locks: [],

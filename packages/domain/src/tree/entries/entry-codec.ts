@@ -86,6 +86,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   appDataPlaceId: later(optionalUint),
   mayContainAppData: later(optionalFlag),
   isRestricted: later(optionalFlag),
+  isExecutable: later(optionalFlag),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -144,6 +145,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   publicLinkId: later(optionalUint),
   actionTag: later(optionalUint),
   appDataPlaceId: later(optionalUint),
+  isExecutable: later(optionalFlag),
 });
 
 /**
@@ -216,6 +218,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     placeId: file.placeId,
     returnedAtMs: file.returnedAtMs,
     appDataPlaceId: file.appDataPlaceId,
+    isExecutable: file.isExecutable,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

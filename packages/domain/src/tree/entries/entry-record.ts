@@ -110,6 +110,8 @@ export interface EntryRecord extends ObjectFields {
   readonly sentName?: string | undefined;
   /** The creation time that a client supplied. */
   readonly birthAtMs?: number | undefined;
+  /** Files only. The bit belongs to the file, so every new version keeps it. */
+  readonly isExecutable?: boolean | undefined;
   /** Set if the entry has a row in `propertiesTable`. */
   readonly hasProperties?: boolean | undefined;
   /** Set for temporary and helper files that apps create for their own use. See `changes/entries/transient-entries.ts`. */

@@ -64,6 +64,7 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     isShared: entry.shareCount === undefined ? undefined : true,
     hasLink: entry.linkCount === undefined ? undefined : true,
     isRestricted: entry.isRestricted,
+    isExecutable: entry.isExecutable,
     restrictedTotals: below.restrictedFolderCount === 0 ? undefined : restrictedTotalsOf(below),
     openThreadCount: entry.openThreadCount || undefined,
     locks: entry.hasLocks === true ? lockMessages(tables, entryId) : [],
@@ -77,7 +78,7 @@ function restrictedTotalsOf(sums: SumsRecord): RestrictedTotals {
 
 /**
  * A faster alternative to `entryToWire` for an ordinary file outside the trash, which takes about half the time.
- * Returns undefined for a folder, and for a file with shares, links, locks or open comment threads.
+ * Returns undefined for a folder, an executable file, and a file with shares, links, locks or open comment threads.
  */
 export function usualFileFields(
   tables: TableReader,
@@ -86,7 +87,7 @@ export function usualFileFields(
   { ownerId, role, markAbove }: Pick<UsualFields, "ownerId" | "role"> & { readonly markAbove: number | undefined },
 ): UsualFields | undefined {
   const isUsual = entry.kind === entryKind.file && !hasSharesOrLinks(entry) && entry.hasLocks === undefined;
-  if (!isUsual || (entry.openThreadCount ?? 0) > 0) return undefined;
+  if (!isUsual || entry.isExecutable === true || (entry.openThreadCount ?? 0) > 0) return undefined;
   const arrivedAtMs = arrivalOf(tables, entry);
   return {
     entryId,

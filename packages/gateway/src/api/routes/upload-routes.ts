@@ -50,6 +50,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     lengthBytes: contentLengthOf(request),
     sha256: announcedSha256(exchange),
     modifiedAtMs: announcedModifiedAtMs(exchange),
+    isExecutable: announcedExecutable(exchange),
     clientChecksums: header(request, "x-checksums"),
     source: bodyWhileSignedIn(exchange),
   };
@@ -171,6 +172,13 @@ function announcedSha256({ request }: Exchange): Uint8Array | undefined {
   if (bytes?.length !== 32)
     throw new HoldfastError("invalidArgument", "X-Content-SHA256 must have 64 hex digits. Nothing was stored.");
   return bytes;
+}
+
+function announcedExecutable({ request }: Exchange): boolean | undefined {
+  const text = header(request, "x-executable");
+  if (text === undefined) return undefined;
+  if (text === "true" || text === "false") return text === "true";
+  throw new HoldfastError("invalidArgument", 'X-Executable must be "true" or "false". Nothing was stored.');
 }
 
 function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {

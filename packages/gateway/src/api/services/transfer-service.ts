@@ -1,9 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
 import type { TransferService } from "@holdfast/proto/drive/v1/transfers";
+import { entryAfter } from "../../fs/entry-after.ts";
 import type { Handlers } from "../call.ts";
 import { errorDetailOf } from "../connect-errors.ts";
 
-/** Handles batch reads, and lists the blocks for deltas. */
+/** Handles batch reads, the blocks for deltas, and the executable bit. */
 export const transferHandlers: Handlers<typeof TransferService> = {
   getFiles: {
     requires: "read",
@@ -21,5 +22,9 @@ export const transferHandlers: Handlers<typeof TransferService> = {
       const file = await files.open({ id: entryId }, versionId);
       return { blocks: await files.listBlocks(file, { offsetBytes: Number(offsetBytes), lengthBytes }) };
     },
+  },
+  setExecutable: {
+    requires: "write",
+    handle: async (request, { execute }) => ({ entry: entryAfter(await execute("setExecutable", request)) }),
   },
 };

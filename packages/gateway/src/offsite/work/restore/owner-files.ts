@@ -119,6 +119,7 @@ export class OwnerFiles {
       skipsSha256: true,
       modifiedAtMs: BigInt(version.modifiedAtMs),
       birthAtMs: optionalBigInt(file.entry.birthAtMs),
+      isExecutable: file.entry.isExecutable,
       clientChecksums: version.clientChecksums,
     });
   }
