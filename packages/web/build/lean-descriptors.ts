@@ -2,6 +2,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { clearField, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
+  FieldDescriptorProto_Label,
   FieldDescriptorProtoSchema,
   FileDescriptorProtoSchema,
   type DescriptorProto,
@@ -143,6 +144,9 @@ function empty(message: DescriptorProto, { parent, place, reachable }: Location)
   message.oneofDecl.length -= message.field.filter(({ proto3Optional }) => proto3Optional).length;
   for (const field of message.field)
     if (field.proto3Optional) clearField(field, FieldDescriptorProtoSchema.field.oneofIndex);
+  // This label is the default.
+  for (const field of message.field)
+    if (field.label === FieldDescriptorProto_Label.OPTIONAL) clearField(field, FieldDescriptorProtoSchema.field.label);
   if (reachable.has(name)) return;
   message.field = [];
   message.oneofDecl = [];
