@@ -257,12 +257,13 @@ test("nothing is deleted in a new epoch, and nothing is synced with a server tha
   const [one] = await laptopsWith({ a: "a", b: "b" });
   const { queries } = cluster.gateway.masters;
   const { getEntry } = queries;
-  let epoch: string | undefined;
   using spy = vi.spyOn(queries, "getEntry");
-  spy.mockImplementation(async (...asked) => ({ ...(await getEntry(...asked)), epoch }));
+  const answerWith = (epoch: string | undefined) =>
+    spy.mockImplementation(async (...asked) => ({ ...(await getEntry(...asked)), epoch }));
+  answerWith(undefined);
   rmSync(one.at("a"));
   await expect(sync.run([one.root, one.remote, "--once"], recordedContext())).rejects.toThrow("upgrade");
-  epoch = "restored";
+  answerWith("restored");
   await syncInTurn(one);
   expect(one.files()).toEqual({ a: "a", b: "b" });
 });

@@ -53,7 +53,7 @@ function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propert
   if (entry.hasProperties !== hasProperties) tables.set(entryTable, [entryId], { ...entry, hasProperties });
 }
 
-/** The attributes that clients can set on an entry: times, checksums, the executable bit and dead properties (ADR 57). */
+/** The attributes that clients can set: times, checksums, the executable bit and dead properties (ADR 57). */
 export const attributesFeature = [
   defineCommand("setAttributes", {
     onFullDisk: "refuse",

@@ -294,7 +294,8 @@ export type Notification = Message<"holdfast.master.v1.Notification"> & {
    * One of "shared", "filesReceived", "linksStopped", "objectLockSet", "versionsLocked" and "accessSuspended" (which
    * has no entry and opens the Security page). Ownership transfers use "offered", "accepted" or "handedOver". The kind
    * "massChange" has no entry, and announces a holdfast.rewind.v1.Warning. The kind "alert" has no entry, and opens the
-   * Admin overview. The kind "deviceStuck" has no entry, and opens the Security page. Future versions may add more kinds.
+   * Admin overview. The kind "deviceStuck" has no entry, and opens the Security page. Future versions may add more
+   * kinds.
    *
    * @generated from field: string kind = 2;
    */
