@@ -106,8 +106,9 @@ test.each(phasesMs)("a leader that fails with a node %i ms after a heartbeat tak
     master.onApplied(({ events }) => events.forEach((event) => event.kind === "nodeDown" && downIds.add(event.nodeId)));
   await restUntilPhase(world, ms);
   for (const name of ["node-1", `master-${masters[0]?.raft.status().leader}`]) world.machine(name).pause();
-  // The election takes up to six seconds, and the new leader then waits for ten.
-  await world.runFor(16_500);
+  await world.runFor(15_000);
+  expect(downIds.size).toBe(1);
+  await world.runFor(15_000);
   expect(downIds.size).toBe(1);
 });
 

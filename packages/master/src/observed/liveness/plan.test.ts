@@ -29,14 +29,20 @@ describe("livenessOf", () => {
     expect(livenessOf(node, view(100_000, []))).toBe(expected);
   });
 
-  test("a new leader declares no node dead before the full time has passed, except those that were already down", () => {
-    const young = view(100_000, [], 90_001);
+  test("a new leader declares no node dead for 8.5 s, except those that were already down", () => {
+    const young = view(100_000, [], 91_501);
     expect(livenessOf(info({}), young)).toBe("unknown");
     expect(livenessOf(info({ isDown: true }), young)).toBe("dead");
-    expect(livenessOf(info({}), view(100_000, [], 90_000))).toBe("dead");
+    expect(livenessOf(info({}), view(100_000, [], 91_500))).toBe("dead");
   });
 
-  test("a leader that was paused waits the full time again", () => {
+  test("a node that has announced a pause of 5 s is dead after 13.5 s of silence", () => {
+    const after = (silenceMs: number) =>
+      livenessOf(info({ lastHeartbeatMs: 100_000 - silenceMs, restMs: 5000 }), view(100_000, []));
+    expect([after(13_499), after(13_500)]).toEqual(["suspect", "dead"]);
+  });
+
+  test("a leader that was paused waits again", () => {
     expect(livenessOf(info({ lastHeartbeatMs: 50_000 }), view(100_000, [], 99_000))).toBe("suspect");
   });
 });
@@ -55,7 +61,7 @@ describe("planLiveness", () => {
     expect(planLiveness(view(100_000, nodes))).toEqual({
       down: [
         { nodeId: 3, reason: "no heartbeat for 20 s, limit 10 s; its connection was lost" },
-        { nodeId: 7, reason: "no heartbeat since this leader started listening, limit 10 s" },
+        { nodeId: 7, reason: "no heartbeat since this leader started listening, limit 8.5 s" },
       ],
       up: [5],
     });

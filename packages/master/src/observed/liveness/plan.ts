@@ -46,17 +46,26 @@ export interface LivenessPlan {
   readonly up: readonly number[];
 }
 
+/**
+ * Returns how long a node may be silent after an announced pause or an election. It is a little less than usual, so that
+ * a node is down within 15 seconds even if its machine froze at rest together with the leader.
+ */
+function lateLimitMs({ deadAfterMs }: LivenessLimits): number {
+  return 0.85 * deadAfterMs;
+}
+
 /** The current liveness of a node. */
 export function livenessOf(node: LivenessInfo, view: Omit<LivenessView, "nodes">): ObservedLiveness {
   if (node.unreachableReason !== undefined) return "dead";
   const { nowMs, watchingSinceMs, limits } = view;
-  const isWithinGrace = nowMs - watchingSinceMs < limits.deadAfterMs;
+  const isWithinGrace = nowMs - watchingSinceMs < lateLimitMs(limits);
   if (node.lastHeartbeatMs === undefined) {
     if (node.isDown) return "dead";
     return isWithinGrace ? "unknown" : "dead";
   }
   const ageMs = nowMs - silentSinceMs(node);
-  if (ageMs >= limits.deadAfterMs) return isWithinGrace && !node.isDown ? "suspect" : "dead";
+  if (ageMs >= (node.restMs ? lateLimitMs(limits) : limits.deadAfterMs))
+    return isWithinGrace && !node.isDown ? "suspect" : "dead";
   if (ageMs >= limits.suspectAfterMs || !node.isStreamOpen) return "suspect";
   return "live";
 }
@@ -98,7 +107,7 @@ function reasonOf(node: LivenessInfo, view: LivenessView): string {
   const roundedSeconds = (ms: number): number => Math.round(ms / 100) / 10;
   const limitSeconds = roundedSeconds(view.limits.deadAfterMs);
   if (node.lastHeartbeatMs === undefined)
-    return `no heartbeat since this leader started listening, limit ${limitSeconds} s`;
+    return `no heartbeat since this leader started listening, limit ${roundedSeconds(lateLimitMs(view.limits))} s`;
   const ageSeconds = roundedSeconds(view.nowMs - node.lastHeartbeatMs);
   const stream = node.isStreamOpen ? "its connection is still open" : "its connection was lost";
   return `no heartbeat for ${ageSeconds} s, limit ${limitSeconds} s; ${stream}`;
