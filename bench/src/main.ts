@@ -30,6 +30,7 @@ import { measureLongestPause } from "./scale/longest-pause.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearchLatency } from "./search-quality/search-latency.ts";
 import { measureSearchQuality } from "./search-quality/search-quality.ts";
+import { measureSync, measureSyncMemory } from "./sync/sync.ts";
 import { measureErasure } from "./versus/erasure.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureRest } from "./versus/rest.ts";
@@ -70,6 +71,8 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
     }),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
   "web-upload": () => measureWebUpload(versusOptions()),
+  sync: () => measureSync(versusOptions()),
+  "sync-memory": () => measureSyncMemory(versusOptions()),
   "real-input": (options) =>
     withCluster(
       (cluster) => measureRealInput(cluster, { files: options.treeFiles, largeGibibytes: options.largeGibibytes }),
@@ -199,7 +202,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "rest", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind", "web-upload" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "rest", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind", "web-upload", "sync", "sync-memory" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" and "scale" use only the first
@@ -222,6 +225,8 @@ Benchmarks: ${Object.keys(benches).join(", ")}
                       "extract", which needs zip, multiplies its 20,000 files, and also takes --loopback and --runs (at least 3)
                       "import", which needs .ci/install-s3-clients and also takes --runs and --loopback, multiplies its 20,000 objects
                       "web-upload", which needs Chromium and also takes --against, --runs and --loopback, multiplies its 2,000 files
+                      "sync", which looks for syncthing and unison in PATH and also takes --against, --runs, --no-peers and
+                      --loopback, multiplies its 10,000 files and its large file; "sync-memory" multiplies its 100,000 files
                       "photos" multiplies the 100,000 photos that it compares with 1,000
   --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
@@ -387,6 +392,8 @@ const rare = [
   "import",
   "rewind",
   "web-upload",
+  "sync",
+  "sync-memory",
   "second-sync",
 ];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
