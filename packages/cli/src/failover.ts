@@ -1,4 +1,4 @@
-import { setMaxListeners } from "node:events";
+import { getEventListeners, setMaxListeners } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { HoldfastError, ignoringInstancesOf, isLoopbackUrl } from "@holdfast/base";
 
@@ -8,7 +8,7 @@ const probeIntervalMs = 1_000;
 const probeAnswers = { readyz: "ready\n", healthz: "ok\n" } as const;
 
 /**
- * Monitors the current gateway while a command runs. If that gateway fails a readiness probe or does not answer within
+ * Monitors the current gateway while a command sends requests. If that gateway fails a readiness probe or does not answer within
  * 2 s, the command switches to another gateway.
  */
 export class Failover {
@@ -17,6 +17,8 @@ export class Failover {
   readonly #servers: readonly string[];
   readonly #notify: (sentence: string) => void;
   #leaving = new AbortController();
+  #isWatching = false;
+  #hasNewRequests = false;
 
   /**
    * If `server` uses HTTPS or a loopback address (which may be a tunnel), the other gateways must do so too, or they
@@ -28,11 +30,9 @@ export class Failover {
     this.#notify = notify;
   }
 
-  /** Chooses a gateway and starts monitoring it. If only one gateway is known, no requests are sent. */
+  /** Chooses a gateway. If only one gateway is known, no requests are sent. */
   async start(): Promise<void> {
-    if (this.#servers.length < 2) return;
-    await this.#check();
-    void this.#watch();
+    if (this.#servers.length > 1) await this.#check();
   }
 
   /**
@@ -45,14 +45,20 @@ export class Failover {
       listener(new HoldfastError("unavailable", "The gateway stopped responding. Try again."));
     setMaxListeners(0, signal);
     signal.addEventListener("abort", onAbort);
+    this.#hasNewRequests = true;
+    if (this.#servers.length > 1 && !this.#isWatching) void this.#watch();
     return () => signal.removeEventListener("abort", onAbort);
   }
 
+  /** Ends when the requests do, so that a command that only waits, such as `sync`, costs nothing. */
   async #watch(): Promise<void> {
-    for (;;) {
+    this.#isWatching = true;
+    while (this.#hasNewRequests || getEventListeners(this.#leaving.signal, "abort").length > 0) {
+      this.#hasNewRequests = false;
       await delay(probeIntervalMs, undefined, { ref: false });
       await this.#check();
     }
+    this.#isWatching = false;
   }
 
   async #check(): Promise<void> {

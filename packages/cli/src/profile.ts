@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { access, constants, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
@@ -12,10 +13,26 @@ export interface Profile {
   readonly token: string;
   /** Additional gateways of the same cluster. */
   readonly gateways?: readonly string[];
+  /** The file that stores this profile, unless it is the one that `login` writes. */
+  readonly fileName?: string | undefined;
   /** Set by `openSession`, and never stored. If it is set, `server` is the gateway that the failover has chosen. */
   readonly failover?: Failover;
   /** Set by `openSession`, and never stored. It lets `holdfast undo` treat all changes of one command as one action. */
   readonly actionId?: number;
+}
+
+/** The server that a client calls. The rest of the profile is missing if the user has not signed in yet. */
+export type Target = Pick<Profile, "server"> & Partial<Profile>;
+
+/** A folder that `sync add` has set up. */
+export interface AddedFolder {
+  /** The absolute path of the local folder, without links. */
+  readonly root: string;
+  readonly server: string;
+  /** The path that the remote folder had when it was added. Its id also finds it after a move. */
+  readonly remotePath: string;
+  readonly remoteId: string;
+  readonly excluded: readonly string[];
 }
 
 /** Returns the headers that identify the user and the running command. */
@@ -28,6 +45,8 @@ export function headersOf({ token, actionId }: Partial<Profile>): Readonly<Recor
 
 const profileName = "profile.json";
 const pendingSignInName = "sign-in.json";
+/** The file in the profile's folder that lists the added folders. */
+export const addedFoldersName = "synced-folders.json";
 
 /**
  * Returns the folder in which the command line stores this user's profile and other state. Returns undefined if the user
@@ -140,13 +159,42 @@ async function readPrivate<T>(name: string): Promise<T | undefined> {
 
 /** Stores the profile. */
 export async function saveProfile(profile: Profile): Promise<void> {
-  await writePrivate(profileName, profile);
+  await writePrivate(profile.fileName ?? profileName, profile);
 }
 
-/** Stores the gateways that a server has announced, but only if `token` belongs to the stored profile and it is writable. */
-export async function rememberGateways(token: string, gateways: readonly string[]): Promise<void> {
-  const stored = await readPrivate<Profile>(profileName);
-  if (stored?.token === token && stored.gateways?.join() !== gateways.join())
+/** Returns the profile with which the added folders use a server. It is separate, so that `logout` does not stop them. */
+export function syncProfileOf(server: string, appPassword: string): Profile {
+  return { server, token: appPassword, fileName: syncProfileName(server) };
+}
+
+/** Reads a profile that came from `syncProfileOf`. If there is none, the result has an empty token. */
+export async function loadSyncProfile(server: string): Promise<Profile> {
+  return (await readPrivate<Profile>(syncProfileName(server))) ?? syncProfileOf(server, "");
+}
+
+/** Deletes a profile that came from `syncProfileOf`, if there is one. */
+export async function removeSyncProfile(server: string): Promise<void> {
+  await removePrivate(syncProfileName(server));
+}
+
+function syncProfileName(server: string): string {
+  return `sync-${encodeURIComponent(server)}.json`;
+}
+
+/** Returns the folders that `sync add` has set up. */
+export async function loadAddedFolders(): Promise<readonly AddedFolder[]> {
+  return (await readPrivate<readonly AddedFolder[]>(addedFoldersName)) ?? [];
+}
+
+/** Replaces the list of added folders. The process that syncs them notices this. */
+export async function saveAddedFolders(folders: readonly AddedFolder[]): Promise<void> {
+  await writePrivate(addedFoldersName, folders);
+}
+
+/** Stores the gateways that a server has announced, but only if the stored profile has this token and is writable. */
+export async function rememberGateways({ token, fileName }: Partial<Profile>, gateways: readonly string[]) {
+  const stored = await readPrivate<Profile>(fileName ?? profileName);
+  if (stored !== undefined && stored.token === token && stored.gateways?.join() !== gateways.join())
     await saveProfile({ ...stored, gateways }).catch(ignoringKinds("denied"));
 }
 
@@ -155,7 +203,7 @@ async function writePrivate(name: string, value: object): Promise<void> {
   const file = path.join(await requireProfileFolder(), name);
   // Replace the file instead of overwriting it, because another user may still have the old file open and could then
   // read the new secret.
-  const draft = `${file}.${process.pid}`;
+  const draft = `${file}.${randomUUID()}`;
   await writeFile(draft, `${JSON.stringify(value, undefined, 2)}\n`, { mode: 0o600, flag: "wx" });
   await rename(draft, file);
 }

@@ -1,5 +1,5 @@
 import { formatBytes } from "@holdfast/base";
-import { formatDuration, type Output } from "./output.ts";
+import { formatDuration, printable, type Output } from "./output.ts";
 
 /** The running totals of a transfer. `--json` prints them under these names. */
 export interface ProgressCounts {
@@ -28,6 +28,8 @@ interface RunningFile {
 const terminalIntervalMs = 125;
 const plainIntervalMs = 30_000;
 const filesShownMax = 4;
+/** Each file takes about as long as this many bytes of content would, in addition to its own. */
+const fileCostBytes = 16 * 1024;
 
 /**
  * Shows a transfer's progress. On a terminal, a block of lines is updated up to 8 times a second. Otherwise, a line is
@@ -50,10 +52,11 @@ export class Progress {
   #shownLineCount = 0;
   #isTotalKnown = false;
 
-  constructor(output: Output) {
+  /** Without `isDrawn`, the progress is only counted. */
+  constructor(output: Output, { isDrawn = true } = {}) {
     this.#output = output;
     this.#isTerminal = process.stderr.isTTY && !output.isJson;
-    this.#timer = setInterval(() => this.#draw(), this.#isTerminal ? terminalIntervalMs : plainIntervalMs);
+    this.#timer = setInterval(() => isDrawn && this.#draw(), this.#isTerminal ? terminalIntervalMs : plainIntervalMs);
     this.#timer.unref();
   }
 
@@ -84,16 +87,29 @@ export class Progress {
     };
   }
 
+  /** Estimates the remaining time from the rate so far. Returns undefined until something has been transferred. */
+  secondsLeft(): number | undefined {
+    const { bytesDone, bytesTotal, filesDone, filesTotal } = this.counts;
+    const [done, total] = [bytesDone + filesDone * fileCostBytes, bytesTotal + filesTotal * fileCostBytes];
+    return done > 0 ? Math.round((Math.max(0, total - done) * this.#seconds()) / done) : undefined;
+  }
+
   /** Prints a line above the progress block. */
   interject(text: string): void {
-    this.#erase();
+    this.erase();
     this.#output.note(text);
+  }
+
+  /** Removes the block until it is next drawn, so that something else can be printed. */
+  erase(): void {
+    if (this.#shownLineCount > 0) process.stderr.write(`\u001b[${this.#shownLineCount}A\u001b[0J`);
+    this.#shownLineCount = 0;
   }
 
   /** Removes the block. Returns the duration of the transfer in seconds. */
   stop(): number {
     clearInterval(this.#timer);
-    this.#erase();
+    this.erase();
     return this.#seconds();
   }
 
@@ -123,7 +139,8 @@ export class Progress {
       return `${clock} ${counts.filesDone} files  ${formatBytes(counts.bytesDone)}  ${formatBytes(rate)}/s  ${errors}`;
     }
     const percent = counts.bytesTotal === 0 ? 100 : Math.floor((counts.bytesDone / counts.bytesTotal) * 100);
-    const left = formatDuration((counts.bytesTotal - counts.bytesDone) / Math.max(rate, 1));
+    const secondsLeft = this.secondsLeft();
+    const left = secondsLeft === undefined ? "unknown" : formatDuration(secondsLeft);
     const bytes = `${formatBytes(counts.bytesDone)}/${formatBytes(counts.bytesTotal)}`;
     return `${clock} ${percent}%  ${counts.filesDone}/${counts.filesTotal} files  ${bytes}  ${formatBytes(rate)}/s  ETA ${left}  ${errors}`;
   }
@@ -131,21 +148,16 @@ export class Progress {
   #draw(): void {
     if (this.#output.isJson) return this.#output.record({ messageType: "status", ...this.counts });
     if (!this.#isTerminal) return this.#output.note(this.#headline());
-    this.#erase();
+    this.erase();
     const files = [...this.#running].slice(0, filesShownMax).map(fileLine);
     const lines = [this.#headline(), ...files].map((line) => line.slice(0, (process.stderr.columns ?? 80) - 1));
     process.stderr.write(`${lines.join("\n")}\n`);
     this.#shownLineCount = lines.length;
-  }
-
-  #erase(): void {
-    if (this.#shownLineCount > 0) process.stderr.write(`\u001b[${this.#shownLineCount}A\u001b[0J`);
-    this.#shownLineCount = 0;
   }
 }
 
 function fileLine(file: RunningFile): string {
   const share = file.sizeBytes === 0 ? 1 : Math.min(1, file.bytesDone / file.sizeBytes);
   const filled = Math.round(share * 10);
-  return `  ${"▓".repeat(filled)}${"░".repeat(10 - filled)}  ${file.name}  ${Math.floor(share * 100)}%`;
+  return `  ${"▓".repeat(filled)}${"░".repeat(10 - filled)}  ${printable(file.name)}  ${Math.floor(share * 100)}%`;
 }

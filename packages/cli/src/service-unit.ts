@@ -44,8 +44,13 @@ export function customService(
 }
 
 /** Quotes a word for a unit file, in which systemd would also expand "%". */
-function quoted(word: string): string {
+export function quoted(word: string): string {
   return /^[\w./:,=-]+$/.test(word) ? word : JSON.stringify(word).replaceAll("%", "%%");
+}
+
+/** Returns the value of `ExecStart` for a program and its arguments. systemd expands "$" there, unless it is doubled. */
+export function unitCommandLine(words: readonly string[]): string {
+  return words.map((word) => quoted(word).replaceAll("$", () => "$$")).join(" ");
 }
 
 const restrictions = `# The capability allows ports below 1024.
@@ -74,8 +79,6 @@ SystemCallArchitectures=native
 
 /** Returns the text of a service's unit file. */
 export function unitOf({ user, command, unitLines, serviceLines }: Service): string {
-  // systemd expands "$" in a command, unless it is doubled.
-  const commandLine = command.map((word) => quoted(word).replaceAll("$", () => "$$")).join(" ");
   return `[Unit]
 ${["Description=Holdfast file store", ...unitLines].join("\n")}
 Wants=network-online.target
@@ -86,7 +89,7 @@ Type=exec
 # This lets "systemctl status" show the progress of a start.
 NotifyAccess=all
 User=${user}
-ExecStart=${commandLine}
+ExecStart=${unitCommandLine(command)}
 SyslogIdentifier=holdfast
 UMask=0077
 LimitNOFILE=65536

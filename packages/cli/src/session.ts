@@ -27,13 +27,10 @@ import { approveInBrowser } from "./browser-sign-in.ts";
 import { toHoldfastError } from "./call-errors.ts";
 import { Failover } from "./failover.ts";
 import { createOutput } from "./output.ts";
-import { headersOf, loadProfile, rememberGateways, type Profile } from "./profile.ts";
+import { headersOf, loadProfile, rememberGateways, type Profile, type Target } from "./profile.ts";
 import { trustSystemAuthorities } from "./system-authorities.ts";
 import { createTerminal } from "./terminal.ts";
 import { BodyLimit } from "./transfer/body-limit.ts";
-
-/** The server that a client calls. The rest of the profile is missing if the user has not signed in yet. */
-type Target = Pick<Profile, "server"> & Partial<Profile>;
 
 /** The clients for a gateway's services. They authenticate every call with the user's token. */
 export interface Session {
@@ -72,9 +69,10 @@ export interface Session {
 
 /**
  * Creates the clients for the stored profile. If the profile has several gateways, the clients use one that responds.
+ * A command that runs indefinitely passes its profile, so that its changes do not count as one action for `undo`.
  */
-export async function openSession(): Promise<Session> {
-  const { server, token, gateways = [] } = await loadProfile();
+export async function openSession(lastingProfile?: Profile): Promise<Session> {
+  const { server, token, gateways = [], fileName } = lastingProfile ?? (await loadProfile());
   if ([server, ...gateways].some((url) => url.startsWith("https:"))) trustSystemAuthorities();
   const failover = new Failover(server, gateways, (sentence) => void process.stderr.write(`${sentence}\n`));
   await failover.start();
@@ -83,8 +81,9 @@ export async function openSession(): Promise<Session> {
       return failover.server;
     },
     token,
+    fileName,
     failover,
-    actionId: randomInt(1, 10 ** 14),
+    ...(lastingProfile === undefined && { actionId: randomInt(1, 10 ** 14) }),
   };
   return {
     profile,
@@ -179,7 +178,7 @@ function followGateways(profile: Target): Interceptor {
     if (named === null || named === known) return response;
     known = named;
     // The list is only needed for failover, so the command continues if the profile cannot be written.
-    await rememberGateways(profile.token ?? "", named.split(" ")).catch(ignoreSystemError);
+    await rememberGateways(profile, named.split(" ")).catch(ignoreSystemError);
     return response;
   };
 }

@@ -10,13 +10,18 @@ const mark = "\u201b";
 const markPattern = /\u201b([0-9A-F]{2})/g;
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
+/** Whether a name has only printable ASCII characters, and so is the same locally and on the server. */
+export function isPlainName(name: string): boolean {
+  return /^[ -~]*$/.test(name);
+}
+
 /**
  * Converts a local file name to a name that the server accepts. Two different local names have the same result only if
  * they differ in nothing but Unicode normalisation.
  */
 export function escapeName(local: Uint8Array): string {
   const plain = Buffer.from(local).toString("latin1");
-  if (/^[ -~]*$/.test(plain)) return plain;
+  if (isPlainName(plain)) return plain;
   let name = "";
   for (let at = 0; at < local.length;) {
     const character = characterAt(local, at);

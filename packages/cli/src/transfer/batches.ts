@@ -1,6 +1,8 @@
-import { fitsPutFiles, isHoldfastError, must } from "@holdfast/base";
+import { fitsPutFiles, isHoldfastError, minuteMs, must } from "@holdfast/base";
 
 const gatherMs = 20;
+/** Batches are tried again after this time, because `holdfast sync` runs for weeks. */
+const refusalMs = 10 * minuteMs;
 
 /** How long a batch waits for its response. */
 export const batchTimeoutMs = 60_000;
@@ -20,16 +22,16 @@ export class Batches<Request, Response> {
   readonly #newRequest: () => Request;
   readonly #send: (request: Request) => Promise<Response>;
   #batch: Batch<Request, Response> | undefined;
-  #isRefused = false;
+  #refusedAtMs = -Infinity;
 
   constructor(newRequest: () => Request, send: (request: Request) => Promise<Response>) {
     this.#newRequest = newRequest;
     this.#send = send;
   }
 
-  /** Whether a batch has failed with a permanent error. If so, the caller should add no more items. */
+  /** Whether a batch has recently failed with an error that is likely to recur. If so, the caller should add no more items. */
   get isRefused(): boolean {
-    return this.#isRefused;
+    return performance.now() - this.#refusedAtMs < refusalMs;
   }
 
   /** Returns the batch to whose request the caller must add one item of this size. A full batch is sent first. */
@@ -53,7 +55,7 @@ export class Batches<Request, Response> {
     this.#batch = undefined;
     clearTimeout(timer);
     this.#send(request).then(answer.resolve, (error: unknown) => {
-      this.#isRefused ||= !isHoldfastError(error, "unavailable", "tooBusy");
+      if (!isHoldfastError(error, "unavailable", "tooBusy")) this.#refusedAtMs = performance.now();
       answer.resolve(undefined);
     });
   }

@@ -125,17 +125,23 @@ export async function writeContent(
   if (!isBuilt) await downloadWhole(session, content, target, file);
 }
 
-async function downloadWhole(
+/** Writes the verified content to a file that already has its first `keptBytes`. Errors: checksumMismatch. */
+export async function downloadWhole(
   session: Session,
   content: RemoteContent,
-  { localPath, progress, signal }: DownloadTarget,
+  { localPath, progress, signal, keptBytes = 0 }: DownloadTarget & { readonly keptBytes?: number },
   file: FileHandle,
 ): Promise<void> {
   const verifier = await verifierOf(session, content, signal);
-  await readResuming(session, content, signal, async (part, offsetBytes) => {
-    await locally(localPath, "written", () => writeFully(file, part, offsetBytes));
+  const noteWritten = (part: Uint8Array): void => {
     verifier?.update(part);
     progress.add(part.length);
+  };
+  for (let offsetBytes = 0; offsetBytes < keptBytes; offsetBytes += copiedBytesMax)
+    noteWritten(await readRange(file, { offsetBytes, lengthBytes: Math.min(copiedBytesMax, keptBytes - offsetBytes) }));
+  await readResuming(session, { ...content, firstByte: keptBytes }, signal, async (part, offsetBytes) => {
+    await locally(localPath, "written", () => writeFully(file, part, offsetBytes));
+    noteWritten(part);
   });
   if (verifier?.isMatch === false) {
     throw new HoldfastError(
@@ -221,16 +227,16 @@ async function writeFully(file: FileHandle, bytes: Uint8Array, position: number)
 }
 
 /**
- * Passes the whole content to `write`, part by part. After a temporary error, the download resumes where it stopped.
+ * Passes the content from `firstByte` on to `write`. After a temporary error, the download resumes where it stopped.
  */
 async function readResuming(
   session: Session,
-  content: RemoteContent,
+  content: RemoteContent & { readonly firstByte?: number },
   signal: AbortSignal,
   write: (part: Uint8Array, offsetBytes: number) => Promise<void>,
 ): Promise<void> {
   if (content.bytes !== undefined) return write(content.bytes, 0);
-  let offsetBytes = 0;
+  let offsetBytes = content.firstByte ?? 0;
   const readRest = async (): Promise<void> => {
     if (offsetBytes >= content.sizeBytes) return;
     for await (const part of readContent(session, content, offsetBytes, signal)) {

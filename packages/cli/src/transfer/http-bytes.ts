@@ -1,7 +1,7 @@
 import { Agent, type IncomingMessage, request as httpRequest } from "node:http";
 import { Agent as TlsAgent, request as httpsRequest } from "node:https";
 import { errorCodeOf, errorFromHttp, errorMessageOf, HoldfastError } from "@holdfast/base";
-import { headersOf, type Profile } from "../profile.ts";
+import { headersOf, type Target } from "../profile.ts";
 
 const agents = {
   "http:": new Agent({ keepAlive: true, maxSockets: 64 }),
@@ -24,8 +24,8 @@ export class BodyRefusedError extends HoldfastError {
 
 /** An HTTP request for file content (docs/reference/http-api.md). */
 export interface BytesRequest {
-  readonly method: "GET" | "PUT" | "POST";
-  /** The URL path, beginning with "/api", and the query. */
+  readonly method: "GET" | "PUT" | "POST" | "DELETE";
+  /** The URL path, beginning with a slash, and the query. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
@@ -33,7 +33,7 @@ export interface BytesRequest {
 }
 
 /** Sends a request. Returns a successful response, whose body the caller must read. Errors: `HoldfastError`. */
-export async function sendBytes(profile: Profile, request: BytesRequest): Promise<IncomingMessage> {
+export async function sendBytes(profile: Target, request: BytesRequest): Promise<IncomingMessage> {
   const url = new URL(profile.server + request.path);
   const isTls = url.protocol === "https:";
   const response = await new Promise<IncomingMessage>((resolve, reject) => {

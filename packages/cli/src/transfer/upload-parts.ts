@@ -111,6 +111,13 @@ async function abort(session: Session, uploadId: string): Promise<void> {
   await session.drive.abortUpload({ uploadId }).catch(ignoreHoldfastError);
 }
 
+/** Deletes the parts of an interrupted upload that nobody will resume. */
+export async function abandonUpload({ session, memory }: Upload): Promise<void> {
+  const uploadId = await memory?.recall();
+  await memory?.forget();
+  if (uploadId !== undefined) await abort(session, uploadId);
+}
+
 async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
   const { session, target, memory } = work;
   const uploadId = randomBytes(16).toString("hex");
