@@ -1,8 +1,8 @@
-import { backOffMs, isHoldfastError, minuteMs, secondMs, type HoldfastError } from "@holdfast/base";
+import { backOffMs, isHoldfastError, minuteMs, packedFileBytesMax, secondMs, type HoldfastError } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { DeletionGuard, type HeldDeletion } from "./core/deletion-guard.ts";
 import { isConflictName } from "./core/names.ts";
-import { rootId } from "./core/nodes.ts";
+import { rootId, type Side } from "./core/nodes.ts";
 import { plan, type Operation, type Plan } from "./core/plan.ts";
 import { Trees, type NodeRow } from "./core/trees.ts";
 import { LocalTrash } from "./local-trash.ts";
@@ -16,6 +16,8 @@ const saveIntervalMs = secondMs;
 const retryPauses = { minMs: 5 * secondMs, maxMs: 5 * minuteMs };
 /** This many operations fill several batched requests. The server port limits the larger transfers. */
 const concurrencyMax = 512;
+/** This many steps can start even while the transfers of an earlier pass fill all places. */
+const newStepsMin = 8;
 
 /** An operation, as the user sees it. The path of a folder ends with a slash. */
 export interface SyncStep {
@@ -72,6 +74,7 @@ export class SyncEngine {
   readonly #failures = new Map<number, Failure>();
   #position: ServerPosition | undefined;
   #isRemoteExact = false;
+  #isInterrupted = false;
   /** The monotonic time since which each synced node has been missing locally. */
   #missingSinceMs = new Map<number, number>();
   #scannedAllAtMs = -Infinity;
@@ -86,6 +89,7 @@ export class SyncEngine {
     this.#trash = new LocalTrash(ports);
     this.#operations = new Operations(this.#observation, this.#trash);
     this.#guard = new DeletionGuard(this.#observation.trees);
+    signal.addEventListener("abort", () => this.#operations.transfers.retain(new Set()), { once: true });
   }
 
   /** Whether the synced folder contains a folder with this identity. */
@@ -99,28 +103,50 @@ export class SyncEngine {
     return this.#plan().operations.map((operation) => this.#stepOf(operation));
   }
 
+  /** Scans everything without calling the server, and returns whether anything has changed that needs a pass. */
+  async rescan(): Promise<boolean> {
+    this.#observation.ports.state.requirePresent();
+    this.#trash.tidy();
+    await this.#scan("all");
+    return this.#observation.trees.unsavedIds.size > 0;
+  }
+
+  /** Ends the running pass soon, so that the next one can look at new changes. Its transfers continue meanwhile. */
+  interrupt(): void {
+    this.#isInterrupted = true;
+    this.#operations.transfers.release();
+  }
+
   /**
    * Looks at both sides, and does everything that is possible now. `changed` has the identities of the local folders to
    * scan. The failure of one item is reported in the result. Errors that concern all items are thrown, for example if the
    * server is unreachable or one of the two folders has disappeared.
    */
   async runPass(changed: ReadonlySet<string> | "all"): Promise<PassResult> {
-    const { signal } = this.#observation;
+    const [{ signal }, { transfers }] = [this.#observation, this.#operations];
     try {
       await this.#observe(changed);
+      this.#isInterrupted = false;
       this.#askAboutDeletions();
       const startedAtMs = this.#nowMs();
       const failedIds = new Set<number>();
       for (;;) {
         const planned = this.#plan();
+        transfers.retain(new Set(planned.operations.filter(isTransfer).map(({ id }) => id)));
         const held = this.#guard.listHeld(this.#nowMs());
-        const steps = planned.operations
-          .filter((one) => !failedIds.has(one.id) && this.#readyAtMs(one, held) <= startedAtMs)
-          .map((one) => this.#stepOf(one));
-        if (steps.length === 0) return this.#resultOf(planned, held);
+        const ready = planned.operations.filter(
+          (one) => !failedIds.has(one.id) && this.#readyAtMs(one, held) <= startedAtMs,
+        );
+        if (ready.length === 0 || this.#isInterrupted) return this.#resultOf(planned, held);
+        const steps = ready.map((one) => this.#stepOf(one)).sort((one, other) => rankOf(one) - rankOf(other));
         this.#listener.onPlanned?.(steps);
-        await forEachConcurrently(steps, { concurrencyMax, signal }, async (step) => {
-          if (!(await this.#run(step))) failedIds.add(step.operation.id);
+        // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
+        const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
+          transfers.isRunning(operation.id) ? "running" : "new",
+        );
+        const limits = { concurrencyMax: Math.max(concurrencyMax, running.length + newStepsMin), signal };
+        await forEachConcurrently([...running, ...others], limits, async (step) => {
+          if (!this.#isInterrupted && !(await this.#run(step))) failedIds.add(step.operation.id);
         });
       }
     } finally {
@@ -150,8 +176,13 @@ export class SyncEngine {
     scansAll ||= [...this.#missingSinceMs.values()].some(
       (sinceMs) => sinceMs + absenceMs <= nowMs && sinceMs + absenceMs > this.#scannedAllAtMs,
     );
-    await scanLocal(this.#observation, scansAll ? "all" : changed);
-    if (scansAll) this.#scannedAllAtMs = nowMs;
+    await this.#scan(scansAll ? "all" : changed);
+  }
+
+  async #scan(changed: ReadonlySet<string> | "all"): Promise<void> {
+    const [{ trees }, startedAtMs] = [this.#observation, this.#nowMs()];
+    await scanLocal(this.#observation, changed);
+    if (changed === "all") this.#scannedAllAtMs = startedAtMs;
     const sinceMsOf = (id: number): number => this.#missingSinceMs.get(id) ?? this.#nowMs();
     this.#missingSinceMs = new Map(trees.missingOn("local").map(({ id }) => [id, sinceMsOf(id)]));
   }
@@ -181,7 +212,7 @@ export class SyncEngine {
     return Math.max(confirmedAtMs, this.#nowMs() + 1);
   }
 
-  /** Returns whether the step has succeeded. */
+  /** Returns false if the step has failed. */
   async #run(step: SyncStep): Promise<boolean> {
     const { operation } = step;
     try {
@@ -194,6 +225,7 @@ export class SyncEngine {
       this.#noteFailure(operation.id, error);
       return false;
     }
+    if (this.#operations.transfers.isRunning(operation.id)) return true;
     this.#failures.delete(operation.id);
     this.#listener.onDone?.(step);
     if (this.#nowMs() - this.#savedAtMs >= saveIntervalMs) await this.#save();
@@ -247,8 +279,7 @@ export class SyncEngine {
 
   #stepOf(operation: Operation): SyncStep {
     const { local, remote } = this.#observation.trees.rowOf(operation.id);
-    const isTransfer = operation.kind === "create" || operation.kind === "update";
-    const source = isTransfer ? (operation.side === "local" ? remote : local) : undefined;
+    const source = isTransfer(operation) ? (operation.side === "local" ? remote : local) : undefined;
     const prefersRemote = "side" in operation && operation.side === "local" && operation.kind === "move";
     return { operation, path: this.#pathOf(operation.id, prefersRemote), sizeBytes: source?.sizeBytes ?? 0 };
   }
@@ -281,6 +312,15 @@ export class SyncEngine {
   #nowMs(): number {
     return this.#observation.ports.clock.monotonicMs();
   }
+}
+
+/** Large files go last. All other steps keep their order, so that a batch touches few folders. */
+function rankOf({ sizeBytes }: SyncStep): number {
+  return Math.max(sizeBytes, packedFileBytesMax);
+}
+
+function isTransfer(operation: Operation): operation is Operation & { readonly side: Side } {
+  return operation.kind === "create" || operation.kind === "update";
 }
 
 function concernsAll(error: HoldfastError): boolean {

@@ -3,13 +3,14 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { applyScan, type ScannedItem } from "./core/identify.ts";
 import { stateFolderName } from "./core/names.ts";
-import { rootId, type RemoteNode, type Side } from "./core/nodes.ts";
+import { rootId, type LocalNode, type RemoteNode, type Side } from "./core/nodes.ts";
 import type { Trees } from "./core/trees.ts";
 import type { DiskItem, RemoteItem, RemoteRoot, SyncPorts } from "./ports.ts";
 
 /** The coarsest file times, those of FAT, have steps of two seconds. */
 const racyMs = 2000;
 const concurrencyMax = 8;
+const comparedFields = ["identity", "stamp", "name", "diskName", "isExecutable"] as const;
 /** These files are neither synced nor a reason to keep their folder. */
 const disposableNames: ReadonlySet<string> = new Set([".DS_Store", "Thumbs.db"]);
 
@@ -58,15 +59,19 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
   const found: Found[] = [
     { item: scanned({ ...root, name: "" }, undefined), path: "", diskPath: "", scansAll: changed === "all" },
   ];
-  const unhashed: Found[] = [];
+  const [unhashed, unchangedIds]: [Found[], number[]] = [[], []];
   for (const one of found) {
     const { item, scansAll } = one;
     if (item.isSkipped || item.problem !== undefined) continue;
     const node = trees.local.withIdentity(item.identity);
     const known = node?.isSkipped || node?.problem !== undefined ? undefined : node;
     if (item.kind !== "file") {
-      if (scansAll || known === undefined || revisitedIds.has(known.id))
-        for (const child of listFolder(ports, { ...one, scansAll: scansAll || known === undefined })) found.push(child);
+      if (!scansAll && known !== undefined && !revisitedIds.has(known.id)) continue;
+      for (const child of listFolder(ports, { ...one, scansAll: scansAll || known === undefined })) {
+        const before = known && trees.local.at({ parentId: known.id, name: child.item.name });
+        if (before !== undefined && isUnchangedFile(child.item, before)) unchangedIds.push(before.id);
+        else found.push(child);
+      }
     } else if (known?.stamp === item.stamp && !known.isRacy) item.content = known.content;
     else unhashed.push(one);
   }
@@ -79,7 +84,15 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
   applyScan(
     trees,
     found.map(({ item }) => item),
+    unchangedIds,
   );
+}
+
+/** Most files are unchanged, so a scan of 100,000 files does not hold them all a second time. */
+function isUnchangedFile(item: ScannedItem, before: LocalNode): boolean {
+  const isPlain = (one: ScannedItem | LocalNode): boolean =>
+    one.kind === "file" && !one.isSkipped && !one.isRacy && one.problem === undefined;
+  return isPlain(item) && isPlain(before) && comparedFields.every((field) => item[field] === before[field]);
 }
 
 function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPath, scansAll }: Found): Found[] {
@@ -87,9 +100,14 @@ function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPa
     const children = disk.list(diskPath, folder.identity).filter(isVisible);
     folder.isListed = true;
     return children.map((child) => {
-      const paths = { path: joinPath(path, child.name), diskPath: joinPath(diskPath, child.diskName) };
-      const isSkipped = isIgnored(paths.path, child.kind === "folder" ? "folder" : "file") || undefined;
-      return { item: { ...scanned(child, folder), isSkipped }, ...paths, scansAll };
+      const childPath = joinPath(path, child.name);
+      const isSkipped = isIgnored(childPath, child.kind === "folder" ? "folder" : "file") || undefined;
+      return {
+        item: scanned(child, folder, isSkipped),
+        path: childPath,
+        diskPath: joinPath(diskPath, child.diskName),
+        scansAll,
+      };
     });
   } catch (error) {
     if (folder.parent === undefined) throw error;
@@ -98,10 +116,25 @@ function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPa
   }
 }
 
-function scanned(item: DiskItem, parent: ScannedItem | undefined): Scanned {
+function scanned(item: DiskItem, parent: ScannedItem | undefined, isSkipped?: true): Scanned {
+  const { name, diskName, kind, identity, isExecutable, problem } = item;
   // A folder's own times change with its contents, and mean nothing here.
-  const times = item.kind === "file" ? {} : { stamp: "", sizeBytes: 0, modifiedAtMs: 0 };
-  return { ...item, ...times, parent, content: "", isListed: false };
+  const { stamp, sizeBytes, modifiedAtMs } = kind === "file" ? item : { stamp: "", sizeBytes: 0, modifiedAtMs: 0 };
+  return {
+    name,
+    diskName,
+    kind,
+    identity,
+    stamp,
+    sizeBytes,
+    modifiedAtMs,
+    isExecutable,
+    problem,
+    parent,
+    isSkipped,
+    content: "",
+    isListed: false,
+  };
 }
 
 function noteProblem(item: Scanned, error: unknown): string {

@@ -6,6 +6,7 @@ import type { Trees } from "./core/trees.ts";
 import type { LocalTrash } from "./local-trash.ts";
 import { isRacy, isVisible, joinPath, type Observation } from "./observe.ts";
 import type { DiskItem, LocalFile, RemotePlace, SyncPorts } from "./ports.ts";
+import { Transfers } from "./transfers.ts";
 
 /** Returns the error for an operation that was planned for a state that no longer exists. */
 export function changedMeanwhile(): HoldfastError {
@@ -17,6 +18,7 @@ export function changedMeanwhile(): HoldfastError {
  * it. Local paths are computed at the last moment, because other operations move folders in the meantime.
  */
 export class Operations {
+  readonly transfers = new Transfers();
   readonly #trees: Trees;
   readonly #ports: SyncPorts;
   readonly #signal: AbortSignal;
@@ -29,7 +31,10 @@ export class Operations {
     this.#trash = trash;
   }
 
-  /** Errors: those of the ports, and versionConflict if the side has changed since it was last seen. */
+  /**
+   * The operation is unfinished if its transfer is still running afterwards. Errors: those of the ports, and
+   * versionConflict if the side has changed since it was last seen.
+   */
   async run(operation: Operation): Promise<void> {
     const { id } = operation;
     switch (operation.kind) {
@@ -40,6 +45,8 @@ export class Operations {
         return this.#delete(operation.side, id);
       case "move":
         return this.#move(operation.side, id, operation.to);
+      case "chmod":
+        return this.#chmod(operation.side, id);
       case "park": {
         const node = must(this.#trees[operation.side].get(id), "a parked node exists");
         return this.#move(
@@ -69,17 +76,23 @@ export class Operations {
     if (local.kind === "folder") {
       this.#trees.remote.set({ ...(await server.createFolder(this.#remotePlace(place), this.#signal)), id, ...place });
     } else {
-      const stored = await server.upload(this.#fileOf(local), { ...this.#remotePlace(place), replaced }, this.#signal);
+      const [file, to] = [this.#fileOf(local), { ...this.#remotePlace(place), replaced }];
+      const stored = await this.transfers.run(id, {
+        key: `upload ${local.identity} ${local.stamp} ${local.content} ${replaced?.content} ${to.parent.identity} ${to.name}`,
+        run: (signal, beforeCommit) => server.upload(file, { ...to, beforeCommit }, signal),
+      });
+      if (stored === undefined) return;
       const { kind, sizeBytes, modifiedAtMs, content: sha256 } = local;
       // No revision matches -1, so the entry cannot be moved or deleted until it has been listed again.
       const unknown = { revision: -1, tag: "" };
-      this.#trees.remote.set({ id, ...place, kind, sizeBytes, modifiedAtMs, sha256, ...unknown, ...stored });
+      const fields = { kind, sizeBytes, modifiedAtMs, sha256, isExecutable: (replaced ?? local).isExecutable === true };
+      this.#trees.remote.set({ id, ...place, ...fields, ...unknown, ...stored });
     }
     this.#trees.agree(id);
   }
 
   async #storeLocal(id: number): Promise<void> {
-    const { disk, server } = this.#ports;
+    const { disk } = this.#ports;
     const [remote, replaced] = [this.#remote(id), this.#trees.local.get(id)];
     const place = placeOf(replaced ?? remote);
     const diskName = replaced?.diskName ?? disk.diskNameOf(remote.name);
@@ -92,9 +105,13 @@ export class Operations {
       const isSkipped = disk.list(targetPath(), created.identity).length > 0 || undefined;
       return this.#noteStored({ ...created, id, ...place, kind: "folder", content: "", isSkipped });
     }
-    const path = this.#trash.newDownloadPath();
+    const path = await this.transfers.run(id, {
+      key: `download ${remote.identity} ${remote.content} ${replaced?.identity}`,
+      run: (signal) => this.#download(remote, replaced && this.#pathOf(id), signal),
+      discard: (unwanted) => disk.erase(unwanted),
+    });
+    if (path === undefined) return;
     try {
-      await server.download(remote, { path, basePath: replaced && this.#pathOf(id) }, this.#signal);
       const downloaded = disk.stat(path);
       if (downloaded === undefined) throw changedMeanwhile();
       const content = remote.sha256 || (await disk.hash(path, downloaded.identity, this.#signal));
@@ -110,6 +127,18 @@ export class Operations {
       this.#noteStored({ ...file, id, ...place, kind: "file", content });
     } catch (error) {
       disk.erase(path);
+      throw error;
+    }
+  }
+
+  /** Returns the path of a new file in the client's own folder. */
+  async #download(remote: RemoteNode, basePath: string | undefined, signal: AbortSignal): Promise<string> {
+    const path = this.#trash.newDownloadPath();
+    try {
+      await this.#ports.server.download(remote, { path, basePath }, signal);
+      return path;
+    } catch (error) {
+      this.#ports.disk.erase(path);
       throw error;
     }
   }
@@ -152,6 +181,19 @@ export class Operations {
       disk.list(path).filter(isVisible).length === children.length &&
       children.every((child) => this.#isAsScanned(child, joinPath(path, child.diskName)))
     );
+  }
+
+  async #chmod(side: Side, id: number): Promise<void> {
+    const [local, remote] = [this.#local(id), this.#remote(id)];
+    const isExecutable = (side === "local" ? remote : local).isExecutable === true;
+    if (side === "local") {
+      this.#ports.disk.setExecutable(this.#pathOf(id), local.identity, isExecutable);
+      this.#trees.local.set({ ...local, isExecutable });
+    } else {
+      const { revision } = await this.#ports.server.setExecutable(remote, isExecutable, this.#signal);
+      this.#trees.remote.set({ ...remote, isExecutable, revision });
+    }
+    this.#trees.agree(id);
   }
 
   async #move(side: Side, id: number, to: Place): Promise<void> {

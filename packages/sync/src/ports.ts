@@ -10,7 +10,7 @@ import type { NodeRow } from "./core/trees.ts";
 /** What the disk says about a file or folder, without following links. */
 export interface DiskItem extends Pick<
   LocalNode,
-  "name" | "diskName" | "identity" | "stamp" | "sizeBytes" | "modifiedAtMs" | "problem"
+  "name" | "diskName" | "identity" | "stamp" | "sizeBytes" | "modifiedAtMs" | "isExecutable" | "problem"
 > {
   readonly kind: "file" | "folder" | "other";
 }
@@ -28,6 +28,8 @@ export interface SyncDisk {
   /** Returns the SHA-256 of a file in hex. Errors: notFound, also if another file is at the path. */
   hash(path: string, identity: string, signal: AbortSignal): Promise<string>;
   createFolder(path: string): void;
+  /** Errors: notFound, also if another file is at the path. */
+  setExecutable(path: string, identity: string, isExecutable: boolean): void;
   /** Moves an item. Errors: nameTaken if the target exists. */
   move(fromPath: string, toPath: string): void;
   /** Deletes an item and everything in it. The engine uses this only inside its own folder. */
@@ -43,6 +45,18 @@ export type RemoteItem = Omit<RemoteNode, "id" | "parentId" | "isSkipped">;
 export interface RemotePlace {
   readonly parent: RemoteItem;
   readonly name: string;
+}
+
+export interface UploadPlace extends RemotePlace {
+  readonly replaced: RemoteItem | undefined;
+  /** The upload must await this before the request that stores the file, and before its last check of the stamp. */
+  readonly beforeCommit: () => Promise<void>;
+}
+
+export interface DownloadPlace {
+  readonly path: string;
+  /** The file that the download will replace. Its content may be reused, and its permissions are kept. */
+  readonly basePath: string | undefined;
 }
 
 export interface RemoteRoot extends RemoteItem {
@@ -63,19 +77,12 @@ export interface SyncServer {
   contains(entryId: string, signal: AbortSignal): Promise<boolean>;
   createFolder(place: RemotePlace, signal: AbortSignal): Promise<RemoteItem>;
   move(item: RemoteItem, to: RemotePlace, signal: AbortSignal): Promise<RemoteItem>;
+  setExecutable(item: RemoteItem, isExecutable: boolean, signal: AbortSignal): Promise<RemoteItem>;
   trash(item: RemoteItem, signal: AbortSignal): Promise<void>;
-  /** Stores a file if its stamp stays the same. It replaces only the version of `replaced`. */
-  upload(
-    file: LocalFile,
-    to: RemotePlace & { readonly replaced: RemoteItem | undefined },
-    signal: AbortSignal,
-  ): Promise<Pick<RemoteItem, "identity" | "content">>;
-  /** Writes a verified and durable copy of a version to a new local file. It may reuse the content of `basePath`. */
-  download(
-    item: RemoteItem,
-    to: { readonly path: string; readonly basePath: string | undefined },
-    signal: AbortSignal,
-  ): Promise<void>;
+  /** Stores a file if its stamp stays the same. It replaces only the version of `replaced`, whose executable bit stays. */
+  upload(file: LocalFile, to: UploadPlace, signal: AbortSignal): Promise<Pick<RemoteItem, "identity" | "content">>;
+  /** Writes a verified and durable copy of a version to a new local file. */
+  download(item: RemoteItem, to: DownloadPlace, signal: AbortSignal): Promise<void>;
   /** Returns the id of a version that has the same content as the local file, and prefers the current one. */
   findVersion(item: RemoteItem, file: LocalFile, signal: AbortSignal): Promise<string | undefined>;
 }

@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import {
   appendFileSync,
+  chmodSync,
   closeSync,
   cpSync,
   mkdirSync,
@@ -296,4 +297,54 @@ test("without --once, changes arrive as they happen, also in a folder that has b
   rmSync(one.at("c/b/new/file"));
   await expect.poll(() => other.files()).toEqual({ "c/b/file": "2" });
   await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+});
+
+test("the executable bit travels with a new file and on its own, and an edit keeps it", async () => {
+  const [one, other] = await laptopsWith({ later: "1" });
+  writeFileSync(one.at("script"), "1", { mode: 0o755 });
+  chmodSync(one.at("later"), 0o755);
+  other.write({ later: "2" });
+  await syncInTurn(other, one, other);
+  const bits = () =>
+    [one, other].flatMap((laptop) => ["script", "later"].map((name) => statSync(laptop.at(name)).mode & 0o100));
+  expect([bits(), one.files()]).toEqual([[0o100, 0o100, 0o100, 0o100], { script: "1", later: "2" }]);
+  chmodSync(other.at("script"), 0o644);
+  await syncInTurn(other, one);
+  expect(bits()).toEqual([0, 0o100, 0, 0o100]);
+});
+
+test("a save arrives while a large upload is stalled, and that upload then finishes", async () => {
+  const [one, other] = await laptopsWith({});
+  const [stalled, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const partUrls: string[] = [];
+  proxy.intercept = async (url) => {
+    if (!url.includes("/parts/")) return;
+    if (partUrls.push(url) > 1) stalled.resolve();
+    if (partUrls.length > 1) await released.promise;
+  };
+  onTestFinished(() => void (proxy.intercept = () => undefined));
+  one.write({ video: Buffer.alloc(9_000_000, "video") });
+  for (const laptop of [one, other]) laptop.startSyncing();
+  await stalled.promise;
+  one.write({ note: "1" });
+  await expect.poll(() => other.files(), { timeout: 30_000 }).toEqual({ note: "1" });
+  expect((await one.run(syncStatus)).text).toMatch(/not up to date/);
+  released.resolve();
+  await expect.poll(() => other.files()["video"]?.length, { timeout: 30_000 }).toBe(9_000_000);
+  expect(partUrls).toEqual([...new Set(partUrls)]);
+});
+
+test.each([
+  ["intact", 0, 4_000_000],
+  ["damaged", 1, 14_000_000],
+])("a download continues after a restart, and its beginning may be %s", async (_what, flipped, bytesMax) => {
+  const [one, other] = await laptopsWith({});
+  const content = randomBytes(9_000_000);
+  one.write({ large: content });
+  await syncInTurn(one);
+  const { entry } = await drive.getEntry({ path: `${one.remote}/large` });
+  const beginning = content.subarray(0, 6_000_000).map((byte, at) => (at === 0 ? byte ^ flipped : byte));
+  other.write({ [`.holdfast/partial/${entry?.entryId}-${entry?.versionId}`]: Buffer.from(beginning) });
+  const { bytes } = await proxy.measure(() => other.syncOnce().then(() => syncInTurn(other)));
+  expect([readFileSync(other.at("large")).equals(content), bytes < bytesMax]).toEqual([true, true]);
 });

@@ -1,45 +1,72 @@
+import { existsSync } from "node:fs";
 import { mkdir, realpath } from "node:fs/promises";
-import { HoldfastError, isSystemError } from "@holdfast/base";
-import { defineCommand, type Command } from "../command.ts";
-import { exitCodes, ExitSignal } from "../exit-code.ts";
+import path from "node:path";
+import { formatBytes, HoldfastError, ignoringKinds, must, quoteForShell } from "@holdfast/base";
+import { stateFolderName } from "@holdfast/sync";
+import { defineCommand, type Command, type CommandContext } from "../command.ts";
+import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
 import { locally } from "../local/local-failure.ts";
-import { formatTime } from "../output.ts";
-import { folderAt, remoteFolderPath } from "../remote-path.ts";
-import { openSession } from "../session.ts";
-import { describeAttention, findSyncedFolder, readStatus, writeAnswer } from "../sync/status-file.ts";
-import type { StoredStatus } from "../sync/status-file.ts";
+import { formatDuration, formatTime, withOwnCommands } from "../output.ts";
+import { loadAddedFolders, loadProfile, type AddedFolder } from "../profile.ts";
+import { folderAt, remoteFolderPath, splitPath } from "../remote-path.ts";
+import { openSession, type Session } from "../session.ts";
+import { DeviceReporter } from "../sync/device-report.ts";
+import { describeAttention, findSyncedFolder, isSyncing, missingFolderMessage } from "../sync/status-file.ts";
+import { readStatus, writeAnswer, type StoredStatus } from "../sync/status-file.ts";
+import { sendChange } from "../transfer/retry.ts";
 import { localFolder, remoteText } from "../values.ts";
+
+/** The two folders of `sync` and `sync add`. */
+export const pairArguments = {
+  local: { value: { ...localFolder, name: "LOCAL" }, help: "the folder on this computer" },
+  remote: {
+    value: { ...remoteFolderPath, name: "REMOTE" },
+    help: "the folder on the server; one of the two must exist",
+  },
+} as const;
+
+/** The option `--exclude` of `sync` and `sync add`. */
+export const excludeOption = {
+  value: remoteText,
+  isRepeated: true,
+  help: "a subfolder or file that is left alone on both sides",
+} as const;
 
 export const sync = defineCommand({
   name: "sync",
   summary: "keep a local folder and a remote folder equal",
   details:
-    "Changes travel in both directions until you press Ctrl+C. If a file has changed on both sides, the local one becomes a conflicted copy. Replaced and deleted files stay in LOCAL/.holdfast/trash for 30 days. Patterns in LOCAL/.holdfastignore are not synced.",
+    "Changes travel in both directions until you press Ctrl+C. If a file has changed on both sides, the local one becomes a conflicted copy. Replaced and deleted files stay in LOCAL/.holdfast/trash for 30 days. Patterns in LOCAL/.holdfastignore are not synced. Without arguments, the command syncs the folders that `holdfast sync add` has set up.",
   arguments: {
-    local: { value: { ...localFolder, name: "LOCAL" }, help: "the local folder, which is created if necessary" },
-    remote: { value: { ...remoteFolderPath, name: "REMOTE" }, help: "an existing folder on the server" },
+    local: { ...pairArguments.local, isOptional: true },
+    remote: { ...pairArguments.remote, isOptional: true },
   },
   options: {
     once: { help: "exit when the folders are equal, or with code 8 if some items cannot be synced" },
     dryRun: { help: "only list the first steps; a new folder stands for everything in it" },
-    exclude: { value: remoteText, isRepeated: true, help: "a subfolder or file that is left alone on both sides" },
+    exclude: excludeOption,
   },
   examples: ["holdfast sync ~/Holdfast /", "holdfast sync work /Work --once --exclude Archive"],
-  async run({ local, remote: path, once, dryRun, exclude: excluded }, context) {
-    const session = await openSession();
-    const { entryId } = await folderAt(session, path);
-    const root = await locally(local, "written", async () => {
-      await mkdir(local, { recursive: true });
-      return realpath(local);
-    });
+  async run({ local, remote, once, dryRun, exclude: excluded }, context) {
+    if (local === undefined || remote === undefined) {
+      const isBare = local === undefined && !once && !dryRun && excluded.length === 0;
+      if (!isBare || (await loadAddedFolders()).length === 0)
+        throw new UsageError("Name a local and a remote folder, as in: holdfast sync ~/Holdfast /");
+      return (await import("../sync/added-folders.ts")).syncAddedFolders(context);
+    }
+    const session = await openSession(once ? undefined : await loadProfile());
+    const { root, remoteId } = await openFolders(session, { local, remote, dryRun }, context);
     const { SyncedFolder } = await import("../sync/synced-folder.ts");
-    using folder = new SyncedFolder({ session, root, remote: { path, entryId }, excluded }, context);
+    using reporter = new DeviceReporter(session.devices);
+    const shown = { remotePath: remote, sharesOutput: false, reporter };
+    using folder = new SyncedFolder({ session, root, remoteId, excluded, ...shown }, context);
     if (dryRun) return await folder.preview();
     if (!once) {
-      context.output.note(`Keeping ${root} equal to ${path}. Press Ctrl+C to stop.`);
+      context.output.note(`Keeping ${root} equal to ${remote}. Press Ctrl+C to stop.`);
       return await folder.syncContinuously();
     }
     const status = await folder.syncOnce();
+    await reporter.flush();
     const document = { messageType: "summary", ...status };
     if (!status.isUpToDate) throw new ExitSignal(exitCodes.partial, "Some items are not synced.", document);
     context.output.record(document);
@@ -47,27 +74,51 @@ export const sync = defineCommand({
   },
 });
 
+/**
+ * Finds both folders, and creates the one that is missing. The remote folder is not created for a local one that has
+ * been synced before, because somebody must then have moved or deleted it. Errors: notFound, and those of the disk.
+ */
+export async function openFolders(
+  session: Session,
+  { local, remote, dryRun }: { readonly local: string; readonly remote: string; readonly dryRun?: boolean },
+  { output, signal }: CommandContext,
+): Promise<{ readonly root: string; readonly remoteId: bigint }> {
+  const mayCreate = !dryRun && existsSync(local) && readStatus(local) === undefined;
+  let entry = await (mayCreate
+    ? folderAt(session, remote).catch(ignoringKinds("notFound"))
+    : folderAt(session, remote));
+  const root = await locally(local, "written", async () => {
+    await mkdir(local, { recursive: true });
+    return realpath(local);
+  });
+  if (entry === undefined) {
+    const { folder, name } = splitPath(remote);
+    const parentId = (await folderAt(session, folder)).entryId;
+    entry = (await sendChange(session.drive.createFolder, { parentId, name }, signal)).entry;
+    output.note(`The folder ${remote} was created on the server.`);
+  }
+  return { root, remoteId: must(entry, "the answer has the new folder").entryId };
+}
+
 const folderArgument = {
   local: { value: localFolder, isOptional: true, help: "the synced folder; by default, the one that you are in" },
 } as const;
 
 export const syncStatus = defineCommand({
   name: "sync status",
-  summary: "show whether a synced folder is up to date, and what needs your attention",
+  summary: "show whether your folders are up to date, and what needs your attention",
+  details: "Outside a synced folder, the command shows all folders that `holdfast sync add` has set up.",
   arguments: folderArgument,
-  examples: ["holdfast sync status ~/Holdfast"],
-  async run({ local = "." }, { output }) {
-    const { root, status } = statusOf(local);
-    const { remote, isUpToDate, sinceMs, error, stuck, conflicts, held } = status;
-    const isRunning = isAlive(status.pid);
-    output.document({ local: root, remote, isRunning, isUpToDate, sinceMs, error, stuck, conflicts, held });
-    const state = isUpToDate ? "up to date" : "not up to date";
-    output.line(
-      isRunning
-        ? `${root} is syncing with ${remote}, and is ${state}.`
-        : `${root} is not syncing now. It was ${state} with ${remote} at ${formatTime(sinceMs)}.`,
-    );
-    for (const line of [...(error === undefined ? [] : [error]), ...describeAttention(status)]) output.line(line);
+  examples: ["holdfast sync status", "holdfast sync status ~/Holdfast --json"],
+  async run({ local }, { output }) {
+    const folders = await chooseFolders(local);
+    output.document({
+      folders: folders.map(({ root, status, added }) => {
+        const { pid: _pid, ...fields } = status ?? { remote: added?.remotePath, pid: undefined };
+        return { local: root, isRunning: isSyncing(status), isUpToDate: false, ...fields };
+      }),
+    });
+    for (const line of folders.flatMap(describeFolder)) output.line(withOwnCommands(line));
   },
 });
 
@@ -82,28 +133,63 @@ function answerCommand(choice: "confirm" | "restore", summary: string): Command 
     summary,
     arguments: folderArgument,
     examples: [`holdfast sync ${choice} ~/Holdfast`],
-    async run({ local = "." }, { output }) {
-      const { root, status } = statusOf(local);
-      if (status.held.length === 0) throw new HoldfastError("precondition", `No deletion is waiting in ${root}.`);
+    async run({ local }, { output }) {
+      const [waiting, another] = (await chooseFolders(local)).filter(({ status }) => status?.held[0] !== undefined);
+      if (waiting?.status === undefined) throw new HoldfastError("precondition", "No deletion is waiting.");
+      if (another !== undefined) throw new UsageError("Deletions are waiting in several folders. Name one of them.");
+      const { root, status } = waiting;
       await locally(root, "written", async () => writeAnswer(root, { choice, held: status.held }));
-      const when = isAlive(status.pid) ? "in a few seconds" : "when you next run `holdfast sync`";
+      const when = isSyncing(status) ? "in a few seconds" : "when you next run `holdfast sync`";
       output.document({ local: root, choice });
-      output.line(`The files will be ${choice === "confirm" ? "deleted" : "restored"} ${when}.`);
+      output.line(withOwnCommands(`The files will be ${choice === "confirm" ? "deleted" : "restored"} ${when}.`));
     },
   });
 }
 
-function statusOf(local: string): { readonly root: string; readonly status: StoredStatus } {
-  const root = findSyncedFolder(local);
-  const status = readStatus(root);
-  if (status !== undefined) return { root, status };
-  throw new HoldfastError("precondition", `The status of ${root} is unknown until the next \`holdfast sync\`.`);
+interface ChosenFolder {
+  readonly root: string;
+  readonly status: StoredStatus | undefined;
+  readonly added: AddedFolder | undefined;
 }
 
-function isAlive(pid: number | undefined): boolean {
-  try {
-    return pid !== undefined && process.kill(pid, 0);
-  } catch (error) {
-    return isSystemError(error) && error.code === "EPERM";
+/** Returns the synced folder that contains `local` or the working directory, or else all added folders. */
+async function chooseFolders(local: string | undefined): Promise<ChosenFolder[]> {
+  const [added, start] = [await loadAddedFolders(), path.resolve(local ?? ".")];
+  const found = findSyncedFolder(start);
+  const roots = found ? [found] : added.map(({ root }) => root).filter((root) => local === undefined || root === start);
+  if (roots.length === 0)
+    throw new HoldfastError("notFound", `${start} is not a synced folder. Run: holdfast sync add LOCAL REMOTE`);
+  return roots.map((root) => ({ root, status: readStatus(root), added: added.find((one) => one.root === root) }));
+}
+
+function describeFolder({ root, status, added }: ChosenFolder): string[] {
+  if (status === undefined) {
+    const isPresent = existsSync(path.join(root, stateFolderName));
+    return [
+      `${root}: ${isPresent ? "The status is unknown, because syncing has not begun yet." : missingFolderMessage}`,
+    ];
   }
+  const { remote, isUpToDate, sinceMs, error, progress } = status;
+  const state = isUpToDate ? "up to date" : "not up to date";
+  const lines = [
+    isSyncing(status)
+      ? `${root} is syncing with ${remote}, and is ${state}.`
+      : `${root} is not syncing now. It was ${state} with ${remote} at ${formatTime(sinceMs)}.`,
+  ];
+  if (progress !== undefined && isSyncing(status)) {
+    const { filesDone, filesTotal, bytesDone, bytesTotal, secondsLeft } = progress;
+    const left = secondsLeft === undefined ? "" : `, ${formatDuration(secondsLeft)} left`;
+    lines.push(
+      `progress: ${filesDone} of ${filesTotal} files, ${formatBytes(bytesDone)} of ${formatBytes(bytesTotal)}${left}`,
+    );
+  }
+  if (error?.kind === "unauthenticated" && added !== undefined) {
+    const words = [root, added.remotePath, ...added.excluded.flatMap((one) => ["--exclude", one])];
+    lines.push(
+      `error: This computer was signed out. To continue, run: holdfast sync add ${words.map(quoteForShell).join(" ")}`,
+    );
+  } else if (error !== undefined) lines.push(`error: ${error.message}`);
+  else if (added !== undefined && !isSyncing(status))
+    lines.push("Syncing starts at your next login, or with `holdfast sync`.");
+  return [...lines, ...describeAttention(status)];
 }

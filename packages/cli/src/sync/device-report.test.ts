@@ -19,7 +19,7 @@ test("the report is the sum of all folders", async () => {
   const { reporter, reports } = start();
   reporter.note("a", { ...upToDate, conflicts: ["x", "y"] });
   reporter.note("b", { ...syncing, stuck: [{ path: "z", reason: "" }], held: [{ side: "local", fileCount: 30 }] });
-  reporter.note("c", { ...syncing, error: "The disk is full." });
+  reporter.note("c", { ...syncing, error: { kind: "noSpace", message: "The disk is full." } });
   await reporter.flush();
   expect(reports()).toEqual([{ isUpToDate: false, stuckCount: 2, conflictCount: 2, heldFileCount: 30 }]);
 });

@@ -1,6 +1,7 @@
 import { backOffMs, hourMs, ignoreHoldfastError, minuteMs, secondMs, sumOf } from "@holdfast/base";
 import type { SyncStatus } from "@holdfast/sync";
 import type { Session } from "../session.ts";
+import type { SyncError } from "./status-file.ts";
 
 /** A state is reported once it has lasted this long. An ordinary save is synced sooner, and so is never reported. */
 const delayMs = 30 * secondMs;
@@ -8,12 +9,12 @@ const timeoutMs = 10 * secondMs;
 const retryPauses = { minMs: minuteMs, maxMs: hourMs };
 
 /** A folder's status. An `error` that stops the whole folder counts as one stuck item. */
-type FolderStatus = SyncStatus & { readonly error?: string | undefined };
+type NotedStatus = SyncStatus & { readonly error?: SyncError | undefined };
 
 /** Tells the server the state of all synced folders together. A report that fails never affects the sync. */
 export class DeviceReporter implements Disposable {
   readonly #devices: Pick<Session["devices"], "reportDevice">;
-  readonly #statuses = new Map<string, FolderStatus>();
+  readonly #statuses = new Map<string, NotedStatus>();
   /** The report that the server has, as JSON. It is undefined if that is not known. */
   #storedJson: string | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -30,7 +31,7 @@ export class DeviceReporter implements Disposable {
   }
 
   /** Notes a folder's status. Note every folder when it starts, so that the device is not up to date without it. */
-  note(folderKey: string, status: FolderStatus): void {
+  note(folderKey: string, status: NotedStatus): void {
     this.#statuses.set(folderKey, status);
     this.#schedule();
   }

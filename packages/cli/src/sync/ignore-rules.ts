@@ -12,12 +12,16 @@ const builtInPatterns = [
   ["/System Volume Information"],
 ].flat();
 
+/** `ignore` 7.0 remembers every path that it was asked about, so its patterns are compiled again after this many. */
+const rememberedPathsMax = 10_000;
+
 /** Decides which paths are not synced: built-in patterns, those of `.holdfastignore`, and the excluded paths. */
 export class IgnoreRules {
   readonly #file: string;
   readonly #excluded: readonly string[];
   #text: string | undefined;
   #patterns = ignore();
+  #askedCount = 0;
 
   /** The excluded paths are relative to the synced folder. */
   constructor(root: string, excluded: readonly string[]) {
@@ -30,15 +34,22 @@ export class IgnoreRules {
     const text = this.#read() ?? "";
     if (text === this.#text) return false;
     this.#text = text;
-    this.#patterns = ignore({ ignorecase: false, allowRelativePaths: true })
-      .add(builtInPatterns)
-      .add(normaliseName(text));
+    this.#compile();
     return true;
   }
 
-  readonly isIgnored: IsIgnored = (itemPath, kind) =>
-    this.#excluded.some((excluded) => `${itemPath}/`.startsWith(excluded)) ||
-    this.#patterns.ignores(kind === "folder" ? `${itemPath}/` : itemPath);
+  readonly isIgnored: IsIgnored = (itemPath, kind) => {
+    if (++this.#askedCount > rememberedPathsMax) this.#compile();
+    if (this.#excluded.some((excluded) => `${itemPath}/`.startsWith(excluded))) return true;
+    return this.#patterns.ignores(kind === "folder" ? `${itemPath}/` : itemPath);
+  };
+
+  #compile(): void {
+    this.#askedCount = 0;
+    this.#patterns = ignore({ ignorecase: false, allowRelativePaths: true })
+      .add(builtInPatterns)
+      .add(normaliseName(this.#text ?? ""));
+  }
 
   #read(): string | undefined {
     try {

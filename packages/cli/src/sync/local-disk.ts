@@ -1,19 +1,25 @@
 import { createHash, randomBytes } from "node:crypto";
 import { constants, linkSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, unlinkSync } from "node:fs";
-import type { BigIntStats } from "node:fs";
+import { chmodSync, closeSync, fchmodSync, fstatSync, openSync, readSync, type BigIntStats } from "node:fs";
 import { open } from "node:fs/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { HoldfastError, ignoreMissingFile, isSystemError, keptModifiedAtMs, mebibyte } from "@holdfast/base";
-import { nameCollisionKey } from "@holdfast/base";
+import { ignoreSystemError, nameCollisionKey } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
-import { stateFolderName, type DiskItem, type SyncDisk } from "@holdfast/sync";
-import { escapeName, escapeNameWhole, safeLocalName } from "../local/escaped-name.ts";
+import { changedMeanwhile, stateFolderName, type DiskItem, type LocalFile, type SyncDisk } from "@holdfast/sync";
+import { escapeName, escapeNameWhole, isPlainName, safeLocalName } from "../local/escaped-name.ts";
+import { executableMode, isExecutableMode } from "../local/executable.ts";
 import { localFailure, locally } from "../local/local-failure.ts";
 import { joinLocal } from "../local/walk-local.ts";
-import { stateFileName } from "./stored-state.ts";
+import { stateFileName } from "./status-file.ts";
 
 /** Node creates files with these names on Windows, but other programs can then neither open nor delete them. */
 const refusedOnWindows = /[<>:"\\|?*]|[. ]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i;
 const movedPath = `${stateFolderName}/moved`;
+/** With these flags, a read neither follows a link nor waits for the writer of a named pipe. */
+const readFlags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
+const hashBuffer = Buffer.allocUnsafe(4 * mebibyte);
+const hashesPerTurn = 100;
 
 /** Returns the `stamp` of a file. */
 export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
@@ -38,6 +44,8 @@ export class LocalDisk implements SyncDisk {
   readonly #root: Buffer;
   readonly #device: bigint;
   readonly #unflushedPaths = new Set<string>();
+  #hasExecutableBits = false;
+  #hashCount = 0;
 
   /** `root` is an absolute path without links, and must contain the state file. */
   constructor(root: string) {
@@ -45,6 +53,7 @@ export class LocalDisk implements SyncDisk {
     this.#device = lstatSync(this.#root, { bigint: true }).dev;
     const ignoresCase = this.stat(`${stateFolderName}/${stateFileName.toUpperCase()}`) !== undefined;
     this.foldName = ignoresCase ? nameCollisionKey : (name) => name;
+    this.#hasExecutableBits = keepsExecutableBit(this.absolute(`${stateFolderName}/${stateFileName}`));
   }
 
   absolute(path: string): Buffer {
@@ -54,7 +63,8 @@ export class LocalDisk implements SyncDisk {
   diskNameOf(name: string): string {
     if (process.platform === "win32" && refusedOnWindows.test(name))
       throw new HoldfastError("invalidArgument", "Windows does not allow this name. Rename the item in the web app.");
-    return safeLocalName(name).toString("latin1");
+    const diskName = safeLocalName(name).toString("latin1");
+    return diskName === name ? name : diskName;
   }
 
   stat(path: string): DiskItem | undefined {
@@ -74,37 +84,64 @@ export class LocalDisk implements SyncDisk {
         const item = info && this.#itemOf(diskName, info);
         if (item === undefined) return [];
         // As in `put`, a name that differs from a sibling only in its Unicode normalisation is escaped.
-        const normalised = Buffer.from(item.name).toString("latin1");
+        const normalised = item.name === diskName ? diskName : Buffer.from(item.name).toString("latin1");
         const isTwin = normalised !== diskName && present.has(normalised) && !item.name.includes("\u201b");
         return isTwin ? { ...item, name: escapeNameWhole(Buffer.from(diskName, "latin1")) } : item;
       });
     });
   }
 
-  hash(path: string, identity: string, signal: AbortSignal): Promise<string> {
+  async hash(path: string, identity: string, signal: AbortSignal): Promise<string> {
+    // The reads below are synchronous, so signals and timers need a turn now and then.
+    if (++this.#hashCount % hashesPerTurn === 0) await nextTurn();
     return locally(this.absolute(path), "read", async () => {
-      await using file = await this.open(path);
-      const sha256 = createHash("sha256");
-      const info = await file.stat({ bigint: true });
+      using cleanup = new DisposableStack();
+      const descriptor = cleanup.adopt(openSync(this.absolute(path), readFlags), closeSync);
+      const [info, sha256] = [fstatSync(descriptor, { bigint: true }), createHash("sha256")];
       requireIdentity(info, identity);
-      const buffer = Buffer.allocUnsafe(Math.min(Number(info.size) + 1, mebibyte));
-      for (let read = await file.read(buffer); read.bytesRead > 0; read = await file.read(buffer)) {
+      for (;;) {
         if (signal.aborted) throw new HoldfastError("cancelled", "Interrupted.");
-        sha256.update(buffer.subarray(0, read.bytesRead));
+        const readBytes = readSync(descriptor, hashBuffer);
+        sha256.update(hashBuffer.subarray(0, readBytes));
+        if (readBytes === 0) return sha256.digest("hex");
+        if (readBytes < hashBuffer.length) continue;
+        await nextTurn();
+        // A large file that is still being written would otherwise be read to its end by every scan.
+        if (stampOf(fstatSync(descriptor, { bigint: true })) !== stampOf(info)) throw changedMeanwhile();
       }
-      return sha256.digest("hex");
     });
   }
 
-  /** Opens a file for reading. It neither follows a link nor waits for the writer of a named pipe. */
+  /** Reads a whole file. Errors: versionConflict unless it still has its stamp, and those of the disk. */
+  readSmall({ path, stamp, sizeBytes }: LocalFile): Uint8Array {
+    return this.#attempt(path, "read", () => {
+      using cleanup = new DisposableStack();
+      const descriptor = cleanup.adopt(openSync(this.absolute(path), readFlags), closeSync);
+      const bytes = Buffer.allocUnsafe(sizeBytes);
+      const isWhole = readSync(descriptor, bytes) === sizeBytes;
+      if (!isWhole || stampOf(fstatSync(descriptor, { bigint: true })) !== stamp) throw changedMeanwhile();
+      return bytes;
+    });
+  }
+
   open(path: string) {
-    const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
-    return locally(this.absolute(path), "read", () => open(this.absolute(path), flags));
+    return locally(this.absolute(path), "read", () => open(this.absolute(path), readFlags));
   }
 
   createFolder(path: string): void {
     this.#createName(path, () => mkdirSync(this.absolute(path)));
     this.#noteChanged(path);
+  }
+
+  setExecutable(path: string, identity: string, isExecutable: boolean): void {
+    this.#attempt(path, "written", () => {
+      using cleanup = new DisposableStack();
+      const descriptor = cleanup.adopt(openSync(this.absolute(path), readFlags), closeSync);
+      const info = fstatSync(descriptor, { bigint: true });
+      requireIdentity(info, identity);
+      const mode = Number(info.mode) & 0o7777;
+      fchmodSync(descriptor, isExecutable ? executableMode(mode) : mode & ~0o111);
+    });
   }
 
   move(fromPath: string, toPath: string): void {
@@ -198,13 +235,14 @@ export class LocalDisk implements SyncDisk {
     const isMountPoint = kind === "folder" && info.dev !== this.#device;
     const what = isMountPoint ? "Mount points" : info.isSymbolicLink() ? "Symbolic links" : "Special files";
     return {
-      name: escapeName(Buffer.from(diskName, "latin1")),
+      name: isPlainName(diskName) ? diskName : escapeName(Buffer.from(diskName, "latin1")),
       diskName,
       kind: isMountPoint ? "other" : kind,
       identity: isMountPoint ? `device ${info.dev}` : identityOf(info),
       stamp: stampOf(info),
       sizeBytes: Number(info.size),
       modifiedAtMs: keptModifiedAtMs(Number(info.mtimeMs)),
+      isExecutable: kind === "file" && this.#hasExecutableBits ? isExecutableMode(Number(info.mode)) : undefined,
       problem:
         isMountPoint || kind === "other" ? `${what} are not synced. Add this one to .holdfastignore.` : undefined,
     };
@@ -216,6 +254,18 @@ export class LocalDisk implements SyncDisk {
     } catch (thrown) {
       throw localFailure(thrown, this.absolute(path), verb);
     }
+  }
+}
+
+/** Tries both values on a file of our own, because FAT and some network disks show the same mode for every file. */
+function keepsExecutableBit(ownFile: Buffer): boolean {
+  try {
+    return [0o700, 0o600].every((mode) => {
+      chmodSync(ownFile, mode);
+      return (lstatSync(ownFile).mode & 0o700) === mode;
+    });
+  } catch (error) {
+    return ignoreSystemError(error) ?? false;
   }
 }
 

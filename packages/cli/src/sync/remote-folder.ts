@@ -1,31 +1,45 @@
-import { open, stat, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { create } from "@bufbuild/protobuf";
 import { encodeFileTime, HoldfastError, ignoringKinds, modifiedTimeOf, must } from "@holdfast/base";
-import { packedFileBytesMax, toHex } from "@holdfast/base";
+import { isHoldfastError, mebibyte, packedFileBytesMax, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
-import { createLimit } from "@holdfast/runtime";
+import { createLimit, type Limit } from "@holdfast/runtime";
 import { changedMeanwhile } from "@holdfast/sync";
-import type { LocalFile, RemoteItem, RemotePlace, RemoteRoot, SyncServer } from "@holdfast/sync";
-import { fileTime } from "../local/file-time.ts";
+import type {
+  DownloadPlace,
+  LocalFile,
+  RemoteItem,
+  RemotePlace,
+  RemoteRoot,
+  SyncServer,
+  UploadPlace,
+} from "@holdfast/sync";
 import { locally } from "../local/local-failure.ts";
 import type { FileProgress } from "../progress.ts";
 import { childrenOf, isFolder } from "../remote-path.ts";
 import type { Session } from "../session.ts";
-import { readerOfFile, readRange } from "../transfer/byte-reader.ts";
-import { contentOf, writeContent } from "../transfer/download-file.ts";
+import { readerOfFile } from "../transfer/byte-reader.ts";
+import { contentOf } from "../transfer/download-file.ts";
 import { FinalError, newRequestId, sendChange, withRetries } from "../transfer/retry.ts";
 import { hasSameContent } from "../transfer/same-content.ts";
 import { SmallDownloads, SmallFiles } from "../transfer/small-files.ts";
 import { findDelta } from "../transfer/upload-delta.ts";
 import { upload } from "../transfer/upload-file.ts";
 import { openUploadMemory } from "../transfer/upload-memory.ts";
-import type { StoredVersion, UploadTarget } from "../transfer/upload-parts.ts";
+import { abandonUpload, type StoredVersion, type UploadTarget } from "../transfer/upload-parts.ts";
 import { filesInFlightMax } from "../transfer/upload-tree.ts";
 import { stampOf, type LocalDisk } from "./local-disk.ts";
+import { writeDownload } from "./write-download.ts";
 
 /** A local file is compared with at most this many versions of its size. */
 const comparedVersionsMax = 10;
+/** Files of similar size share a queue, so that a document never waits for a video. */
+const sizeClasses = [
+  { sizeBytesMax: mebibyte, concurrencyMax: filesInFlightMax },
+  { sizeBytesMax: 8 * mebibyte, concurrencyMax: 4 },
+  { sizeBytesMax: Infinity, concurrencyMax: 2 },
+];
 
 export interface RemoteFolderOptions {
   readonly session: Session;
@@ -41,8 +55,9 @@ export class RemoteFolder implements SyncServer {
   readonly #options: RemoteFolderOptions;
   readonly #smallUploads: SmallFiles;
   readonly #smallDownloads: SmallDownloads;
-  /** Limits the open files, and the requests outside batches. */
+  /** Limits the requests outside batches. No upload waits for `beforeCommit` while it holds one of these places. */
   readonly #limit = createLimit(filesInFlightMax);
+  readonly #queues = sizeClasses.map((one) => ({ ...one, limit: createLimit(one.concurrencyMax) }));
 
   constructor(options: RemoteFolderOptions) {
     this.#options = options;
@@ -93,70 +108,78 @@ export class RemoteFolder implements SyncServer {
     return itemOf(must(entry, "the answer has the moved entry"));
   }
 
+  async setExecutable(item: RemoteItem, isExecutable: boolean, signal: AbortSignal): Promise<RemoteItem> {
+    const request = { ...conditionOf(item), isExecutable };
+    const send = () => sendChange(this.#options.session.transfers.setExecutable, request, signal);
+    return itemOf(must((await this.#limit(send, signal)).entry, "the answer has the changed entry"));
+  }
+
   async trash(item: RemoteItem, signal: AbortSignal): Promise<void> {
     const request = { ...conditionOf(item), ifTag: item.tag };
     await this.#limit(() => sendChange(this.#options.session.drive.trashEntry, request, signal), signal);
   }
 
-  async upload(file: LocalFile, to: Parameters<SyncServer["upload"]>[1], signal: AbortSignal) {
+  async upload(file: LocalFile, to: UploadPlace, signal: AbortSignal) {
     const target: UploadTarget = {
       requestId: newRequestId(),
       parentId: BigInt(to.parent.identity),
       name: to.name,
       signal,
-      ...(to.replaced ? { conflict: "replace", ifVersionId: BigInt(to.replaced.content) } : { conflict: "fail" }),
+      ...(to.replaced
+        ? { conflict: "replace", ifVersionId: BigInt(to.replaced.content) }
+        : { conflict: "fail", isExecutable: file.isExecutable }),
     };
-    const { entryId, versionId } = await this.#withProgress(file, async (progress) => {
-      const isSmall = file.sizeBytes <= packedFileBytesMax;
-      const bytes = isSmall ? await this.#withFile(file, signal, (opened) => readUnchanged(opened, file)) : undefined;
-      const batched = bytes && (await this.#smallUploads.tryPutContent(bytes, file.modifiedAtMs, target));
-      if (batched !== undefined) progress.add(file.sizeBytes);
-      const work = { file, target, progress, replaced: to.replaced };
-      return batched ?? this.#withFile(file, signal, (opened) => this.#uploadAlone(opened, work));
-    });
+    const tryBatch = async (): Promise<StoredVersion | undefined> => {
+      await to.beforeCommit();
+      const bytes = this.#options.disk.readSmall(file);
+      const stored = await this.#smallUploads.tryPutContent(bytes, file.modifiedAtMs, target);
+      if (stored !== undefined) await this.#withProgress(file, async (progress) => progress.add(file.sizeBytes));
+      return stored;
+    };
+    const alone = () =>
+      this.#withFile(file, (opened) =>
+        this.#withProgress(file, (progress) => this.#uploadAlone(opened, { file, to, target, progress })),
+      );
+    const { entryId, versionId } =
+      (file.sizeBytes <= packedFileBytesMax ? await tryBatch() : undefined) ??
+      (await this.#limitFor(file)(alone, signal));
     return { identity: String(entryId), content: String(versionId) };
   }
 
-  async #uploadAlone(opened: FileHandle, { file, target, progress, replaced }: FileUpload): Promise<StoredVersion> {
+  async #uploadAlone(opened: FileHandle, { file, to, target, progress }: FileUpload): Promise<StoredVersion> {
     const { session, disk } = this.#options;
     const { sizeBytes, modifiedAtMs } = file;
     const { parentId, name, conflict, signal } = target;
     const source = disk.absolute(file.path).toString("latin1");
     const { server } = session.profile;
     const memory = openUploadMemory({ server, parentId, name, conflict, source, sizeBytes, modifiedAtMs });
-    const delta =
-      replaced && (await findDelta({ session, signal, local: { file: opened, sizeBytes } }, entryOf(replaced)));
-    const requireUnchanged = () => requireStamp(opened, file);
+    const local = { file: opened, sizeBytes };
+    const delta = to.replaced && (await findDelta({ session, signal, local }, entryOf(to.replaced)));
+    const requireUnchanged = () => to.beforeCommit().then(() => requireStamp(opened, file));
     const onStored = (bytes: number): void => progress.add(bytes);
     const work = { session, target, onStored, modifiedAtMs, memory, delta, requireUnchanged };
-    return upload(work, readerOfFile(opened, sizeBytes));
+    try {
+      return await upload(work, readerOfFile(opened, sizeBytes));
+    } catch (error) {
+      // If only this upload was cancelled, its file has changed, so its parts would merely use up the quota.
+      if (isHoldfastError(error, "cancelled") && !this.#options.signal.aborted) await abandonUpload(work);
+      throw error;
+    }
   }
 
-  download(item: RemoteItem, to: Parameters<SyncServer["download"]>[1], signal: AbortSignal): Promise<void> {
+  async download(item: RemoteItem, to: DownloadPlace, signal: AbortSignal): Promise<void> {
     const { session, disk } = this.#options;
-    const [localPath, basePath] = [
-      disk.absolute(to.path),
-      to.basePath === undefined ? undefined : disk.absolute(to.basePath),
-    ];
-    return this.#withProgress(item, async (progress) => {
-      const bytes = await this.#smallDownloads.tryGet(entryOf(item));
-      const write = async (): Promise<void> => {
-        // A private file must not become readable by others, and a program must stay executable.
-        const mode = basePath && (await stat(basePath)).mode & 0o777;
-        await using file = await open(localPath, "wx+", mode);
-        const content = { ...contentOf(session, entryOf(item)), bytes };
-        await writeContent(session, content, { localPath, basePath, progress, signal }, file);
-        await file.utimes(new Date(), fileTime(item.modifiedAtMs));
-        await file.sync();
-      };
-      await this.#limit(() => locally(basePath ?? localPath, "written", write), signal);
-    });
+    const entry = entryOf(item);
+    const bytes = item.sizeBytes === 0 ? new Uint8Array() : await this.#smallDownloads.tryGet(entry);
+    const content = { ...contentOf(session, entry), modifiedAtMs: item.modifiedAtMs, bytes };
+    const write = (progress: FileProgress) => writeDownload({ session, disk, progress, signal }, content, to);
+    await this.#limitFor(item)(() => this.#withProgress(item, write), signal);
   }
 
   findVersion(item: RemoteItem, file: LocalFile, signal: AbortSignal): Promise<string | undefined> {
     const { session, disk } = this.#options;
     const entry = entryOf(item);
-    return this.#withFile(file, signal, async (opened) => {
+    const compare = async (opened: FileHandle): Promise<string | undefined> => {
       const { versions } = await withRetries(
         () => session.drive.listVersions({ entryId: entry.entryId }, { signal }),
         signal,
@@ -174,7 +197,8 @@ export class RemoteFolder implements SyncServer {
         if (isSame) return String(versionId);
       }
       return undefined;
-    });
+    };
+    return this.#limit(() => this.#withFile(file, compare), signal);
   }
 
   /** Returns undefined if the entry does not exist, is in the trash, or is out of the user's reach. */
@@ -183,14 +207,22 @@ export class RemoteFolder implements SyncServer {
     return withRetries(ask, signal).catch(ignoringKinds("notFound"));
   }
 
-  #withFile<T>(file: LocalFile, signal: AbortSignal, work: (opened: FileHandle) => Promise<T>): Promise<T> {
+  #limitFor({ sizeBytes }: RemoteItem | LocalFile): Limit {
+    if (sizeBytes <= packedFileBytesMax) return this.#limit;
+    return must(
+      this.#queues.find(({ sizeBytesMax }) => sizeBytes <= sizeBytesMax),
+      "the last class has no limit",
+    ).limit;
+  }
+
+  #withFile<T>(file: LocalFile, work: (opened: FileHandle) => Promise<T>): Promise<T> {
     const { disk } = this.#options;
     const run = async (): Promise<T> => {
       await using opened = await disk.open(file.path);
       await requireStamp(opened, file);
       return await work(opened);
     };
-    return this.#limit(() => locally(disk.absolute(file.path), "read", run), signal);
+    return locally(disk.absolute(file.path), "read", run);
   }
 
   async #withProgress<T>(item: RemoteItem | LocalFile, work: (progress: FileProgress) => Promise<T>): Promise<T> {
@@ -209,9 +241,9 @@ export class RemoteFolder implements SyncServer {
 
 interface FileUpload {
   readonly file: LocalFile;
+  readonly to: UploadPlace;
   readonly target: UploadTarget;
   readonly progress: FileProgress;
-  readonly replaced: RemoteItem | undefined;
 }
 
 function itemOf(entry: Entry): RemoteItem {
@@ -223,15 +255,17 @@ function itemOf(entry: Entry): RemoteItem {
     content: isFile ? String(entry.versionId) : "",
     sizeBytes: Number(entry.sizeBytes),
     modifiedAtMs: isFile ? encodeFileTime(modifiedTimeOf(entry)) : 0,
+    isExecutable: isFile ? entry.isExecutable === true : undefined,
     revision: Number(entry.revision),
     tag: entry.tag,
     sha256: toHex(entry.sha256),
   };
 }
 
-function entryOf({ name, identity, content, sizeBytes, sha256 }: RemoteItem): Entry {
+function entryOf({ name, identity, content, sizeBytes, sha256, isExecutable }: RemoteItem): Entry {
   const ids = { entryId: BigInt(identity), versionId: BigInt(content) };
-  return create(EntrySchema, { ...ids, name, sizeBytes: BigInt(sizeBytes), sha256: Buffer.from(sha256, "hex") });
+  const fields = { name, sizeBytes: BigInt(sizeBytes), sha256: Buffer.from(sha256, "hex"), isExecutable };
+  return create(EntrySchema, { ...ids, ...fields });
 }
 
 function conditionOf({ identity, revision }: RemoteItem): { readonly entryId: bigint; readonly ifRevision: bigint } {
@@ -242,10 +276,4 @@ function conditionOf({ identity, revision }: RemoteItem): { readonly entryId: bi
 
 async function requireStamp(opened: FileHandle, { stamp }: LocalFile): Promise<void> {
   if (stampOf(await opened.stat({ bigint: true })) !== stamp) throw changedMeanwhile();
-}
-
-async function readUnchanged(opened: FileHandle, file: LocalFile): Promise<Uint8Array> {
-  const bytes = await readRange(opened, { offsetBytes: 0, lengthBytes: file.sizeBytes });
-  await requireStamp(opened, file);
-  return bytes;
 }

@@ -1,9 +1,17 @@
 /** The two files through which `sync status`, `sync confirm` and `sync restore` talk to the process that syncs. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { counted, HoldfastError, ignoreSystemError } from "@holdfast/base";
+import { counted, ignoreSystemError, isSystemError, type HoldfastError } from "@holdfast/base";
 import { stateFolderName, type HeldDeletion, type SyncStatus } from "@holdfast/sync";
 import { printable } from "../output.ts";
+import type { ProgressCounts } from "../progress.ts";
+
+/** The name of the database inside the state folder. */
+export const stateFileName = "state.sqlite";
+
+/** What the user is told about an added folder that has no state folder. */
+export const missingFolderMessage =
+  "The folder is missing, or its disk is not connected. Nothing is deleted meanwhile. If you have moved or emptied the folder, run `holdfast sync remove`, and then add it again.";
 
 export interface StoredStatus extends SyncStatus {
   readonly remote: string;
@@ -12,8 +20,12 @@ export interface StoredStatus extends SyncStatus {
   /** The process that is syncing, or undefined once it has stopped. */
   readonly pid: number | undefined;
   /** The error that has interrupted the last pass. */
-  readonly error: string | undefined;
+  readonly error: SyncError | undefined;
+  /** It is present while files are being transferred. */
+  readonly progress?: (ProgressCounts & { readonly secondsLeft: number | undefined }) | undefined;
 }
+
+export type SyncError = Pick<HoldfastError, "kind" | "message">;
 
 /** The user's decision about the deletions that they have seen. */
 interface Answer {
@@ -21,16 +33,26 @@ interface Answer {
   readonly held: readonly HeldDeletion[];
 }
 
-/** Returns the synced folder that contains a path. Errors: notFound. */
-export function findSyncedFolder(start: string): string {
-  for (let folder = path.resolve(start); ; folder = path.dirname(folder)) {
-    if (existsSync(fileIn(folder, "status"))) return folder;
-    if (folder === path.dirname(folder))
-      throw new HoldfastError(
-        "notFound",
-        `${path.resolve(start)} is not a synced folder. Run: holdfast sync LOCAL REMOTE`,
-      );
+/** Returns the synced folder that contains a path, if there is one. */
+export function findSyncedFolder(start: string): string | undefined {
+  const folder = path.resolve(start);
+  if (existsSync(fileIn(folder, "status"))) return folder;
+  return folder === path.dirname(folder) ? undefined : findSyncedFolder(path.dirname(folder));
+}
+
+/** Whether the process that wrote a status is still syncing. */
+export function isSyncing(status: StoredStatus | undefined): boolean {
+  try {
+    return status?.pid !== undefined && process.kill(status.pid, 0);
+  } catch (error) {
+    return isSystemError(error) && error.code === "EPERM";
   }
+}
+
+/** Returns the files without which a folder counts as never synced. */
+export function stateFiles(root: string): string[] {
+  const database = path.join(root, stateFolderName, stateFileName);
+  return [database, `${database}-wal`, fileIn(root, "status"), fileIn(root, "answer")];
 }
 
 /** Returns the last status of a synced folder, or undefined if its file is missing or damaged. */
@@ -50,6 +72,11 @@ export function writeStatus(root: string, status: StoredStatus): void {
 /** Leaves an answer for the next pass. Disk errors are passed on. */
 export function writeAnswer(root: string, answer: Answer): void {
   write(root, "answer", answer);
+}
+
+/** Whether an answer is waiting for the next pass. */
+export function hasAnswer(root: string): boolean {
+  return existsSync(fileIn(root, "answer"));
 }
 
 /** Uses up the user's answer. It does not count if more would be deleted now than the user was told. */

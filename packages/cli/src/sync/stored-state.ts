@@ -5,9 +5,8 @@ import { crc32 } from "node:zlib";
 import { errorMessageOf, HoldfastError, ignoreSystemError } from "@holdfast/base";
 import { stateFolderName, type NodeRow, type ServerPosition, type SyncState } from "@holdfast/sync";
 import { localFailure } from "../local/local-failure.ts";
+import { stateFileName } from "./status-file.ts";
 
-/** The name of the database inside the state folder. */
-export const stateFileName = "state.sqlite";
 /** A state in any other format is discarded, which causes a merge. */
 const format = 1;
 const sqliteErrors = { busy: 5, full: 13 };
@@ -105,7 +104,7 @@ export class StoredState implements SyncState, Disposable {
       const text = String(json);
       if (id === -1) header = JSON.parse(text) as Header;
       else if (withChecksum(text.slice(checksumLength)) === text)
-        rows.push(JSON.parse(text.slice(checksumLength)) as NodeRow);
+        rows.push(shareStrings(JSON.parse(text.slice(checksumLength)) as NodeRow));
       else throw new Error("a record is damaged");
     }
     if (header === undefined ? rows.length > 0 : header.format !== format) throw new Error("its format is unknown");
@@ -114,11 +113,39 @@ export class StoredState implements SyncState, Disposable {
   }
 }
 
+/** Takes a lock that the system releases when this process ends, on every platform. Errors: locked, diskFailed. */
+export function lockProcess(file: string): Disposable {
+  using cleanup = new DisposableStack();
+  try {
+    cleanup.use(new DatabaseSync(file)).exec("PRAGMA journal_mode = OFF; BEGIN EXCLUSIVE");
+  } catch (error) {
+    if (sqliteCodeOf(error) !== sqliteErrors.busy) throw failureOf(file, error);
+    throw new HoldfastError("locked", "Your folders are already syncing. See `holdfast sync status`.");
+  }
+  return cleanup.move();
+}
+
 const checksumLength = 8;
 
 /** SQLite does not notice a changed byte, and a wrong name in the synced tree would be taken for a rename. */
 function withChecksum(json: string): string {
   return crc32(json).toString(16).padStart(checksumLength, "0") + json;
+}
+
+/** Makes equal strings of a parsed row the same object, which saves a fifth of the memory. */
+function shareStrings(row: NodeRow): NodeRow {
+  const { local, remote, synced } = row;
+  if (local === undefined || remote === undefined || synced === undefined) return row;
+  const share = <Field extends string>(holder: Record<Field, string>, field: Field, equal: string): void => {
+    if (holder[field] === equal) holder[field] = equal;
+  };
+  share(local, "diskName", local.name);
+  share(remote, "name", local.name);
+  share(synced, "name", local.name);
+  share(remote, "sha256", local.content);
+  share(synced.content, "local", local.content);
+  share(synced.identity, "local", local.identity);
+  return row;
 }
 
 function inodeOf(file: string): string | undefined {

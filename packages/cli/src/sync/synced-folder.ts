@@ -1,86 +1,91 @@
 import { hostname } from "node:os";
-import { backOffMs, hourMs, ignoreHoldfastError, isHoldfastError, minuteMs, secondMs, sumOf } from "@holdfast/base";
+import { backOffMs, dayMs, hourMs, ignoreHoldfastError, isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import { createNodeClock } from "@holdfast/runtime/node";
-import { SyncEngine, type PassResult, type SyncStatus, type SyncStep } from "@holdfast/sync";
-import { toHoldfastError } from "../call-errors.ts";
+import { SyncEngine, type PassResult, type SyncListener, type SyncStatus } from "@holdfast/sync";
 import type { CommandContext } from "../command.ts";
-import { formatTime, printable } from "../output.ts";
-import { Progress } from "../progress.ts";
+import { formatTime } from "../output.ts";
 import { watchChanges, type Session } from "../session.ts";
 import { pause } from "../transfer/retry.ts";
 import { isInterruption } from "../transfer/upload-parts.ts";
+import { FolderStatus, type FolderStatusOptions } from "./folder-status.ts";
 import { FolderWatcher } from "./folder-watcher.ts";
 import { IgnoreRules } from "./ignore-rules.ts";
 import { LocalDisk } from "./local-disk.ts";
 import { RemoteFolder } from "./remote-folder.ts";
-import { describeAttention, takeAnswer, writeStatus } from "./status-file.ts";
+import { hasAnswer, takeAnswer } from "./status-file.ts";
 import { StoredState } from "./stored-state.ts";
+import { partialPath } from "./write-download.ts";
 
 /** A pass begins once nothing has changed for `quietMs`, but no later than `gatherMsMax` after the first change. */
 const quietMs = 50;
 const gatherMsMax = 2 * secondMs;
+/** A change interrupts a pass once that has worked for `factor` times as long as it took to look at both sides. */
+const workTimes = { factor: 20, minMs: 2 * secondMs, maxMs: minuteMs };
 /** `--once` gives up on reaching a moment without changes after this many passes. */
 const passesMax = 20;
 /** The stream of changes has heartbeats, so this much silence means that its connection is lost, as after a sleep. */
 const silenceMsMax = minuteMs;
 const reconnectPauses = { minMs: secondMs, maxMs: 30 * secondMs };
-const unknownStatus: SyncStatus = { isUpToDate: false, stuck: [], conflicts: [], held: [] };
 
-export interface SyncedFolderOptions {
+export interface SyncedFolderOptions extends FolderStatusOptions {
   readonly session: Session;
   /** The absolute path of the local folder, without links. */
   readonly root: string;
-  readonly remote: { readonly path: string; readonly entryId: bigint };
+  readonly remoteId: bigint;
   readonly excluded: readonly string[];
 }
 
-/** Connects the sync engine to a real folder, a server and the terminal, and decides when it runs. */
+/** Connects the sync engine to a real folder and a server, and decides when it runs. */
 export class SyncedFolder implements Disposable {
   readonly #options: SyncedFolderOptions;
-  readonly #context: CommandContext;
-  readonly #state: StoredState;
+  readonly #cleanup: DisposableStack;
+  /** Is aborted when the command is interrupted, or when this object is disposed of. */
+  readonly #signal: AbortSignal;
+  readonly #status: FolderStatus;
   readonly #disk: LocalDisk;
   readonly #rules: IgnoreRules;
   readonly #engine: SyncEngine;
-  #progress: Progress | undefined;
-  #status = { ...unknownStatus, error: undefined as string | undefined, sinceMs: Date.now() };
-  /** A dry run writes no status, and so keeps that of the last real run. */
-  #hasWrittenStatus = false;
   /** The number of changes that have been noticed on either side. */
   #changeCount = 0;
   #wake: (() => void) | undefined;
+  /** The wall clock continues while a computer sleeps, so a scan of everything follows a long sleep. */
+  #scannedAllAtMs = 0;
+  #pass: { readonly startedAtMs: number; readonly seenCount: number; timer?: NodeJS.Timeout } | undefined;
 
   /** Errors: locked if another process syncs the folder, and those of the disk. */
-  constructor(options: SyncedFolderOptions, context: CommandContext) {
-    const { session, root, remote, excluded } = options;
-    const { output, signal } = context;
-    [this.#options, this.#context] = [options, context];
-    const state = StoredState.open(root, (reason) =>
-      output.note(`The stored state cannot be used (${reason}), so the folders are merged and nothing is deleted.`),
+  constructor(options: SyncedFolderOptions, { output, signal: interrupted }: CommandContext) {
+    const { session, root, remoteId, excluded } = options;
+    using cleanup = new DisposableStack();
+    const status = new FolderStatus(options, output);
+    const state = cleanup.use(
+      StoredState.open(root, (reason) =>
+        status.note(`The stored state cannot be used (${reason}), so the folders are merged and nothing is deleted.`),
+      ),
     );
-    const disk = new LocalDisk(root);
-    [this.#state, this.#disk, this.#rules] = [state, disk, new IgnoreRules(root, excluded)];
-    const startProgress = (name: string, sizeBytes: number) => this.#shownProgress().file(name, sizeBytes);
-    const server = new RemoteFolder({ session, rootId: remote.entryId, disk, startProgress, signal });
+    const disposed = cleanup.adopt(new AbortController(), (controller) => controller.abort());
+    const [signal, disk] = [AbortSignal.any([interrupted, disposed.signal]), new LocalDisk(root)];
+    [this.#options, this.#signal, this.#status, this.#disk] = [options, signal, cleanup.use(status), disk];
+    this.#rules = new IgnoreRules(root, excluded);
+    const startProgress = (name: string, sizeBytes: number) => status.showTransfer(name, sizeBytes);
+    const server = new RemoteFolder({ session, rootId: remoteId, disk, startProgress, signal });
     const conflictLabel = (): string => `${hostname().replace(/\..*/, "")} ${formatTime(Date.now()).slice(0, 10)}`;
-    this.#engine = new SyncEngine(
-      { disk, server, state, clock: createNodeClock(), isIgnored: this.#rules.isIgnored, conflictLabel },
-      {
-        onPlanned: (steps) => {
-          this.#setStatus({ ...this.#status, isUpToDate: false }, undefined);
-          this.#addToTotals(steps);
-        },
-        onDone: (step) => this.#report(step),
-        answerHeld: (held) => takeAnswer(root, held),
+    const listener: SyncListener = {
+      onPlanned: (steps) => {
+        status.showPlanned(steps);
+        this.#limitPass();
       },
-      signal,
-    );
+      onDone: (step) => status.showDone(step),
+      answerHeld: (held) => takeAnswer(root, held),
+    };
+    const ports = { disk, server, state, clock: createNodeClock(), isIgnored: this.#rules.isIgnored, conflictLabel };
+    this.#engine = new SyncEngine(ports, listener, signal);
+    this.#cleanup = cleanup.move();
   }
 
   /** Prints what a sync would begin with. */
   async preview(): Promise<void> {
     this.#rules.reload();
-    for (const step of await this.#engine.preview()) this.#report(step);
+    for (const step of await this.#engine.preview()) this.#status.showDone(step);
   }
 
   /** Syncs until only stuck items remain. */
@@ -89,78 +94,95 @@ export class SyncedFolder implements Disposable {
       const { status, continuesInMs } = await this.#runPass("all");
       if (this.#rules.reload()) continue;
       if (continuesInMs === undefined || passCount === passesMax) return status;
-      await pause(continuesInMs, this.#context.signal);
+      await pause(continuesInMs, this.#signal);
     }
   }
 
   /** Syncs until the signal is aborted, or until an error occurs that waiting cannot resolve. */
   async syncContinuously(): Promise<never> {
-    const { signal } = this.#context;
     using watcher = new FolderWatcher(this.#options.root, () => this.#noteChange());
     this.#disk.onListing = (path, identity) => watcher.add(path, identity);
-    using cleanup = new DisposableStack();
-    const stopped = cleanup.adopt(new AbortController(), (controller) => controller.abort());
-    void this.#followServer(stopped.signal);
-    // The wall clock continues while a computer sleeps, so a scan of everything follows a long sleep.
-    let scannedAllAtMs = 0;
+    void this.#followServer();
+    this.#status.setBehind();
     for (let failureCount = 0; ;) {
       const [seenCount, changed] = [this.#changeCount, watcher.take()];
-      const intervalMs = watcher.isIncomplete ? minuteMs : hourMs;
-      const scansAll = failureCount > 0 || Math.abs(Date.now() - scannedAllAtMs) >= intervalMs;
-      if (scansAll) scannedAllAtMs = Date.now();
       try {
-        const {
-          status,
-          continuesInMs = intervalMs,
-          retriesInMs = intervalMs,
-        } = await this.#runPass(scansAll ? "all" : changed);
+        const result = await this.#runPass(this.#takeScan(watcher) || failureCount > 0 ? "all" : changed);
         failureCount = 0;
         watcher.retain((identity) => this.#engine.hasLocalFolder(identity));
-        const answerInMs = status.held.length > 0 ? 2 * secondMs : intervalMs;
-        await this.#awaitChange(seenCount, Math.min(continuesInMs, retriesInMs, answerInMs, intervalMs));
+        await this.#awaitWork(result, seenCount, watcher);
       } catch (error) {
+        if (isHoldfastError(error) && error.kind !== "cancelled") this.#status.setBehind(error);
         const isTemporary = isInterruption(error) || isHoldfastError(error, "noSpace");
         if (!isTemporary || isHoldfastError(error, "cancelled", "unauthenticated")) throw error;
-        await pause(backOffMs(reconnectPauses, failureCount++, Math.random()), signal);
+        await pause(backOffMs(reconnectPauses, failureCount++, Math.random()), this.#signal);
       }
     }
   }
 
   [Symbol.dispose](): void {
-    if (this.#hasWrittenStatus)
-      writeStatus(this.#options.root, { ...this.#status, remote: this.#options.remote.path, pid: undefined });
-    this.#state[Symbol.dispose]();
+    this.#cleanup.dispose();
   }
 
   async #runPass(changed: ReadonlySet<string> | "all"): Promise<PassResult> {
+    this.#pass = { startedAtMs: performance.now(), seenCount: this.#changeCount };
+    let result: PassResult | undefined;
     try {
-      const result = await this.#engine.runPass(this.#rules.reload() ? "all" : changed);
-      this.#setStatus(result.status, undefined);
+      result = await this.#engine.runPass(this.#rules.reload() ? "all" : changed);
+      this.#status.set(result.status);
+      if (result.status.isUpToDate) this.#disk.erase(partialPath);
       return result;
     } catch (error) {
-      if (isHoldfastError(error) && error.kind !== "cancelled")
-        this.#setStatus({ ...this.#status, isUpToDate: false }, error.message);
+      if (isHoldfastError(error) && error.kind !== "cancelled") this.#status.setBehind(error);
       throw error;
     } finally {
-      this.#progress?.stop();
-      this.#progress = undefined;
+      clearInterval(this.#pass.timer);
+      this.#pass = undefined;
+      if (result?.continuesInMs !== 0) this.#status.endTransfers();
     }
   }
 
-  #setStatus({ isUpToDate, stuck, conflicts, held }: SyncStatus, error: string | undefined): void {
-    const { root, remote } = this.#options;
-    const before = this.#status;
-    const status = { isUpToDate, stuck, conflicts, held, error, sinceMs: before.sinceMs };
-    if (this.#hasWrittenStatus && JSON.stringify(status) === JSON.stringify(before)) return;
-    this.#hasWrittenStatus = true;
-    this.#status = { ...status, sinceMs: Date.now() };
-    writeStatus(root, { ...this.#status, remote: remote.path, pid: process.pid });
-    const known = new Set(describeAttention(before));
-    for (const line of describeAttention(status)) if (!known.has(line)) this.#note(line);
+  /** Makes sure that a long pass does not keep newer changes waiting. */
+  #limitPass(): void {
+    const pass = this.#pass;
+    if (pass === undefined || pass.timer !== undefined) return;
+    const { factor, minMs, maxMs } = workTimes;
+    const workMs = Math.min(maxMs, Math.max(minMs, factor * (performance.now() - pass.startedAtMs)));
+    pass.timer = setInterval(() => this.#changeCount !== pass.seenCount && this.#engine.interrupt(), workMs);
+  }
+
+  /** Returns whether it is time for a scan of everything, which finds the changes that no event has announced. */
+  #takeScan(watcher: FolderWatcher): boolean {
+    const isDue = Math.abs(Date.now() - this.#scannedAllAtMs) >= (watcher.isIncomplete ? minuteMs : hourMs);
+    if (isDue) this.#scannedAllAtMs = Date.now();
+    return isDue;
+  }
+
+  /** Waits until a pass has something to do. An idle client calls its server once a day, so that the server can rest. */
+  async #awaitWork(result: PassResult, seenCount: number, watcher: FolderWatcher): Promise<void> {
+    const { status, continuesInMs = dayMs, retriesInMs = dayMs } = result;
+    const untilMs = performance.now() + Math.min(continuesInMs, retriesInMs);
+    const isAsking = status.held.length > 0;
+    while (this.#changeCount === seenCount && performance.now() < untilMs && !this.#signal.aborted) {
+      if (isAsking && hasAnswer(this.#options.root)) break;
+      if (this.#takeScan(watcher) && (await this.#engine.rescan())) break;
+      const changed = new AbortController();
+      this.#wake = () => changed.abort();
+      const waitMs = Math.min(untilMs - performance.now(), isAsking ? secondMs : minuteMs);
+      if (this.#changeCount === seenCount)
+        await pause(waitMs, AbortSignal.any([this.#signal, changed.signal])).catch(ignoreHoldfastError);
+      this.#wake = undefined;
+    }
+    const waitedMsMax = continuesInMs === 0 ? quietMs : gatherMsMax;
+    for (let [waitedMs, count] = [0, -1]; count !== this.#changeCount && waitedMs < waitedMsMax; waitedMs += quietMs) {
+      count = this.#changeCount;
+      await pause(quietMs, this.#signal);
+    }
   }
 
   /** Wakes the loop for every change that the server reports. The stream carries nothing that the pass relies on. */
-  async #followServer(signal: AbortSignal): Promise<void> {
+  async #followServer(): Promise<void> {
+    const signal = this.#signal;
     for (let failureCount = 0; !signal.aborted; failureCount++) {
       const silence = new AbortController();
       using timeout = setTimeout(() => silence.abort(), silenceMsMax);
@@ -172,8 +194,9 @@ export class SyncedFolder implements Disposable {
           [isFirst, failureCount] = [false, 0];
           timeout.refresh();
         }
-      } catch (error) {
-        if (toHoldfastError(error).kind === "unauthenticated") this.#noteChange();
+      } catch {
+        // Every error of the stream is expected here. A pass reports it, or continues with another gateway.
+        this.#noteChange();
       }
       await pause(backOffMs(reconnectPauses, failureCount, Math.random()), signal).catch(ignoreHoldfastError);
     }
@@ -183,52 +206,4 @@ export class SyncedFolder implements Disposable {
     this.#changeCount++;
     this.#wake?.();
   }
-
-  async #awaitChange(seenCount: number, timeoutMs: number): Promise<void> {
-    const { signal } = this.#context;
-    const changed = new AbortController();
-    this.#wake = () => changed.abort();
-    if (this.#changeCount === seenCount)
-      await pause(timeoutMs, AbortSignal.any([signal, changed.signal])).catch(ignoreHoldfastError);
-    this.#wake = undefined;
-    for (let [waitedMs, count] = [0, -1]; count !== this.#changeCount && waitedMs < gatherMsMax; waitedMs += quietMs) {
-      count = this.#changeCount;
-      await pause(quietMs, signal);
-    }
-  }
-
-  #shownProgress(): Progress {
-    return (this.#progress ??= new Progress(this.#context.output));
-  }
-
-  #addToTotals(steps: readonly SyncStep[]): void {
-    const transfers = steps.filter(
-      ({ operation: { kind }, path }) => /create|update/.test(kind) && !path.endsWith("/"),
-    );
-    if (transfers.length === 0) return;
-    const { filesTotal, bytesTotal } = this.#shownProgress().counts;
-    this.#shownProgress().setTotals(
-      filesTotal + transfers.length,
-      bytesTotal + sumOf(transfers, (one) => one.sizeBytes),
-    );
-  }
-
-  #report({ operation, path }: SyncStep): void {
-    if (!("side" in operation) || operation.kind === "keep" || operation.kind === "park") return;
-    const action = actionWords[operation.kind][operation.side];
-    this.#context.output.record({ messageType: "step", action, path });
-    if (!this.#context.output.isJson) this.#note(`${action}: ${printable(path)}`);
-  }
-
-  #note(line: string): void {
-    if (this.#progress === undefined) this.#context.output.note(line);
-    else this.#progress.interject(line);
-  }
 }
-
-const actionWords = {
-  create: { local: "download", remote: "upload" },
-  update: { local: "download", remote: "upload" },
-  move: { local: "move here", remote: "move on server" },
-  delete: { local: "delete here", remote: "delete on server" },
-} as const;

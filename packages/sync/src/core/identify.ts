@@ -9,16 +9,19 @@ export interface ScannedItem extends Omit<LocalNode, "id" | "parentId" | "kind">
   readonly kind: TreeNode["kind"] | "other";
   /** It is undefined for the root. */
   readonly parent: ScannedItem | undefined;
-  /** Whether the scan contains all children of this folder. */
+  /** Whether the scan has seen all children of this folder. */
   readonly isListed: boolean;
 }
 
 /** A known node that an item could be. */
 type Candidate = Pick<TreeNode, "id" | "kind" | "identity" | "content"> & Place;
 
-/** Records a scan in the local tree. The items begin with the root, and each comes after its parent. */
-export function applyScan(trees: Trees, items: readonly ScannedItem[]): void {
-  const matching = new Matching(trees);
+/**
+ * Records a scan in the local tree. The items begin with the root, and each comes after its parent. Files that were
+ * found exactly as the tree has them are given only by their ids.
+ */
+export function applyScan(trees: Trees, items: readonly ScannedItem[], unchangedIds: readonly number[]): void {
+  const matching = new Matching(trees, unchangedIds);
   matching.matchFolders(items.filter(({ kind }) => kind !== "file"));
   const listedIds = items.filter(({ isListed }) => isListed).map((item) => matching.idOf(item));
   matching.matchFiles(
@@ -33,19 +36,20 @@ export function applyScan(trees: Trees, items: readonly ScannedItem[]): void {
     // A link takes the kind of the node that it has replaced, so that the contents of a folder stay frozen below it.
     return { ...fields, id, parentId, kind: kind === "other" ? ((local ?? synced)?.kind ?? "file") : kind };
   });
-  trees.local.applyListings(listedIds, nodes);
+  trees.local.applyListings(listedIds, nodes, unchangedIds);
 }
 
 class Matching {
   readonly #trees: Trees;
   readonly #ids = new Map<ScannedItem, number>();
-  readonly #takenIds = new Set<number>();
+  readonly #takenIds: Set<number>;
   /** The synced nodes that an earlier scan has missed. They are recognised if they return. */
   readonly #missing: readonly Candidate[];
   readonly #missingByPlace: ReadonlyMap<string, Candidate>;
 
-  constructor(trees: Trees) {
+  constructor(trees: Trees, unchangedIds: readonly number[]) {
     this.#trees = trees;
+    this.#takenIds = new Set(unchangedIds);
     this.#missing = trees
       .missingOn("local")
       .map((node) => ({ ...node, identity: node.identity.local, content: node.content.local }));

@@ -25,6 +25,8 @@ export interface TreeNode extends Place {
   readonly content: string;
   readonly sizeBytes: number;
   readonly modifiedAtMs: number;
+  /** It is undefined for a folder, and on a disk that has no executable bits. */
+  readonly isExecutable?: boolean | undefined;
   /** Set if the content was not examined, because the node was ignored or moved when it was seen. */
   readonly isSkipped?: true | undefined;
   /** Why the node cannot be synced, as a sentence for the user. */
@@ -54,6 +56,17 @@ export interface SyncedNode extends Place {
   readonly kind: TreeNode["kind"];
   readonly identity: Readonly<Record<Side, string>>;
   readonly content: Readonly<Record<Side, string>>;
+  readonly isExecutable?: true | undefined;
+}
+
+/** Whether a node has the executable bit of its synced state, or cannot have one. */
+export function hasSyncedBit({ isExecutable }: TreeNode, synced: SyncedNode | undefined): boolean {
+  return isExecutable === undefined || isExecutable === (synced?.isExecutable === true);
+}
+
+/** Whether the executable bits of both sides are known and differ. */
+export function bitsDiffer(local: TreeNode, remote: TreeNode): boolean {
+  return local.isExecutable !== undefined && local.isExecutable !== (remote.isExecutable === true);
 }
 
 /** Compares two places exactly, so that a change of case counts as a move. */

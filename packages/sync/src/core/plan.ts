@@ -1,16 +1,27 @@
 /**
- * Decides how to make the two sides equal (ADR 161). The existence, the content and the place of each node are merged
- * separately. The operations of one plan may run in any order, and any of them may fail. Plan again afterwards, because
- * an operation that depends on another one is left for a later plan.
+ * Decides how to make the two sides equal (ADR 161). The existence, the content, the place and the executable bit of each
+ * node are merged separately. The operations of one plan may run in any order, and any of them may fail. Plan again
+ * afterwards, because an operation that depends on another one is left for a later plan.
  */
 import { isParkedName } from "./names.ts";
-import { isSamePlace, otherSide, placeOf, type Place, type Side, type TreeNode } from "./nodes.ts";
+import {
+  bitsDiffer,
+  hasSyncedBit,
+  isSamePlace,
+  otherSide,
+  placeOf,
+  type Place,
+  type Side,
+  type TreeNode,
+} from "./nodes.ts";
 import type { NodeRow, Trees } from "./trees.ts";
 
 /** `side` is the side that an operation changes. */
 export type Operation = { readonly id: number } & (
   | { readonly kind: "create" | "update" | "delete"; readonly side: Side }
   | { readonly kind: "move"; readonly side: Side; readonly to: Place }
+  /** Gives a file the executable bit that it has on the other side. */
+  | { readonly kind: "chmod"; readonly side: Side }
   /** Moves a node to a temporary name in the root, because it blocks a node that it waits for. */
   | { readonly kind: "park"; readonly side: Side }
   /** Lets a node on this side count as new, although the other side has deleted it. */
@@ -109,6 +120,8 @@ class Planner {
       return remote.sha256 === local.content
         ? { kind: "record", id }
         : { kind: "update", side: isEdited.local ? "remote" : "local", id };
+    if (isSamePlace(local, remote) && bitsDiffer(local, remote))
+      return { kind: "chmod", side: hasSyncedBit(local, synced) ? "local" : "remote", id };
     return this.#mergePlace(local, remote);
   }
 

@@ -4,7 +4,8 @@ import { rootId, type Place, type TreeNode } from "./nodes.ts";
 export class Tree<Node extends TreeNode> {
   readonly #nodes = new Map<number, Node>();
   readonly #children = new Map<number, Set<number>>();
-  readonly #byPlace = new Map<string, number>();
+  /** The ids in each folder, by their folded names. */
+  readonly #byPlace = new Map<number, Map<string, number>>();
   readonly #byIdentity = new Map<string, number>();
   readonly #fold: (name: string) => string;
   readonly #onChange: (id: number) => void;
@@ -29,7 +30,7 @@ export class Tree<Node extends TreeNode> {
   }
 
   at(place: Place): Node | undefined {
-    return this.get(this.#byPlace.get(this.keyOf(place)));
+    return this.get(this.#byPlace.get(place.parentId)?.get(this.#fold(place.name)));
   }
 
   withIdentity(identity: string): Node | undefined {
@@ -68,7 +69,8 @@ export class Tree<Node extends TreeNode> {
     if (before !== undefined) this.#unindex(before);
     this.#nodes.set(node.id, node);
     this.#children.set(node.parentId, (this.#children.get(node.parentId) ?? new Set<number>()).add(node.id));
-    this.#byPlace.set(this.keyOf(node), node.id);
+    const byName = this.#byPlace.get(node.parentId) ?? new Map<string, number>();
+    this.#byPlace.set(node.parentId, byName.set(this.#fold(node.name), node.id));
     this.#byIdentity.set(node.identity, node.id);
     this.#onChange(node.id);
   }
@@ -79,13 +81,17 @@ export class Tree<Node extends TreeNode> {
       this.#unindex(node);
       this.#nodes.delete(node.id);
       this.#children.delete(node.id);
+      this.#byPlace.delete(node.id);
       this.#onChange(node.id);
     }
   }
 
-  /** Records that the listed folders contain exactly these nodes. Other folders keep their contents, even if they move. */
-  applyListings(listedIds: readonly number[], nodes: readonly Node[]): void {
-    const foundIds = new Set(nodes.map(({ id }) => id));
+  /**
+   * Records that the listed folders contain exactly these nodes and the unchanged ones. Other folders keep their
+   * contents, even if they move.
+   */
+  applyListings(listedIds: readonly number[], nodes: readonly Node[], unchangedIds: readonly number[] = []): void {
+    const foundIds = new Set([...nodes.map(({ id }) => id), ...unchangedIds]);
     const missing = listedIds.flatMap((id) => this.childrenOf(id)).filter(({ id }) => !foundIds.has(id));
     for (const node of nodes) this.set(node);
     for (const node of missing) this.remove(node);
@@ -93,12 +99,14 @@ export class Tree<Node extends TreeNode> {
 
   #unindex(node: Node): void {
     this.#children.get(node.parentId)?.delete(node.id);
-    if (this.#byPlace.get(this.keyOf(node)) === node.id) this.#byPlace.delete(this.keyOf(node));
+    const [byName, name] = [this.#byPlace.get(node.parentId), this.#fold(node.name)];
+    if (byName?.get(name) === node.id) byName.delete(name);
     if (this.#byIdentity.get(node.identity) === node.id) this.#byIdentity.delete(node.identity);
   }
 }
 
 function hasSameFields<Node extends TreeNode>(one: Node, other: Node): boolean {
-  const fields = [...Object.keys(one), ...Object.keys(other)] as (keyof Node)[];
-  return fields.every((field) => one[field] === other[field]);
+  for (const field in one) if (one[field] !== other[field]) return false;
+  for (const field in other) if (one[field] !== other[field]) return false;
+  return true;
 }

@@ -1,4 +1,4 @@
-import { isSamePlace, placeOf, rootId } from "./nodes.ts";
+import { bitsDiffer, hasSyncedBit, isSamePlace, placeOf, rootId } from "./nodes.ts";
 import type { LocalNode, Place, RemoteNode, Side, SyncedNode, TreeNode } from "./nodes.ts";
 import { Tree } from "./tree.ts";
 
@@ -75,6 +75,7 @@ export class Trees {
       ...placeOf(place ?? synced ?? local),
       identity: { local: local.identity, remote: remote.identity },
       content: { local: local.content, remote: remote.content },
+      isExecutable: (bitsDiffer(local, remote) ? synced : remote)?.isExecutable || undefined,
     });
   }
 
@@ -112,5 +113,6 @@ export class Trees {
 
 function isAsSynced(node: TreeNode | undefined, synced: SyncedNode | undefined, side: Side): boolean {
   if (node === undefined || synced === undefined || node.isSkipped || node.problem !== undefined) return false;
+  if (!hasSyncedBit(node, synced)) return false;
   return isSamePlace(node, synced) && node.content === synced.content[side] && node.identity === synced.identity[side];
 }

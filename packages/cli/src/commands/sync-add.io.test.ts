@@ -1,0 +1,134 @@
+/** Tests `sync add` and `sync remove` with a real gateway. A script that only records its arguments stands for systemctl. */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { assert } from "@holdfast/base";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import { ada } from "../../../gateway/src/testing/simulated-gateway.ts";
+import type { Command } from "../command.ts";
+import { exitCodeOf } from "../exit-code.ts";
+import { loadSyncProfile } from "../profile.ts";
+import { openSession } from "../session.ts";
+import { launchAgentOf, userUnitOf } from "../sync/start-at-login.ts";
+import { recordedContext } from "../testing/recorded-context.ts";
+import { syncAdd, syncRemove } from "./sync-add.ts";
+import { sync, syncStatus } from "./sync.ts";
+
+const onLinux = test.runIf(process.platform === "linux");
+let edge: HttpGateway;
+let home: string;
+const at = (name: string): string => path.join(home, name);
+
+beforeEach(async () => {
+  edge = await startHttpGateway();
+  home = realpathSync(mkdtempSync(path.join(tmpdir(), "holdfast-sync-add-")));
+  writeFileSync(at("systemctl"), `#!/bin/sh\necho "$@" >> ${at("calls")}\n`, { mode: 0o755 });
+  vi.stubEnv("PATH", home);
+  vi.stubEnv("XDG_CONFIG_HOME", at("config"));
+  for (const name of ["one", "two"]) mkdirSync(at(name));
+});
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await edge.stop();
+  rmSync(home, { recursive: true });
+});
+
+async function run(command: Command, ...words: string[]): Promise<string> {
+  const context = recordedContext();
+  await command.run(words, context);
+  return context.lines.join("\n");
+}
+
+async function addAndApprove(...words: string[]): Promise<void> {
+  const context = recordedContext();
+  const added = syncAdd.run(words, context);
+  await expect.poll(() => context.notes[0]).toContain("/approve/");
+  const request = /\/approve\/(\S+)/.exec(context.notes[0] ?? "")?.[1] ?? "";
+  const attempt = { ...ada, channel: "browser", keepSignedIn: false, ip: undefined, client: "" } as const;
+  const browser = await edge.gateway.sessions.signIn(attempt, edge.scope());
+  assert("caller" in browser, "the account needs no code");
+  await edge.gateway.loginFlow.approve(
+    browser.caller,
+    { request, code: "", mayDeletePermanently: false },
+    edge.scope(),
+  );
+  await added;
+}
+
+/** Runs what the system would start at login, and returns its exit code. */
+function startService() {
+  const [stop, context] = [new AbortController(), recordedContext()];
+  const exited = sync.run([], { ...context, signal: stop.signal }).then(() => 0, exitCodeOf);
+  const end = (): Promise<number> => (stop.abort(), exited);
+  onTestFinished(async () => void (await end()));
+  return { exited, end, notes: context.notes };
+}
+
+const connect = async () => (await openSession(await loadSyncProfile(edge.origin))).drive;
+
+onLinux("one approval and one process serve all folders, and the last removal undoes everything", async () => {
+  writeFileSync(at("one/a"), "a");
+  await addAndApprove(at("one"), "/One", "--server", edge.origin);
+  const unit = at("config/systemd/user/holdfast-sync.service");
+  expect(readFileSync(unit, "utf8")).toMatch(/^ExecStart=.* sync\nEnvironment=XDG_CONFIG_HOME=/m);
+  const [service, drive] = [startService(), await connect()];
+  await expect.poll(() => run(syncStatus)).toContain("is syncing with /One, and is up to date");
+  expect(await startService().exited).toBe(4);
+  await expect(run(syncAdd, at("one/inner"), "/")).rejects.toThrow("is already synced");
+  await run(syncAdd, at("two"), "/One");
+  await expect.poll(() => existsSync(at("two/a"))).toBe(true);
+  await run(syncRemove, at("two"));
+  expect(await run(syncStatus)).not.toContain("two");
+  // A deletion in a folder that is not synced must not reach the server later.
+  rmSync(at("two/a"));
+  await run(syncAdd, at("two"), "/One");
+  await expect.poll(() => existsSync(at("two/a"))).toBe(true);
+  for (const name of ["one", "two"]) await run(syncRemove, at(name));
+  expect([await service.exited, existsSync(unit), existsSync(at("one/a"))]).toEqual([0, false, true]);
+  expect(readFileSync(at("calls"), "utf8")).toMatch(/^--user enable --now [^]*disable --now holdfast-sync.service\n$/);
+  await expect(drive.getEntry({ path: "/One/a" })).rejects.toMatchObject({ kind: "unauthenticated" });
+});
+
+onLinux(
+  "nothing is downloaded into the empty mount point of an unplugged disk, and other folders continue",
+  async () => {
+    await addAndApprove(at("one"), "/", "--server", edge.origin);
+    await run(syncAdd, at("two"), "/");
+    await (await connect()).createFolder({ name: "new" });
+    renameSync(at("one"), at("unplugged"));
+    mkdirSync(at("one"));
+    startService();
+    await expect.poll(() => existsSync(at("two/new"))).toBe(true);
+    expect(await run(syncStatus)).toContain("one: The folder is missing, or its disk is not connected.");
+    expect(existsSync(at("one/.holdfast"))).toBe(false);
+  },
+);
+
+onLinux("after its password was revoked, the status gives the command that signs in again", async () => {
+  await addAndApprove(at("one"), "/", "--server", edge.origin, "--exclude", "Big files");
+  const { token } = await loadSyncProfile(edge.origin);
+  await fetch(`${edge.origin}/ocs/v2.php/core/apppassword`, {
+    method: "DELETE",
+    headers: { Authorization: `Bearer ${token}` },
+  });
+  startService();
+  await expect.poll(() => run(syncStatus)).toContain(`holdfast sync add ${at("one")} / --exclude 'Big files'`);
+  await addAndApprove(at("one"), "/");
+  await expect.poll(() => run(syncStatus)).toContain("and is up to date");
+});
+
+test("a path with special characters stays one word for systemd and launchd", () => {
+  const command = { words: ["/home/A & B/100%/$node", "sync"], environment: {} };
+  expect(userUnitOf(command)).toContain('ExecStart="/home/A & B/100%%/$$node" sync\n');
+  expect(launchAgentOf(command)).toContain("<string>/home/A &#38; B/100%/$node</string><string>sync</string>");
+});

@@ -1,0 +1,132 @@
+import { mkdir, realpath, rm } from "node:fs/promises";
+import path from "node:path";
+import { HoldfastError, ignoreHoldfastError, ignoreSystemError, ignoringKinds, secondMs } from "@holdfast/base";
+import { installation, releaseProgram } from "@holdfast/runtime/installation";
+import { stateFolderName } from "@holdfast/sync";
+import { approveDeviceInBrowser, revokeOwnPassword } from "../browser-sign-in.ts";
+import { defineCommand, type CommandContext } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { locally } from "../local/local-failure.ts";
+import { loadAddedFolders, loadProfile, loadSyncProfile, removeSyncProfile } from "../profile.ts";
+import { requireProfileFolder, saveAddedFolders, saveProfile, serverAddress, syncProfileOf } from "../profile.ts";
+import type { AddedFolder, Profile } from "../profile.ts";
+import { openSession, type Session } from "../session.ts";
+import { startAtLogin, stopStartingAtLogin, type LoginCommand } from "../sync/start-at-login.ts";
+import { isSyncing, readStatus, stateFiles } from "../sync/status-file.ts";
+import { pause } from "../transfer/retry.ts";
+import { anyText, localFolder } from "../values.ts";
+import { excludeOption, openFolders, pairArguments } from "./sync.ts";
+
+/** The variables that the process at login needs in order to find its settings and to reach the server. */
+const inheritedVariables = ["XDG_CONFIG_HOME", "NODE_EXTRA_CA_CERTS"];
+const stopWaitMsMax = 10 * secondMs;
+const stopPollMs = 100;
+
+export const syncAdd = defineCommand({
+  name: "sync add",
+  summary: "sync a folder in the background, now and after every login",
+  details:
+    "The first time, you approve this computer in a browser, which gives it an app password of its own. Run the command again to change the excluded paths, or to sign in again.",
+  arguments: pairArguments,
+  options: {
+    server: { value: anyText("URL"), help: "the URL of the server (default: the one that you already use)" },
+    exclude: excludeOption,
+  },
+  examples: ["holdfast sync add ~/Holdfast / --server https://drive.example.org"],
+  async run({ local, remote, server: givenServer, exclude: excluded }, context) {
+    const { output } = context;
+    await requireProfileFolder();
+    const wantedRoot = await resolveRoot(local);
+    const added = await loadAddedFolders();
+    const others = added.filter(({ root }) => root !== wantedRoot);
+    const nested = others.find(({ root }) => isInside(root, wantedRoot) || isInside(wantedRoot, root));
+    if (nested !== undefined)
+      throw new HoldfastError("precondition", `${nested.root} is already synced. Choose a folder beside it.`);
+    const known = added.find(({ root }) => root === wantedRoot) ?? added[0];
+    const server = await chooseServer(givenServer ?? known?.server);
+    const { root, remoteId } = await openFolders(await signIn(server, context), { local, remote }, context);
+    await locally(root, "written", () => mkdir(path.join(root, stateFolderName), { recursive: true, mode: 0o700 }));
+    await saveAddedFolders([...others, { root, server, remotePath: remote, remoteId: String(remoteId), excluded }]);
+    await signOutOfUnused(added);
+    const refusal = await startAtLogin(loginCommand());
+    output.document({ local: root, remote, server, startsAtLogin: refusal === undefined });
+    output.line(`${root} is now syncing with ${remote}${refusal === undefined ? ", also after each login" : ""}.`);
+    if (refusal !== undefined)
+      output.note(`Syncing cannot start at login (${refusal}). Add \`holdfast sync\` to your startup programs.`);
+    output.note("Run `holdfast sync status` to see the progress.");
+  },
+});
+
+export const syncRemove = defineCommand({
+  name: "sync remove",
+  summary: "stop syncing a folder in the background, and keep its files on both sides",
+  arguments: { local: { value: { ...localFolder, name: "LOCAL" }, help: "a folder that `sync add` has set up" } },
+  examples: ["holdfast sync remove ~/Holdfast"],
+  async run({ local }, { output, signal }) {
+    const [root, added] = [await resolveRoot(local), await loadAddedFolders()];
+    const others = added.filter((folder) => folder.root !== root);
+    if (others.length === added.length)
+      throw new HoldfastError("notFound", `${root} is not synced in the background. See \`holdfast sync status\`.`);
+    await saveAddedFolders(others);
+    if (others.length === 0) await stopStartingAtLogin();
+    for (let waitedMs = 0; waitedMs < stopWaitMsMax && isSyncing(readStatus(root)); waitedMs += stopPollMs)
+      await pause(stopPollMs, signal);
+    // Files that the user deletes from now on must not be deleted on the server if the folder is ever added again.
+    for (const file of stateFiles(root)) await locally(file, "written", () => rm(file, { force: true }));
+    await signOutOfUnused(added);
+    output.document({ local: root });
+    output.line(`${root} is no longer synced. Its files stay on this computer and on the server.`);
+  },
+});
+
+/** Returns the path that a local folder has in the list, even if the folder does not exist. */
+async function resolveRoot(local: string): Promise<string> {
+  const absolute = path.resolve(local);
+  const real = await realpath(absolute).catch(ignoreSystemError);
+  if (real !== undefined || path.dirname(absolute) === absolute) return real ?? absolute;
+  return path.join(await resolveRoot(path.dirname(absolute)), path.basename(absolute));
+}
+
+function isInside(inner: string, outer: string): boolean {
+  return inner.startsWith(path.join(outer, path.sep));
+}
+
+async function chooseServer(wanted: string | undefined): Promise<string> {
+  const server = wanted ?? process.env["HOLDFAST_SERVER"] ?? (await loadProfile().catch(ignoreHoldfastError))?.server;
+  if (server === undefined) throw new UsageError("Name your server with --server URL.");
+  return serverAddress(server);
+}
+
+/** Uses this computer's app password for the server, and gets a new one if there is none that works. */
+async function signIn(server: string, context: CommandContext): Promise<Session> {
+  const connect = async (profile: Profile): Promise<Session> => {
+    const session = await openSession(profile);
+    await session.drive.getEntry({ path: "/" });
+    return session;
+  };
+  const stored = await loadSyncProfile(server);
+  const session = stored.token === "" ? undefined : await connect(stored).catch(ignoringKinds("unauthenticated"));
+  if (session !== undefined) return session;
+  const approved = syncProfileOf(server, await approveDeviceInBrowser(server, context));
+  await saveProfile(approved);
+  return connect(approved);
+}
+
+/** Revokes the app passwords for those servers of an earlier list that no folder uses any longer. */
+async function signOutOfUnused(before: readonly AddedFolder[]): Promise<void> {
+  const remaining = await loadAddedFolders();
+  for (const server of new Set(before.map((folder) => folder.server))) {
+    if (remaining.some((folder) => folder.server === server)) continue;
+    // If the server is unreachable, the password stays in its list of devices, but nobody knows it any longer.
+    await loadSyncProfile(server).then(revokeOwnPassword).catch(ignoreHoldfastError);
+    await removeSyncProfile(server);
+  }
+}
+
+function loginCommand(): LoginCommand {
+  const program = installation() === "release" ? [releaseProgram] : [process.execPath, process.argv[1] ?? ""];
+  const variables = inheritedVariables.flatMap((name) =>
+    process.env[name] ? [[name, process.env[name]] as const] : [],
+  );
+  return { words: [...program, "sync"], environment: Object.fromEntries(variables) };
+}

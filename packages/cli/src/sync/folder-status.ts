@@ -1,0 +1,135 @@
+import { secondMs, sumOf } from "@holdfast/base";
+import type { SyncStatus, SyncStep } from "@holdfast/sync";
+import { printable, type Output } from "../output.ts";
+import { Progress, type FileProgress } from "../progress.ts";
+import type { DeviceReporter } from "./device-report.ts";
+import { describeAttention, writeStatus, type StoredStatus, type SyncError } from "./status-file.ts";
+
+const progressIntervalMs = 2 * secondMs;
+const printDelayMs = 100;
+
+const actionWords = {
+  create: { local: "download", remote: "upload" },
+  update: { local: "download", remote: "upload" },
+  move: { local: "move here", remote: "move on server" },
+  chmod: { local: "change executable bit here", remote: "change executable bit on server" },
+  delete: { local: "delete here", remote: "delete on server" },
+} as const;
+
+export interface FolderStatusOptions {
+  readonly root: string;
+  readonly remotePath: string;
+  /** Set if other folders are synced by the same process. Each line then names its folder, and no bar is drawn. */
+  readonly sharesOutput: boolean;
+  readonly reporter: DeviceReporter;
+}
+
+/** Shows what a synced folder is doing, on the terminal, in the file that `sync status` reads, and to the server. */
+export class FolderStatus implements Disposable {
+  readonly #options: FolderStatusOptions;
+  readonly #output: Output;
+  readonly #stepLines: string[] = [];
+  /** It is undefined until the first real pass, so that a dry run keeps the status of the last run. */
+  #stored: StoredStatus | undefined;
+  #transfers: { readonly progress: Progress; readonly timer: NodeJS.Timeout; finishedBytes: number } | undefined;
+
+  constructor(options: FolderStatusOptions, output: Output) {
+    this.#options = options;
+    this.#output = output;
+  }
+
+  /** Records the result of a pass, and prints what newly needs the user's attention. */
+  set({ isUpToDate, stuck, conflicts, held }: SyncStatus, error?: SyncError): void {
+    const before = this.#stored;
+    const fields = { isUpToDate, stuck, conflicts, held, error: error && { kind: error.kind, message: error.message } };
+    if (before !== undefined && JSON.stringify({ ...before, ...fields }) === JSON.stringify(before)) return;
+    const status = { ...fields, remote: this.#options.remotePath, sinceMs: Date.now(), pid: process.pid };
+    this.#stored = status;
+    this.#write();
+    this.#options.reporter.note(this.#options.root, status);
+    const known = new Set(before && describeAttention(before));
+    for (const line of describeAttention(status)) if (!known.has(line)) this.note(line);
+  }
+
+  /** Records that the folders are not known to be equal, because there is work to do or an error has occurred. */
+  setBehind(error?: SyncError): void {
+    this.set({ stuck: [], conflicts: [], held: [], ...this.#stored, isUpToDate: false }, error);
+  }
+
+  /** `steps` is all the work that is known to remain. */
+  showPlanned(steps: readonly SyncStep[]): void {
+    this.setBehind();
+    const transfers = steps.filter(isTransfer);
+    if (transfers.length === 0) return;
+    const { progress, finishedBytes } = this.#beginTransfers();
+    progress.setTotals(
+      progress.counts.filesDone + transfers.length,
+      finishedBytes + sumOf(transfers, ({ sizeBytes }) => sizeBytes),
+    );
+  }
+
+  showTransfer(name: string, sizeBytes: number): FileProgress {
+    return this.#beginTransfers().progress.file(name, sizeBytes);
+  }
+
+  showDone(step: SyncStep): void {
+    const { operation, path, sizeBytes } = step;
+    if (this.#transfers !== undefined) this.#transfers.finishedBytes += sizeBytes;
+    if (!("side" in operation) || !Object.hasOwn(actionWords, operation.kind)) return;
+    const action = actionWords[operation.kind as keyof typeof actionWords][operation.side];
+    this.#output.record({ messageType: "step", local: this.#options.root, action, path });
+    if (this.#output.isJson) return;
+    // One write for many lines is much cheaper than one for each.
+    if (this.#stepLines.push(this.#withFolder(`${action}: ${printable(path)}`)) === 1)
+      setTimeout(() => this.#printSteps(), printDelayMs).unref();
+  }
+
+  endTransfers(): void {
+    this.#printSteps();
+    if (this.#transfers === undefined) return;
+    this.#transfers.progress.stop();
+    clearInterval(this.#transfers.timer);
+    this.#transfers = undefined;
+    this.#write();
+  }
+
+  note(text: string): void {
+    this.#printSteps();
+    if (this.#transfers === undefined) this.#output.note(this.#withFolder(text));
+    else this.#transfers.progress.interject(this.#withFolder(text));
+  }
+
+  [Symbol.dispose](): void {
+    this.endTransfers();
+    if (this.#stored !== undefined) this.#stored = { ...this.#stored, pid: undefined };
+    this.#write();
+  }
+
+  #printSteps(): void {
+    if (this.#stepLines.length === 0) return;
+    this.#transfers?.progress.erase();
+    this.#output.line(this.#stepLines.splice(0).join("\n"));
+  }
+
+  #withFolder(line: string): string {
+    return this.#options.sharesOutput ? `${this.#options.root}: ${line}` : line;
+  }
+
+  #beginTransfers() {
+    return (this.#transfers ??= {
+      progress: new Progress(this.#output, { isDrawn: !this.#options.sharesOutput }),
+      timer: setInterval(() => this.#write(), progressIntervalMs).unref(),
+      finishedBytes: 0,
+    });
+  }
+
+  #write(): void {
+    const progress = this.#transfers?.progress;
+    const shown = progress && { ...progress.counts, secondsLeft: progress.secondsLeft() };
+    if (this.#stored !== undefined) writeStatus(this.#options.root, { ...this.#stored, progress: shown });
+  }
+}
+
+function isTransfer({ operation: { kind }, path }: SyncStep): boolean {
+  return (kind === "create" || kind === "update") && !path.endsWith("/");
+}
