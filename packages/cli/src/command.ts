@@ -19,6 +19,8 @@ interface Declaration extends Syntax {
   readonly details?: string;
   /** Set if the command must run with the Node options of a server, which halve the processor time for large files. */
   readonly needsBulkOptions?: true;
+  /** Set if the command may run for weeks, so that its memory matters more than its speed. */
+  readonly keepsMemoryLow?: true;
   /** Complete command lines, which may end with a "# comment". A test checks that every example can be parsed. */
   readonly examples: readonly [string, ...string[]];
 }

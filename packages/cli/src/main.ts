@@ -39,6 +39,7 @@ async function main(words: readonly string[]): Promise<number> {
     }
     const { command, rest } = requireCommand(words);
     if (command.needsBulkOptions) (await import("@holdfast/runtime/node")).ensureBulkOptions();
+    if (command.keepsMemoryLow) (await import("@holdfast/runtime/node")).keepMemoryLow();
     await command.run(rest, { output, signal: controller.signal, terminal: createTerminal() });
     return exitCodes.ok;
   } catch (thrown) {

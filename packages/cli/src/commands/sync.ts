@@ -46,6 +46,7 @@ export const sync = defineCommand({
     dryRun: { help: "only list the first steps; a new folder stands for everything in it" },
     exclude: excludeOption,
   },
+  keepsMemoryLow: true,
   examples: ["holdfast sync ~/Holdfast /", "holdfast sync work /Work --once --exclude Archive"],
   async run({ local, remote, once, dryRun, exclude: excluded }, context) {
     if (local === undefined || remote === undefined) {

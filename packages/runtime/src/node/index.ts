@@ -10,7 +10,7 @@ export { backgroundInterval, processRest } from "./process-rest.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
 export { readMemoryLimit } from "./memory-limit.ts";
 export type { MemoryLimit } from "./memory-limit.ts";
-export { beforeMemoryRelease, startReleasingMemory } from "./process-memory.ts";
+export { beforeMemoryRelease, keepMemoryLow, startReleasingMemory } from "./process-memory.ts";
 export { toDiskError } from "./disk/disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";
 export { createNodeTimers } from "./node-timers.ts";

@@ -84,6 +84,23 @@ export function startReleasingMemory(): void {
   void releaseMemoryAfterWork(processMemory, { sleep });
 }
 
+/**
+ * Trades some speed for memory, in a program that runs in the background on people's computers. It cannot restart with
+ * other options on Windows, so this sets only flags that V8 still reads later. They halve the memory of a large sync.
+ */
+export function keepMemoryLow(): void {
+  // The last flag is explained in bulk-options.ts.
+  for (const flag of [
+    "--heap-growing-percent=20",
+    "--semi-space-growth-factor=1",
+    "--invocation-count-for-turbofan=30000",
+  ])
+    setFlagsFromString(flag);
+  // Node would warn that the functions for releasing memory are experimental.
+  process.removeAllListeners("warning");
+  startReleasingMemory();
+}
+
 /** Calls `dropCache` before each release of memory, until the returned function is called. */
 export function beforeMemoryRelease(dropCache: () => void): () => void {
   caches.add(dropCache);
