@@ -11,6 +11,7 @@ const meanings: Readonly<Record<string, readonly [ErrorKind, string]>> = {
   EEXIST: ["nameTaken", "an item with that name already exists"],
   EISDIR: ["nameTaken", "a folder with that name already exists"],
   ENOTEMPTY: ["nameTaken", "a folder with that name already exists"],
+  EBUSY: ["locked", "another app is using it"],
   ENOSPC: ["noSpace", "no space is left on this disk"],
   EDQUOT: ["noSpace", "your quota on this disk is used up"],
   EFBIG: ["tooLarge", "the file is too large for this disk"],
