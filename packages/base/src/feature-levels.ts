@@ -15,6 +15,12 @@ export const oldestFeatureLevel = 10;
 /** The lowest level at which this build serves requests. A leader raises older data to it before anything else. */
 export const requiredFeatureLevel: number = featureLevels.first;
 
+/**
+ * Gateways refuse a `holdfast` command whose build has a lower level. Raise this when older commands would fail or do
+ * harm. The commands of version 0.2.0 state no level, and are never refused.
+ */
+export const oldestClientLevel: number = featureLevels.second;
+
 /** The highest level that this build knows. */
 export const newestFeatureLevel = Math.max(...Object.values(featureLevels));
 

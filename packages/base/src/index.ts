@@ -45,6 +45,7 @@ export {
   projectionsSlots,
   type ProjectionsPointer,
 } from "./formats/data-format.ts";
+export { clientHeader } from "./formats/client-header.ts";
 export { gatewaysHeader } from "./formats/gateways-header.ts";
 export type {
   EncryptResult,
@@ -294,6 +295,7 @@ export {
   describeTooOldData,
   featureLevels,
   newestFeatureLevel,
+  oldestClientLevel,
   oldestFeatureLevel,
   requiredFeatureLevel,
 } from "./feature-levels.ts";
@@ -319,6 +321,7 @@ export {
 export { KeyMatcher, wildcardLengthMax, wildcardLengthOf } from "./s3/key-matcher.ts";
 export { commandNamesOf, quoteForShell, withInstalledCommands } from "./wording/command-names.ts";
 export type { CommandNames, Installation } from "./wording/command-names.ts";
+export { firstSyncCommandOf, installCommandOf, type InstallShell } from "./wording/client-commands.ts";
 export { StripeCoder, weightsOf } from "./bytes/parity.ts";
 export {
   compareStorageClasses,

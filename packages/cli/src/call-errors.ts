@@ -1,4 +1,4 @@
-import { ConnectError } from "@connectrpc/connect";
+import { Code, ConnectError } from "@connectrpc/connect";
 import {
   errorCodeOf,
   errorKindOfStatusCode,
@@ -52,6 +52,12 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
       `The server cannot be reached (${code}${describeAddress(cause)}). The request may or may not have been completed. Try again.`,
       { cause },
     );
+  }
+  // A gateway answers with status 405 if it does not even know the method's package.
+  if (error.code === Code.Unimplemented || error.rawMessage === "HTTP 405") {
+    const message =
+      "The server is too old for this command, or its URL is wrong. Check the URL, or ask your administrator to upgrade Holdfast.";
+    return new HoldfastError("internal", message, { cause: thrown });
   }
   return new HoldfastError(errorKindOfStatusCode(error.code) ?? "internal", error.rawMessage, { cause: thrown });
 }

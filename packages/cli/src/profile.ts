@@ -2,7 +2,15 @@ import { randomUUID } from "node:crypto";
 import { access, constants, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, ignoringKinds } from "@holdfast/base";
+import {
+  clientHeader,
+  errorCodeOf,
+  errorMessageOf,
+  HoldfastError,
+  ignoreSystemError,
+  ignoringKinds,
+  newestFeatureLevel,
+} from "@holdfast/base";
 import type { Failover } from "./failover.ts";
 
 /** The server that the user is signed in to, and the credentials for it. */
@@ -35,9 +43,10 @@ export interface AddedFolder {
   readonly excluded: readonly string[];
 }
 
-/** Returns the headers that identify the user and the running command. */
+/** Returns the headers that identify the user, this build and the running command. */
 export function headersOf({ token, actionId }: Partial<Profile>): Readonly<Record<string, string>> {
   return {
+    [clientHeader]: `${newestFeatureLevel} ${process.platform}`,
     ...(token !== undefined && { Authorization: `Bearer ${token}` }),
     ...(actionId !== undefined && { "Holdfast-Action": String(actionId) }),
   };

@@ -124,7 +124,9 @@ async function signOutOfUnused(before: readonly AddedFolder[]): Promise<void> {
 }
 
 function loginCommand(): LoginCommand {
-  const program = installation() === "release" ? [releaseProgram] : [process.execPath, process.argv[1] ?? ""];
+  // The script of a release sets up its libraries, but Windows cannot run it.
+  const usesScript = installation() === "release" && process.platform !== "win32";
+  const program = usesScript ? [releaseProgram] : [process.execPath, process.argv[1] ?? ""];
   const variables = inheritedVariables.flatMap((name) =>
     process.env[name] ? [[name, process.env[name]] as const] : [],
   );

@@ -11,9 +11,10 @@ import { loadAddedFolders, loadProfile, type AddedFolder } from "../profile.ts";
 import { folderAt, remoteFolderPath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { DeviceReporter } from "../sync/device-report.ts";
+import { requireEpoch } from "../sync/server-epoch.ts";
 import { describeAttention, findSyncedFolder, isSyncing, missingFolderMessage } from "../sync/status-file.ts";
 import { readStatus, writeAnswer, type StoredStatus } from "../sync/status-file.ts";
-import { sendChange } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { localFolder, remoteText } from "../values.ts";
 
 /** The two folders of `sync` and `sync add`. */
@@ -84,6 +85,7 @@ export async function openFolders(
   { local, remote, dryRun }: { readonly local: string; readonly remote: string; readonly dryRun?: boolean },
   { output, signal }: CommandContext,
 ): Promise<{ readonly root: string; readonly remoteId: bigint }> {
+  requireEpoch(await withRetries(() => session.drive.getEntry({ path: "/" }, { signal }), signal));
   const mayCreate = !dryRun && existsSync(local) && readStatus(local) === undefined;
   let entry = await (mayCreate
     ? folderAt(session, remote).catch(ignoringKinds("notFound"))

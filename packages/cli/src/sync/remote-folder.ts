@@ -30,6 +30,7 @@ import { openUploadMemory } from "../transfer/upload-memory.ts";
 import { abandonUpload, type StoredVersion, type UploadTarget } from "../transfer/upload-parts.ts";
 import { filesInFlightMax } from "../transfer/upload-tree.ts";
 import { stampOf, type LocalDisk } from "./local-disk.ts";
+import { requireEpoch } from "./server-epoch.ts";
 import { writeDownload } from "./write-download.ts";
 
 /** A local file is compared with at most this many versions of its size. */
@@ -67,15 +68,11 @@ export class RemoteFolder implements SyncServer {
 
   async readRoot(signal: AbortSignal): Promise<RemoteRoot> {
     const { rootId } = this.#options;
-    const { entry, epoch } = (await this.#find(rootId, signal)) ?? {};
-    if (entry === undefined)
+    const found = await this.#find(rootId, signal);
+    if (found?.entry === undefined)
       throw new HoldfastError("notFound", "The remote folder was deleted or is no longer shared. Nothing was deleted.");
-    if (epoch === undefined)
-      throw new HoldfastError(
-        "precondition",
-        "The server is too old for `holdfast sync`. Nothing was changed. Ask your administrator to upgrade all its machines.",
-      );
-    return { ...itemOf(entry), epoch: `${rootId}${epoch}`, treeRevision: Number(entry.treeRevision ?? 0) };
+    const treeRevision = Number(found.entry.treeRevision ?? 0);
+    return { ...itemOf(found.entry), epoch: `${rootId}${requireEpoch(found)}`, treeRevision };
   }
 
   async list({ identity }: RemoteItem, signal: AbortSignal): Promise<RemoteItem[]> {

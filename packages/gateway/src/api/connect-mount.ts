@@ -7,7 +7,15 @@ import {
   type MethodImpl,
 } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
-import { gatewaysHeader, HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
+import {
+  clientHeader,
+  gatewaysHeader,
+  HoldfastError,
+  ignoreHoldfastError,
+  installCommandOf,
+  must,
+  oldestClientLevel,
+} from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { TransferService } from "@holdfast/proto/drive/v1/transfers";
@@ -76,6 +84,7 @@ export function createConnectMount(gateway: Gateway, config: HttpConfig, logger:
 /** Authenticates the caller and checks the method's permission. */
 async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Caller | undefined> {
   const { exchange, served, request, signal } = call;
+  refuseOldClient(exchange);
   const permission = permissionOfMethod(served.path, served.method.methodKind === "unary" ? request : undefined);
   if (permission === undefined)
     throw new HoldfastError("denied", `The method ${served.path} is not available to clients. Nothing was changed.`);
@@ -96,6 +105,14 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   // Clients fail over to one of these gateways when this one is offline.
   if (gateways.length > 0 && !response.headersSent) response.setHeader(gatewaysHeader, gateways.join(" "));
   return caller;
+}
+
+/** Throws `precondition` if the request comes from a `holdfast` command that this version no longer supports. */
+function refuseOldClient({ request, info }: Exchange): void {
+  const [level, platform] = header(request, clientHeader.toLowerCase())?.split(" ") ?? [];
+  if (level === undefined || Number(level) >= oldestClientLevel) return;
+  const upgrade = installCommandOf(platform === "win32" ? "powershell" : "sh", info.webAppUrl.slice(0, -1));
+  throw new HoldfastError("precondition", `This client is too old for the server. To upgrade it, run: ${upgrade}`);
 }
 
 const exchangeKey = createContextKey<Exchange | undefined>(undefined);
