@@ -16,6 +16,7 @@ const isRelease = fs.existsSync(path.join(root, "release.json"));
 
 const roles = ["master", "chunkserver", "gateway"];
 const otherSources = {
+  client: "cli/src/main.ts",
   recovery: "master/src/recovery/main.ts",
   init: "supervisor/src/seeds/main.ts",
   encryption: "supervisor/src/encryption/main.ts",
@@ -27,7 +28,8 @@ const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${
  * The programs that users run, with the folders of their bundles. `embedded` lists other programs that a program
  * may run in its own process. They are included in its bundle, so that no module is loaded twice. With
  * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
- * WebAssembly. With `isServer`, the program may keep running while an upgrade replaces its bundle.
+ * WebAssembly. With `isServer`, the program may keep running while an upgrade replaces its bundle. With
+ * `isClient`, the bundle does not run here, and gateways serve it to people's computers (ADR 162).
  */
 export const programs = [
   ...roles,
@@ -38,10 +40,12 @@ export const programs = [
   "init",
   "encryption",
   "offsite-job",
+  "client",
 ].map((name) => ({
   source: sourceOf(name),
   leavesLibraries: name === "previews",
   isServer: [...roles, "supervisor"].includes(name),
+  isClient: name === "client",
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],
   folder: path.join(root, "node_modules/.cache/bundles", name),
 }));
@@ -101,7 +105,7 @@ function keepBundleOpen(folder, files) {
   });
 }
 
-const program = programs.find(({ source }) => source === process.argv[1]);
+const program = programs.find(({ source, isClient }) => !isClient && source === process.argv[1]);
 // Debuggers, profilers and planted defects need the sources.
 const isExamined = !isRelease && process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
 const bundle = program === undefined || isExamined ? undefined : freshBundle(program);

@@ -1,5 +1,5 @@
 // Makes the bundles that bundles.mjs starts programs from.
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import path from "node:path";
 import { build } from "rolldown";
@@ -69,16 +69,26 @@ const withoutLibraries = (sourceFolder) => ({
   },
 });
 
+/**
+ * Empties the modules that only servers and the CLI's `serverCommands` use. The bundler cannot drop them, because it
+ * keeps all exports of a module that is imported on demand.
+ */
+const withoutServerCode = {
+  name: "without-server-code",
+  load: {
+    filter: { id: /\/(level-store|transfer-threads|export-files|import-buckets)\.ts$/ },
+    handler: () => "export {};",
+  },
+};
+
 /** Writes a file atomically, because other processes may be reading or writing it. */
 function writeAtomically(file, text) {
   writeFileSync(`${file}.${process.pid}`, text);
   renameSync(`${file}.${process.pid}`, file);
 }
 
-const stale = programs.filter((program) => freshBundle(program) === undefined);
-for (const { source, embedded, leavesLibraries, folder } of stale) {
-  const others = [import.meta.filename, path.join(import.meta.dirname, "../pnpm-lock.yaml")];
-  const stamps = Object.fromEntries(others.map((file) => [path.relative(root, file), stampOf(file)]));
+/** Bundles a program that runs on this machine. Returns the contents of its files by name, and its entry files. */
+async function bundleProgram({ source, embedded, leavesLibraries, folder }, stamps) {
   const { output } = await build({
     input: [source, ...embedded],
     // The bundles contain paths that are relative to this folder.
@@ -106,13 +116,43 @@ for (const { source, embedded, leavesLibraries, folder } of stale) {
     throw new Error(
       `${source} uses import.meta.resolve, which would resolve relative to the bundle. Use createRequire instead.`,
     );
-  mkdirSync(folder, { recursive: true });
-  for (const { fileName, code } of output) writeAtomically(path.join(folder, fileName), code);
   const entries = Object.fromEntries(
     output
       .filter(({ isEntry }) => isEntry)
       .map(({ facadeModuleId, fileName }) => [path.relative(root, facadeModuleId), fileName]),
   );
-  const files = output.map(({ fileName }) => fileName);
+  return { entries, contents: Object.fromEntries(output.map(({ fileName, code }) => [fileName, code])) };
+}
+
+/** Bundles the client into one file, so that an upgrade cannot take a part away from a running client. */
+async function bundleClient({ source }, stamps) {
+  const ownFiles = readdirSync(path.join(root, "tools/client")).map((name) => `tools/client/${name}`);
+  for (const file of [...ownFiles, "tools/release/downloads.ts"]) stamps[file] = stampOf(path.join(root, file));
+  const { output } = await build({
+    input: source,
+    cwd: root,
+    platform: "node",
+    external: leftInPlace,
+    shimMissingExports: true,
+    // Without this, the unused import of a native library would stay.
+    treeshake: { moduleSideEffects: [{ test: /local-hash|crc32/, sideEffects: false }] },
+    // Once it is installed, the file is in the folder that corresponds to the root of the repository.
+    plugins: [withoutServerCode, asFromSources(root, stamps), lazyBuiltins],
+    write: false,
+    logLevel: "silent",
+    output: { codeSplitting: false, comments: { legal: true, annotation: false, jsdoc: false }, charset: "ascii" },
+  });
+  const { clientFiles } = await import("./client/client-files.ts");
+  return { entries: {}, contents: clientFiles(output[0].code) };
+}
+
+for (const program of programs.filter((each) => freshBundle(each) === undefined)) {
+  const { folder, isClient } = program;
+  const others = [import.meta.filename, path.join(import.meta.dirname, "../pnpm-lock.yaml")];
+  const stamps = Object.fromEntries(others.map((file) => [path.relative(root, file), stampOf(file)]));
+  const { entries, contents } = await (isClient ? bundleClient : bundleProgram)(program, stamps);
+  mkdirSync(folder, { recursive: true });
+  for (const [name, content] of Object.entries(contents)) writeAtomically(path.join(folder, name), content);
+  const files = Object.keys(contents);
   writeAtomically(path.join(folder, "manifest.json"), JSON.stringify({ entries, files, stamps }));
 }

@@ -1,3 +1,4 @@
+import type { Command } from "./command.ts";
 import { logout, userCreate, whoami } from "./commands/accounts/account.ts";
 import {
   appPasswordCreate,
@@ -157,6 +158,20 @@ import { undo } from "./commands/undo.ts";
 import { df, du } from "./commands/usage.ts";
 import { versionsGet, versionsPin, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import type { CommandGroup } from "./help.ts";
+
+/** The commands that need server code or its native libraries, which the client's bundle lacks (ADR 162). */
+export const serverCommands: readonly Command[] = [
+  start,
+  init,
+  join,
+  encrypt,
+  unlock,
+  serviceInstall,
+  nodeStart,
+  masterRecover,
+  exportCommand,
+  importS3,
+];
 
 /** All commands, in the groups and the order in which the help lists them. */
 export const commandGroups: readonly CommandGroup[] = [

@@ -1,10 +1,12 @@
 import type { ErrorKind } from "@holdfast/base";
 import { toHoldfastError } from "./call-errors.ts";
+import { serverCommands } from "./command-table.ts";
 import { becomeSupervisor } from "./commands/server/start.ts";
 import { answerShell } from "./completion.ts";
 import { exitCodeOf, exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
 import { helpFor, lookUp, requireCommand } from "./find-command.ts";
 import { localFailure } from "./local/local-failure.ts";
+import { hasServerPackage, requireServerPackage } from "./local/server-package.ts";
 import { createOutput, withOwnCommands } from "./output.ts";
 import { shells } from "./shell-words.ts";
 import { createTerminal } from "./terminal.ts";
@@ -38,6 +40,7 @@ async function main(words: readonly string[]): Promise<number> {
       return exitCodes.ok;
     }
     const { command, rest } = requireCommand(words);
+    if (serverCommands.includes(command)) requireServerPackage(command.name);
     if (command.needsBulkOptions) (await import("@holdfast/runtime/node")).ensureBulkOptions();
     if (command.keepsMemoryLow) (await import("@holdfast/runtime/node")).keepMemoryLow();
     await command.run(rest, { output, signal: controller.signal, terminal: createTerminal() });
@@ -56,7 +59,7 @@ async function main(words: readonly string[]): Promise<number> {
 async function printHelp(words: readonly string[]): Promise<void> {
   const { name } = lookUp(words);
   // Only the supervisor knows all settings of a machine.
-  if (name === "start" || (name === "join" && words.includes("--all")))
+  if (hasServerPackage() && (name === "start" || (name === "join" && words.includes("--all"))))
     await becomeSupervisor(["--help", ...words], {});
   process.stdout.write(`${withOwnCommands(helpFor(words))}\n`);
 }

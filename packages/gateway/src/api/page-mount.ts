@@ -11,8 +11,11 @@ import { trustDocuments } from "../http/tls/trust-page.ts";
 import { brandingOfPage } from "./routes/branding-routes.ts";
 import { serveHealth } from "./routes/health-routes.ts";
 
+const clientPaths = ["/install.sh", "/install.ps1", "/holdfast-client.tgz"];
+
 /**
- * Serves everything that needs no sign-in: the web app's files, health checks, and documents derived from the settings.
+ * Serves everything that needs no sign-in: the files of the web app and the client, health checks, and documents derived
+ * from the settings.
  */
 export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, metrics }: HttpDeps): Mount {
   const { publicAddress, tls } = config;
@@ -31,6 +34,7 @@ export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, m
         return void response.writeHead(308, { Location: `${path}/`, "Content-Length": 0 }).end();
       if (isHealthCheck(path)) return serveHealth(gateway, metrics, { path, response });
       if (isStatusBelowPage(path)) return redirectWithinSite(exchange, 301, "status.php");
+      if (clientPaths.includes(path)) return (await import("../http/client-files.ts")).sendClientFile(exchange);
       const document = documents.get(path);
       if (document !== undefined) return sendDocument(request, response, document);
       return page.serve(exchange, () => additionsOf(gateway));

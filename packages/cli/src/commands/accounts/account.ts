@@ -1,5 +1,6 @@
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
+import { requireServerPackage } from "../../local/server-package.ts";
 import { loadProfile, removeProfile } from "../../profile.ts";
 import { openSession } from "../../session.ts";
 import { readPassword } from "../../terminal.ts";
@@ -85,6 +86,7 @@ export const userCreate = defineCommand({
     };
     const store = given.store ?? ((await isSignedOut()) ? process.env["DFS_USER_STORE"] : undefined);
     if (store !== undefined) {
+      requireServerPackage("user create --store");
       await new UserStore(store).add(account);
       output.document({ email, store });
       output.line(`${email} was written to ${store}.`);

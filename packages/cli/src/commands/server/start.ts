@@ -1,9 +1,7 @@
-import path from "node:path";
 import { defineCommand } from "../../command.ts";
 import { dataFolderDefault } from "../../local/data-folder.ts";
+import { supervisorScript } from "../../local/server-package.ts";
 import { anyText, localEntry, localFolder } from "../../values.ts";
-
-const supervisorScript = path.resolve(import.meta.dirname, "../../../../supervisor/src/main.ts");
 
 /** The options that say where a machine's settings and data are. */
 export const machineOptions = {
