@@ -1,3 +1,4 @@
+import { firstSyncCommandOf, installCommandOf } from "@holdfast/base";
 import { Check, Copy, TriangleAlert } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { copyText } from "../../lib/copy-text.ts";
@@ -43,6 +44,7 @@ export function DeviceSteps({ kindId, settings, created, onCreated, children }: 
   return (
     <section className={styles.setup} aria-label={label}>
       <Warnings texts={obstaclesOf(kindId, settings.address)} />
+      {kindId === "sync" && <ClientCommands server={settings.address} />}
       <div className={styles.columns}>
         <ol className={styles.steps}>
           {steps.map((step) => (
@@ -88,6 +90,50 @@ export function DeviceSteps({ kindId, settings, created, onCreated, children }: 
         </div>
       </div>
     </section>
+  );
+}
+
+const systems = ["Linux", "macOS", "Windows"] as const;
+
+/** Shows the commands that install `holdfast sync` and start it, and introduces Nextcloud's app as the alternative. */
+function ClientCommands({ server }: { readonly server: string }): ReactNode {
+  const [system, setSystem] = useState<(typeof systems)[number]>("Linux");
+  const shell = system === "Windows" ? "powershell" : "sh";
+  return (
+    <div className={`${styles.main} ${styles.client}`}>
+      <p>
+        {t(
+          "On Linux, we recommend “holdfast sync”. Run these two commands in a terminal, or in PowerShell on Windows. You don’t need administrator rights.",
+        )}
+      </p>
+      <div className={styles.lines}>
+        <Choices label={t("Operating system")} names={systems} chosen={system} onChoose={setSystem} />
+        <CopyLine label={t("Install")} text={installCommandOf(shell, server)} />
+        <CopyLine label={t("Start syncing")} text={firstSyncCommandOf(shell, server)} />
+      </div>
+      <p>{t("It has not been tested on macOS or on a real Windows computer. You can use Nextcloud’s app instead:")}</p>
+    </div>
+  );
+}
+
+interface ChoicesProps<Name> {
+  readonly label: string;
+  readonly names: readonly Name[];
+  readonly chosen: Name;
+  readonly onChoose: (name: Name) => void;
+}
+
+/** Shows a row of radio buttons that choose the commands below it. */
+export function Choices<Name extends string>({ label, names, chosen, onChoose }: ChoicesProps<Name>): ReactNode {
+  return (
+    <div role="radiogroup" aria-label={label} className={styles.programs}>
+      {names.map((name) => (
+        <label key={name} className={styles.choice}>
+          <input type="radio" name="client" checked={name === chosen} onChange={() => onChoose(name)} />
+          {name}
+        </label>
+      ))}
+    </div>
   );
 }
 

@@ -6,7 +6,7 @@ import { problemOf, useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { devices } from "./device-client.ts";
-import { CopyLine, Warnings } from "./device-steps.tsx";
+import { Choices, CopyLine, Warnings } from "./device-steps.tsx";
 import styles from "./devices.module.css";
 import { deviceKinds, obstaclesOf } from "./model/device-kinds.ts";
 import { s3OffMessage, s3Snippets, type S3Login } from "./model/s3-snippets.ts";
@@ -94,14 +94,12 @@ function Snippet({ login }: { readonly login: S3Login }): ReactNode {
   const [client, setClient] = useState<Client>("aws");
   return (
     <div className={`${styles.lines} ${styles.snippet}`}>
-      <div role="radiogroup" aria-label={t("S3 client")} className={styles.programs}>
-        {(Object.keys(s3Snippets) as Client[]).map((name) => (
-          <label key={name} className={styles.choice}>
-            <input type="radio" name="client" checked={name === client} onChange={() => setClient(name)} />
-            {name}
-          </label>
-        ))}
-      </div>
+      <Choices
+        label={t("S3 client")}
+        names={Object.keys(s3Snippets) as Client[]}
+        chosen={client}
+        onChoose={setClient}
+      />
       <CopyLine key={client} label={t("Commands")} text={s3Snippets[client](login).join("\n")} />
     </div>
   );
