@@ -57,7 +57,8 @@ const exclusive = define("exclusive");
 
 const image = "holdfast:soak";
 const withImage = { needs: "build-image", uses: "docker", environment: { SOAK_IMAGE: image } } as const;
-const installClients = ".ci/install-s3-clients --soak && .ci/install-sync-client --graphical";
+const installClients =
+  ".ci/install-s3-clients --soak && .ci/install-sync-client --graphical && .ci/install-sync-client --wine";
 /** These parts cannot install their clients and servers themselves, because they have no network. */
 const withClients = { needs: "install-clients" } as const;
 
@@ -109,6 +110,7 @@ function fixedParts(settings: SoakSettings): readonly Part[] {
     waiting("alerts", 12, chaos("--alerts", "--seed", seed)),
     waiting("long-browser", 8, longForms("--browser")),
     waiting("clients", 12, tests("--network", "clients.soak", "desktop-client.soak"), withClients),
+    computing("installed-client", 1, networkTests("installed-client.soak"), { ...withClients, uses: "downloads" }),
     waiting("s3", 6, networkTests("s3-kills.soak"), withClients),
     waiting("spread", 1, networkTests("spread.soak")),
     waiting("directory", 3, networkTests("samba.soak")),
