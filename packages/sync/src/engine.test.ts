@@ -1,22 +1,7 @@
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { expect, test } from "vitest";
-import type { Item, MemoryTree } from "./testing/memory-tree.ts";
-import { SimulatedComputer, SimulatedServer } from "./testing/simulated-computer.ts";
-
-const at = (tree: MemoryTree, path: string): Item => must(tree.find(path), "the item exists");
-
-/** Returns a server and a computer that have synced these items. The text of a folder is null. */
-async function syncedWith(items: Readonly<Record<string, string | null>>, options = {}) {
-  const server = new SimulatedServer();
-  for (const [path, text] of Object.entries(items)) {
-    const slash = path.lastIndexOf("/");
-    server.create(server.find(path.slice(0, Math.max(0, slash))), path.slice(slash + 1), text ?? undefined);
-  }
-  const computer = new SimulatedComputer(server, options);
-  await computer.sync();
-  computer.steps.length = 0;
-  return { server, computer, disk: computer.disk };
-}
+import { at } from "./testing/memory-tree.ts";
+import { syncedWith } from "./testing/simulated-computer.ts";
 
 test("renaming a folder is one request, and an edit follows it", async () => {
   const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1", "a/y": "2" });
@@ -37,7 +22,7 @@ test("if two moves would form a cycle, the local one is undone", async () => {
 
 test("an unreadable folder is reported, stays on the server, and stops nothing else", async () => {
   const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1" });
-  computer.unreadableIds.add(at(disk, "a").id);
+  disk.unreadableIds.add(at(disk, "a").id);
   computer.restart();
   disk.create(disk.root, "new", "2");
   expect(await computer.sync()).toMatchObject({
@@ -48,7 +33,7 @@ test("an unreadable folder is reported, stays on the server, and stops nothing e
 });
 
 test("a twin that the disk cannot hold is reported and never deleted, and a change of case is a move", async () => {
-  const { server, computer, disk } = await syncedWith({ twin: "1", Twin: "2", name: "3" }, { ignoresCase: true });
+  const { server, computer, disk } = await syncedWith({ twin: "1", Twin: "2", name: "3" }, { foldsNames: true });
   const { id } = at(server, "name");
   disk.move(at(disk, "name"), disk.root, "NAME");
   expect((await computer.sync()).stuck).toEqual([{ path: "Twin", reason: expect.stringContaining("tell apart") }]);

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 
 /** A file or folder of a simulated disk or server. A file's content is a short text. */
 export interface Item {
@@ -47,6 +47,12 @@ export class MemoryTree {
       : path.split("/").reduce<Item | undefined>((at, name) => this.childOf(at, name), this.root);
   }
 
+  /** Returns the folder and the name that a path stands for. */
+  placeOf(path: string): [Item | undefined, string] {
+    const slash = path.lastIndexOf("/");
+    return [this.find(path.slice(0, Math.max(0, slash))), path.slice(slash + 1)];
+  }
+
   /** Returns everything below a folder by its path, except the client's own folder. */
   list(folder = this.root, prefix = ""): [string, Item][] {
     const children = [...(folder.children?.values() ?? [])].filter(({ name }) => name !== ".holdfast");
@@ -55,7 +61,7 @@ export class MemoryTree {
 
   /** Returns the text of each file, and null for each folder. */
   snapshot(): Record<string, string | null> {
-    return Object.fromEntries(this.list().map(([path, item]) => [path, textOf(item) ?? null]));
+    return Object.fromEntries(this.list().map(([path, item]) => [path.normalize("NFC"), textOf(item) ?? null]));
   }
 
   /** Creates a file, or a folder if there is no text. */
@@ -99,6 +105,11 @@ export class MemoryTree {
     this.#items.set(id, item);
     return item;
   }
+}
+
+/** Returns the item at a path, which must exist. */
+export function at(tree: MemoryTree, path: string): Item {
+  return must(tree.find(path), "the item exists");
 }
 
 /** Returns the current content of a file, or undefined for a folder. */

@@ -1,0 +1,93 @@
+/** Situations in which other sync clients have lost files. `engine.test.ts` and the tests of the command have more. */
+import { HoldfastError, ignoreHoldfastError, minuteMs } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { at } from "./testing/memory-tree.ts";
+import { syncedWith } from "./testing/simulated-computer.ts";
+
+type Synced = Awaited<ReturnType<typeof syncedWith>>;
+
+/** Repeats a sync once for each of its calls to the disk or the server, and interferes just before that call. */
+async function atEachCall(steps: {
+  readonly prepare: () => Promise<Synced>;
+  readonly interfere: (synced: Synced) => void;
+  readonly check: (synced: Synced) => void;
+}): Promise<void> {
+  for (let position = 1; ; position++) {
+    const synced = await steps.prepare();
+    let callCount = 0;
+    synced.computer.onCall = () => void (++callCount === position && steps.interfere(synced));
+    await synced.computer.sync().catch(ignoreHoldfastError);
+    if (callCount < position) return;
+    expect(await synced.computer.sync()).toMatchObject({ isUpToDate: true });
+    expect(synced.disk.snapshot()).toEqual(synced.server.snapshot());
+    steps.check(synced);
+  }
+}
+
+test("a power cut during or after downloads changes nothing on the server", () =>
+  atEachCall({
+    async prepare() {
+      const synced = await syncedWith({ a: "1" });
+      const { server } = synced;
+      server.write(at(server, "a"), "2");
+      server.create(server.create(server.root, "b"), "c", "3");
+      return synced;
+    },
+    interfere: ({ computer }) => computer.cutPower(),
+    check: ({ server }) => expect(server.snapshot()).toEqual({ a: "2", b: null, "b/c": "3" }),
+  }));
+
+test("a save during a download survives, and so does the downloaded content", () =>
+  atEachCall({
+    async prepare() {
+      const synced = await syncedWith({ a: "old" });
+      synced.server.write(at(synced.server, "a"), "theirs");
+      return synced;
+    },
+    interfere({ disk }) {
+      const file = disk.find("a");
+      if (file === undefined) disk.create(disk.root, "a", "mine");
+      else disk.write(file, "mine");
+    },
+    check({ server }) {
+      const texts = server.list().flatMap(([, { versions }]) => versions.map(({ text }) => text));
+      expect(texts.toSorted()).toEqual(["mine", "old", "theirs"]);
+    },
+  }));
+
+test.each(["disk", "server"] as const)("the old name of a folder that is renamed on the %s does not return", (side) =>
+  atEachCall({
+    async prepare() {
+      const synced = await syncedWith({ old: null });
+      synced.server.create(at(synced.server, "old"), "down", "1");
+      synced.disk.create(at(synced.disk, "old"), "up", "2");
+      return synced;
+    },
+    interfere: ({ [side]: tree }) => tree.move(at(tree, "old"), tree.root, "new"),
+    check: ({ server }) => expect(server.snapshot()).toEqual({ new: null, "new/down": "1", "new/up": "2" }),
+  }),
+);
+
+test("a conflict on an open file creates one copy once it is closed, and the rest syncs meanwhile", async () => {
+  const { server, computer, disk } = await syncedWith({ open: "old" });
+  disk.busyIds.add(at(disk, "open").id);
+  disk.write(at(disk, "open"), "mine");
+  server.write(at(server, "open"), "theirs");
+  disk.create(disk.root, "other", "1");
+  for (let count = 0; count < 3; count++) expect((await computer.sync(5 * minuteMs)).stuck).toHaveLength(1);
+  expect(server.snapshot()).toEqual({ open: "theirs", other: "1" });
+  disk.busyIds.clear();
+  await computer.sync(5 * minuteMs);
+  expect(server.snapshot()).toEqual({ open: "theirs", "open (conflicted copy, test)": "mine", other: "1" });
+});
+
+test("a new file in a read-only share stays and is reported, even if its folder is deleted", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1" });
+  server.create = () => {
+    throw new HoldfastError("denied", "You can only view this folder.");
+  };
+  disk.create(at(disk, "a"), "new", "2");
+  expect((await computer.sync()).stuck).toEqual([{ path: "a/new", reason: "You can only view this folder." }]);
+  server.remove(at(server, "a"));
+  expect([(await computer.sync()).isUpToDate, disk.snapshot()]).toEqual([false, { a: null, "a/new": "2" }]);
+});

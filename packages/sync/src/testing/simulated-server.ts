@@ -1,0 +1,82 @@
+import { HoldfastError } from "@holdfast/base";
+import { changedMeanwhile } from "../operations.ts";
+import type { LocalFile, RemoteItem, SyncServer } from "../ports.ts";
+import { MemoryTree, textOf, type Item } from "./memory-tree.ts";
+import { sha256Of } from "./simulated-disk.ts";
+
+/** What the server port of a simulated computer needs from that computer. */
+export interface Connection {
+  /** Every request must pass through this function, which can lose it or its answer. */
+  readonly call: <T>(work: () => T | Promise<T>) => Promise<T>;
+  /** Throws if the file has changed since it was hashed. */
+  readonly readFile: (file: LocalFile) => string;
+  readonly writeFile: (path: string, text: string) => void;
+}
+
+/** The server that all computers of a test share: a `SimulatedServer`, or a folder of the simulated cluster. */
+export interface SharedServer {
+  connect(connection: Connection): SyncServer;
+  /** Returns the text of each file, and null for each folder. */
+  snapshot(): Record<string, string | null> | Promise<Record<string, string | null>>;
+}
+
+/** A server that is only a tree in memory. */
+export class SimulatedServer extends MemoryTree implements SharedServer {
+  epoch = 1;
+
+  connect({ call, readFile, writeFile }: Connection): SyncServer {
+    const entryOf = ({ identity }: RemoteItem): Item => {
+      const item = this.withId(identity);
+      if (item === undefined) throw new HoldfastError("notFound", "The entry does not exist.");
+      return item;
+    };
+    const unchanged = (item: RemoteItem, { byTag = false } = {}): Item => {
+      const now = remoteItemOf(entryOf(item));
+      if (now.revision !== item.revision || (byTag && now.tag !== item.tag)) throw changedMeanwhile();
+      return entryOf(item);
+    };
+    return {
+      readRoot: () =>
+        call(() => ({ ...remoteItemOf(this.root), epoch: `${this.epoch}`, treeRevision: this.root.treeRevision })),
+      list: (folder) => call(() => [...(entryOf(folder).children?.values() ?? [])].map(remoteItemOf)),
+      contains: (entryId) => call(() => this.withId(entryId) !== undefined),
+      createFolder: ({ parent, name }) => call(() => remoteItemOf(this.create(entryOf(parent), name))),
+      move: (item, { parent, name }) =>
+        call(() => {
+          this.move(unchanged(item), entryOf(parent), name);
+          return remoteItemOf(entryOf(item));
+        }),
+      trash: (item) => call(() => this.remove(unchanged(item, { byTag: true }))),
+      upload: (file, { parent, name, replaced }) =>
+        call(() => {
+          const text = readFile(file);
+          const there = replaced ? this.childOf(entryOf(parent), name) : this.create(entryOf(parent), name, text);
+          if (there === undefined || (replaced && remoteItemOf(there).content !== replaced.content))
+            throw changedMeanwhile();
+          if (replaced) this.write(there, text);
+          const { identity, content } = remoteItemOf(there);
+          return { identity, content };
+        }),
+      download: (item, { path }) =>
+        call(() => {
+          const version = entryOf(item).versions.find(({ number }) => `${number}` === item.content);
+          writeFile(path, version?.text ?? "no such version");
+        }),
+      findVersion: (item, file) =>
+        call(() => {
+          const wanted = readFile(file);
+          const versions = entryOf(item).versions.filter(({ number }) => number <= Number(item.content));
+          return versions.findLast(({ text }) => text === wanted)?.number.toString();
+        }),
+    };
+  }
+}
+
+/** Only some files have a known SHA-256, as on a real server. */
+function remoteItemOf(item: Item): RemoteItem {
+  const { name, id, revision, treeRevision, children, versions } = item;
+  const content = `${versions.at(-1)?.number ?? ""}`;
+  const sha256 = !children && Number(content) % 2 === 0 ? sha256Of(textOf(item) ?? "") : "";
+  const [kind, tag] = children ? (["folder", `f${treeRevision}`] as const) : (["file", `v${content}`] as const);
+  return { name, kind, identity: `${id}`, content, sizeBytes: 1, modifiedAtMs: 0, revision, tag, sha256 };
+}
