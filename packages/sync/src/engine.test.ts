@@ -108,7 +108,8 @@ test("a folder that is no longer ignored is synced without a restart", async () 
   computer.isIgnored = (path) => path.startsWith("a");
   disk.create(at(disk, "a"), "local", "2");
   server.create(at(server, "a"), "remote", "3");
-  expect([(await computer.sync()).isUpToDate, computer.steps]).toEqual([true, []]);
+  const before = [disk.snapshot(), server.snapshot()];
+  expect([(await computer.sync()).isUpToDate, disk.snapshot(), server.snapshot()]).toEqual([true, ...before]);
   computer.isIgnored = () => false;
   await computer.sync();
   expect([Object.keys(disk.snapshot()).length, disk.snapshot()]).toEqual([4, server.snapshot()]);

@@ -89,7 +89,9 @@ function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPa
     return children.map((child) => {
       const paths = { path: joinPath(path, child.name), diskPath: joinPath(diskPath, child.diskName) };
       const isSkipped = isIgnored(paths.path, child.kind === "folder" ? "folder" : "file") || undefined;
-      return { item: { ...scanned(child, folder), isSkipped }, ...paths, scansAll };
+      // An ignored folder counts as empty, so that the plan forgets its former contents.
+      const isListed = isSkipped === true && child.kind === "folder";
+      return { item: { ...scanned(child, folder), isSkipped, isListed }, ...paths, scansAll };
     });
   } catch (error) {
     if (folder.parent === undefined) throw error;
@@ -142,6 +144,7 @@ export async function readRemote(
     const isSkipped = (item.kind === "folder" && isIgnored(path, "folder")) || undefined;
     const node = { ...item, id, parentId, isSkipped };
     nodes.push(node);
+    if (isSkipped && trees.local.childrenOf(id).length === 0) listedIds.push(id);
     const isCurrent =
       known?.tag === item.tag && !known.isSkipped && known.problem === undefined && !revisitedIds.has(id);
     if (item.kind === "folder" && !isSkipped && item.problem === undefined && !isCurrent) level.push({ node, path });

@@ -56,7 +56,7 @@ export class Operations {
         return this.#trees.agree(id, operation.place);
       case "keep":
       case "forget":
-        return this.#trees.forget(id);
+        return this.#separate(id);
       default:
         return exhaustive(operation);
     }
@@ -188,8 +188,13 @@ export class Operations {
       return this.#trees.setSynced({ ...agreed, content: { local: content, remote: versionId } });
     }
     this.#setAside(this.#local(localId));
-    if (localId !== id) return;
-    this.#trees.renumberLocal(this.#local(id), this.#trees.newId());
+    if (localId === id) this.#separate(id);
+  }
+
+  /** Lets a node count as new on each side that has it. */
+  #separate(id: number): void {
+    const { local, remote } = this.#trees.rowOf(id);
+    if (local !== undefined && remote !== undefined) this.#trees.renumberLocal(local, this.#trees.newId());
     this.#trees.forget(id);
   }
 

@@ -1,5 +1,5 @@
 /** Situations in which other sync clients have lost files. `engine.test.ts` and the tests of the command have more. */
-import { HoldfastError, ignoreHoldfastError, minuteMs } from "@holdfast/base";
+import { HoldfastError, hourMs, ignoreHoldfastError, minuteMs } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { at } from "./testing/memory-tree.ts";
 import { syncedWith } from "./testing/simulated-computer.ts";
@@ -90,4 +90,26 @@ test("a new file in a read-only share stays and is reported, even if its folder 
   expect((await computer.sync()).stuck).toEqual([{ path: "a/new", reason: "You can only view this folder." }]);
   server.remove(at(server, "a"));
   expect([(await computer.sync()).isUpToDate, disk.snapshot()]).toEqual([false, { a: null, "a/new": "2" }]);
+});
+
+test.each(["a", "a/x"])(
+  "deleting %s while its folder is excluded deletes nothing when the exclusion ends",
+  async (path) => {
+    const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1" });
+    computer.isIgnored = (one) => one.startsWith("a");
+    disk.remove(at(disk, path));
+    await computer.sync(hourMs);
+    computer.isIgnored = () => false;
+    await computer.sync(hourMs);
+    expect([server.snapshot(), disk.snapshot()]).toEqual([0, 1].map(() => ({ a: null, "a/x": "1" })));
+  },
+);
+
+test("a file is still synced after the server has given it an ignored name", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  computer.isIgnored = (path) => path === "ignored";
+  server.move(at(server, "a"), server.root, "ignored");
+  disk.write(at(disk, "a"), "2");
+  await computer.sync();
+  expect(server.snapshot()).toEqual({ a: "2", ignored: "1" });
 });

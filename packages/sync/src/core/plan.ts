@@ -93,7 +93,8 @@ class Planner {
   /** Returns an operation, a wait, a problem, or undefined for a node that is left alone. */
   decide(row: NodeRow): Outcome | undefined {
     const { id, local, remote, synced } = row;
-    if (this.#isExcluded(id)) return undefined;
+    // What happens to an excluded node must not count as a change when the exclusion ends.
+    if (this.#isExcluded(id)) return synced && { kind: "forget", id };
     if (this.#isFrozen(id)) return local?.problem ?? remote?.problem ?? { kind: "wait" };
     const node = local ?? remote;
     if (node === undefined) return { kind: "forget", id };

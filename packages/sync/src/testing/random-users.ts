@@ -56,6 +56,7 @@ export class RandomUsers {
     const random = this.#random;
     while (random.chance(0.75)) this.#act((random.chance(0.2) ? serverTree : undefined) ?? computer.disk);
     if (random.chance(0.1)) computer.restart({ losesState: random.chance(0.1) });
+    if (random.chance(0.03)) setIgnored(computer, random.chance(0.5) ? "a" : undefined);
     await computer.runPass(random.pick([0, 3000])).catch((error: unknown) => {
       ignoreHoldfastError(error);
       computer.restart();
@@ -65,6 +66,7 @@ export class RandomUsers {
   /** Ends the faults, and checks that all sides become equal, that no text is lost, and that another run does nothing. */
   async finish(): Promise<void> {
     for (const computer of this.computers) [computer.onCall, computer.dropsEvent] = [() => undefined, () => false];
+    for (const computer of this.computers) computer.isIgnored = () => false;
     // After an hour, stuck items are tried again, and everything is scanned.
     for (let round = 0; round < 4; round++)
       for (const computer of this.computers) {
@@ -137,6 +139,11 @@ export class RandomUsers {
     for (const one of [item, ...tree.list(item).map(([, below]) => below)]) this.#keptTexts.delete(textOf(one) ?? "");
     return item;
   }
+}
+
+function setIgnored(computer: SimulatedComputer, name: string | undefined): void {
+  computer.isIgnored = (path) => path.split("/").some((one) => one === name);
+  computer.restart();
 }
 
 function swap(tree: MemoryTree, one: Item, other: Item): void {
