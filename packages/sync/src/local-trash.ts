@@ -1,6 +1,6 @@
 import { dayMs, isHoldfastError } from "@holdfast/base";
 import { conflictName, stateFolderName } from "./core/names.ts";
-import { joinPath } from "./observe.ts";
+import { isVisible, joinPath } from "./observe.ts";
 import type { DiskItem, SyncPorts } from "./ports.ts";
 
 const trashPath = `${stateFolderName}/trash`;
@@ -12,7 +12,8 @@ type Discarded = Pick<DiskItem, "name" | "diskName" | "sizeBytes" | "modifiedAtM
 /**
  * The client's own folders. Every local item that the client replaces or deletes is moved to the trash, in a folder whose
  * name says when that happened, and which size and time the file had. A program may still have the file open, so a file
- * that no longer matches this name returns as a conflicted copy.
+ * that no longer matches this name returns as a conflicted copy. For a folder, the name has the time of its newest file,
+ * and any newer file returns.
  */
 export class LocalTrash {
   readonly #ports: SyncPorts;
@@ -54,10 +55,20 @@ export class LocalTrash {
     const { disk, clock } = this.#ports;
     for (const { diskName } of disk.list(trashPath).filter(({ kind }) => kind === "folder")) {
       const holderPath = `${trashPath}/${diskName}`;
-      for (const item of disk.list(holderPath))
-        if (item.kind === "file" && !diskName.endsWith(`_${versionOf(item)}`))
-          this.#bringBack(`${holderPath}/${item.diskName}`, { ...item, folderPath: "", firstAttempt: 1 });
+      const newestMs = Number(diskName.slice(diskName.lastIndexOf("_") + 1));
+      this.#bringBackChanged(holderPath, (item, depth) =>
+        depth === 0 ? !diskName.endsWith(`_${versionOf(item)}`) : item.modifiedAtMs > newestMs,
+      );
       if (clock.wallMs() - Number.parseInt(diskName, 10) > (isSpaceShort ? dayMs : keptMs)) disk.erase(holderPath);
+    }
+  }
+
+  #bringBackChanged(folderPath: string, hasChanged: (file: DiskItem, depth: number) => boolean, depth = 0): void {
+    for (const item of this.#ports.disk.list(folderPath).filter(isVisible)) {
+      const path = `${folderPath}/${item.diskName}`;
+      if (item.kind === "folder") this.#bringBackChanged(path, hasChanged, depth + 1);
+      else if (item.kind === "file" && hasChanged(item, depth))
+        this.#bringBack(path, { ...item, folderPath: "", firstAttempt: 1 });
     }
   }
 

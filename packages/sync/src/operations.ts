@@ -138,7 +138,12 @@ export class Operations {
     const isIntact = (path: string): boolean =>
       node.kind === "file" ? isSameFile(disk.stat(path), node) : this.#isAsScanned(node, path);
     const folderPath = this.#checkedPath(node.parentId);
-    if (!this.#isAsScanned(node, this.#pathOf(node.id)) || !this.#trash.add(folderPath, node, isIntact))
+    const below = this.#trees.local.subtreeOf(node);
+    const item = {
+      ...node,
+      modifiedAtMs: below.reduce((newestMs, one) => Math.max(newestMs, one.modifiedAtMs), -Infinity),
+    };
+    if (!this.#isAsScanned(node, this.#pathOf(node.id)) || !this.#trash.add(folderPath, item, isIntact))
       throw changedMeanwhile();
   }
 

@@ -1,5 +1,5 @@
 /** Situations in which other sync clients have lost files. `engine.test.ts` and the tests of the command have more. */
-import { HoldfastError, hourMs, ignoreHoldfastError, minuteMs } from "@holdfast/base";
+import { dayMs, HoldfastError, hourMs, ignoreHoldfastError, minuteMs } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { at } from "./testing/memory-tree.ts";
 import { syncedWith } from "./testing/simulated-computer.ts";
@@ -112,4 +112,16 @@ test("a file is still synced after the server has given it an ignored name", asy
   disk.write(at(disk, "a"), "2");
   await computer.sync();
   expect(server.snapshot()).toEqual({ a: "2", ignored: "1" });
+});
+
+test("what a program writes into a folder in the local trash returns", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/b": null, "a/b/open": "1", "a/closed": "2" });
+  const [file, folder] = [at(disk, "a/b/open"), at(disk, "a/b")];
+  server.remove(at(server, "a"));
+  await computer.sync();
+  disk.write(file, "more");
+  disk.create(folder, "new", "3");
+  await computer.sync(31 * dayMs);
+  expect(server.snapshot()).toEqual({ "open (conflicted copy, test)": "more", "new (conflicted copy, test)": "3" });
+  expect(disk.list(at(disk, ".holdfast/trash"))).toEqual([]);
 });
