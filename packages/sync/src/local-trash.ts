@@ -1,4 +1,4 @@
-import { dayMs, isHoldfastError } from "@holdfast/base";
+import { dayMs, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import { conflictName, stateFolderName } from "./core/names.ts";
 import { isVisible, joinPath } from "./observe.ts";
 import type { DiskItem, SyncPorts } from "./ports.ts";
@@ -54,12 +54,17 @@ export class LocalTrash {
   tidy({ isSpaceShort = false } = {}): void {
     const { disk, clock } = this.#ports;
     for (const { diskName } of disk.list(trashPath).filter(({ kind }) => kind === "folder")) {
-      const holderPath = `${trashPath}/${diskName}`;
-      const newestMs = Number(diskName.slice(diskName.lastIndexOf("_") + 1));
-      this.#bringBackChanged(holderPath, (item, depth) =>
-        depth === 0 ? !diskName.endsWith(`_${versionOf(item)}`) : item.modifiedAtMs > newestMs,
-      );
-      if (clock.wallMs() - Number.parseInt(diskName, 10) > (isSpaceShort ? dayMs : keptMs)) disk.erase(holderPath);
+      try {
+        const holderPath = `${trashPath}/${diskName}`;
+        const newestMs = Number(diskName.slice(diskName.lastIndexOf("_") + 1));
+        this.#bringBackChanged(holderPath, (item, depth) =>
+          depth === 0 ? !diskName.endsWith(`_${versionOf(item)}`) : item.modifiedAtMs > newestMs,
+        );
+        if (clock.wallMs() - Number.parseInt(diskName, 10) > (isSpaceShort ? dayMs : keptMs)) disk.erase(holderPath);
+      } catch (error) {
+        // The item stays, for example because it contains a read-only folder. It must not stop the sync.
+        ignoreHoldfastError(error);
+      }
     }
   }
 

@@ -125,3 +125,12 @@ test("what a program writes into a folder in the local trash returns", async () 
   expect(server.snapshot()).toEqual({ "open (conflicted copy, test)": "more", "new (conflicted copy, test)": "3" });
   expect(disk.list(at(disk, ".holdfast/trash"))).toEqual([]);
 });
+
+test("a folder in the local trash that cannot be erased does not stop the sync", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/protected": "1" });
+  const { id } = at(disk, "a/protected");
+  server.remove(at(server, "a"));
+  await computer.sync();
+  disk.busyIds.add(id);
+  expect((await computer.sync(31 * dayMs)).isUpToDate).toBe(true);
+});
