@@ -122,6 +122,8 @@ export class SyncEngine {
         await forEachConcurrently(steps, { concurrencyMax, signal }, async (step) => {
           if (!(await this.#run(step))) failedIds.add(step.operation.id);
         });
+        if (steps.some(({ operation }) => "side" in operation && operation.side === "remote"))
+          await this.#advancePosition();
       }
     } finally {
       await this.#save();
@@ -154,6 +156,15 @@ export class SyncEngine {
     if (scansAll) this.#scannedAllAtMs = nowMs;
     const sinceMsOf = (id: number): number => this.#missingSinceMs.get(id) ?? this.#nowMs();
     this.#missingSinceMs = new Map(trees.missingOn("local").map(({ id }) => [id, sinceMsOf(id)]));
+  }
+
+  /** The position must include our own changes, or a rollback that loses only these would go unnoticed. */
+  async #advancePosition(): Promise<void> {
+    const { trees, ports, signal } = this.#observation;
+    const { epoch, treeRevision } = await ports.server.readRoot(signal);
+    if (epoch !== this.#position?.epoch || treeRevision <= this.#position.treeRevision) return;
+    this.#position = { epoch, treeRevision };
+    trees.unsavedIds.add(rootId);
   }
 
   #askAboutDeletions(): void {

@@ -134,3 +134,15 @@ test("a folder in the local trash that cannot be erased does not stop the sync",
   disk.busyIds.add(id);
   expect((await computer.sync(31 * dayMs)).isUpToDate).toBe(true);
 });
+
+test("a server that is rolled back to just before an upload deletes nothing, even in the same epoch", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  const { treeRevision } = server.root;
+  disk.create(disk.root, "new", "2");
+  await computer.runPass();
+  computer.restart();
+  server.remove(at(server, "new"));
+  server.root.treeRevision = treeRevision + 1;
+  await computer.sync();
+  expect(server.snapshot()).toEqual({ a: "1", new: "2" });
+});
