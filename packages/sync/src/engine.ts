@@ -1,4 +1,4 @@
-import { backOffMs, isHoldfastError, minuteMs, secondMs, type HoldfastError } from "@holdfast/base";
+import { backOffMs, HoldfastError, isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { DeletionGuard, type HeldDeletion } from "./core/deletion-guard.ts";
 import { isConflictName } from "./core/names.ts";
@@ -12,6 +12,7 @@ import type { ServerPosition, SyncPorts } from "./ports.ts";
 
 /** A local item counts as deleted only if a scan of everything still misses it after this time. */
 const absenceMs = 2 * secondMs;
+const listingAttemptsMax = 10;
 const saveIntervalMs = secondMs;
 const retryPauses = { minMs: 5 * secondMs, maxMs: 5 * minuteMs };
 /** This many operations fill several batched requests. The server port limits the larger transfers. */
@@ -135,7 +136,9 @@ export class SyncEngine {
     ports.state.requirePresent();
     let exactness: Awaited<ReturnType<typeof readRemote>>;
     let scansAll = changed === "all";
-    while (exactness === undefined) {
+    for (let attempt = 1; exactness === undefined; attempt++) {
+      if (attempt > listingAttemptsMax)
+        throw new HoldfastError("unavailable", "The remote folder keeps changing while it is listed. Try again later.");
       const root = await ports.server.readRoot(signal);
       if (root.epoch !== this.#position?.epoch || root.treeRevision < this.#position.treeRevision) {
         trees.clear();

@@ -146,3 +146,10 @@ test("a server that is rolled back to just before an upload deletes nothing, eve
   await computer.sync();
   expect(server.snapshot()).toEqual({ a: "1", new: "2" });
 });
+
+test("a pass fails instead of listing forever if a listed folder can never be opened", async () => {
+  const { server, computer } = await syncedWith({});
+  const [{ id }, withId] = [server.create(server.root, "a"), server.withId.bind(server)];
+  server.withId = (wanted) => (wanted === `${id}` ? undefined : withId(wanted));
+  await expect(computer.runPass()).rejects.toMatchObject({ kind: "unavailable" });
+});
