@@ -18,9 +18,14 @@ export function isRacy({ clock }: SyncPorts, modifiedAtMs: number): true | undef
   return Math.abs(clock.wallMs() - modifiedAtMs) <= racyMs || undefined;
 }
 
-/** Whether the trees should contain an item. The state folder of another client in a subfolder is left out too. */
-export function isVisible({ name }: { readonly name: string }): boolean {
-  return name !== stateFolderName && !disposableNames.has(name);
+/** Whether the trees should contain an item. Any other item is deleted with its folder, although it is not synced. */
+export function isVisible({ name, kind }: Pick<DiskItem, "name" | "kind">): boolean {
+  return kind !== "file" || !disposableNames.has(name);
+}
+
+/** Returns the visible items of a folder, except the client's own folder. */
+function visibleIn<Item extends Pick<DiskItem, "name" | "kind">>(path: string, items: readonly Item[]): Item[] {
+  return items.filter((item) => isVisible(item) && (path !== "" || item.name !== stateFolderName));
 }
 
 /** Appends a name to a path within the synced folder. The root's path is empty. */
@@ -84,7 +89,7 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
 
 function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPath, scansAll }: Found): Found[] {
   try {
-    const children = disk.list(diskPath, folder.identity).filter(isVisible);
+    const children = visibleIn(path, disk.list(diskPath, folder.identity));
     folder.isListed = true;
     return children.map((child) => {
       const paths = { path: joinPath(path, child.name), diskPath: joinPath(diskPath, child.diskName) };
@@ -160,7 +165,7 @@ export async function readRemote(
         return [];
       });
       listedIds.push(node.id);
-      for (const item of items.filter(isVisible)) noteChild(item, node.id, joinPath(path, item.name));
+      for (const item of visibleIn(path, items)) noteChild(item, node.id, joinPath(path, item.name));
     });
     if (hasVanished || new Set(nodes.map(({ identity }) => identity)).size < nodes.length) return undefined;
   }

@@ -273,3 +273,12 @@ test("without --once, changes arrive as they happen, also in a folder that has b
   await expect.poll(() => other.files()).toEqual({ "c/b/file": "2" });
   await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
 });
+
+test("a deleted folder stays if it contains another client's state, or a folder named like a disposable file", async () => {
+  const [one, other] = await laptopsWith({ "p/a": "a", "q/b": "b" });
+  const unsent = { "p/.holdfast/data": "1", "q/Thumbs.db/data": "2" };
+  other.write(unsent);
+  for (const name of ["p", "q"]) rmSync(one.at(name), { recursive: true });
+  await syncInTurn(one, other, one);
+  expect([other.files(), one.files()]).toEqual([unsent, { "q/Thumbs.db/data": "2" }]);
+});

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isSystemError, normaliseName } from "@holdfast/base";
-import type { IsIgnored } from "@holdfast/sync";
+import { stateFolderName, type IsIgnored } from "@holdfast/sync";
 import ignore from "ignore";
 import { localFailure } from "../local/local-failure.ts";
 
@@ -36,7 +36,9 @@ export class IgnoreRules {
     return true;
   }
 
+  /** No pattern can include the state folder of another client in a subfolder. */
   readonly isIgnored: IsIgnored = (itemPath, kind) =>
+    `${itemPath}/`.includes(`/${stateFolderName}/`) ||
     this.#excluded.some((excluded) => `${itemPath}/`.startsWith(excluded)) ||
     this.#patterns.ignores(kind === "folder" ? `${itemPath}/` : itemPath);
 
