@@ -46,7 +46,7 @@ export interface SyncListener {
   /** Called with the steps that are about to start, and again with each one that has succeeded. */
   onPlanned?(steps: readonly SyncStep[]): void;
   onDone?(step: SyncStep): void;
-  /** Called once in each pass that has held deletions. It returns the user's answer, if there is one. */
+  /** Called once in each pass, so that no answer outlives its question. It returns the user's answer, if there is one. */
   answerHeld?(held: readonly HeldDeletion[]): "confirm" | "restore" | undefined;
 }
 
@@ -172,7 +172,7 @@ export class SyncEngine {
 
   #askAboutDeletions(): void {
     const held = this.#guard.listHeld(this.#nowMs());
-    const answer = held.length === 0 ? undefined : this.#listener.answerHeld?.(held);
+    const answer = this.#listener.answerHeld?.(held);
     if (answer !== undefined) for (const { side } of held) this.#guard[answer](side);
   }
 

@@ -282,3 +282,14 @@ test("a deleted folder stays if it contains another client's state, or a folder 
   await syncInTurn(one, other, one);
   expect([other.files(), one.files()]).toEqual([unsent, { "q/Thumbs.db/data": "2" }]);
 });
+
+test("a confirmation that was not needed does not apply to a later deletion", async () => {
+  const [one] = await laptopsWith(manyFiles);
+  rmSync(one.at("many"), { recursive: true });
+  await one.syncOnce();
+  await one.run(syncConfirm);
+  one.write(manyFiles);
+  await syncInTurn(one);
+  rmSync(one.at("many"), { recursive: true });
+  expect((await one.syncOnce()).code).toBe(8);
+});
