@@ -22,7 +22,7 @@ import { upload } from "../transfer/upload-file.ts";
 import { openUploadMemory } from "../transfer/upload-memory.ts";
 import type { StoredVersion, UploadTarget } from "../transfer/upload-parts.ts";
 import { filesInFlightMax } from "../transfer/upload-tree.ts";
-import { stampOf, type LocalDisk } from "./local-disk.ts";
+import { identityOf, stampOf, type LocalDisk } from "./local-disk.ts";
 
 /** A local file is compared with at most this many versions of its size. */
 const comparedVersionsMax = 10;
@@ -237,8 +237,9 @@ function conditionOf({ identity, revision }: RemoteItem): { readonly entryId: bi
   return { entryId: BigInt(identity), ifRevision: BigInt(revision) };
 }
 
-async function requireStamp(opened: FileHandle, { stamp }: LocalFile): Promise<void> {
-  if (stampOf(await opened.stat({ bigint: true })) !== stamp) throw changedMeanwhile();
+async function requireStamp(opened: FileHandle, { identity, stamp }: LocalFile): Promise<void> {
+  const info = await opened.stat({ bigint: true });
+  if (identityOf(info) !== identity || stampOf(info) !== stamp) throw changedMeanwhile();
 }
 
 async function readUnchanged(opened: FileHandle, file: LocalFile): Promise<Uint8Array> {

@@ -1,0 +1,41 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { must } from "@holdfast/base";
+import { expect, onTestFinished, test } from "vitest";
+import { identityOf, LocalDisk } from "./local-disk.ts";
+import { RemoteFolder, type RemoteFolderOptions } from "./remote-folder.ts";
+
+/** Returns a synced folder that contains these files. */
+function diskWith(names: readonly string[]): LocalDisk {
+  const root = mkdtempSync(path.join(tmpdir(), "holdfast-sync-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(path.join(root, ".holdfast"));
+  for (const name of names) writeFileSync(path.join(root, name), name);
+  return new LocalDisk(root);
+}
+
+test("a new folder that reuses an inode is not taken for the old one", () => {
+  const identityAt = (birthtimeNs: bigint) => identityOf({ ino: 7n, birthtimeNs } as Parameters<typeof identityOf>[0]);
+  expect(identityAt(1n)).not.toBe(identityAt(2n));
+});
+
+test("a file is not uploaded in place of another one that had the same path, size and times", async () => {
+  const [disk, { signal }] = [diskWith(["a"]), new AbortController()];
+  const startProgress = () => ({ failed: () => undefined });
+  const session = { drive: { putFiles: async () => ({ results: [{ entryId: 2n, versionId: 2n }] }) } };
+  const server = new RemoteFolder({ session, disk, signal, startProgress } as unknown as RemoteFolderOptions);
+  const found = must(disk.stat("a"), "the file exists");
+  const file = {
+    ...found,
+    identity: "another inode",
+    kind: "file",
+    id: 1,
+    parentId: 0,
+    content: "",
+    path: "a",
+  } as const;
+  const parent = { ...file, kind: "folder", identity: "1", revision: 1, tag: "", sha256: "" } as const;
+  const uploading = server.upload(file, { parent, name: "a", replaced: undefined }, signal);
+  await expect(uploading).rejects.toMatchObject({ kind: "versionConflict" });
+});
