@@ -164,13 +164,20 @@ export class LocalDisk implements SyncDisk {
   }
 
   #rename(fromPath: string, toPath: string): void {
-    const [from, to] = [fromPath, toPath].map((path) => this.foldName(Buffer.from(path, "latin1").toString()));
-    if (from !== to && this.#lstat(toPath) !== undefined)
+    if (this.#lstat(toPath) !== undefined && !this.#isOnlyMatch(fromPath, toPath))
       throw new HoldfastError(
         "nameTaken",
         "This disk already has an item with this name, or with one that it treats as equal.",
       );
     renameSync(this.absolute(fromPath), this.absolute(toPath));
+  }
+
+  /** Whether `toPath` can only be another spelling of `fromPath`. `foldName` joins more names than most disks do. */
+  #isOnlyMatch(fromPath: string, toPath: string): boolean {
+    const fold = (path: string): string => this.foldName(Buffer.from(path, "latin1").toString());
+    if (folderOf(fromPath) !== folderOf(toPath) || fold(fromPath) !== fold(toPath)) return false;
+    const wanted = fold(toPath.slice(toPath.lastIndexOf("/") + 1));
+    return readdirSync(this.absolute(folderOf(toPath)), "latin1").filter((name) => fold(name) === wanted).length === 1;
   }
 
   /** Disks refuse a name with different errors. exfat-fuse says that it does not exist. */

@@ -39,3 +39,9 @@ test("a file is not uploaded in place of another one that had the same path, siz
   const uploading = server.upload(file, { parent, name: "a", replaced: undefined }, signal);
   await expect(uploading).rejects.toMatchObject({ kind: "versionConflict" });
 });
+
+test("a rename never replaces a file whose name the disk may treat as equal", () => {
+  // The first name makes the disk look as if it ignored case.
+  const disk = diskWith([".holdfast/STATE.SQLITE", "straße", "strasse"]);
+  expect(() => disk.move(disk.diskNameOf("straße"), "strasse")).toThrow("already has an item with this name");
+});
