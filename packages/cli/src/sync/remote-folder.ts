@@ -55,8 +55,8 @@ export class RemoteFolder implements SyncServer {
     const entry = (await this.#find(rootId, signal))?.entry;
     if (entry === undefined)
       throw new HoldfastError("notFound", "The remote folder was deleted or is no longer shared. Nothing was deleted.");
-    // A folder's ETag names its cluster and its epoch (ADR 81).
-    const epoch = `${rootId}${/^f\d+-\d+((-c[0-9a-f]+)?(-e[0-9a-z]+)?)/.exec(entry.tag)?.[1] ?? ""}`;
+    // A folder's ETag names its cluster and its epoch (ADR 81). That of a virtual folder begins with "s".
+    const epoch = `${rootId}${/^(?:f|s\d+-)\d+-\d+((-c[0-9a-f]+)?(-e[0-9a-z]+)?)/.exec(entry.tag)?.[1] ?? ""}`;
     return { ...itemOf(entry), epoch, treeRevision: Number(entry.treeRevision ?? 0) };
   }
 
