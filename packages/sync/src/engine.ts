@@ -13,6 +13,8 @@ import type { ServerPosition, SyncPorts } from "./ports.ts";
 /** A local item counts as deleted only if a scan of everything still misses it after this time. */
 const absenceMs = 2 * secondMs;
 const listingAttemptsMax = 10;
+/** A node needs only a few steps in a pass. Without a limit, a mistake in a plan would even block Ctrl+C. */
+const nodeStepsMax = 50;
 const saveIntervalMs = secondMs;
 const retryPauses = { minMs: 5 * secondMs, maxMs: 5 * minuteMs };
 /** This many operations fill several batched requests. The server port limits the larger transfers. */
@@ -111,7 +113,7 @@ export class SyncEngine {
       await this.#observe(changed);
       this.#askAboutDeletions();
       const startedAtMs = this.#nowMs();
-      const failedIds = new Set<number>();
+      const [failedIds, runCounts] = [new Set<number>(), new Map<number, number>()];
       for (;;) {
         const planned = this.#plan();
         const held = this.#guard.listHeld(this.#nowMs());
@@ -121,7 +123,10 @@ export class SyncEngine {
         if (steps.length === 0) return this.#resultOf(planned, held);
         this.#listener.onPlanned?.(steps);
         await forEachConcurrently(steps, { concurrencyMax, signal }, async (step) => {
-          if (!(await this.#run(step))) failedIds.add(step.operation.id);
+          const { id } = step.operation;
+          const runCount = (runCounts.get(id) ?? 0) + 1;
+          runCounts.set(id, runCount);
+          if (!(await this.#run(step, runCount))) failedIds.add(id);
         });
         if (steps.some(({ operation }) => "side" in operation && operation.side === "remote"))
           await this.#advancePosition();
@@ -196,9 +201,14 @@ export class SyncEngine {
   }
 
   /** Returns whether the step has succeeded. */
-  async #run(step: SyncStep): Promise<boolean> {
+  async #run(step: SyncStep, runCount: number): Promise<boolean> {
     const { operation } = step;
     try {
+      if (runCount > nodeStepsMax)
+        throw new HoldfastError(
+          "internal",
+          "This item does not settle. That is a bug in Holdfast, so please report it.",
+        );
       if (operation.kind === "delete" || operation.kind === "keep") await this.#confirmAbsence(operation);
       if (operation.kind === "delete" && !this.#failures.has(operation.id))
         this.#guard.noteDeletion(operation.side, operation.id, this.#nowMs());
