@@ -12,6 +12,7 @@ import { lifecycleDefects } from "../../simulation/src/lifecycle/defects.ts";
 import { mixedDefects } from "../../simulation/src/mixed/defects.ts";
 import { scenarioDefects } from "../../simulation/src/rewind/scenario-defects.ts";
 import { stripeDefects } from "../../simulation/src/stripes/defects.ts";
+import { endlessPlanDefect, syncDefects } from "../../simulation/src/sync/defects.ts";
 import type { Defect } from "./patch.ts";
 
 /**
@@ -27,6 +28,8 @@ export const allDefects: readonly Defect[] = [
   ...lifecycleDefects,
   ...stripeDefects,
   ...mixedDefects,
+  ...syncDefects,
+  endlessPlanDefect,
   ...chaosDefects,
   ...tableDefects,
   ...hostileDefects,

@@ -100,7 +100,8 @@ export class Person {
   }
 }
 
-function valueOf<T>(outcome: Outcome<T>): T {
+/** Returns the answer to a request, or throws its refusal. */
+export function valueOf<T>(outcome: Outcome<T>): T {
   if (outcome.kind === "refused") throw outcome.error;
   return outcome.value;
 }

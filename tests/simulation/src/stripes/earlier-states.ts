@@ -19,12 +19,13 @@ import type { SimulatedHost } from "../world/simulated-host.ts";
 import { check, type StripeScene } from "./scene.ts";
 
 type Node = SimulatedHost<Chunkserver>;
+type RestoredScene = Pick<StripeScene, "cluster" | "checker" | "call" | "signIn">;
 
 /** Replaces all masters with one that knows only the earlier state. The caller starts the nodes again. */
 export type GoBack = () => Promise<void>;
 
 /** Creates a metadata backup, and returns a function that restores it without a log archive. */
-export async function backUp(scene: StripeScene): Promise<GoBack> {
+export async function backUp(scene: RestoredScene): Promise<GoBack> {
   const pieces = await scene.call(({ masters }, { signal }) => collect(masters.backup("", signal)));
   const content = async function* () {
     yield* pieces;
@@ -40,7 +41,7 @@ export function leaveMasterBehind(scene: StripeScene): GoBack {
 }
 
 async function goBack(
-  scene: StripeScene,
+  scene: RestoredScene,
   isWiped: boolean,
   recover: (options: ReturnType<typeof recoveryOptionsOf>) => Promise<unknown>,
 ): Promise<void> {

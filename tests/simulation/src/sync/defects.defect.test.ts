@@ -1,0 +1,103 @@
+import { ignoreHoldfastError } from "@holdfast/base";
+import { withPlanted } from "@holdfast/tests-defects";
+import { expect, it } from "vitest";
+import { at } from "../../../../packages/sync/src/testing/memory-tree.ts";
+import { SimulatedComputer, syncedWith } from "../../../../packages/sync/src/testing/simulated-computer.ts";
+import { playCalmly } from "../world/calm-run.ts";
+import { ClusterFolder } from "./cluster-folder.ts";
+import { endlessPlanDefect, syncDefects } from "./defects.ts";
+
+type Name = (typeof syncDefects)[number]["name"];
+
+/** Each check passes only if the safety rule holds that its defect breaks. */
+const checks: Readonly<Record<Name, () => Promise<void>>> = {
+  async syncUnknownIsAbsent() {
+    const { server, computer, disk } = await syncedWith({ a: null, "a/b": null });
+    disk.create(at(disk, "a/b"), "unseen", "1");
+    disk.unreadableIds.add(at(disk, "a/b").id);
+    server.remove(at(server, "a"));
+    await computer.sync();
+    expect(server.snapshot()).toEqual({ a: null });
+  },
+  async syncAbsenceUnconfirmed() {
+    const { server, computer, disk } = await syncedWith({ a: "1" });
+    disk.remove(at(disk, "a"));
+    await computer.runPass();
+    expect(server.snapshot()).toEqual({ a: "1" });
+  },
+  async syncTrashUnconditional() {
+    const violations = await playCalmly({ seed: 1 }, async ({ administrator }) => {
+      const folder = new ClusterFolder(administrator, await administrator.createFolder("synced"));
+      const computer = new SimulatedComputer({
+        snapshot: () => folder.snapshot(),
+        connect(connection) {
+          const port = folder.connect(connection);
+          const trash: typeof port.trash = async (item, signal) => {
+            await administrator.call((_, files) => files.mkdir({ parent: { path: "/synced/a/b" }, name: "new" }));
+            return port.trash(item, signal);
+          };
+          return { ...port, trash };
+        },
+      });
+      const { disk } = computer;
+      disk.create(disk.create(disk.root, "a"), "b");
+      await computer.sync();
+      disk.remove(at(disk, "a"));
+      await computer.sync();
+      expect(await folder.snapshot()).toEqual({ a: null, "a/b": null, "a/b/new": null });
+    });
+    expect(violations).toEqual([]);
+  },
+  async syncDiscardsUnchecked() {
+    const { server, computer, disk } = await syncedWith({ a: "1" });
+    const file = at(disk, "a");
+    server.remove(at(server, "a"));
+    // The save comes after the first check, when the folder in the trash has been created.
+    computer.onCall = () => {
+      if (at(disk, ".holdfast/trash").children?.size === 1 && file.versions.length === 1) disk.write(file, "saved");
+    };
+    await computer.sync();
+    expect(server.snapshot()).toEqual({ a: "saved" });
+  },
+  async syncTrustsRecentTimes() {
+    const { server, computer, disk } = await syncedWith({ a: "1" }, { hasCoarseTimes: true });
+    disk.write(at(disk, "a"), "2");
+    await computer.sync();
+    expect(server.snapshot()).toEqual({ a: "2" });
+  },
+  async syncIgnoresEpoch() {
+    const { server, computer, disk } = await syncedWith({ a: "1" });
+    server.remove(at(server, "a"));
+    server.epoch++;
+    await computer.sync();
+    expect(disk.snapshot()).toEqual({ a: "1" });
+  },
+  async syncDeletesWithoutAsking() {
+    const names = Array.from({ length: 21 }, (_none, number) => `${number}`);
+    const { server, computer, disk } = await syncedWith(Object.fromEntries(names.map((name) => [name, name])));
+    for (const name of names) server.remove(at(server, name));
+    await computer.sync();
+    expect(disk.list()).toHaveLength(21);
+  },
+  async syncFailureStopsAll() {
+    const { server, computer, disk } = await syncedWith({ open: "1" });
+    disk.busyIds.add(at(disk, "open").id);
+    server.remove(at(server, "open"));
+    disk.create(disk.create(disk.root, "a"), "b", "2");
+    await computer.sync().catch(ignoreHoldfastError);
+    expect(server.snapshot()).toEqual({ a: null, "a/b": "2" });
+  },
+};
+
+it.each(syncDefects)("$name is detected", async ({ name }) => {
+  await checks[name]();
+  await expect(withPlanted(name, checks[name])).rejects.toMatchObject({ name: "AssertionError" });
+});
+
+it("a pass ends and reports the item if the planner repeats an operation forever", async () => {
+  const { computer, disk } = await syncedWith({ a: null });
+  disk.unreadableIds.add(at(disk, "a").id);
+  computer.restart();
+  const { stuck } = await withPlanted(endlessPlanDefect.name, () => computer.sync());
+  expect(stuck).toEqual([{ path: "a/", reason: expect.stringContaining("does not settle") }]);
+});

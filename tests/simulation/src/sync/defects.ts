@@ -1,0 +1,34 @@
+import type { Defect } from "@holdfast/tests-defects";
+
+const defect = <Name extends string>(name: Name, file: string, find: string, replace: string) =>
+  ({ name, patches: [{ file: `packages/${file}`, find, replace }] }) satisfies Defect;
+
+/** One mistake for each safety rule of `holdfast sync`, in the order of ADR 161. */
+export const syncDefects = [
+  defect("syncUnknownIsAbsent", "sync/src/core/plan.ts", "this.#isFrozen(one.id)", "false"),
+  defect("syncAbsenceUnconfirmed", "sync/src/engine.ts", "confirmedAtMs <= this.#scannedAllAtMs", "true"),
+  defect(
+    "syncTrashUnconditional",
+    "cli/src/sync/remote-folder.ts",
+    "{ ...conditionOf(item), ifTag: item.tag }",
+    "conditionOf(item)",
+  ),
+  defect("syncDiscardsUnchecked", "sync/src/local-trash.ts", "isIntact(path)", "true"),
+  defect("syncTrustsRecentTimes", "sync/src/observe.ts", "!known.isRacy", "true"),
+  defect(
+    "syncIgnoresEpoch",
+    "sync/src/engine.ts",
+    "root.epoch !== this.#position?.epoch",
+    "this.#position === undefined",
+  ),
+  defect(
+    "syncDeletesWithoutAsking",
+    "sync/src/core/deletion-guard.ts",
+    "fileCount + earlierCount <= freeCountMax",
+    "true",
+  ),
+  defect("syncFailureStopsAll", "sync/src/engine.ts", "concernsAll(error)", "true"),
+] as const;
+
+/** With this mistake, the planner repeats an operation that has no effect. */
+export const endlessPlanDefect = defect("syncPlansFrozenNodes", "sync/src/core/plan.ts", "this.#isFrozen(id)", "false");
