@@ -122,6 +122,8 @@ export class SyncEngine {
           .map((one) => this.#stepOf(one));
         if (steps.length === 0) return this.#resultOf(planned, held);
         this.#listener.onPlanned?.(steps);
+        // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
+        if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
         await forEachConcurrently(steps, { concurrencyMax, signal }, async (step) => {
           const { id } = step.operation;
           const runCount = (runCounts.get(id) ?? 0) + 1;

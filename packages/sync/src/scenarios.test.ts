@@ -153,3 +153,20 @@ test("a pass fails instead of listing forever if a listed folder can never be op
   server.withId = (wanted) => (wanted === `${id}` ? undefined : withId(wanted));
   await expect(computer.runPass()).rejects.toMatchObject({ kind: "unavailable" });
 });
+
+test("a crash during the upload of a save leaves the editor's renamed original alone", () =>
+  atEachCall({
+    async prepare() {
+      const synced = await syncedWith({ a: "old" });
+      const { disk } = synced;
+      disk.move(at(disk, "a"), disk.root, "backup");
+      disk.create(disk.root, "a", "new");
+      return synced;
+    },
+    interfere({ computer, disk }) {
+      computer.restart();
+      // Its place no longer shows which file continues the entry.
+      disk.move(at(disk, "a"), disk.root, "b");
+    },
+    check: ({ server }) => expect(server.snapshot()).toEqual({ backup: "old", b: "new" }),
+  }));
