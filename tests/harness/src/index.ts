@@ -19,7 +19,7 @@ export {
   type LocalMachineOptions,
   type StartOptions,
 } from "./local-machine.ts";
-export { LoopDisk, loopDiskMissing, testBackupKey } from "./loop-disk.ts";
+export { exfatMissing, LoopDisk, loopDiskMissing, testBackupKey } from "./loop-disk.ts";
 export { Machine, readyLine } from "./machine.ts";
 export { ManyFiles } from "./many-files.ts";
 export { canLimitMemory, createMemoryGroup, type MemoryGroup } from "./memory-group.ts";

@@ -20,31 +20,47 @@ export function loopDiskMissing(): string | undefined {
   return existsSync("/sys/fs/ext4/features/encryption") ? undefined : "needs a kernel with ext4 encryption";
 }
 
-/** An ext4 file system in a file. Unmounting it makes the kernel forget its encryption keys, as a reboot would. */
+/** Returns why this machine cannot provide a `LoopDisk` with exFAT, or undefined if it can. */
+export function exfatMissing(): string | undefined {
+  if (process.getuid?.() !== 0) return "needs root";
+  if (!existsSync("/dev/loop-control") || !existsSync("/dev/fuse")) return "needs loop devices and FUSE";
+  const isInstalled = ["mkfs.exfat", "mount.exfat-fuse"].every((program) => existsSync(`/usr/sbin/${program}`));
+  return isInstalled ? undefined : "needs exfatprogs and exfat-fuse";
+}
+
+/** An ext4 or exFAT file system in a file. Unmounting it makes the kernel forget its encryption keys, as a reboot would. */
 export class LoopDisk implements AsyncDisposable {
   /** The mount point. */
   readonly path: string;
   readonly #image: string;
+  readonly #isExfat: boolean;
   #isMounted = false;
 
-  private constructor(folder: string) {
+  private constructor(folder: string, isExfat: boolean) {
+    this.#isExfat = isExfat;
     this.path = path.join(folder, "disk");
     this.#image = path.join(folder, "image");
   }
 
   /** Creates and mounts a disk. The image is sparse, so only the used part of `sizeBytes` takes up space. */
-  static async create({ sizeBytes = 400e6, canEncrypt = true, parent = tmpdir() } = {}): Promise<LoopDisk> {
-    const disk = new LoopDisk(await mkdtemp(path.join(parent, "holdfast-disk-")));
+  static async create({
+    sizeBytes = 400e6,
+    canEncrypt = true,
+    isExfat = false,
+    parent = tmpdir(),
+  } = {}): Promise<LoopDisk> {
+    const disk = new LoopDisk(await mkdtemp(path.join(parent, "holdfast-disk-")), isExfat);
     await mkdir(disk.path);
     await writeFile(disk.#image, "");
     await truncate(disk.#image, sizeBytes);
-    await run("mkfs.ext4", ["-q", "-b", "4096", "-O", canEncrypt ? "encrypt" : "^encrypt", disk.#image]);
+    if (isExfat) await run("mkfs.exfat", [disk.#image]);
+    else await run("mkfs.ext4", ["-q", "-b", "4096", "-O", canEncrypt ? "encrypt" : "^encrypt", disk.#image]);
     await disk.mount();
     return disk;
   }
 
   async mount(): Promise<void> {
-    await run("mount", ["-o", "loop", this.#image, this.path]);
+    await run("mount", ["-t", this.#isExfat ? "exfat-fuse" : "ext4", "-o", "loop", this.#image, this.path]);
     this.#isMounted = true;
   }
 
@@ -56,6 +72,12 @@ export class LoopDisk implements AsyncDisposable {
     // A sandbox that was created in the meantime has its own copy of the mount, which keeps the file system alive.
     const isDetached = async () => (await run("losetup", ["--associated", this.#image])).stdout === "";
     await waitFor(`the loop device of ${this.path} to be unused`, isDetached);
+  }
+
+  /** Removes the disk from its mount point, even if a process is using it. */
+  async unplug(): Promise<void> {
+    await run("umount", ["--lazy", this.path]);
+    this.#isMounted = false;
   }
 
   async reboot(): Promise<void> {
