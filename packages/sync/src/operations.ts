@@ -100,6 +100,8 @@ export class Operations {
       const content = remote.sha256 || (await disk.hash(path, downloaded.identity, this.#signal));
       if (replaced !== undefined) {
         await this.#requireSameContent([replaced]);
+        // Its folder gets another id if it is paired during the download.
+        if (this.#local(id) !== replaced) throw changedMeanwhile();
         this.#discard(replaced);
       }
       disk.move(path, targetPath());

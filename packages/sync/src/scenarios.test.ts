@@ -1,4 +1,5 @@
 /** Situations in which other sync clients have lost files. `engine.test.ts` and the tests of the command have more. */
+import { setImmediate } from "node:timers/promises";
 import { dayMs, HoldfastError, hourMs, ignoreHoldfastError, minuteMs } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { at } from "./testing/memory-tree.ts";
@@ -170,3 +171,19 @@ test("a crash during the upload of a save leaves the editor's renamed original a
     },
     check: ({ server }) => expect(server.snapshot()).toEqual({ backup: "old", b: "new" }),
   }));
+
+test("a file is downloaded into a new folder that is merged with the server's at the same time", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  server.write(at(server, "a"), "2");
+  server.create(server.root, "new");
+  disk.move(at(disk, "a"), disk.create(disk.root, "new"), "a");
+  const connect = server.connect.bind(server);
+  server.connect = (connection) => {
+    const port = connect(connection);
+    // The download ends after everything else in its plan.
+    return { ...port, download: (...values) => setImmediate().then(() => port.download(...values)) };
+  };
+  computer.restart();
+  await computer.sync();
+  expect([disk.snapshot(), server.snapshot()]).toEqual([0, 1].map(() => ({ new: null, "new/a": "2" })));
+});
