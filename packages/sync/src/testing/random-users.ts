@@ -2,9 +2,11 @@
 import { deepStrictEqual } from "node:assert";
 import { HoldfastError, hourMs, ignoreHoldfastError, nameCollisionKey } from "@holdfast/base";
 import type { SeededRandom } from "@holdfast/runtime/sim";
+import type { SyncServer } from "../ports.ts";
 import { textOf, type Item, type MemoryTree } from "./memory-tree.ts";
 import { SimulatedComputer } from "./simulated-computer.ts";
-import type { SharedServer } from "./simulated-server.ts";
+import { sha256Of } from "./simulated-disk.ts";
+import type { Connection, SharedServer } from "./simulated-server.ts";
 
 /** Random users of two computers, who remember which of their texts nobody has overwritten or deleted. */
 export class RandomUsers {
@@ -13,6 +15,7 @@ export class RandomUsers {
   readonly #server: SharedServer;
   readonly #random: SeededRandom;
   readonly #keptTexts = new Set<string>();
+  readonly #outdatedHashes = new Set<string>();
   #names = ["a", "b", "c", "é"];
   #textCount = 0;
 
@@ -20,7 +23,9 @@ export class RandomUsers {
     [this.#server, this.#random] = [server, random];
     const computerWith = (foldsNames: boolean): SimulatedComputer => {
       const options = { foldsNames, reusesInodes: random.chance(0.3), hasCoarseTimes: random.chance(0.3) };
-      return Object.assign(new SimulatedComputer(server, options), { answer: "confirm" as const });
+      return Object.assign(new SimulatedComputer({ connect: (one) => this.#connect(one) }, options), {
+        answer: "confirm" as const,
+      });
     };
     this.computers = [computerWith(false), computerWith(random.chance(0.5))];
   }
@@ -85,7 +90,19 @@ export class RandomUsers {
       );
     }
     const texts = new Set(Object.values(files));
-    deepStrictEqual({ lost: [...this.#keptTexts].filter((text) => !texts.has(text)) }, { lost: [] });
+    const lost = [...this.#keptTexts].filter((text) => !texts.has(text) && !this.#outdatedHashes.has(sha256Of(text)));
+    deepStrictEqual({ lost }, { lost: [] });
+  }
+
+  /** A merge may replace a local file that equals an older version of its entry, even if a user has moved it there. */
+  #connect(connection: Connection): SyncServer {
+    const port = this.#server.connect(connection);
+    const findVersion: SyncServer["findVersion"] = async (item, file, signal) => {
+      const versionId = await port.findVersion(item, file, signal);
+      if (versionId !== undefined && versionId !== item.content) this.#outdatedHashes.add(file.content);
+      return versionId;
+    };
+    return { ...port, findVersion };
   }
 
   /** Follows the advice that a computer gives if its disk cannot tell two names apart. */

@@ -18,7 +18,7 @@ export class SimulatedComputer {
   isIgnored: (path: string) => boolean = () => false;
   /** Decides about each event of the disk. Only a restart or a pause of an hour makes up for a dropped one. */
   dropsEvent: () => boolean = () => false;
-  readonly #server: SharedServer;
+  readonly #server: Pick<SharedServer, "connect">;
   readonly #rows = new Map<number, NodeRow>();
   #position: ServerPosition | undefined;
   #engine: SyncEngine | undefined;
@@ -26,7 +26,7 @@ export class SimulatedComputer {
   #changed = new Set<string>();
   #passWorkCount = 0;
 
-  constructor(server: SharedServer, options: DiskOptions = {}) {
+  constructor(server: Pick<SharedServer, "connect">, options: DiskOptions = {}) {
     this.#server = server;
     this.disk = new SimulatedDisk(options);
     this.disk.onChange = (folder) => void (this.dropsEvent() || this.#changed.add(this.disk.identityOf(folder)));
