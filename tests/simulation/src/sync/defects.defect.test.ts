@@ -29,7 +29,6 @@ const checks: Readonly<Record<Name, () => Promise<void>>> = {
     const violations = await playCalmly({ seed: 1 }, async ({ administrator }) => {
       const folder = new ClusterFolder(administrator, await administrator.createFolder("synced"));
       const computer = new SimulatedComputer({
-        snapshot: () => folder.snapshot(),
         connect(connection) {
           const port = folder.connect(connection);
           const trash: typeof port.trash = async (item, signal) => {
