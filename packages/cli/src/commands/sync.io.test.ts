@@ -293,3 +293,14 @@ test("a confirmation that was not needed does not apply to a later deletion", as
   rmSync(one.at("many"), { recursive: true });
   expect((await one.syncOnce()).code).toBe(8);
 });
+
+test("a folder that is replaced by an empty one, like an unplugged disk, ends the sync and deletes nothing", async () => {
+  const [one] = await laptopsWith({ a: "a" });
+  const running = one.run(sync, one.remote);
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+  renameSync(one.root, `${one.root}-unplugged`);
+  mkdirSync(one.root);
+  expect((await running).code).toBe(3);
+  await syncInTurn(one);
+  expect(one.files()).toEqual({ a: "a" });
+});
