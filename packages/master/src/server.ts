@@ -289,9 +289,14 @@ function followLeadership(raft: RaftNode, store: RowMap, deps: MasterDeps): () =
     if (event.kind === "readyToLead") {
       logger.info("master.leading", { term: event.term });
       isLeading = true;
-      observer.restart(listNodes(readerOf(store)));
-      machines.restart();
-      controllers.start();
+      try {
+        observer.restart(listNodes(readerOf(store)));
+        machines.restart();
+        controllers.start();
+      } catch (error) {
+        // A row is damaged. The store has reported that, so the master is about to restart and rebuild its tables.
+        if (!isHoldfastError(error, "unavailable")) throw error;
+      }
     }
     if (event.kind === "roleChanged" && event.role !== "leader" && isLeading) {
       logger.info("master.not_leading", { term: event.term, role: event.role });

@@ -10,3 +10,7 @@ it.each(seeds)(
     expect(await playSync(seed)).toEqual([]);
   },
 );
+
+it("a master that finds a damaged row as it begins to lead throws no uncaught error", async () => {
+  expect(await playSync(92)).toEqual([]);
+});
