@@ -1,4 +1,4 @@
-import { backOffMs, isHoldfastError, minuteMs, packedFileBytesMax, secondMs, type HoldfastError } from "@holdfast/base";
+import { backOffMs, HoldfastError, isHoldfastError, minuteMs, packedFileBytesMax, secondMs } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { DeletionGuard, type HeldDeletion } from "./core/deletion-guard.ts";
 import { isConflictName } from "./core/names.ts";
@@ -12,6 +12,9 @@ import type { ServerPosition, SyncPorts } from "./ports.ts";
 
 /** A local item counts as deleted only if a scan of everything still misses it after this time. */
 const absenceMs = 2 * secondMs;
+const listingAttemptsMax = 10;
+/** A node needs only a few steps in a pass. Without a limit, a mistake in a plan would even block Ctrl+C. */
+const nodeStepsMax = 50;
 const saveIntervalMs = secondMs;
 const retryPauses = { minMs: 5 * secondMs, maxMs: 5 * minuteMs };
 /** This many operations fill several batched requests. The server port limits the larger transfers. */
@@ -47,7 +50,7 @@ export interface SyncListener {
   /** Called with the steps that are about to start, and again with each one that has succeeded. */
   onPlanned?(steps: readonly SyncStep[]): void;
   onDone?(step: SyncStep): void;
-  /** Called once in each pass that has held deletions. It returns the user's answer, if there is one. */
+  /** Called once in each pass, so that no answer outlives its question. It returns the user's answer, if there is one. */
   answerHeld?(held: readonly HeldDeletion[]): "confirm" | "restore" | undefined;
 }
 
@@ -129,7 +132,7 @@ export class SyncEngine {
       this.#isInterrupted = false;
       this.#askAboutDeletions();
       const startedAtMs = this.#nowMs();
-      const failedIds = new Set<number>();
+      const [failedIds, runCounts] = [new Set<number>(), new Map<number, number>()];
       for (;;) {
         const planned = this.#plan();
         transfers.retain(new Set(planned.operations.filter(isTransfer).map(({ id }) => id)));
@@ -140,14 +143,20 @@ export class SyncEngine {
         if (ready.length === 0 || this.#isInterrupted) return this.#resultOf(planned, held);
         const steps = ready.map((one) => this.#stepOf(one)).sort((one, other) => rankOf(one) - rankOf(other));
         this.#listener.onPlanned?.(steps);
+        // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
+        if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
         // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
         const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
           transfers.isRunning(operation.id) ? "running" : "new",
         );
         const limits = { concurrencyMax: Math.max(concurrencyMax, running.length + newStepsMin), signal };
         await forEachConcurrently([...running, ...others], limits, async (step) => {
-          if (!this.#isInterrupted && !(await this.#run(step))) failedIds.add(step.operation.id);
+          const { id } = step.operation;
+          runCounts.set(id, (runCounts.get(id) ?? 0) + 1);
+          if (!this.#isInterrupted && !(await this.#run(step, runCounts.get(id) ?? 0))) failedIds.add(id);
         });
+        if (steps.some(({ operation }) => "side" in operation && operation.side === "remote"))
+          await this.#advancePosition();
       }
     } finally {
       await this.#save();
@@ -159,7 +168,9 @@ export class SyncEngine {
     ports.state.requirePresent();
     let exactness: Awaited<ReturnType<typeof readRemote>>;
     let scansAll = changed === "all";
-    while (exactness === undefined) {
+    for (let attempt = 1; exactness === undefined; attempt++) {
+      if (attempt > listingAttemptsMax)
+        throw new HoldfastError("unavailable", "The remote folder keeps changing while it is listed. Try again later.");
       const root = await ports.server.readRoot(signal);
       if (root.epoch !== this.#position?.epoch || root.treeRevision < this.#position.treeRevision) {
         trees.clear();
@@ -187,9 +198,18 @@ export class SyncEngine {
     this.#missingSinceMs = new Map(trees.missingOn("local").map(({ id }) => [id, sinceMsOf(id)]));
   }
 
+  /** The position must include our own changes, or a rollback that loses only these would go unnoticed. */
+  async #advancePosition(): Promise<void> {
+    const { trees, ports, signal } = this.#observation;
+    const { epoch, treeRevision } = await ports.server.readRoot(signal);
+    if (epoch !== this.#position?.epoch || treeRevision <= this.#position.treeRevision) return;
+    this.#position = { epoch, treeRevision };
+    trees.unsavedIds.add(rootId);
+  }
+
   #askAboutDeletions(): void {
     const held = this.#guard.listHeld(this.#nowMs());
-    const answer = held.length === 0 ? undefined : this.#listener.answerHeld?.(held);
+    const answer = this.#listener.answerHeld?.(held);
     if (answer !== undefined) for (const { side } of held) this.#guard[answer](side);
   }
 
@@ -213,9 +233,14 @@ export class SyncEngine {
   }
 
   /** Returns false if the step has failed. */
-  async #run(step: SyncStep): Promise<boolean> {
+  async #run(step: SyncStep, runCount: number): Promise<boolean> {
     const { operation } = step;
     try {
+      if (runCount > nodeStepsMax)
+        throw new HoldfastError(
+          "internal",
+          "This item does not settle. That is a bug in Holdfast, so please report it.",
+        );
       if (operation.kind === "delete" || operation.kind === "keep") await this.#confirmAbsence(operation);
       if (operation.kind === "delete" && !this.#failures.has(operation.id))
         this.#guard.noteDeletion(operation.side, operation.id, this.#nowMs());

@@ -63,7 +63,7 @@ export class Operations {
         return this.#trees.agree(id, operation.place);
       case "keep":
       case "forget":
-        return this.#trees.forget(id);
+        return this.#separate(id);
       default:
         return exhaustive(operation);
     }
@@ -117,6 +117,8 @@ export class Operations {
       const content = remote.sha256 || (await disk.hash(path, downloaded.identity, this.#signal));
       if (replaced !== undefined) {
         await this.#requireSameContent([replaced]);
+        // Its folder gets another id if it is paired during the download.
+        if (this.#local(id) !== replaced) throw changedMeanwhile();
         this.#discard(replaced);
       }
       disk.move(path, targetPath());
@@ -167,7 +169,12 @@ export class Operations {
     const isIntact = (path: string): boolean =>
       node.kind === "file" ? isSameFile(disk.stat(path), node) : this.#isAsScanned(node, path);
     const folderPath = this.#checkedPath(node.parentId);
-    if (!this.#isAsScanned(node, this.#pathOf(node.id)) || !this.#trash.add(folderPath, node, isIntact))
+    const below = this.#trees.local.subtreeOf(node);
+    const item = {
+      ...node,
+      modifiedAtMs: below.reduce((newestMs, one) => Math.max(newestMs, one.modifiedAtMs), -Infinity),
+    };
+    if (!this.#isAsScanned(node, this.#pathOf(node.id)) || !this.#trash.add(folderPath, item, isIntact))
       throw changedMeanwhile();
   }
 
@@ -230,8 +237,13 @@ export class Operations {
       return this.#trees.setSynced({ ...agreed, content: { local: content, remote: versionId } });
     }
     this.#setAside(this.#local(localId));
-    if (localId !== id) return;
-    this.#trees.renumberLocal(this.#local(id), this.#trees.newId());
+    if (localId === id) this.#separate(id);
+  }
+
+  /** Lets a node count as new on each side that has it. */
+  #separate(id: number): void {
+    const { local, remote } = this.#trees.rowOf(id);
+    if (local !== undefined && remote !== undefined) this.#trees.renumberLocal(local, this.#trees.newId());
     this.#trees.forget(id);
   }
 

@@ -71,16 +71,10 @@ mount -t tmpfs none "$tree/tmp" || exit
 exec chroot "$tree" sh -c 'cd /root && /usr/lib/wine/wine64 client/lib/node.exe "$@" </dev/null >output 2>&1
   code=$?; /usr/lib/wine/wineserver64 --wait; exit $code' sh "$@"`;
 
-/** Wine 10 reports a file's modification time as its birth time. On Windows, the birth time does not change. */
-const steadyBirthTimes = `const stats = require("node:fs").statSync(".", { bigint: true });
-  Object.defineProperty(Object.getPrototypeOf(stats), "birthtimeNs", { get: () => 1n, set() {} });`;
-
 async function runInWine(...words: readonly string[]): Promise<{ readonly code: number; readonly output: string }> {
   const namespaces = ["--mount", "--pid", "--kill-child"];
-  write({ "preload.cjs": steadyBirthTimes });
   const env = {
     ...session,
-    NODE_OPTIONS: "--require ./preload.cjs",
     HOME: "/root",
     PATH: "/usr/sbin:/usr/bin",
     LC_ALL: "C.UTF-8",

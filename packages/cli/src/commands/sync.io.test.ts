@@ -348,3 +348,34 @@ test.each([
   const { bytes } = await proxy.measure(() => other.syncOnce().then(() => syncInTurn(other)));
   expect([readFileSync(other.at("large")).equals(content), bytes < bytesMax]).toEqual([true, true]);
 });
+
+test("a deleted folder stays if it contains another client's state, or a folder named like a disposable file", async () => {
+  const [one, other] = await laptopsWith({ "p/a": "a", "q/b": "b" });
+  const unsent = { "p/.holdfast/data": "1", "q/Thumbs.db/data": "2" };
+  other.write(unsent);
+  for (const name of ["p", "q"]) rmSync(one.at(name), { recursive: true });
+  await syncInTurn(one, other, one);
+  expect([other.files(), one.files()]).toEqual([unsent, { "q/Thumbs.db/data": "2" }]);
+});
+
+test("a confirmation that was not needed does not apply to a later deletion", async () => {
+  const [one] = await laptopsWith(manyFiles);
+  rmSync(one.at("many"), { recursive: true });
+  await one.syncOnce();
+  await one.run(syncConfirm);
+  one.write(manyFiles);
+  await syncInTurn(one);
+  rmSync(one.at("many"), { recursive: true });
+  expect((await one.syncOnce()).code).toBe(8);
+});
+
+test("a folder that is replaced by an empty one, like an unplugged disk, ends the sync and deletes nothing", async () => {
+  const [one] = await laptopsWith({ a: "a" });
+  const running = one.run(sync, one.remote);
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+  renameSync(one.root, `${one.root}-unplugged`);
+  mkdirSync(one.root);
+  expect((await running).code).toBe(3);
+  await syncInTurn(one);
+  expect(one.files()).toEqual({ a: "a" });
+});

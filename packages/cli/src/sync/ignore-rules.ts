@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isSystemError, normaliseName } from "@holdfast/base";
-import type { IsIgnored } from "@holdfast/sync";
+import { stateFolderName, type IsIgnored } from "@holdfast/sync";
 import ignore from "ignore";
 import { localFailure } from "../local/local-failure.ts";
 
@@ -40,6 +40,8 @@ export class IgnoreRules {
 
   readonly isIgnored: IsIgnored = (itemPath, kind) => {
     if (++this.#askedCount > rememberedPathsMax) this.#compile();
+    // No pattern can include the state folder of another client in a subfolder.
+    if (`${itemPath}/`.includes(`/${stateFolderName}/`)) return true;
     if (this.#excluded.some((excluded) => `${itemPath}/`.startsWith(excluded))) return true;
     return this.#patterns.ignores(kind === "folder" ? `${itemPath}/` : itemPath);
   };

@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from "node:crypto";
 import { constants, linkSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, unlinkSync } from "node:fs";
-import { chmodSync, closeSync, fchmodSync, fstatSync, openSync, readSync, type BigIntStats } from "node:fs";
+import { chmodSync, closeSync, fchmodSync, fstatSync, openSync, readSync, utimesSync, type BigIntStats } from "node:fs";
 import { open } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { HoldfastError, ignoreMissingFile, isSystemError, keptModifiedAtMs, mebibyte } from "@holdfast/base";
-import { ignoreSystemError, nameCollisionKey } from "@holdfast/base";
+import { ignoreSystemError, minuteMs, nameCollisionKey } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { changedMeanwhile, stateFolderName, type DiskItem, type LocalFile, type SyncDisk } from "@holdfast/sync";
 import { escapeName, escapeNameWhole, isPlainName, safeLocalName } from "../local/escaped-name.ts";
@@ -22,18 +22,25 @@ const hashBuffer = Buffer.allocUnsafe(4 * mebibyte);
 const hashesPerTurn = 100;
 
 /** Returns the `stamp` of a file. */
-export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
+function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${size} ${mtimeNs} ${ctimeNs}`;
 }
 
+/** Whether a file is the one that was hashed, and has not changed since. */
+export function matchesFile(info: BigIntStats, { identity, stamp }: LocalFile): boolean {
+  return identityOf(info) === identity && stampOf(info) === stamp;
+}
+
+/** The disks that report another time as the birth time. Wine 10 does that, and so does Node without `statx`. */
+const devicesWithoutBirthTimes = new Set<bigint>();
 const runId = randomBytes(4).toString("hex");
 
 /**
  * Returns the `identity` of a file or folder. The birth time tells apart two items that have used the same inode. A disk
  * without birth times may number its inodes anew with each mount, as exfat-fuse does, so they count only for this run.
  */
-export function identityOf({ ino, birthtimeNs }: BigIntStats): string {
-  return `${ino} ${birthtimeNs || runId}`;
+export function identityOf({ dev, ino, birthtimeNs }: BigIntStats): string {
+  return `${ino} ${birthtimeNs === 0n || devicesWithoutBirthTimes.has(dev) ? runId : birthtimeNs}`;
 }
 
 /** A synced folder on a real disk. A disk name is a string with one character for each byte of the name. */
@@ -53,7 +60,9 @@ export class LocalDisk implements SyncDisk {
     this.#device = lstatSync(this.#root, { bigint: true }).dev;
     const ignoresCase = this.stat(`${stateFolderName}/${stateFileName.toUpperCase()}`) !== undefined;
     this.foldName = ignoresCase ? nameCollisionKey : (name) => name;
-    this.#hasExecutableBits = keepsExecutableBit(this.absolute(`${stateFolderName}/${stateFileName}`));
+    const ownFile = this.absolute(`${stateFolderName}/${stateFileName}`);
+    if (changesBirthTime(ownFile)) devicesWithoutBirthTimes.add(this.#device);
+    this.#hasExecutableBits = keepsExecutableBit(ownFile);
   }
 
   absolute(path: string): Buffer {
@@ -113,13 +122,14 @@ export class LocalDisk implements SyncDisk {
   }
 
   /** Reads a whole file. Errors: versionConflict unless it still has its stamp, and those of the disk. */
-  readSmall({ path, stamp, sizeBytes }: LocalFile): Uint8Array {
+  readSmall(file: LocalFile): Uint8Array {
+    const { path, sizeBytes } = file;
     return this.#attempt(path, "read", () => {
       using cleanup = new DisposableStack();
       const descriptor = cleanup.adopt(openSync(this.absolute(path), readFlags), closeSync);
       const bytes = Buffer.allocUnsafe(sizeBytes);
       const isWhole = readSync(descriptor, bytes) === sizeBytes;
-      if (!isWhole || stampOf(fstatSync(descriptor, { bigint: true })) !== stamp) throw changedMeanwhile();
+      if (!isWhole || !matchesFile(fstatSync(descriptor, { bigint: true }), file)) throw changedMeanwhile();
       return bytes;
     });
   }
@@ -201,13 +211,20 @@ export class LocalDisk implements SyncDisk {
   }
 
   #rename(fromPath: string, toPath: string): void {
-    const [from, to] = [fromPath, toPath].map((path) => this.foldName(Buffer.from(path, "latin1").toString()));
-    if (from !== to && this.#lstat(toPath) !== undefined)
+    if (this.#lstat(toPath) !== undefined && !this.#isOnlyMatch(fromPath, toPath))
       throw new HoldfastError(
         "nameTaken",
         "This disk already has an item with this name, or with one that it treats as equal.",
       );
     renameSync(this.absolute(fromPath), this.absolute(toPath));
+  }
+
+  /** Whether `toPath` can only be another spelling of `fromPath`. `foldName` joins more names than most disks do. */
+  #isOnlyMatch(fromPath: string, toPath: string): boolean {
+    const fold = (path: string): string => this.foldName(Buffer.from(path, "latin1").toString());
+    if (folderOf(fromPath) !== folderOf(toPath) || fold(fromPath) !== fold(toPath)) return false;
+    const wanted = fold(toPath.slice(toPath.lastIndexOf("/") + 1));
+    return readdirSync(this.absolute(folderOf(toPath)), "latin1").filter((name) => fold(name) === wanted).length === 1;
   }
 
   /** Disks refuse a name with different errors. exfat-fuse says that it does not exist. */
@@ -254,6 +271,19 @@ export class LocalDisk implements SyncDisk {
     } catch (thrown) {
       throw localFailure(thrown, this.absolute(path), verb);
     }
+  }
+}
+
+/** Sets a later time on a file of our own. An earlier time would not do, because macOS then adjusts the birth time. */
+function changesBirthTime(ownFile: Buffer): boolean {
+  try {
+    const [before, later] = [lstatSync(ownFile, { bigint: true }), new Date(Date.now() + minuteMs)];
+    utimesSync(ownFile, later, later);
+    const hasChanged = lstatSync(ownFile, { bigint: true }).birthtimeNs !== before.birthtimeNs;
+    utimesSync(ownFile, new Date(), new Date());
+    return hasChanged;
+  } catch (error) {
+    return ignoreSystemError(error) ?? false;
   }
 }
 

@@ -29,7 +29,7 @@ import { upload } from "../transfer/upload-file.ts";
 import { openUploadMemory } from "../transfer/upload-memory.ts";
 import { abandonUpload, type StoredVersion, type UploadTarget } from "../transfer/upload-parts.ts";
 import { filesInFlightMax } from "../transfer/upload-tree.ts";
-import { stampOf, type LocalDisk } from "./local-disk.ts";
+import { matchesFile, type LocalDisk } from "./local-disk.ts";
 import { requireEpoch } from "./server-epoch.ts";
 import { writeDownload } from "./write-download.ts";
 
@@ -271,6 +271,6 @@ function conditionOf({ identity, revision }: RemoteItem): { readonly entryId: bi
   return { entryId: BigInt(identity), ifRevision: BigInt(revision) };
 }
 
-async function requireStamp(opened: FileHandle, { stamp }: LocalFile): Promise<void> {
-  if (stampOf(await opened.stat({ bigint: true })) !== stamp) throw changedMeanwhile();
+async function requireStamp(opened: FileHandle, file: LocalFile): Promise<void> {
+  if (!matchesFile(await opened.stat({ bigint: true }), file)) throw changedMeanwhile();
 }

@@ -4,6 +4,7 @@ import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { SecurityService, AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { PhotoService } from "@holdfast/proto/drive/v1/photos";
+import { TransferService } from "@holdfast/proto/drive/v1/transfers";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { JobAdminService } from "@holdfast/proto/jobs/v1/jobs";
@@ -47,6 +48,7 @@ export type Api = Omit<
     ClientOf<typeof ExtractionService> &
     ClientOf<typeof DirectoryService> &
     ClientOf<typeof JobAdminService> &
+    ClientOf<typeof TransferService> &
     ClientOf<typeof WebhookService>,
   "watch" | "watchStatus"
 >;
@@ -69,6 +71,7 @@ const methods = servedMethods.filter(({ method }) =>
     ExtractionService,
     DirectoryService,
     JobAdminService,
+    TransferService,
     WebhookService,
   ].some((one) => one === method.parent),
 );

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 
 /** A file or folder of a simulated disk or server. A file's content is a short text. */
 export interface Item {
@@ -6,6 +6,7 @@ export interface Item {
   readonly children: Map<string, Item> | undefined;
   parent: Item | undefined;
   name: string;
+  isExecutable?: boolean;
   /** The contents that the file has had, each with the number of the change that stored it. */
   readonly versions: { readonly number: number; readonly text: string }[];
   /** The number of the last change of the item, and of the last change below it. */
@@ -47,6 +48,12 @@ export class MemoryTree {
       : path.split("/").reduce<Item | undefined>((at, name) => this.childOf(at, name), this.root);
   }
 
+  /** Returns the folder and the name that a path stands for. */
+  placeOf(path: string): [Item | undefined, string] {
+    const slash = path.lastIndexOf("/");
+    return [this.find(path.slice(0, Math.max(0, slash))), path.slice(slash + 1)];
+  }
+
   /** Returns everything below a folder by its path, except the client's own folder. */
   list(folder = this.root, prefix = ""): [string, Item][] {
     const children = [...(folder.children?.values() ?? [])].filter(({ name }) => name !== ".holdfast");
@@ -55,7 +62,7 @@ export class MemoryTree {
 
   /** Returns the text of each file, and null for each folder. */
   snapshot(): Record<string, string | null> {
-    return Object.fromEntries(this.list().map(([path, item]) => [path, textOf(item) ?? null]));
+    return Object.fromEntries(this.list().map(([path, item]) => [path.normalize("NFC"), textOf(item) ?? null]));
   }
 
   /** Creates a file, or a folder if there is no text. */
@@ -67,6 +74,11 @@ export class MemoryTree {
 
   write(file: Item, text: string): void {
     file.versions.push({ number: this.#touch(file), text });
+  }
+
+  setExecutable(file: Item, isExecutable: boolean): void {
+    file.isExecutable = isExecutable;
+    this.#touch(file);
   }
 
   move(item: Item, folder: Item | undefined, name: string): void {
@@ -99,6 +111,11 @@ export class MemoryTree {
     this.#items.set(id, item);
     return item;
   }
+}
+
+/** Returns the item at a path, which must exist. */
+export function at(tree: MemoryTree, path: string): Item {
+  return must(tree.find(path), "the item exists");
 }
 
 /** Returns the current content of a file, or undefined for a folder. */
