@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, hourMs } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { at } from "./testing/memory-tree.ts";
 import { syncedWith } from "./testing/simulated-computer.ts";
@@ -113,4 +113,14 @@ test("a folder that is no longer ignored is synced without a restart", async () 
   computer.isIgnored = () => false;
   await computer.sync();
   expect([Object.keys(disk.snapshot()).length, disk.snapshot()]).toEqual([4, server.snapshot()]);
+});
+
+test("the sync continues after the user has deleted its trash", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  for (const text of ["2", "3"]) {
+    server.write(at(server, "a"), text);
+    await computer.sync(hourMs);
+    expect(disk.snapshot()).toEqual({ a: text });
+    disk.remove(at(disk, ".holdfast/trash"));
+  }
 });

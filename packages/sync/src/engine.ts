@@ -1,7 +1,7 @@
 import { backOffMs, HoldfastError, isHoldfastError, minuteMs, packedFileBytesMax, secondMs } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { DeletionGuard, type HeldDeletion } from "./core/deletion-guard.ts";
-import { isConflictName } from "./core/names.ts";
+import { ignoreFileName, isConflictName } from "./core/names.ts";
 import { rootId, type Side } from "./core/nodes.ts";
 import { plan, type Operation, type Plan } from "./core/plan.ts";
 import { Trees, type NodeRow } from "./core/trees.ts";
@@ -52,6 +52,12 @@ export interface SyncListener {
   onDone?(step: SyncStep): void;
   /** Called once in each pass, so that no answer outlives its question. It returns the user's answer, if there is one. */
   answerHeld?(held: readonly HeldDeletion[]): "confirm" | "restore" | undefined;
+}
+
+/** What one pass has tried so far. */
+interface Pass {
+  readonly failedIds: Set<number>;
+  readonly runCounts: Map<number, number>;
 }
 
 interface Failure {
@@ -126,46 +132,53 @@ export class SyncEngine {
    * server is unreachable or one of the two folders has disappeared.
    */
   async runPass(changed: ReadonlySet<string> | "all"): Promise<PassResult> {
-    const [{ signal }, { transfers }] = [this.#observation, this.#operations];
     try {
+      this.#observation.ports.state.requirePresent();
+      if (changed === "all") this.#trash.tidy();
       await this.#observe(changed);
       this.#isInterrupted = false;
       this.#askAboutDeletions();
-      const startedAtMs = this.#nowMs();
-      const [failedIds, runCounts] = [new Set<number>(), new Map<number, number>()];
+      const pass = { startedAtMs: this.#nowMs(), failedIds: new Set<number>(), runCounts: new Map<number, number>() };
       for (;;) {
         const planned = this.#plan();
-        transfers.retain(new Set(planned.operations.filter(isTransfer).map(({ id }) => id)));
+        this.#operations.transfers.retain(new Set(planned.operations.filter(isTransfer).map(({ id }) => id)));
         const held = this.#guard.listHeld(this.#nowMs());
         const ready = planned.operations.filter(
-          (one) => !failedIds.has(one.id) && this.#readyAtMs(one, held) <= startedAtMs,
+          (one) => !pass.failedIds.has(one.id) && this.#readyAtMs(one, held) <= pass.startedAtMs,
         );
         if (ready.length === 0 || this.#isInterrupted) return this.#resultOf(planned, held);
         const steps = ready.map((one) => this.#stepOf(one)).sort((one, other) => rankOf(one) - rankOf(other));
         this.#listener.onPlanned?.(steps);
-        // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
-        if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
-        // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
-        const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
-          transfers.isRunning(operation.id) ? "running" : "new",
-        );
-        const limits = { concurrencyMax: Math.max(concurrencyMax, running.length + newStepsMin), signal };
-        await forEachConcurrently([...running, ...others], limits, async (step) => {
-          const { id } = step.operation;
-          runCounts.set(id, (runCounts.get(id) ?? 0) + 1);
-          if (!this.#isInterrupted && !(await this.#run(step, runCounts.get(id) ?? 0))) failedIds.add(id);
-        });
-        if (steps.some(({ operation }) => "side" in operation && operation.side === "remote"))
-          await this.#advancePosition();
+        // New patterns must apply before anything is uploaded, so they come first, and the caller then reads them.
+        const patterns = steps.filter(({ path, operation }) => path === ignoreFileName && isDownload(operation));
+        await this.#runAll(patterns.length > 0 ? patterns : steps, pass);
+        this.#isInterrupted ||= patterns.some(({ operation }) => !pass.failedIds.has(operation.id));
       }
     } finally {
       await this.#save();
     }
   }
 
+  async #runAll(steps: readonly SyncStep[], { failedIds, runCounts }: Pass): Promise<void> {
+    const [{ signal }, { transfers }] = [this.#observation, this.#operations];
+    // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
+    if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
+    // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
+    const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
+      transfers.isRunning(operation.id) ? "running" : "new",
+    );
+    const limits = { concurrencyMax: Math.max(concurrencyMax, running.length + newStepsMin), signal };
+    await forEachConcurrently([...running, ...others], limits, async (step) => {
+      const { id } = step.operation;
+      runCounts.set(id, (runCounts.get(id) ?? 0) + 1);
+      if (!this.#isInterrupted && !(await this.#run(step, runCounts.get(id) ?? 0))) failedIds.add(id);
+    });
+    if (steps.some(({ operation }) => "side" in operation && operation.side === "remote"))
+      await this.#advancePosition();
+  }
+
   async #observe(changed: ReadonlySet<string> | "all"): Promise<void> {
     const { trees, ports, signal } = this.#observation;
-    ports.state.requirePresent();
     let exactness: Awaited<ReturnType<typeof readRemote>>;
     let scansAll = changed === "all";
     for (let attempt = 1; exactness === undefined; attempt++) {
@@ -181,7 +194,6 @@ export class SyncEngine {
     }
     this.#isRemoteExact = exactness === "exact";
     const nowMs = this.#nowMs();
-    if (changed === "all") this.#trash.tidy();
     scansAll ||=
       trees.local.get(rootId) === undefined || [...this.#failures.values()].some(({ isOutdated }) => isOutdated);
     scansAll ||= [...this.#missingSinceMs.values()].some(
@@ -346,6 +358,10 @@ function rankOf({ sizeBytes }: SyncStep): number {
 
 function isTransfer(operation: Operation): operation is Operation & { readonly side: Side } {
   return operation.kind === "create" || operation.kind === "update";
+}
+
+function isDownload(operation: Operation): boolean {
+  return isTransfer(operation) && operation.side === "local";
 }
 
 function concernsAll(error: HoldfastError): boolean {

@@ -24,7 +24,7 @@ export class LocalTrash {
     this.#ports = ports;
     const { disk } = ports;
     disk.erase(downloadsPath);
-    for (const path of [downloadsPath, trashPath]) if (disk.stat(path) === undefined) disk.createFolder(path);
+    disk.createFolder(downloadsPath);
   }
 
   newDownloadPath(): string {
@@ -39,6 +39,8 @@ export class LocalTrash {
     const { disk, clock } = this.#ports;
     const holderPath = `${trashPath}/${Math.floor(clock.wallMs())}_${++this.#count}_${versionOf(item)}`;
     const path = `${holderPath}/${item.diskName}`;
+    // The user may delete the trash at any time.
+    if (disk.stat(trashPath) === undefined) disk.createFolder(trashPath);
     disk.createFolder(holderPath);
     disk.move(joinPath(folderPath, item.diskName), path);
     let isDiscarded = false;
@@ -53,6 +55,7 @@ export class LocalTrash {
   /** Brings back the files that have changed, and erases what has expired. If space is short, a day is enough for that. */
   tidy({ isSpaceShort = false } = {}): void {
     const { disk, clock } = this.#ports;
+    if (disk.stat(trashPath) === undefined) return;
     for (const { diskName } of disk.list(trashPath).filter(({ kind }) => kind === "folder")) {
       try {
         const holderPath = `${trashPath}/${diskName}`;

@@ -226,6 +226,15 @@ describe.concurrent("holdfast sync --once", () => {
     expect(other.files()).toEqual({ log: "2", "log (conflicted copy)": "1 and more" });
   });
 
+  test("reads the server's patterns before its first upload", async () => {
+    const [one] = await laptopsWith({ ".holdfastignore": "*.o" });
+    const third = new Laptop(one.remote);
+    third.write({ "a.o": "object", "a.c": "source" });
+    await syncInTurn(third);
+    await expect(entryIdOf(one, "a.o")).rejects.toMatchObject({ kind: "notFound" });
+    expect(await entryIdOf(one, "a.c")).toBeDefined();
+  });
+
   test("deletes nothing if the remote folder is gone, and nothing in a dry run", async () => {
     const [one] = await laptopsWith({ a: "a", b: "b" });
     rmSync(one.at("a"));

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isSystemError, normaliseName } from "@holdfast/base";
-import { stateFolderName, type IsIgnored } from "@holdfast/sync";
+import { ignoreFileName, stateFolderName, type IsIgnored } from "@holdfast/sync";
 import ignore from "ignore";
 import { localFailure } from "../local/local-failure.ts";
 
@@ -25,7 +25,7 @@ export class IgnoreRules {
 
   /** The excluded paths are relative to the synced folder. */
   constructor(root: string, excluded: readonly string[]) {
-    this.#file = path.join(root, ".holdfastignore");
+    this.#file = path.join(root, ignoreFileName);
     this.#excluded = excluded.map((one) => `${normaliseName(one).replaceAll(/^\.?\/+|\/+$/g, "")}/`);
   }
 

@@ -146,7 +146,9 @@ export class RemoteFolder implements SyncServer {
   async #uploadAlone(opened: FileHandle, { file, to, target, progress }: FileUpload): Promise<StoredVersion> {
     const { session, disk } = this.#options;
     const { sizeBytes, modifiedAtMs } = file;
-    const { parentId, name, conflict, signal } = target;
+    const { parentId, name, signal } = target;
+    // An upload keeps the condition with which it was started.
+    const conflict = `${target.conflict} ${target.ifVersionId}`;
     const source = disk.absolute(file.path).toString("latin1");
     const { server } = session.profile;
     const memory = openUploadMemory({ server, parentId, name, conflict, source, sizeBytes, modifiedAtMs });
