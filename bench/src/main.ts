@@ -134,6 +134,10 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   "sign-ins": () => withCluster(measureSignIns, ["--trusted-proxies", "127.0.0.1"]),
 };
 
+/** The others run only when they are named, because they need minutes of time, gigabytes of space or other programs. */
+const defaultBenches = `versus metadata-size transfer small-files real-input search sharing app-passwords thumbnails
+  sign-ins`.split(/\s+/);
+
 interface BenchOptions {
   readonly gibibytes: number;
   readonly files: number;
@@ -202,7 +206,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "longest-pause", "noisy-neighbour", "scale", "many-nodes", "erasure", "rest", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "photos", "webdav", "offsite", "import", "rewind", "web-upload", "sync", "sync-memory" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, these run (about 15 minutes): ${defaultBenches.join(", ")}.
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" and "scale" use only the first
@@ -369,36 +373,9 @@ const options: BenchOptions = {
   profiles: values.profiles,
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
-/**
- * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
- * programs.
- */
-const rare = [
-  "longest-pause",
-  "noisy-neighbour",
-  "scale",
-  "many-nodes",
-  "erasure",
-  "rest",
-  "tracing",
-  "encryption",
-  "extract",
-  "search-inside",
-  "search-quality",
-  "search-latency",
-  "photos",
-  "webdav",
-  "offsite",
-  "import",
-  "rewind",
-  "web-upload",
-  "sync",
-  "sync-memory",
-  "second-sync",
-];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
-for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {
+for (const name of chosen.length > 0 ? chosen : defaultBenches) {
   console.log(`measuring ${name} ...`);
   measurements.push(...((await benches[name]?.(options)) ?? []));
 }
