@@ -124,3 +124,13 @@ test("the sync continues after the user has deleted its trash", async () => {
     disk.remove(at(disk, ".holdfast/trash"));
   }
 });
+
+test("an upload that has outlasted its pass commits only if the next plan still wants it", async () => {
+  const { server, computer, disk } = await syncedWith({});
+  for (const name of ["wanted", "unwanted"]) disk.create(disk.root, name, name);
+  computer.delaysTransfer = () => true;
+  expect(await computer.runPass()).toMatchObject({ continuesInMs: 0 });
+  [computer.delaysTransfer, computer.isIgnored] = [() => false, (path) => path === "unwanted"];
+  await computer.sync();
+  expect(server.snapshot()).toEqual({ wanted: "wanted" });
+});

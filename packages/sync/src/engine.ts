@@ -98,7 +98,6 @@ export class SyncEngine {
     this.#trash = new LocalTrash(ports);
     this.#operations = new Operations(this.#observation, this.#trash);
     this.#guard = new DeletionGuard(this.#observation.trees);
-    signal.addEventListener("abort", () => this.#operations.transfers.retain(new Set()), { once: true });
   }
 
   /** Whether the synced folder contains a folder with this identity. */

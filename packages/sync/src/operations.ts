@@ -18,13 +18,14 @@ export function changedMeanwhile(): HoldfastError {
  * it. Local paths are computed at the last moment, because other operations move folders in the meantime.
  */
 export class Operations {
-  readonly transfers = new Transfers();
+  readonly transfers: Transfers;
   readonly #trees: Trees;
   readonly #ports: SyncPorts;
   readonly #signal: AbortSignal;
   readonly #trash: LocalTrash;
 
   constructor({ trees, ports, signal }: Observation, trash: LocalTrash) {
+    this.transfers = new Transfers(signal);
     this.#trees = trees;
     this.#ports = ports;
     this.#signal = signal;

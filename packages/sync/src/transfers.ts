@@ -39,6 +39,13 @@ class Transfer {
  */
 export class Transfers {
   readonly #byId = new Map<number, Transfer>();
+  readonly #signal: AbortSignal;
+
+  /** The signal cancels all transfers. */
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+    signal.addEventListener("abort", () => this.retain(new Set()), { once: true });
+  }
 
   isRunning(id: number): boolean {
     return this.#byId.has(id);
@@ -46,6 +53,7 @@ export class Transfers {
 
   /** Starts or continues the transfer of a node. Returns undefined if `release` has ended the wait. */
   async run<Result>(id: number, work: TransferWork<Result>): Promise<Result | undefined> {
+    if (this.#signal.aborted) throw new HoldfastError("cancelled", "Interrupted.");
     if (this.#byId.get(id)?.work.key !== work.key) this.#cancel(id);
     const transfer = this.#byId.get(id) ?? new Transfer(work);
     this.#byId.set(id, transfer);
