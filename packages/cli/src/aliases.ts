@@ -41,6 +41,7 @@ export const aliases: ReadonlyMap<string, string> = new Map([
   ["share withdraw", "share decline"],
   ["storage-class", "storage-class show"],
   ["team delete", "team rm"],
+  ["sync remove", "sync rm"],
   ["team remove", "team rm"],
   ["uploads cancel", "jobs cancel upload"],
   ["uploads ls", "jobs ls upload"],

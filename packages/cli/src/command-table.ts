@@ -151,7 +151,7 @@ import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./command
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/sharing/share.ts";
 import { teamAppoint, teamCreate, teamLs, teamRm, teamSet } from "./commands/sharing/team.ts";
 import { star, unstar } from "./commands/stars.ts";
-import { syncAdd, syncRemove } from "./commands/sync-add.ts";
+import { syncAdd, syncRm } from "./commands/sync-add.ts";
 import { sync, syncConfirm, syncRestore, syncStatus } from "./commands/sync.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { undo } from "./commands/undo.ts";
@@ -178,7 +178,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Signing in", commands: [login, logout, whoami] },
   { title: "Browsing and searching", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat] },
-  { title: "Syncing", commands: [sync, syncAdd, syncRemove, syncStatus, syncConfirm, syncRestore] },
+  { title: "Syncing", commands: [sync, syncAdd, syncRm, syncStatus, syncConfirm, syncRestore] },
   { title: "Importing", commands: [importS3, importWebdav] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, extract, star, unstar, locksLs, locksBreak, metadataClear] },
   { title: "Folder settings", commands: [folderShow, folderSet] },

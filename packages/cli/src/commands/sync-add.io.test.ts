@@ -1,4 +1,4 @@
-/** Tests `sync add` and `sync remove` with a real gateway. A script that only records its arguments stands for systemctl. */
+/** Tests `sync add` and `sync rm` with a real gateway. A script that only records its arguments stands for systemctl. */
 import {
   existsSync,
   mkdirSync,
@@ -21,7 +21,7 @@ import { loadSyncProfile } from "../profile.ts";
 import { openSession } from "../session.ts";
 import { launchAgentOf, userUnitOf } from "../sync/start-at-login.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
-import { syncAdd, syncRemove } from "./sync-add.ts";
+import { syncAdd, syncRm } from "./sync-add.ts";
 import { sync, syncStatus } from "./sync.ts";
 
 const onLinux = test.runIf(process.platform === "linux");
@@ -87,13 +87,13 @@ onLinux("one approval and one process serve all folders, and the last removal un
   await expect(run(syncAdd, at("one/inner"), "/")).rejects.toThrow("is already synced");
   await run(syncAdd, at("two"), "/One");
   await expect.poll(() => existsSync(at("two/a"))).toBe(true);
-  await run(syncRemove, at("two"));
+  await run(syncRm, at("two"));
   expect(await run(syncStatus)).not.toContain("two");
   // A deletion in a folder that is not synced must not reach the server later.
   rmSync(at("two/a"));
   await run(syncAdd, at("two"), "/One");
   await expect.poll(() => existsSync(at("two/a"))).toBe(true);
-  for (const name of ["one", "two"]) await run(syncRemove, at(name));
+  for (const name of ["one", "two"]) await run(syncRm, at(name));
   expect([await service.exited, existsSync(unit), existsSync(at("one/a"))]).toEqual([0, false, true]);
   expect(readFileSync(at("calls"), "utf8")).toMatch(/^--user enable --now [^]*disable --now holdfast-sync.service\n$/);
   await expect(drive.getEntry({ path: "/One/a" })).rejects.toMatchObject({ kind: "unauthenticated" });

@@ -57,11 +57,11 @@ export const syncAdd = defineCommand({
   },
 });
 
-export const syncRemove = defineCommand({
-  name: "sync remove",
+export const syncRm = defineCommand({
+  name: "sync rm",
   summary: "stop syncing a folder in the background, and keep its files on both sides",
   arguments: { local: { value: { ...localFolder, name: "LOCAL" }, help: "a folder that `sync add` has set up" } },
-  examples: ["holdfast sync remove ~/Holdfast"],
+  examples: ["holdfast sync rm ~/Holdfast"],
   async run({ local }, { output, signal }) {
     const [root, added] = [await resolveRoot(local), await loadAddedFolders()];
     const others = added.filter((folder) => folder.root !== root);

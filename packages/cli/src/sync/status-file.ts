@@ -11,7 +11,7 @@ export const stateFileName = "state.sqlite";
 
 /** What the user is told about an added folder that has no state folder. */
 export const missingFolderMessage =
-  "The folder is missing, or its disk is not connected. Nothing is deleted meanwhile. If you have moved or emptied the folder, run `holdfast sync remove`, and then add it again.";
+  "The folder is missing, or its disk is not connected. Nothing is deleted meanwhile. If you have moved or emptied the folder, run `holdfast sync rm`, and then add it again.";
 
 export interface StoredStatus extends SyncStatus {
   readonly remote: string;

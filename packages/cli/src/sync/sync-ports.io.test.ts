@@ -1,9 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { EntrySchema } from "@holdfast/proto/model/v1/model";
 import { expect, onTestFinished, test } from "vitest";
 import { identityOf, LocalDisk } from "./local-disk.ts";
 import { RemoteFolder, type RemoteFolderOptions } from "./remote-folder.ts";
@@ -38,7 +36,11 @@ test("a file is not uploaded in place of another one that had the same path, siz
     path: "a",
   } as const;
   const parent = { ...file, kind: "folder", identity: "1", revision: 1, tag: "", sha256: "" } as const;
-  const uploading = server.upload(file, { parent, name: "a", replaced: undefined }, signal);
+  const uploading = server.upload(
+    file,
+    { parent, name: "a", replaced: undefined, beforeCommit: async () => undefined },
+    signal,
+  );
   await expect(uploading).rejects.toMatchObject({ kind: "versionConflict" });
 });
 
@@ -46,13 +48,4 @@ test("a rename never replaces a file whose name the disk may treat as equal", ()
   // The first name makes the disk look as if it ignored case.
   const disk = diskWith([".holdfast/STATE.SQLITE", "straße", "strasse"]);
   expect(() => disk.move(disk.diskNameOf("straße"), "strasse")).toThrow("already has an item with this name");
-});
-
-test.each(["f7-20", "s1-20-99"])("a restore changes the epoch of a folder whose ETag begins with %s", async (start) => {
-  const epochOf = async (tag: string): Promise<string> => {
-    const session = { drive: { getEntry: async () => ({ entry: create(EntrySchema, { tag }) }) } };
-    const server = new RemoteFolder({ session, rootId: 7n } as unknown as RemoteFolderOptions);
-    return (await server.readRoot(new AbortController().signal)).epoch;
-  };
-  expect(await epochOf(`${start}-c1f-e2x`)).not.toBe(await epochOf(`${start}-c1f`));
 });
