@@ -127,7 +127,7 @@ test("the sync continues after the user has deleted its trash", async () => {
 
 test("an upload that has outlasted its pass commits only if the next plan still wants it", async () => {
   const { server, computer, disk } = await syncedWith({});
-  for (const name of ["wanted", "unwanted"]) disk.create(disk.root, name, name);
+  for (const name of ["unwanted", "wanted"]) disk.create(disk.root, name, name);
   computer.delaysTransfer = () => true;
   expect(await computer.runPass()).toMatchObject({ continuesInMs: 0 });
   [computer.delaysTransfer, computer.isIgnored] = [() => false, (path) => path === "unwanted"];

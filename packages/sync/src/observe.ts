@@ -71,11 +71,12 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
     const node = trees.local.withIdentity(item.identity);
     const known = node?.isSkipped || node?.problem !== undefined ? undefined : node;
     if (item.kind !== "file") {
-      if (!scansAll && known !== undefined && !revisitedIds.has(known.id)) continue;
-      for (const child of listFolder(ports, { ...one, scansAll: scansAll || known === undefined })) {
-        const before = known && trees.local.at({ parentId: known.id, name: child.item.name });
-        if (before !== undefined && isUnchangedFile(child.item, before)) unchangedIds.push(before.id);
-        else found.push(child);
+      const isNew = known === undefined || hasMoved(trees, known, item);
+      if (!scansAll && !isNew && !revisitedIds.has(known.id)) continue;
+      for (const child of listFolder(ports, { ...one, scansAll: scansAll || isNew })) {
+        const unchanged = findUnchangedFile(trees, known, child.item);
+        if (unchanged === undefined) found.push(child);
+        else unchangedIds.push(unchanged.id);
       }
     } else if (known?.stamp === item.stamp && !known.isRacy) item.content = known.content;
     else unhashed.push(one);
@@ -93,11 +94,18 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
   );
 }
 
+/** On a disk without birth times, a folder that seems to have moved may be a new one that has reused an inode. */
+function hasMoved(trees: Trees, known: LocalNode, { name, parent }: ScannedItem): boolean {
+  return name !== known.name || parent?.identity !== trees.local.get(known.parentId)?.identity;
+}
+
 /** Most files are unchanged, so a scan of 100,000 files does not hold them all a second time. */
-function isUnchangedFile(item: ScannedItem, before: LocalNode): boolean {
+function findUnchangedFile(trees: Trees, folder: LocalNode | undefined, item: ScannedItem): LocalNode | undefined {
+  const before = folder && trees.local.at({ parentId: folder.id, name: item.name });
   const isPlain = (one: ScannedItem | LocalNode): boolean =>
     one.kind === "file" && !one.isSkipped && !one.isRacy && one.problem === undefined;
-  return isPlain(item) && isPlain(before) && comparedFields.every((field) => item[field] === before[field]);
+  if (before === undefined || !isPlain(item) || !isPlain(before)) return undefined;
+  return comparedFields.every((field) => item[field] === before[field]) ? before : undefined;
 }
 
 function listFolder({ disk, isIgnored }: SyncPorts, { item: folder, path, diskPath, scansAll }: Found): Found[] {

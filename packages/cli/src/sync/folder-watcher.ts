@@ -16,6 +16,8 @@ export class FolderWatcher implements Disposable {
   isIncomplete = false;
   readonly #onChange: () => void;
   readonly #watchers = new Map<string, FSWatcher>();
+  /** The watchers whose folder may have been deleted. Without birth times, a new folder can get the same identity. */
+  readonly #doubtful = new WeakSet<FSWatcher>();
   #changed = new Set<string>();
   #eventCount = 0;
 
@@ -32,8 +34,16 @@ export class FolderWatcher implements Disposable {
 
   /** Call this for each folder before it is listed. */
   add(folderPath: Buffer, identity: string): void {
-    if (process.platform === "linux" && !this.#watchers.has(identity))
-      this.#start(identity, () => watch(folderPath, () => this.#note(identity)));
+    const before = this.#watchers.get(identity);
+    if (process.platform !== "linux" || (before !== undefined && !this.#doubtful.has(before))) return;
+    this.#start(identity, () =>
+      watch(folderPath).on("change", (event) => {
+        const watcher = this.#watchers.get(identity);
+        if (event === "rename" && watcher !== undefined) this.#doubtful.add(watcher);
+        this.#note(identity);
+      }),
+    );
+    if (this.#watchers.get(identity) !== before) before?.close();
   }
 
   /** Stops watching the folders that have left the synced folder. */

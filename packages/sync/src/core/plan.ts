@@ -12,6 +12,7 @@ import {
   placeOf,
   type Place,
   type Side,
+  type SyncedNode,
   type TreeNode,
 } from "./nodes.ts";
 import type { NodeRow, Trees } from "./trees.ts";
@@ -89,6 +90,12 @@ function planParking(waiting: ReadonlyMap<number, { readonly forId?: number; rea
   });
 }
 
+/** The bit comes last, so that a failure to change it does not hold up a move. */
+function mergeBit(local: TreeNode, remote: TreeNode, synced: SyncedNode): Operation | undefined {
+  if (!isSamePlace(local, remote) || !bitsDiffer(local, remote)) return undefined;
+  return { kind: "chmod", side: hasSyncedBit(local, synced) ? "local" : "remote", id: local.id };
+}
+
 class Planner {
   readonly #trees: Trees;
   readonly #isIgnored: IsIgnored;
@@ -121,9 +128,7 @@ class Planner {
       return remote.sha256 === local.content
         ? { kind: "record", id }
         : { kind: "update", side: isEdited.local ? "remote" : "local", id };
-    if (isSamePlace(local, remote) && bitsDiffer(local, remote))
-      return { kind: "chmod", side: hasSyncedBit(local, synced) ? "local" : "remote", id };
-    return this.#mergePlace(local, remote);
+    return mergeBit(local, remote, synced) ?? this.#mergePlace(local, remote);
   }
 
   #mergePlace(local: TreeNode, remote: TreeNode): Outcome {

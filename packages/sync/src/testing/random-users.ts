@@ -73,6 +73,8 @@ export class RandomUsers {
   async finish(): Promise<void> {
     for (const computer of this.computers) [computer.onCall, computer.dropsEvent] = [() => undefined, () => false];
     for (const computer of this.computers) [computer.isIgnored, computer.delaysTransfer] = [() => false, () => false];
+    // A transfer that has outlasted its pass may still have to report a lost answer.
+    for (const computer of this.computers) await computer.runPass().catch(ignoreHoldfastError);
     // After an hour, stuck items are tried again, and everything is scanned.
     for (let round = 0; round < 4; round++)
       for (const computer of this.computers) {
