@@ -8,7 +8,7 @@ import { masterNames } from "./master-names.ts";
 import { CommandRate } from "./samples/command-rate.ts";
 import { FailedRequests } from "./samples/failed-requests.ts";
 import { History } from "./samples/history.ts";
-import { takeSample } from "./samples/take-sample.ts";
+import { countsOf, takeSample } from "./samples/take-sample.ts";
 import { AlertMonitor } from "./services/alerts/alert-monitor.ts";
 import { createClusterStatus } from "./services/cluster-status.ts";
 import { createHistoryService } from "./services/history-service.ts";
@@ -61,5 +61,6 @@ export function recordHistory(
       });
     },
   });
+  progress.onShortage((chunks) => history.noteCounts(countsOf(chunks)));
   return { history, service: createHistoryService({ samples: history.store, failedRequests, leadership }) };
 }

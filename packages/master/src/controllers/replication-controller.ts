@@ -1,8 +1,9 @@
-import { chunkTable, isHeld, PartnerOrder } from "@holdfast/domain/cluster";
+import { chunkTable, isHeld, PartnerOrder, type CountedSet } from "@holdfast/domain/cluster";
 import { clusterTable } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { untilWoken } from "@holdfast/runtime";
+import { countChunks } from "../observed/count-chunks.ts";
 import type { Leadership } from "../observed/leadership.ts";
 import { Balancer } from "./balance/balancer.ts";
 import type { Controller } from "./controller.ts";
@@ -12,6 +13,7 @@ import type { PresetInForce } from "./preset-in-force.ts";
 import type { Preset } from "./presets.ts";
 import type { RepairProgress } from "./repair/progress.ts";
 import { Repairer } from "./repair/repairer.ts";
+import { classifySets } from "./replication/classify-sets.ts";
 import { readClusterView, type ClusterView, type ClusterViewSources } from "./replication/cluster-view.ts";
 import { CommandSender, type CommandRound, type CommandSenderOptions } from "./replication/command-sender.ts";
 import { CopyMemory, type CopyEnd, type SentCopy } from "./replication/memory.ts";
@@ -101,13 +103,16 @@ class Replication {
     const sources = { ...this.#options, tables: this.#tables };
     const clusterView = await readClusterView(sources, { cluster, memory: this.#memory, order: this.#order });
     this.#order = clusterView.order;
+    // Copies are confirmed while the view is being read. The progress must see the same moment as their review.
+    const sets = await this.#options.copySets.sets();
     const givenUp = this.#reviewCopies(clusterView);
+    const classes = this.#recount(clusterView, sets);
     const repairs = this.#repairer.plan(clusterView);
     const moves = await this.#balancer.plan(clusterView, repairs);
     if (!isLeading()) return 0;
     const copies = [...repairs.copies, ...moves];
     const sentCount = await this.#send(clusterView, { copies, isLeading });
-    this.#repairer.showProgress(clusterView, repairs, this.#pace);
+    this.#repairer.showProgress({ ...clusterView, classes }, repairs, this.#pace);
     progress.setCopyRate(clusterView.memory.rate(clusterView.nowMs, ["repair", "replication", "drain", "balance"]));
     this.#balancer.showProgress(clusterView);
     this.#drainer.showProgress(clusterView, repairs);
@@ -121,6 +126,13 @@ class Replication {
     const { intervalMs } = preset.repair;
     if (!isBusy) this.#idleUntilMs = clock.monotonicMs() + Math.max(idleCheckMs, intervalMs) - intervalMs;
     return isBusy || copies.length > 0 || this.#balancer.hasWork ? 0 : this.#dueInMs(clusterView);
+  }
+
+  /** Classifies the newest copy sets and reports their counts, unless no chunk was at risk. */
+  #recount({ classes, nodes, cluster }: ClusterView, sets: readonly CountedSet[]): ClusterView["classes"] {
+    if (classes.short.length + classes.missing.length === 0) return classes;
+    this.#options.progress.noteShortage(countChunks(sets, this.#tables));
+    return classifySets(sets, { nodes, replication: cluster.replication });
   }
 
   /** Returns the time until the plans or the status will change even if nothing happens in the cluster. */

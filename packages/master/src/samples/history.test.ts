@@ -2,7 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { silentLogger } from "@holdfast/observability";
 import { HistorySampleSchema, type HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { neverRests, replaceFile } from "@holdfast/runtime";
+import { neverRests, replaceFile, type RestState } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import { HistoryFile } from "./history-file.ts";
@@ -46,6 +46,15 @@ describe("a merged sample", () => {
     ]);
   });
 
+  test("keeps the peak of chunks at risk although more chunks were unreadable at another time", () => {
+    const counts = [
+      { chunksMissing: 1n, chunksUnder: 200n },
+      { chunksMissing: 2n, chunksHealthy: 199n },
+    ];
+    const store = storeOf([1, 2], (step) => counts[step - 1] ?? {});
+    expect(store.samples(30_000)).toMatchObject([{ chunksMissing: 2n, chunksUnder: 199n, chunksHealthy: 0n }]);
+  });
+
   test("ends at a gap and at a change of leader", () => {
     const store = storeOf([1, 2, 5, 6, 7, 8], (step) => ({ term: step < 7 ? 1n : 2n }));
     expect(seconds(store, 600_000)).toEqual(["0-10", "20-30", "30-40"]);
@@ -86,7 +95,8 @@ test("a clock that jumps a year ahead and is corrected loses no history", () => 
   expect(resolutions.map(({ intervalMs }) => store.samples(intervalMs).at(-1)?.atMs)).toEqual(Array(6).fill(10_000n));
 });
 
-test("a clock that falls back by years erases the history only after an hour", async () => {
+/** Returns the history of a leader whose cluster is always healthy when it is sampled. */
+function leaderHistory(rest: RestState = neverRests) {
   const world = createSimWorld(1);
   const { clock, ...ports } = world.machine("master").startProcess();
   const history = new History({
@@ -103,14 +113,33 @@ test("a clock that falls back by years erases the history only after an hour", a
     leadership: { isReady: () => true, term: () => 1, leaderAddress: () => "" },
     peers: () => [],
     isDiskLow: () => true,
-    rest: neverRests,
+    rest,
     appliedIndex: () => 0,
     sample: async () => sample(1),
   });
-  const old = sample(1e8, { fromMs: 5n * 10n ** 11n - 7_200_000n });
-  history.store.add(old);
   const pass = (durationMs: number) =>
     world.settle(new Promise<void>((resolve) => void ports.timers.after(durationMs, resolve)), 2 * durationMs);
+  return { world, history, pass };
+}
+
+test("a peak between two samples reaches every resolution, and is not extended over a rest", async () => {
+  const { world, history, pass } = leaderHistory(
+    Object.create(neverRests, { isResting: { value: true } }) as RestState,
+  );
+  await pass(10_000);
+  for (const chunksUnder of [202n, 90n]) history.noteCounts(sample(0, { chunksUnder }));
+  await world.settle(history.start(), 1000);
+  await pass(200_000);
+  const atRisk = (intervalMs: number) =>
+    history.store.samples(intervalMs).filter(({ chunksUnder }) => chunksUnder > 0n);
+  expect(resolutions.map(({ intervalMs }) => atRisk(intervalMs)[0]?.chunksUnder)).toEqual(Array(6).fill(202n));
+  expect(atRisk(5000).map(({ fromMs, atMs }) => atMs - fromMs)).toEqual([5000n]);
+});
+
+test("a clock that falls back by years erases the history only after an hour", async () => {
+  const { world, history, pass } = leaderHistory();
+  const old = sample(1e8, { fromMs: 5n * 10n ** 11n - 7_200_000n });
+  history.store.add(old);
   await world.settle(history.start(), 1000);
   await pass(3_500_000);
   expect(history.store.newest()).toEqual(old);

@@ -7,7 +7,7 @@ import type { Network } from "@holdfast/rpc";
 import { RecurringWork, restIntervalMs, type Clock, type Disk, type RestState, type Timers } from "@holdfast/runtime";
 import type { Leadership } from "../observed/leadership.ts";
 import { HistoryFile } from "./history-file.ts";
-import { withoutActivity } from "./merge-samples.ts";
+import { withoutActivity, worstCounts, type ChunkCounts } from "./merge-samples.ts";
 import { resolutions, sampleIntervalMs, SampleStore } from "./sample-store.ts";
 
 /**
@@ -78,6 +78,10 @@ export class History {
    * the clock is not far behind.
    */
   #behindSinceMs: number | undefined;
+  /** The worst chunk counts since the last sample. */
+  #worst: ChunkCounts | undefined;
+  /** The last sample that this master took, as it was before the worst counts were added. */
+  #measured: HistorySample | undefined;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -97,6 +101,11 @@ export class History {
     this.#stopping.abort();
     await this.#updates.stop();
     await this.#save();
+  }
+
+  /** Notes the chunk counts of a moment between two samples. The next sample keeps the worst of them. */
+  noteCounts(counts: ChunkCounts): void {
+    this.#worst = worstCounts(this.#worst ?? counts, counts);
   }
 
   /** Returns the timestamp that a new sample would get, in milliseconds since 1970. */
@@ -121,8 +130,9 @@ export class History {
     if (hasRested) this.#fillRest(nowMs - sampleIntervalMs);
     const lastMs = Number(this.store.newest()?.atMs ?? -Infinity);
     const fromMs = nowMs - lastMs < gapMsMin ? lastMs : Math.max(1, nowMs - sampleIntervalMs);
-    if (nowMs > lastMs)
-      this.#add({ ...sample, fromMs: BigInt(fromMs), atMs: BigInt(nowMs), countedAtMs: BigInt(nowMs) });
+    this.#measured = { ...sample, fromMs: BigInt(fromMs), atMs: BigInt(nowMs), countedAtMs: BigInt(nowMs) };
+    if (nowMs > lastMs) this.#add({ ...this.#measured, ...worstCounts(this.#worst ?? sample, sample) });
+    this.#worst = undefined;
     if (this.#filledTerm === leadership.term()) return;
     this.#filledTerm = leadership.term();
     await Promise.all(peers().map((address) => this.#logFailure(this.#fillFrom(address))));
@@ -130,7 +140,9 @@ export class History {
 
   /** Extends the newest sample over the rest that followed it. Any change or request would have ended that rest. */
   #fillRest(untilMs: number): void {
-    const last = this.store.newest();
+    const newest = this.store.newest();
+    // A peak that was over before the rest began must not be extended.
+    const last = newest?.atMs === this.#measured?.atMs ? this.#measured : newest;
     const restMs = untilMs - Number(last?.atMs);
     if (last === undefined || restMs < sampleIntervalMs || restMs > restIntervalMs + gapMsMin) return;
     this.#add({ ...withoutActivity(last), fromMs: last.atMs, atMs: BigInt(untilMs), countedAtMs: BigInt(untilMs) });
@@ -138,6 +150,7 @@ export class History {
 
   async #fetchFromLeader(): Promise<void> {
     const { leadership, network } = this.#options;
+    this.#worst = undefined;
     const address = leadership.leaderAddress();
     if (address === "") return;
     const afterMs = this.store.newest()?.atMs ?? 0n;

@@ -34,6 +34,26 @@ function situationOf(sample: HistorySample): string {
   return [term, mastersLive, nodesLive, nodesTotal, mustStay, troubled, isRepairing, chunksMissing > 0n].join(" ");
 }
 
+/** The fields of a sample that count chunks. */
+export type ChunkCounts = Pick<
+  HistorySample,
+  "chunksHealthy" | "chunksOver" | "chunksUnder" | "chunksMissing" | "chunksByReplicas"
+>;
+
+/** Returns the worse counts. They keep both the peak of unreadable chunks and the peak of all chunks at risk. */
+export function worstCounts(earlier: ChunkCounts, later: ChunkCounts): ChunkCounts {
+  const [kept, other] = compareCounts(earlier, later) > 0n ? [earlier, later] : [later, earlier];
+  const { chunksHealthy, chunksOver, chunksUnder, chunksMissing, chunksByReplicas } = kept;
+  const excess = BigInt(Math.max(0, Number(other.chunksUnder + other.chunksMissing - chunksUnder - chunksMissing)));
+  const healthy = chunksHealthy > excess ? chunksHealthy - excess : 0n;
+  return { chunksHealthy: healthy, chunksOver, chunksUnder: chunksUnder + excess, chunksMissing, chunksByReplicas };
+}
+
+/** Returns a positive number if the left counts are worse. */
+function compareCounts(left: ChunkCounts, right: ChunkCounts): bigint {
+  return left.chunksMissing - right.chunksMissing || left.chunksUnder - right.chunksUnder;
+}
+
 /**
  * Merges two adjacent samples into one. Rates and medians are averaged, failures are summed, and the higher peak values
  * are kept. To keep the chunk, node and master counts consistent, all of them are taken from the less healthy sample,
@@ -42,10 +62,7 @@ function situationOf(sample: HistorySample): string {
 export function mergeSamples(earlier: HistorySample, later: HistorySample): HistorySample {
   const laterShare = Number(later.atMs - later.fromMs) / Math.max(1, Number(later.atMs - earlier.fromMs));
   const merger = new ValueMerger(laterShare);
-  const isEarlierWorse =
-    (earlier.chunksMissing - later.chunksMissing ||
-      earlier.chunksUnder - later.chunksUnder ||
-      later.nodesLive - earlier.nodesLive) > 0;
+  const isEarlierWorse = (compareCounts(earlier, later) || later.nodesLive - earlier.nodesLive) > 0;
   const [kept, other] = isEarlierWorse ? [earlier, later] : [later, earlier];
   const otherNodes = new Map(other.nodes.map((node) => [node.nodeId, node]));
   const mergeNode = (node: NodeSample): NodeSample => {
@@ -56,6 +73,7 @@ export function mergeSamples(earlier: HistorySample, later: HistorySample): Hist
   const hasFailureCount = earlier.failedRequests !== undefined || later.failedRequests !== undefined;
   return {
     ...kept,
+    ...worstCounts(other, kept),
     fromMs: earlier.fromMs,
     atMs: later.atMs,
     usedBytes: later.usedBytes,

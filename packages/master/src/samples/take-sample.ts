@@ -8,10 +8,10 @@ import {
   type NodeSample,
   type Spread,
 } from "@holdfast/proto/fleet/v1/fleet";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
+import type { ChunkHealth, GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
-import { isTroubled } from "./merge-samples.ts";
+import { isTroubled, type ChunkCounts } from "./merge-samples.ts";
 
 /** The maximum number of single points of failure that a sample names. */
 const mustStayMax = 8;
@@ -71,15 +71,20 @@ export function takeSample(sources: SampleSources): HistorySample {
   });
 }
 
+/** Converts the chunk counts of the cluster status to those of a sample. */
+export function countsOf(chunks: ChunkHealth): ChunkCounts {
+  return {
+    chunksHealthy: chunks.healthy,
+    chunksUnder: chunks.under,
+    chunksOver: chunks.over,
+    chunksMissing: chunks.missing,
+    chunksByReplicas: chunks.byReplicas,
+  };
+}
+
 function sampleChunks({ chunks, repair }: GetClusterStatusResponse) {
   return {
-    ...(chunks && {
-      chunksHealthy: chunks.healthy,
-      chunksUnder: chunks.under,
-      chunksOver: chunks.over,
-      chunksMissing: chunks.missing,
-      chunksByReplicas: chunks.byReplicas,
-    }),
+    ...(chunks && countsOf(chunks)),
     ...(repair && {
       repairWaiting: repair.waitingChunks,
       repairActive: repair.activeChunks,

@@ -37,6 +37,7 @@ export interface ClusterStatusOptions {
   readonly packs: Pick<PackIndex, "deadBytes">;
   readonly observer: FleetObserver;
   readonly clock: Clock;
+  readonly clusterClock: Clock;
   readonly masters: MasterList;
   readonly writeCopiesMin: number;
   readonly repair: () => RepairNumbers;
@@ -66,9 +67,14 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     const storageClass = clusterClassOf(tables);
     const rows = listNodes(tables);
     const lastNodeId = readCounter(tables, "id:node");
-    // The key changes when a node goes offline or returns, so that cached counts never contradict the node's state.
-    const cacheKey = `${storageClass} ${rows.map((row) => Number(replicasCount(row))).join("")}`;
+    const repair = options.repair();
+    // The key changes when a node goes offline or returns and when repair advances, so that cached counts never
+    // contradict either of them.
+    const standings = rows.map((row) => Number(replicasCount(row))).join("");
+    const cacheKey = `${storageClass} ${standings} ${repair.waitingChunks + repair.activeChunks}`;
     const { health, protection } = await chunks(cacheKey);
+    // Parity chunks are repaired, but are missing from `health`.
+    const shortCountMax = protection.hasStripes ? Infinity : Number(health.under);
     const usage = clusterUsageOf(tables);
     const nodes = rows
       .map((row) => ({ row, sortKey: nameSortKey(row.name) }))
@@ -87,7 +93,8 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
       replication: cluster?.replication ?? 0,
       chunkSizeBytes: cluster?.chunkSizeBytes ?? 0,
       index: BigInt(readProgress(tables).appliedIndex),
-      repair: repairToWire(options.repair(), readHousekeeping(tables).isRepairPaused),
+      repair: repairToWire(repair, readHousekeeping(tables).isRepairPaused, shortCountMax),
+      observedAtMs: BigInt(Math.floor(options.clusterClock.wallMs())),
       writeCopiesMin: Math.min(options.writeCopiesMin, cluster?.replication ?? options.writeCopiesMin),
       ...(deadPackBytes === undefined ? {} : { deadPackBytes: BigInt(deadPackBytes) }),
       stagedFileCount,
@@ -103,12 +110,22 @@ async function assessChunks({ copySets, fleetProgress }: ClusterStatusOptions, t
   return { health: { ...countChunks(sets, tables), converting }, protection: describeProtection(sets, view) };
 }
 
-function repairToWire(numbers: RepairNumbers, isPaused: boolean): RepairStatus {
+function repairToWire(numbers: RepairNumbers, isPaused: boolean, shortCountMax: number): RepairStatus {
   // `numbers` describe the last repair step, and an administrator may have resumed repair since then.
+  // More chunks may also have been repaired.
   const isResumed = numbers.stoppedReason === pausedReason && !isPaused;
+  const waitingChunks = Math.min(numbers.waitingChunks, shortCountMax);
+  const { lastResult } = numbers;
   return create(RepairStatusSchema, {
-    waitingChunks: BigInt(numbers.waitingChunks),
-    activeChunks: BigInt(numbers.activeChunks),
+    waitingChunks: BigInt(waitingChunks),
+    activeChunks: BigInt(Math.min(numbers.activeChunks, shortCountMax - waitingChunks)),
+    beganAtMs: BigInt(numbers.beganAtMs ?? 0),
+    lastResult: lastResult && {
+      doneBytes: BigInt(lastResult.doneBytes),
+      durationMs: BigInt(lastResult.durationMs),
+      beganAtMs: BigInt(lastResult.beganAtMs),
+      endedAtMs: BigInt(lastResult.endedAtMs),
+    },
     bytesPerSecond: BigInt(numbers.bytesPerSecond),
     remainingMs: BigInt(numbers.remainingMs),
     leftBytes: BigInt(numbers.leftBytes),

@@ -45,6 +45,22 @@ export function measureRepair(view: RepairedCluster, state: RepairState): Repair
   };
 }
 
+/** Adds the times to a new measurement, and the result if the repair has just ended. */
+export function timeRepair(
+  before: RepairNumbers,
+  measured: RepairNumbers,
+  { doneBytes, atMs }: { readonly doneBytes: number; readonly atMs: number },
+): RepairNumbers {
+  const { beganAtMs = atMs, copyingSinceMs, lastResult } = before;
+  if (measured.leftBytes > 0) {
+    const sinceMs = copyingSinceMs ?? (measured.activeChunks > 0 ? atMs : undefined);
+    return { ...measured, beganAtMs, copyingSinceMs: sinceMs, lastResult };
+  }
+  if (copyingSinceMs === undefined || doneBytes === 0) return { ...measured, lastResult };
+  const durationMs = Math.max(0, atMs - copyingSinceMs);
+  return { ...measured, lastResult: { doneBytes, durationMs, beganAtMs, endedAtMs: atMs } };
+}
+
 function bytesLeftToCopy({ classes, nodes, cluster }: RepairedCluster, active: ActiveCopies): number {
   const counter = new ReplicaCounter(nodes, cluster.replication);
   const missingBytes = sumOf(classes.short, (set) => {

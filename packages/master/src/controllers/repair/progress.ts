@@ -1,3 +1,5 @@
+import type { ChunkHealth, RepairResult } from "@holdfast/proto/master/v1/status";
+import type { PlainOf } from "@holdfast/proto/plain";
 import type { CopyRate } from "../replication/memory.ts";
 
 /** The progress of repair. The fields have the same meanings as those of `RepairStatus` in status.proto. */
@@ -13,6 +15,10 @@ export interface RepairNumbers {
   readonly limit: string;
   /** Why repair has stopped, or an empty string if it has not. */
   readonly stoppedReason: string;
+  readonly beganAtMs?: number | undefined;
+  /** When the first copy of the current repair began. */
+  readonly copyingSinceMs?: number | undefined;
+  readonly lastResult?: PlainOf<RepairResult> | undefined;
 }
 
 const noRepair: RepairNumbers = {
@@ -33,10 +39,20 @@ export class RepairProgress {
   readonly #listeners: (() => void)[] = [];
   #repair = noRepair;
   #copyRate = noCopying;
+  readonly #shortageListeners: ((chunks: ChunkHealth) => void)[] = [];
 
   /** Calls the listener whenever the number of waiting chunks, the number of active chunks or the rate changes. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** Calls the listener with the chunk counts of every repair step that finds chunks at risk. */
+  onShortage(listener: (chunks: ChunkHealth) => void): void {
+    this.#shortageListeners.push(listener);
+  }
+
+  noteShortage(chunks: ChunkHealth): void {
+    for (const listener of this.#shortageListeners) listener(chunks);
   }
 
   get(): RepairNumbers {

@@ -11,7 +11,7 @@ import { openPlaces, openPlacesOfOthers, type SeenChunk } from "../replication/r
 import type { ReaderPace } from "../replication/reader-pace.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { RepairLimits } from "./copy-loads.ts";
-import { measureRepair } from "./measure.ts";
+import { measureRepair, timeRepair } from "./measure.ts";
 import { planRepair, type RepairPlan, type ShortChunk } from "./plan.ts";
 import type { RepairProgress } from "./progress.ts";
 
@@ -74,10 +74,11 @@ export class Repairer {
   }
 
   showProgress(view: ClusterView, { stoppedReason, dueInMs }: TimedRepairPlan, pace: ReaderPace): void {
-    const { progress, limits } = this.#options;
+    const { progress, limits, clock } = this.#options;
     const doneBytes = Math.max(0, progress.get().doneBytes + view.memory.takeRepairedBytes());
     const { bytesPerSecondMax } = limits;
-    progress.set(measureRepair(view, { stoppedReason, dueInMs, doneBytes, bytesPerSecondMax, pace }));
+    const measured = measureRepair(view, { stoppedReason, dueInMs, doneBytes, bytesPerSecondMax, pace });
+    progress.set(timeRepair(progress.get(), measured, { doneBytes, atMs: Math.floor(clock.wallMs()) }));
   }
 
   #shortChunk(

@@ -54,6 +54,7 @@ type FindingKind =
   | "master_unreachable"
   | "no_redundancy"
   | "node_away"
+  | "node_failed"
   | "node_unreachable"
   | "not_encrypted"
   | "old_backup_key_needed"

@@ -25,6 +25,7 @@ export function* checkMachines(view: OverviewInput): Generator<Finding> {
   const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
   for (const machine of view.machines) {
     const nodes = machine.nodeIds.flatMap((nodeId) => nodesById.get(nodeId) ?? []);
+    yield* nodes.filter(({ intent }) => intent === Intent.FAILED).map(describeFailedNode);
     if (isOffline(machine)) {
       yield describeOfflineMachine(machine, nodes);
       continue;
@@ -63,6 +64,19 @@ function describeOfflineMachine(machine: Machine, nodes: readonly Node[]): Findi
     cause: `The machine at ${host} has stopped reporting.`,
     action: "Restart it. If the machine is gone permanently, remove it and add a new one.",
     helpPage: "administration/replace-a-failed-machine",
+  };
+}
+
+/** This is only a notice, because an administrator has marked the node and needs no alert about that. */
+function describeFailedNode({ name }: Node): Finding {
+  return {
+    kind: "node_failed",
+    severity: "notice",
+    subject: name,
+    title: `${name} is marked as failed`,
+    cause: "The replicas on this node are treated as lost, and it receives no new ones.",
+    action: "Replace or remove the node if it is broken. If it works, return it to service.",
+    helpPage: nodesHelpPage,
   };
 }
 

@@ -296,3 +296,8 @@ it("does not advise restarting a machine that has been replaced", () => {
     "Wait until the replicas of the replaced machine slip have been rebuilt. If this makes no progress, check that repair is running and that the new machine has enough disk space.",
   );
 });
+
+it.each(["live", "away"])("lists a node that is marked as failed while its machine is %s", (liveness) => {
+  const problems = findProblems(viewWith({ machine: { liveness }, node: { name: "n", intent: Intent.FAILED } }));
+  expect(problems).toContainEqual(expect.objectContaining({ kind: "node_failed", subject: "n", severity: "notice" }));
+});

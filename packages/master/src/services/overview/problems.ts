@@ -53,11 +53,13 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
 }
 
 /**
- * Returns a problem's position in the sort order. Offline nodes and machines, and missing disks, are listed after
- * critical problems but before warnings, because they cause many of the warnings.
+ * Returns a problem's position in the sort order. Offline or failed nodes, offline machines and missing disks are
+ * listed after critical problems but before warnings, because they cause many of the warnings.
  */
 function rankOf(finding: Finding): number {
-  return isOutage(finding) || finding.kind === "disk_absent" ? 0.5 : severities.indexOf(finding.severity);
+  return isOutage(finding) || ["disk_absent", "node_failed"].includes(finding.kind)
+    ? 0.5
+    : severities.indexOf(finding.severity);
 }
 
 /**

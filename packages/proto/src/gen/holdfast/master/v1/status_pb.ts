@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/status.proto.
  */
 export const file_holdfast_master_v1_status: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc3RhdHVzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiGQoXR2V0Q2x1c3RlclN0YXR1c1JlcXVlc3QisQQKGEdldENsdXN0ZXJTdGF0dXNSZXNwb25zZRIqCgdtYXN0ZXJzGAEgAygLMhkuaG9sZGZhc3QubW9kZWwudjEuTWFzdGVyEiYKBW5vZGVzGAIgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZRIvCgZjaHVua3MYAyABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuQ2h1bmtIZWFsdGgSLQoFZmlsZXMYBCABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRmlsZUNvdW50cxISCgpjbHVzdGVyX2lkGAUgASgJEhMKC3JlcGxpY2F0aW9uGAYgASgNEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDQoFaW5kZXgYCCABKAQSGAoQd3JpdGVfY29waWVzX21pbhgJIAEoDRIwCgZyZXBhaXIYCiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUmVwYWlyU3RhdHVzEhAKCGNhdXRpb25zGAsgAygJEh0KD2RlYWRfcGFja19ieXRlcxiEAiABKARIAIgBARIaChFzdGFnZWRfZmlsZV9jb3VudBjEBCABKA0SFQoMbGFzdF9ub2RlX2lkGL4GIAEoDRIWCg1zdG9yYWdlX2NsYXNzGNIQIAEoCRIzCgpwcm90ZWN0aW9uGNMQIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Qcm90ZWN0aW9uQhIKEF9kZWFkX3BhY2tfYnl0ZXMifwoKUHJvdGVjdGlvbhIVCg1mYWlsdXJlc19sZWZ0GAEgASgREhcKD2ZhaWx1cmVzX3dhbnRlZBgCIAEoDRIQCghzZW50ZW5jZRgDIAEoCRITCgtoYXNfc3RyaXBlcxgEIAEoCBIaChJoYXNfZm9sZGVyX2NsYXNzZXMYBSABKAgivwEKDFJlcGFpclN0YXR1cxIWCg53YWl0aW5nX2NodW5rcxgBIAEoBBIVCg1hY3RpdmVfY2h1bmtzGAIgASgEEhgKEGJ5dGVzX3Blcl9zZWNvbmQYAyABKAQSFAoMcmVtYWluaW5nX21zGAQgASgEEhYKDnN0b3BwZWRfcmVhc29uGAUgASgJEhMKCmxlZnRfYnl0ZXMYrAIgASgEEhMKCmRvbmVfYnl0ZXMYrQIgASgEEg4KBWxpbWl0GK4CIAEoCSKXAQoLQ2h1bmtIZWFsdGgSDQoFdG90YWwYASABKAQSDwoHaGVhbHRoeRgCIAEoBBINCgV1bmRlchgDIAEoBBIMCgRvdmVyGAQgASgEEg8KB21pc3NpbmcYBSABKAQSDwoHY29ycnVwdBgGIAEoBBIUCgtieV9yZXBsaWNhcxisAiADKAQSEwoKY29udmVydGluZxjSECABKAQiKgoKRmlsZUNvdW50cxINCgV0b3RhbBgBIAEoBBINCgVieXRlcxgCIAEoBCK5AQoRTGlzdEV2ZW50c1JlcXVlc3QSFAoMYmVmb3JlX2luZGV4GAEgASgEEg0KBWxpbWl0GAIgASgNEhcKD2lzX2NsdXN0ZXJfb25seRgDIAEoCBITCgthZnRlcl9pbmRleBgEIAEoBBIOCgVraW5kcxi2AiADKAkSEAoHbWFjaGluZRi3AiABKAkSDQoEbm9kZRi4AiABKAkSDQoEdGV4dBi5AiABKAkSEQoIdW50aWxfbXMYugIgASgEIkUKEkxpc3RFdmVudHNSZXNwb25zZRIvCgZldmVudHMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuTG9nZ2VkRXZlbnQimwEKC0xvZ2dlZEV2ZW50Eg0KBWluZGV4GAEgASgEEg0KBWF0X21zGAIgASgEEg0KBWFjdG9yGAMgASgJEgwKBHR5cGUYBCABKAkSDwoHc3VtbWFyeRgFIAEoCRIQCghkcmlsbF9pZBgGIAEoBBIMCgRraW5kGAcgASgJEhAKCHNldmVyaXR5GAggASgJEg4KBmRldGFpbBgJIAEoCSIuChZHZXRNYXN0ZXJTdGF0dXNSZXF1ZXN0EhQKDHNlZWtzX2xlYWRlchgBIAEoCCLVAQoXR2V0TWFzdGVyU3RhdHVzUmVzcG9uc2USKQoGbWFzdGVyGAEgASgLMhkuaG9sZGZhc3QubW9kZWwudjEuTWFzdGVyEhEKCWxlYWRlcl9pZBgCIAEoDRIXCg9pc19yZWFkeV9sZWFkZXIYAyABKAgSEgoKY2x1c3Rlcl9pZBgEIAEoCRISCgpzdGF0ZV9oYXNoGAUgASgMEhAKCGNsb2NrX21zGAYgASgEEhIKCmlzX2N1cnJlbnQYByABKAgSFQoMcmVjb3Jkc19wYXN0GO4OIAEoCCIXChVHZXRTdGF0ZUhhc2hlc1JlcXVlc3QidwoWR2V0U3RhdGVIYXNoZXNSZXNwb25zZRItCgZoYXNoZXMYASADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuU3RhdGVIYXNoEi4KB2RpZ2VzdHMYAiADKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuU3RhdGVIYXNoIi4KCVN0YXRlSGFzaBINCgVpbmRleBgBIAEoBBISCgpzdGF0ZV9oYXNoGAIgASgMIhEKD0NvbmZpcm1PcmlnaW5hbGIGcHJvdG8z", [file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc3RhdHVzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiGQoXR2V0Q2x1c3RlclN0YXR1c1JlcXVlc3QiygQKGEdldENsdXN0ZXJTdGF0dXNSZXNwb25zZRIqCgdtYXN0ZXJzGAEgAygLMhkuaG9sZGZhc3QubW9kZWwudjEuTWFzdGVyEiYKBW5vZGVzGAIgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZRIvCgZjaHVua3MYAyABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuQ2h1bmtIZWFsdGgSLQoFZmlsZXMYBCABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRmlsZUNvdW50cxISCgpjbHVzdGVyX2lkGAUgASgJEhMKC3JlcGxpY2F0aW9uGAYgASgNEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDQoFaW5kZXgYCCABKAQSGAoQd3JpdGVfY29waWVzX21pbhgJIAEoDRIwCgZyZXBhaXIYCiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUmVwYWlyU3RhdHVzEhAKCGNhdXRpb25zGAsgAygJEh0KD2RlYWRfcGFja19ieXRlcxiEAiABKARIAIgBARIaChFzdGFnZWRfZmlsZV9jb3VudBjEBCABKA0SFQoMbGFzdF9ub2RlX2lkGL4GIAEoDRIWCg1zdG9yYWdlX2NsYXNzGNIQIAEoCRIzCgpwcm90ZWN0aW9uGNMQIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Qcm90ZWN0aW9uEhcKDm9ic2VydmVkX2F0X21zGNYXIAEoBEISChBfZGVhZF9wYWNrX2J5dGVzIn8KClByb3RlY3Rpb24SFQoNZmFpbHVyZXNfbGVmdBgBIAEoERIXCg9mYWlsdXJlc193YW50ZWQYAiABKA0SEAoIc2VudGVuY2UYAyABKAkSEwoLaGFzX3N0cmlwZXMYBCABKAgSGgoSaGFzX2ZvbGRlcl9jbGFzc2VzGAUgASgIIo0CCgxSZXBhaXJTdGF0dXMSFgoOd2FpdGluZ19jaHVua3MYASABKAQSFQoNYWN0aXZlX2NodW5rcxgCIAEoBBIYChBieXRlc19wZXJfc2Vjb25kGAMgASgEEhQKDHJlbWFpbmluZ19tcxgEIAEoBBIWCg5zdG9wcGVkX3JlYXNvbhgFIAEoCRITCgpsZWZ0X2J5dGVzGKwCIAEoBBITCgpkb25lX2J5dGVzGK0CIAEoBBIOCgVsaW1pdBiuAiABKAkSFAoLYmVnYW5fYXRfbXMY1hcgASgEEjYKC2xhc3RfcmVzdWx0GNcXIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5SZXBhaXJSZXN1bHQiYQoMUmVwYWlyUmVzdWx0EhIKCmRvbmVfYnl0ZXMYASABKAQSEwoLZHVyYXRpb25fbXMYAiABKAQSEwoLYmVnYW5fYXRfbXMYAyABKAQSEwoLZW5kZWRfYXRfbXMYBCABKAQilwEKC0NodW5rSGVhbHRoEg0KBXRvdGFsGAEgASgEEg8KB2hlYWx0aHkYAiABKAQSDQoFdW5kZXIYAyABKAQSDAoEb3ZlchgEIAEoBBIPCgdtaXNzaW5nGAUgASgEEg8KB2NvcnJ1cHQYBiABKAQSFAoLYnlfcmVwbGljYXMYrAIgAygEEhMKCmNvbnZlcnRpbmcY0hAgASgEIioKCkZpbGVDb3VudHMSDQoFdG90YWwYASABKAQSDQoFYnl0ZXMYAiABKAQiuQEKEUxpc3RFdmVudHNSZXF1ZXN0EhQKDGJlZm9yZV9pbmRleBgBIAEoBBINCgVsaW1pdBgCIAEoDRIXCg9pc19jbHVzdGVyX29ubHkYAyABKAgSEwoLYWZ0ZXJfaW5kZXgYBCABKAQSDgoFa2luZHMYtgIgAygJEhAKB21hY2hpbmUYtwIgASgJEg0KBG5vZGUYuAIgASgJEg0KBHRleHQYuQIgASgJEhEKCHVudGlsX21zGLoCIAEoBCJFChJMaXN0RXZlbnRzUmVzcG9uc2USLwoGZXZlbnRzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkxvZ2dlZEV2ZW50IpsBCgtMb2dnZWRFdmVudBINCgVpbmRleBgBIAEoBBINCgVhdF9tcxgCIAEoBBINCgVhY3RvchgDIAEoCRIMCgR0eXBlGAQgASgJEg8KB3N1bW1hcnkYBSABKAkSEAoIZHJpbGxfaWQYBiABKAQSDAoEa2luZBgHIAEoCRIQCghzZXZlcml0eRgIIAEoCRIOCgZkZXRhaWwYCSABKAkiLgoWR2V0TWFzdGVyU3RhdHVzUmVxdWVzdBIUCgxzZWVrc19sZWFkZXIYASABKAgi1QEKF0dldE1hc3RlclN0YXR1c1Jlc3BvbnNlEikKBm1hc3RlchgBIAEoCzIZLmhvbGRmYXN0Lm1vZGVsLnYxLk1hc3RlchIRCglsZWFkZXJfaWQYAiABKA0SFwoPaXNfcmVhZHlfbGVhZGVyGAMgASgIEhIKCmNsdXN0ZXJfaWQYBCABKAkSEgoKc3RhdGVfaGFzaBgFIAEoDBIQCghjbG9ja19tcxgGIAEoBBISCgppc19jdXJyZW50GAcgASgIEhUKDHJlY29yZHNfcGFzdBjuDiABKAgiFwoVR2V0U3RhdGVIYXNoZXNSZXF1ZXN0IncKFkdldFN0YXRlSGFzaGVzUmVzcG9uc2USLQoGaGFzaGVzGAEgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlN0YXRlSGFzaBIuCgdkaWdlc3RzGAIgAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlN0YXRlSGFzaCIuCglTdGF0ZUhhc2gSDQoFaW5kZXgYASABKAQSEgoKc3RhdGVfaGFzaBgCIAEoDCIRCg9Db25maXJtT3JpZ2luYWxiBnByb3RvMw", [file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.master.v1.GetClusterStatusRequest
@@ -138,6 +138,13 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
    * @generated from field: holdfast.master.v1.Protection protection = 2131;
    */
   protection?: Protection | undefined;
+
+  /**
+   * The time of this status on the clock that also dates events and samples, in ms since 1970; 0 from version 0.2.0.
+   *
+   * @generated from field: uint64 observed_at_ms = 3030;
+   */
+  observedAtMs: bigint;
 };
 
 /**
@@ -259,6 +266,20 @@ export type RepairStatus = Message<"holdfast.master.v1.RepairStatus"> & {
    * @generated from field: string limit = 302;
    */
   limit: string;
+
+  /**
+   * When this leader first saw the current shortage of replicas, in ms since 1970; 0 if there is none.
+   *
+   * @generated from field: uint64 began_at_ms = 3030;
+   */
+  beganAtMs: bigint;
+
+  /**
+   * The last repair that copied something under this leader.
+   *
+   * @generated from field: holdfast.master.v1.RepairResult last_result = 3031;
+   */
+  lastResult?: RepairResult | undefined;
 };
 
 /**
@@ -267,6 +288,42 @@ export type RepairStatus = Message<"holdfast.master.v1.RepairStatus"> & {
  */
 export const RepairStatusSchema: GenMessage<RepairStatus> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_status, 3);
+
+/**
+ * @generated from message holdfast.master.v1.RepairResult
+ */
+export type RepairResult = Message<"holdfast.master.v1.RepairResult"> & {
+  /**
+   * @generated from field: uint64 done_bytes = 1;
+   */
+  doneBytes: bigint;
+
+  /**
+   * The time from the first copy to the end. It excludes the delay before the repair.
+   *
+   * @generated from field: uint64 duration_ms = 2;
+   */
+  durationMs: bigint;
+
+  /**
+   * See RepairStatus.
+   *
+   * @generated from field: uint64 began_at_ms = 3;
+   */
+  beganAtMs: bigint;
+
+  /**
+   * @generated from field: uint64 ended_at_ms = 4;
+   */
+  endedAtMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.RepairResult.
+ * Use `create(RepairResultSchema)` to create a new message.
+ */
+export const RepairResultSchema: GenMessage<RepairResult> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_status, 4);
 
 /**
  * Number of chunks by state, computed from confirmed replicas on live nodes. A chunk in a stripe is counted with the
@@ -338,7 +395,7 @@ export type ChunkHealth = Message<"holdfast.master.v1.ChunkHealth"> & {
  * Use `create(ChunkHealthSchema)` to create a new message.
  */
 export const ChunkHealthSchema: GenMessage<ChunkHealth> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 4);
+  messageDesc(file_holdfast_master_v1_status, 5);
 
 /**
  * @generated from message holdfast.master.v1.FileCounts
@@ -362,7 +419,7 @@ export type FileCounts = Message<"holdfast.master.v1.FileCounts"> & {
  * Use `create(FileCountsSchema)` to create a new message.
  */
 export const FileCountsSchema: GenMessage<FileCounts> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 5);
+  messageDesc(file_holdfast_master_v1_status, 6);
 
 /**
  * @generated from message holdfast.master.v1.ListEventsRequest
@@ -439,7 +496,7 @@ export type ListEventsRequest = Message<"holdfast.master.v1.ListEventsRequest"> 
  * Use `create(ListEventsRequestSchema)` to create a new message.
  */
 export const ListEventsRequestSchema: GenMessage<ListEventsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 6);
+  messageDesc(file_holdfast_master_v1_status, 7);
 
 /**
  * @generated from message holdfast.master.v1.ListEventsResponse
@@ -458,7 +515,7 @@ export type ListEventsResponse = Message<"holdfast.master.v1.ListEventsResponse"
  * Use `create(ListEventsResponseSchema)` to create a new message.
  */
 export const ListEventsResponseSchema: GenMessage<ListEventsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 7);
+  messageDesc(file_holdfast_master_v1_status, 8);
 
 /**
  * A human-readable description of an event.
@@ -534,7 +591,7 @@ export type LoggedEvent = Message<"holdfast.master.v1.LoggedEvent"> & {
  * Use `create(LoggedEventSchema)` to create a new message.
  */
 export const LoggedEventSchema: GenMessage<LoggedEvent> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 8);
+  messageDesc(file_holdfast_master_v1_status, 9);
 
 /**
  * @generated from message holdfast.master.v1.GetMasterStatusRequest
@@ -554,7 +611,7 @@ export type GetMasterStatusRequest = Message<"holdfast.master.v1.GetMasterStatus
  * Use `create(GetMasterStatusRequestSchema)` to create a new message.
  */
 export const GetMasterStatusRequestSchema: GenMessage<GetMasterStatusRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 9);
+  messageDesc(file_holdfast_master_v1_status, 10);
 
 /**
  * @generated from message holdfast.master.v1.GetMasterStatusResponse
@@ -623,7 +680,7 @@ export type GetMasterStatusResponse = Message<"holdfast.master.v1.GetMasterStatu
  * Use `create(GetMasterStatusResponseSchema)` to create a new message.
  */
 export const GetMasterStatusResponseSchema: GenMessage<GetMasterStatusResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 10);
+  messageDesc(file_holdfast_master_v1_status, 11);
 
 /**
  * @generated from message holdfast.master.v1.GetStateHashesRequest
@@ -636,7 +693,7 @@ export type GetStateHashesRequest = Message<"holdfast.master.v1.GetStateHashesRe
  * Use `create(GetStateHashesRequestSchema)` to create a new message.
  */
 export const GetStateHashesRequestSchema: GenMessage<GetStateHashesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 11);
+  messageDesc(file_holdfast_master_v1_status, 12);
 
 /**
  * @generated from message holdfast.master.v1.GetStateHashesResponse
@@ -662,7 +719,7 @@ export type GetStateHashesResponse = Message<"holdfast.master.v1.GetStateHashesR
  * Use `create(GetStateHashesResponseSchema)` to create a new message.
  */
 export const GetStateHashesResponseSchema: GenMessage<GetStateHashesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 12);
+  messageDesc(file_holdfast_master_v1_status, 13);
 
 /**
  * @generated from message holdfast.master.v1.StateHash
@@ -688,7 +745,7 @@ export type StateHash = Message<"holdfast.master.v1.StateHash"> & {
  * Use `create(StateHashSchema)` to create a new message.
  */
 export const StateHashSchema: GenMessage<StateHash> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 13);
+  messageDesc(file_holdfast_master_v1_status, 14);
 
 /**
  * Confirms that a restored or copied cluster has taken the original's place (ADR 123).
@@ -703,5 +760,5 @@ export type ConfirmOriginal = Message<"holdfast.master.v1.ConfirmOriginal"> & {
  * Use `create(ConfirmOriginalSchema)` to create a new message.
  */
 export const ConfirmOriginalSchema: GenMessage<ConfirmOriginal> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_status, 14);
+  messageDesc(file_holdfast_master_v1_status, 15);
 
