@@ -1,7 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { ListFilesAtRiskResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { useEffect } from "react";
-import { queryClient, useQuery } from "../../lib/query.ts";
+import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { admin, fleetQueries } from "./admin-client.ts";
 import { useClusterStore } from "./frame/cluster-store.ts";
 import { fleetFromWire, weaknessesFromWire, type Fleet, type Weakness } from "./model/fleet.ts";
@@ -28,12 +28,16 @@ export function useWeakest(): readonly Weakness[] {
  * becomes false.
  */
 export function useFilesAtRisk(isWanted: boolean): ReturnType<typeof useQuery<ListFilesAtRiskResponse>> {
-  return usePollingQuery<ListFilesAtRiskResponse>({
+  const query = usePollingQuery<ListFilesAtRiskResponse>({
     queryKey: ["admin", "filesAtRisk", isWanted],
     queryFn: ({ signal }) => fleetQueries.listFilesAtRisk({}, { signal }),
     enabled: isWanted,
     refetchInterval: pollMs.filesAtRisk,
   });
+  // The files are shown beside the number of chunks at risk, so they must change when that number does.
+  const underCount = useClusterStore((state) => state.snapshot?.cluster.chunks.under);
+  useRefetchOnChange({ isFetching: query.isFetching || !isWanted, refetch: query.refetch }, underCount);
+  return query;
 }
 
 /** Polls the local nodes. Returns undefined if the cluster was not started by `npm start`. */

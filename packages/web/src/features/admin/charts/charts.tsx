@@ -1,4 +1,3 @@
-import { sumOf } from "@holdfast/base";
 import { memo, useMemo, useState, type PointerEvent, type ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
 import { pointerKindOf } from "../../../lib/pointer.ts";
@@ -8,6 +7,7 @@ import { Section } from "../parts/admin-sheet.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { markAt, marksOf, markText, type Mark } from "./event-marks.ts";
 import { formatMomentIn, nodesKeptSinceMs, percentOf, ranges, sampleAt, type History } from "./history.ts";
+import { withLiveChunks } from "./live.ts";
 import { RangeSwitch, useRange } from "./range-switch.tsx";
 import { clusterSeries, readingOf, replicationHealth, seriesOfNodes, type Series } from "./series.ts";
 import styles from "./strips.module.css";
@@ -69,7 +69,7 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
 /** Shows how many chunks were fully protected, at risk and unreadable over time. Load it lazily, like `Charts`. */
 export function HealthChart(): ReactNode {
   const { isStale } = useAdmin();
-  const { history, problem } = useHistory(useRange(), []);
+  const { history, problem } = useHistory(useRange("1min"), [], withLiveChunks);
   const { events = [] } = useEvents({ kinds: markedKinds }, markedEventsMax);
   if (history === undefined) return <p className={styles.waiting}>{problem}</p>;
   return (
@@ -170,22 +170,7 @@ const CurrentValue = memo(function CurrentValue({
   history,
   isCurrent,
 }: { readonly series: Series } & Pick<StripsProps, "history" | "isCurrent">): ReactNode {
-  const { chunks, nodes, repair } = useAdmin().cluster;
-  const live = nodes.filter(({ liveness }) => liveness === "live");
-  // The last sample is a few seconds old. If a figure also appears elsewhere on the page, it is taken from the live
-  // status instead, so that both places show the same value.
-  const current = history.current && {
-    ...history.current,
-    chunksHealthy: chunks.healthy,
-    chunksOver: chunks.over,
-    chunksUnder: chunks.under,
-    chunksMissing: chunks.missing,
-    usedBytes: sumOf(nodes, ({ isSilent, usedBytes }) => (isSilent ? 0 : usedBytes)),
-    readBytesPerSecond: sumOf(live, (node) => node.readBytesPerSecond),
-    writeBytesPerSecond: sumOf(live, (node) => node.writeBytesPerSecond),
-    copyBytesPerSecond:
-      history.current.copyBytesPerSecond - history.current.repairBytesPerSecond + repair.bytesPerSecond,
-  };
+  const { current } = history;
   const isKnown = isCurrent && current !== undefined && series.isKnown?.(current) !== false;
   return (
     <p className={styles.value}>

@@ -16,6 +16,7 @@ export interface Span {
  * two labels on the time axis.
  */
 export const ranges = {
+  "1min": { label: "1 min", title: "Last minute", lengthMs: minuteMs, tickMs: 15_000 },
   "5min": { label: "5 min", title: "Last 5 minutes", lengthMs: 5 * minuteMs, tickMs: minuteMs },
   "30min": { label: "30 min", title: "Last 30 minutes", lengthMs: 30 * minuteMs, tickMs: 5 * minuteMs },
   "1h": { label: "1 h", title: "Last hour", lengthMs: hourMs, tickMs: 10 * minuteMs },
@@ -26,6 +27,11 @@ export const ranges = {
 } as const;
 
 export type Range = keyof typeof ranges;
+
+/** Returns the shortest range that includes a moment of this age. */
+export function rangeFor(ageMs: number, among = Object.keys(ranges) as readonly Range[]): Range {
+  return among.find((range) => ranges[range].lengthMs > ageMs) ?? "30d";
+}
 
 /** The recorded history of a time range that ends now. */
 export interface History extends Span {
@@ -39,7 +45,7 @@ export interface History extends Span {
 }
 
 /** Samples are taken every five seconds. A sample that is older than this no longer counts as current. */
-const currentAgeMsMax = 15_000;
+export const currentAgeMsMax = 15_000;
 
 /**
  * Converts the server's response to a `History`. If no sample was added between two responses, the resulting histories
@@ -149,6 +155,7 @@ const secondFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 
 /** Formats a label of the time axis, such as "14:10" or "17 Dec". */
 export function formatTick(range: Range, atMs: number): string {
+  if (ranges[range].tickMs < minuteMs) return secondFormat.format(atMs);
   return (ranges[range].tickMs >= dayMs ? dayFormat : minuteFormat).format(atMs);
 }
 

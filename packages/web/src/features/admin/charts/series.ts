@@ -5,23 +5,29 @@ import { ranges, type History, type Sample } from "./history.ts";
 
 type ValueOf = (sample: Sample) => number | undefined;
 
-/** The minimum height of a chart's scale (`topMin`) for each kind of value. */
-const scaleMin = { count: 4, bytes: 1_000_000, bytesPerSecond: 100_000, tenthMs: 100, permille: 200 };
-const diskBusy = { title: "Disk busy time", topMin: scaleMin.permille };
+/** The scale for each kind of value. */
+const scales = {
+  count: { topMin: 4, format: formatCount },
+  bytes: { topMin: 1_000_000, format: formatBytes },
+  bytesPerSecond: { topMin: 100_000, format: formatRate },
+  tenthMs: { topMin: 100, format: formatLatency },
+  permille: { topMin: 200, format: formatPermille },
+};
+const diskBusy = { title: "Disk busy time", scale: scales.permille };
 
 /** The definition of one chart. */
 export interface Series {
   readonly title: string;
   /**
-   * By default, the first line is blue and the second orange. A line with its own colour has an opaque area, which covers
-   * the lines before it. The names form the legend.
+   * By default, the first line is blue and the second orange. A line with its own colour has an area in that colour.
+   * The names form the legend.
    */
   readonly lines: readonly { readonly name: string; readonly valueOf: ValueOf; readonly color?: string }[];
   /** The text below the title, which replaces the legend. */
   readonly note?: (history: History) => string;
   readonly isFilled?: boolean;
-  /** The minimum height of the scale, so that noise looks flat. */
-  readonly topMin: number;
+  /** The scale has a minimum height, so that noise looks flat. */
+  readonly scale: { readonly topMin: number; readonly format: (value: number) => string };
   /** Returns false if a sample has no data for this series. */
   readonly isKnown?: (sample: Sample) => boolean;
   /** Formats the value of a sample that has data. */
@@ -35,6 +41,12 @@ export interface Series {
 /** Returns the highest value of a line, or 0 if the line is empty. */
 export function topOf({ samples }: History, valueOf: ValueOf): number {
   return samples.reduce((top, sample) => Math.max(top, valueOf(sample) ?? 0), 0);
+}
+
+/** Rounds the top of a scale up, so that both the top and its half are round numbers. */
+export function roundedTop(top: number): number {
+  const step = Math.max(2, 10 ** Math.floor(Math.log10(top / 2)));
+  return Math.ceil(top / step) * step;
 }
 
 /** Returns the text that is shown at the crosshair for a sample or a gap. */
@@ -76,7 +88,7 @@ function traffic(read: ValueOf, written: ValueOf): Series {
       { name: "read", valueOf: read },
       { name: "written", valueOf: written },
     ],
-    topMin: scaleMin.bytesPerSecond,
+    scale: scales.bytesPerSecond,
     read: (sample) => rates(read(sample), written(sample)),
     remark: (history) => {
       const [topRead, topWritten] = [topOf(history, read), topOf(history, written)];
@@ -114,7 +126,8 @@ function spread(
   };
 }
 
-const shortCount = (sample: Sample): number => sample.chunksUnder + sample.chunksMissing;
+/** Returns the number of chunks that have reduced protection or are unreadable. */
+export const shortCount = (sample: Sample): number => sample.chunksUnder + sample.chunksMissing;
 const balanceRate = (sample: Sample): number => Math.max(0, sample.copyBytesPerSecond - sample.repairBytesPerSecond);
 
 /** The chart of chunks that have reduced protection or are unreadable. */
@@ -125,7 +138,7 @@ export const shortChunks: Series = {
     { name: "unreadable", valueOf: (sample) => sample.chunksMissing },
   ],
   isFilled: true,
-  topMin: scaleMin.count,
+  scale: scales.count,
   read: (sample) => formatCount(shortCount(sample)),
   readFully: (sample) =>
     formatCount(shortCount(sample)) +
@@ -135,15 +148,15 @@ export const shortChunks: Series = {
 
 const totalCount = (sample: Sample): number => sample.chunksHealthy + sample.chunksOver + shortCount(sample);
 
-/** The stacked chart of all chunks by their protection. */
+/** The chart of all chunks by their protection. */
 export const replicationHealth: Series = {
   title: "Chunks",
   lines: [
-    { name: "fully protected", valueOf: totalCount, color: "var(--ok)" },
+    { name: "fully protected", valueOf: (sample) => totalCount(sample) - shortCount(sample), color: "var(--ok)" },
     { name: "at risk", valueOf: shortCount, color: "var(--warn)" },
     { name: "unreadable", valueOf: (sample) => sample.chunksMissing, color: "var(--crit)" },
   ],
-  topMin: 1,
+  scale: scales.count,
   read: (sample) => {
     const total = totalCount(sample);
     if (total === 0) return "none yet";
@@ -159,7 +172,7 @@ export const replicationHealth: Series = {
 /** The chart that compares the request latency of the median node and the slowest node. */
 export const latency: Series = {
   title: "Latency (99th percentile)",
-  topMin: scaleMin.tenthMs,
+  scale: scales.tenthMs,
   // Samples that were recorded by earlier versions of Holdfast have only `latencyTenthMs`, which is a different
   // percentile. If a sample has neither field, there were no requests.
   isKnown: (sample) => sample.p99TenthMs !== undefined || sample.latencyTenthMs === undefined,
@@ -174,7 +187,7 @@ export const clusterSeries: readonly Series[] = [
       { name: "repair", valueOf: (sample) => sample.repairBytesPerSecond },
       { name: "balancing, drain", valueOf: balanceRate },
     ],
-    topMin: scaleMin.bytesPerSecond,
+    scale: scales.bytesPerSecond,
     read: (sample) => formatRate(sample.copyBytesPerSecond),
     readFully: (sample) =>
       balanceRate(sample) === 0
@@ -192,12 +205,14 @@ export const clusterSeries: readonly Series[] = [
     lines: [{ name: "failed", valueOf: (sample) => sample.failedRequests }],
     note: ({ intervalMs }) => `at the gateways, per ${formatDuration(intervalMs)}`,
     isFilled: true,
-    topMin: scaleMin.count,
+    scale: scales.count,
     isKnown: (sample) => sample.failedRequests !== undefined,
     read: (sample) => formatCount(sample.failedRequests ?? 0),
     remark: (history) => {
       const counted = history.samples.filter((sample) => sample.failedRequests !== undefined);
-      const total = sumOf(counted, (sample) => sample.failedRequests ?? 0);
+      // The live edge repeats the count of the last recorded sample.
+      const recorded = counted.filter(({ atMs }) => atMs <= (history.current?.atMs ?? Infinity));
+      const total = sumOf(recorded, (sample) => sample.failedRequests ?? 0);
       return total === 0
         ? noneIn({ ...history, samples: counted })
         : `${formatCount(total)} in ${ranges[history.range].label}`;
@@ -219,7 +234,7 @@ function storage(valueOf: ValueOf): Series {
     title: "Storage used",
     lines: [{ name: "used", valueOf }],
     isFilled: true,
-    topMin: scaleMin.bytes,
+    scale: scales.bytes,
     isKnown: (sample) => valueOf(sample) !== undefined,
     read: (sample) => formatBytes(valueOf(sample) ?? 0),
     remark: ({ samples }) => {
@@ -271,7 +286,7 @@ export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
     },
     {
       title: latency.title,
-      topMin: latency.topMin,
+      scale: latency.scale,
       isKnown: (sample) => own(sample).some((node) => node.p99TenthMs !== undefined),
       ...againstMedian(slowest, (sample) => sample.p99TenthMs?.median, formatLatency),
     },

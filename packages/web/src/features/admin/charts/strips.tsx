@@ -11,12 +11,14 @@ import {
   type History,
   type Sample,
 } from "./history.ts";
-import { readingOf, topOf, type Series } from "./series.ts";
+import { readingOf, roundedTop, topOf, type Series } from "./series.ts";
 import styles from "./strips.module.css";
 
 const lineColors = ["var(--chart-1)", "var(--chart-2)"] as const;
 /** Later areas show worse states, so their colours are stronger. */
-const opaqueTintPercents = [14, 34, 90];
+const areaOpacities = [0.12, 0.3, 0.8];
+/** A state that has any chunks is drawn at least this high, so that a few among millions remain visible. */
+const visibleShareMin = 0.025;
 const margin = { top: 5, right: 0, bottom: 1, left: 0 };
 
 /** When the crosshair is to the right of this position, its value is shown to the left of the line. */
@@ -75,19 +77,23 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
 
 /** Draws the plot. The component is memoised, so that moving the crosshair does not cause a redraw. */
 const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" | "history">): ReactNode {
+  const top = roundedTop(Math.max(series.scale.topMin, ...series.lines.map(({ valueOf }) => topOf(history, valueOf))));
   const lines = series.lines.map(({ name, valueOf, color: ownColor }, position) => {
-    const top = topOf(history, valueOf);
-    const color = top === 0 ? "var(--rest)" : (ownColor ?? lineColors[position] ?? "");
+    const isZero = topOf(history, valueOf) === 0;
+    const color = isZero ? "var(--rest)" : (ownColor ?? lineColors[position] ?? "");
     const area =
       ownColor === undefined
         ? { fill: color, fillOpacity: series.isFilled === true ? 0.14 : 0 }
-        : { fill: `color-mix(in oklab, ${color} ${opaqueTintPercents[position]}%, var(--surface))`, fillOpacity: 1 };
-    return { name, top, color, area, points: pointsOf(history.samples, valueOf) };
+        : { fill: color, fillOpacity: areaOpacities[position] };
+    const heightMin = ownColor === undefined ? 0 : visibleShareMin * top;
+    const points = pointsOf(history.samples, valueOf).map(({ atMs, value }) => ({
+      atMs,
+      value: value && Math.max(value, heightMin),
+    }));
+    return { name, isZero, color, area, points };
   });
-  // Lines that are always zero are drawn first, so that they do not cover the others. Opaque areas keep their order.
-  if (series.lines.every(({ color }) => color === undefined))
-    lines.sort((left, right) => Math.sign(left.top) - Math.sign(right.top));
-  const top = Math.max(series.topMin, ...lines.map((line) => line.top));
+  // Lines that are always zero are drawn first, so that they do not cover the others.
+  lines.sort((left, right) => Number(right.isZero) - Number(left.isZero));
   const gaps = runsOf(history, (sample) => (series.isKnown?.(sample) === false ? undefined : true)).filter(
     ({ value }) => value === undefined,
   );
@@ -104,6 +110,11 @@ const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" |
       {gaps.map((gap, position) => (
         <span key={position} className={styles.gap} style={placeIn(history, gap)} />
       ))}
+      <div className={styles.scale} style={{ top: margin.top, bottom: margin.bottom }}>
+        {[top, top / 2, 0].map((value) => (
+          <span key={value}>{series.scale.format(value)}</span>
+        ))}
+      </div>
       <ComposedChart responsive width="100%" height="100%" margin={margin} accessibilityLayer={false}>
         <XAxis hide dataKey="atMs" type="number" domain={[history.fromMs, history.toMs]} allowDataOverflow />
         <YAxis hide type="number" domain={[0, top]} />

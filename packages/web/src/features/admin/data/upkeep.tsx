@@ -4,7 +4,7 @@ import { formatCount, formatDuration, formatItems, formatRate } from "../../../l
 import { Button } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/hooks/use-now.ts";
 import { openAdminDialog, type HousekeepingChange } from "../admin-store.ts";
-import { isPlainlyReplicated } from "../model/protection.ts";
+import { hasLostProtection, isPlainlyReplicated } from "../model/protection.ts";
 import { scrubOf, scrubText } from "../model/scrub.ts";
 import { Actions } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
@@ -53,7 +53,8 @@ function Repair(): ReactNode {
     missing > 0 && `${formatCount(missing)} ${isPlain ? "with none" : "unreadable"}`,
     corrupt > 0 && `${formatCount(corrupt)} with a damaged replica`,
   ];
-  const idleText = missing > 0 ? "Some chunks have no source left to repair them from." : "Nothing to repair.";
+  const readableText = hasLostProtection(cluster) ? "Repair has not started yet." : "Nothing to repair.";
+  const idleText = missing > 0 ? "Some chunks have no source left to repair them from." : readableText;
   const buttons = fleet !== undefined && (
     <>
       {stoppedReason !== "" && !isPaused && changeButton("Repair anyway…", "acceptLoss")}

@@ -6,19 +6,23 @@ import { explainFailure, type Failure } from "../../../lib/failure.ts";
 import { after, delay, nowMs, whenIdle } from "../../../lib/time.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { overviewQueries } from "../admin-client.ts";
+import type { Cluster } from "../model/cluster.ts";
 import { snapshotFromWire, type Snapshot } from "../model/snapshot.ts";
 
 interface ClusterState {
   /** The cluster state from the latest response. It is undefined until the first response has arrived. */
   readonly snapshot: Snapshot | undefined;
+  /** The latest statuses, oldest first. They give the charts more detail than the recorded samples. */
+  readonly recent: readonly Cluster[];
   readonly seenAtMs: number;
   /** True if the last request failed or its response is overdue. */
   readonly isStale: boolean;
   readonly failure: Failure | undefined;
 }
 
-const initialState: ClusterState = { snapshot: undefined, seenAtMs: 0, isStale: false, failure: undefined };
+const initialState: ClusterState = { snapshot: undefined, recent: [], seenAtMs: 0, isStale: false, failure: undefined };
 const overdueAfterMs = 4000;
+const recentCountMax = 70;
 
 /** The state of the cluster for the layout, sidebar and top bar. Pages use `useAdmin` instead. */
 export const useClusterStore = create<ClusterState>(() => initialState);
@@ -91,7 +95,9 @@ async function refresh(signal: AbortSignal): Promise<void> {
   const cancel = after(overdueAfterMs, () => useClusterStore.setState({ isStale: true }));
   try {
     const snapshot = await readSnapshot(signal);
-    if (!signal.aborted) useClusterStore.setState({ snapshot, seenAtMs: nowMs(), isStale: false, failure: undefined });
+    const recent = [...useClusterStore.getState().recent, snapshot.cluster].slice(-recentCountMax);
+    if (!signal.aborted)
+      useClusterStore.setState({ snapshot, recent, seenAtMs: nowMs(), isStale: false, failure: undefined });
   } catch (thrown) {
     if (!signal.aborted) useClusterStore.setState({ isStale: true, failure: explainFailure(thrown) });
   } finally {

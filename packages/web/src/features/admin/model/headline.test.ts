@@ -42,6 +42,13 @@ test.each([
   ],
   ["too few", { chunks: { under: 14n } }, [], "warn", "14 chunks have too few replicas."],
   [
+    "a repair",
+    { chunks: { under: 14n }, repair: { activeChunks: 2n } },
+    [],
+    "warn",
+    "Some files have too few replicas.",
+  ],
+  [
     "none",
     { chunks: { under: 14n, missing: 2n } },
     [dead("attic")],

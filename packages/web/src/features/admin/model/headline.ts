@@ -3,7 +3,7 @@ import type { FileAtRisk } from "@holdfast/proto/fleet/v1/fleet";
 import type { Problem } from "@holdfast/proto/machines/v1/machines";
 import { formatCount, formatItems } from "../../../lib/format.ts";
 import type { Cluster } from "./cluster.ts";
-import { isPlainlyReplicated, shortageOf } from "./protection.ts";
+import { hasLostProtection, isPlainlyReplicated, shortageOf } from "./protection.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** The severity that determines the colour of a status. The tone "unknown" is shown in grey, never in green. */
@@ -98,9 +98,9 @@ function findFailure({ nodes }: Cluster, problems: readonly Problem[]): Omit<Hea
 }
 
 /** Names the nodes that are marked as failed, until their replicas have been repaired. */
-function findFailedNodes({ nodes, chunks }: Cluster): Omit<Headline, "tone"> | undefined {
-  const names = nodes.filter(({ intent }) => intent === "failed").map(({ name }) => name);
-  if (names.length === 0 || chunks.under + chunks.missing === chunks.converting) return undefined;
+function findFailedNodes(cluster: Cluster): Omit<Headline, "tone"> | undefined {
+  const names = cluster.nodes.filter(({ intent }) => intent === "failed").map(({ name }) => name);
+  if (names.length === 0 || !hasLostProtection(cluster)) return undefined;
   return {
     text: `${listFewWords(names)} ${names.length === 1 ? "is" : "are"} marked as failed`,
     advice: "Replace a broken node, or return a working one to service.",
@@ -159,6 +159,8 @@ function reducedProtectionText(cluster: Cluster, atRisk: FilesAtRisk | undefined
   if (under === 0) return `${chunksHave(corrupt)} a damaged replica.`;
   if (under === converting)
     return `${formatItems(under, "chunk is", "chunks are")} being converted to a stronger class.`;
+  // The files are counted by a separate request. During a repair, an exact number would contradict the chart.
+  if (cluster.repair.activeChunks > 0 && atRisk?.hasMore !== true) return `Some files have ${shortageOf(cluster)}.`;
   const fileCount = atRisk?.files.filter(({ isCurrent }) => isCurrent).length ?? 0;
   if (fileCount === 0) return `${chunksHave(under)} ${shortageOf(cluster)}.`;
   return `${atRisk?.hasMore === true ? "At least " : ""}${formatItems(fileCount, "file has", "files have")} ${shortageOf(cluster)}.`;

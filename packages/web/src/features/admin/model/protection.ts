@@ -25,3 +25,8 @@ export function fewestFailuresLeft(byReplicas: readonly number[]): number | unde
   const replicaCount = byReplicas.findIndex((chunkCount) => chunkCount > 0);
   return replicaCount === -1 ? undefined : replicaCount - 1;
 }
+
+/** Whether chunks are unreadable or have lost protection. Chunks that only wait for a stronger class do not count. */
+export function hasLostProtection({ chunks }: Pick<Cluster, "chunks">): boolean {
+  return chunks.under + chunks.missing > chunks.converting;
+}

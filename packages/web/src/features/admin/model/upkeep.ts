@@ -1,5 +1,6 @@
 import { formatCount, formatDuration, formatItems } from "../../../lib/format.ts";
 import type { Fleet } from "./fleet.ts";
+import { hasLostProtection } from "./protection.ts";
 import { scrubOf } from "./scrub.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -12,7 +13,8 @@ export function upkeepOf(
   nowMs: number,
 ): Record<"repair" | "balancing" | "scrub" | "backup" | "archive" | "masters", string> {
   const shortCount = cluster.repair.waitingChunks + cluster.repair.activeChunks;
-  const idleText = cluster.chunks.missing > 0 ? "nothing that can be repaired" : "nothing to repair";
+  const readableText = hasLostProtection(cluster) ? "not started yet" : "nothing to repair";
+  const idleText = cluster.chunks.missing > 0 ? "nothing that can be repaired" : readableText;
   const repairWork = shortCount === 0 ? idleText : `${formatItems(shortCount, "chunk")} left`;
   return {
     repair: fleet?.isRepairPaused === true ? "paused" : repairWork,

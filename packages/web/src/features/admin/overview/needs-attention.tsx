@@ -81,7 +81,8 @@ export function PageProblems({ matches, label = "Needs attention" }: PageProblem
  */
 function toneOf({ kind, severity }: Problem): Tone | undefined {
   const isOutage =
-    kind === "node_away" || kind === "node_unreachable" || (kind === "machine_away" && severity !== "notice");
+    ["node_away", "node_failed", "node_unreachable"].includes(kind) ||
+    (kind === "machine_away" && severity !== "notice");
   if (severity === "critical" || isOutage) return "crit";
   return severity === "warning" ? "warn" : undefined;
 }
@@ -150,7 +151,7 @@ export function ProblemLink({ problem }: { readonly problem: Problem }): ReactNo
       </Link>
     );
 
-  const machine = kind === "node_away" ? undefined : overview.machines.find(isOwner);
+  const machine = kind === "node_away" || kind === "node_failed" ? undefined : overview.machines.find(isOwner);
   const { name } = machine ?? cluster.nodes.find(isOwner) ?? {};
   const OwnerLink = machine === undefined ? NodeLink : MachineLink;
   return name !== undefined && <OwnerLink name={name}>Open {name}</OwnerLink>;

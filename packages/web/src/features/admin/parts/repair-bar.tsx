@@ -3,16 +3,17 @@ import type { ReactNode } from "react";
 import { formatDuration, formatRate } from "../../../lib/format.ts";
 import { useAdmin } from "../use-admin.ts";
 import { Actions } from "./admin-sheet.tsx";
+import { LastRepair } from "./last-repair.tsx";
 import styles from "./repair-bar.module.css";
 
 /**
  * Shows the progress of the current repair, if there is one: the time left, the amount of data, the transfer rate and
- * the rate limit. Pass the repair's buttons as `children`.
+ * the rate limit. Afterwards, it shows the result. Pass the repair's buttons as `children`.
  */
 export function RepairBar({ children }: { readonly children?: ReactNode }): ReactNode {
   const { repair } = useAdmin().cluster;
   const { waitingChunks, activeChunks, leftBytes, doneBytes, bytesPerSecond, remainingMs, stoppedReason } = repair;
-  if (waitingChunks + activeChunks === 0) return null;
+  if (waitingChunks + activeChunks === 0) return <LastRepair />;
   const totalBytes = doneBytes + leftBytes;
   const percent = Math.floor((100 * doneBytes) / Math.max(1, totalBytes));
   const isTimed = remainingMs > 0 && stoppedReason === "";

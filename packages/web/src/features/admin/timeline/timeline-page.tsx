@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { Switch } from "../../../ui/switch.tsx";
-import { formatMomentIn, percentOf, ranges, sampleAt, type History, type Range } from "../charts/history.ts";
+import { formatMomentIn, percentOf, rangeFor, ranges, sampleAt, type History, type Range } from "../charts/history.ts";
 import { latency, shortChunks } from "../charts/series.ts";
 import strips from "../charts/strips.module.css";
 import { Strip, TimeAxis, type Moment } from "../charts/strips.tsx";
@@ -43,7 +43,7 @@ export function TimelinePage(): ReactNode {
   const { history, problem } = useHistory(range, nodeIds);
   const ageMs = history === undefined || chosenMs === undefined ? 0 : history.toMs - chosenMs;
   // The figures come from the shortest range that includes the moment, because shorter ranges have finer samples.
-  const detailedRange = rangeFor(ageMs, Object.keys(ranges) as Range[]);
+  const detailedRange = rangeFor(ageMs);
   const { history: detailed, problem: detailedProblem } = useHistory(detailedRange, nodeIds);
   const sample = detailed && (chosenMs === undefined ? detailed.current : sampleAt(detailed, chosenMs));
   const moment = history && { atMs: chosenMs ?? history.toMs, sample };
@@ -158,11 +158,6 @@ function EventStepper({ events, chosenMs, onChoose, onNow }: EventStepperProps):
       </IconButton>
     </div>
   );
-}
-
-/** Returns the shortest of these ranges that reaches back `ageMs`, or the longest range if none does. */
-function rangeFor(ageMs: number, among: readonly Range[]): Range {
-  return among.find((range) => ranges[range].lengthMs > ageMs) ?? "30d";
 }
 
 function Slider(props: {
