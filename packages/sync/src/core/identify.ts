@@ -97,7 +97,9 @@ class Matching {
       ({ content }) => content,
     );
     for (const item of unmatched()) {
-      if (item.content !== "" && item.sizeBytes > 0) this.#match(item, byContent.get(item.content)?.pop());
+      // A known inode whose node has continued elsewhere is an editor's backup, and so a new file.
+      const isUnknown = item.content !== "" && item.sizeBytes > 0 && !byInode.has(item.identity);
+      if (isUnknown) this.#match(item, byContent.get(item.content)?.pop());
       if (!this.#ids.has(item)) this.#assign(item, this.#trees.newId());
     }
   }

@@ -40,6 +40,8 @@ export class SimulatedDisk extends MemoryTree {
     const item = super.create(folder, name, text);
     const free = this.#options.reusesInodes ? this.#byInode.findIndex(({ id }) => !this.withId(`${id}`)) : -1;
     this.#byInode[free === -1 ? this.#byInode.length : free] = item;
+    // The watch of a deleted folder reports that deletion under its inode.
+    if (free !== -1 && text === undefined) this.onChange(item);
     this.#modifiedAtMs.set(item, this.nowMs);
     return item;
   }
