@@ -47,7 +47,7 @@ export async function approveDeviceInBrowser(server: string, context: CommandCon
     const body = Buffer.from(String(new URLSearchParams(fields)));
     const request = { method: "POST", path, headers, body, signal: context.signal } as const;
     const parse = async () => JSON.parse(await readAll(await sendBytes({ server }, request))) as Partial<Answer>;
-    return parse().catch(ignoringKinds("notFound")).catch(ignoringInstancesOf(SyntaxError));
+    return parse().catch(ignoringKinds("notFound", "invalidArgument")).catch(ignoringInstancesOf(SyntaxError));
   };
   const begun = await post<{ login: string; poll: { token: string } }>("/index.php/login/v2", {});
   const [url, token] = [begun?.login, begun?.poll?.token];

@@ -6,6 +6,7 @@ import {
   errorReasonOf,
   errorMessageOf,
   HoldfastError,
+  isHoldfastError,
   isSystemError,
   joinAddress,
 } from "@holdfast/base";
@@ -66,4 +67,18 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
 function describeAddress(error: unknown): string {
   const { address, port } = error as { readonly address?: unknown; readonly port?: unknown };
   return typeof address === "string" && typeof port === "number" ? ` at ${joinAddress(address, port)}` : "";
+}
+
+/** What to do if the first connection to a server fails with this system error. */
+const connectionAdvice: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "Start it, or name another server with --server URL.",
+  ENOTFOUND: "Its name was not found, so check the URL.",
+  EPROTO: "It does not seem to use HTTPS, so try a URL that begins with http://.",
+};
+
+/** Throws the error of a sign-in, with advice if the user has probably mistyped the server's URL. */
+export function explainUnreachable(server: string, thrown: unknown): never {
+  const advice = isHoldfastError(thrown) ? connectionAdvice[errorCodeOf(thrown.cause) ?? ""] : undefined;
+  if (advice === undefined) throw thrown;
+  throw new HoldfastError("unavailable", `The server at ${server} cannot be reached. ${advice}`, { cause: thrown });
 }

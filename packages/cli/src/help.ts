@@ -21,6 +21,7 @@ const overview: Readonly<Record<string, readonly Row[]>> = {
     ["ls, stat", "list a folder, or show the details of a file"],
     ["put", "upload files or folders"],
     ["get, cat", "download files or folders, or print a file"],
+    ["sync", "keep a folder on this computer equal to a remote folder"],
     ["mkdir", "create folders"],
     ["mv, cp", "rename, move or copy files and folders"],
     ["rm", "move files and folders to the trash"],

@@ -27,6 +27,8 @@ export interface Profile {
   readonly failover?: Failover;
   /** Set by `openSession`, and never stored. It lets `holdfast undo` treat all changes of one command as one action. */
   readonly actionId?: number;
+  /** Set by `openSession`, and never stored. Without it, a call waits indefinitely if its connection goes silent. */
+  readonly callTimeoutMs?: number;
 }
 
 /** The server that a client calls. The rest of the profile is missing if the user has not signed in yet. */

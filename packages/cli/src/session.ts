@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import type { DescService } from "@bufbuild/protobuf";
 import { type Client, createClient, type Interceptor } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
-import { gatewaysHeader, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import { gatewaysHeader, HoldfastError, ignoreSystemError, isHoldfastError, minuteMs } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
@@ -69,7 +69,8 @@ export interface Session {
 
 /**
  * Creates the clients for the stored profile. If the profile has several gateways, the clients use one that responds.
- * A command that runs indefinitely passes its profile, so that its changes do not count as one action for `undo`.
+ * `sync` passes its profile. Nobody watches that command, so its calls get a deadline, and its changes do not count as
+ * one action for `undo`.
  */
 export async function openSession(lastingProfile?: Profile): Promise<Session> {
   const { server, token, gateways = [], fileName } = lastingProfile ?? (await loadProfile());
@@ -83,7 +84,7 @@ export async function openSession(lastingProfile?: Profile): Promise<Session> {
     token,
     fileName,
     failover,
-    ...(lastingProfile === undefined && { actionId: randomInt(1, 10 ** 14) }),
+    ...(lastingProfile === undefined ? { actionId: randomInt(1, 10 ** 14) } : { callTimeoutMs: minuteMs }),
   };
   return {
     profile,
@@ -120,7 +121,7 @@ export async function openSession(lastingProfile?: Profile): Promise<Session> {
 
 /** Creates a client for one of a gateway's services. A failed call always throws a `HoldfastError`. */
 export function edgeClient<S extends DescService>(service: S, profile: Target): Client<S> {
-  const client = plainClient(service, profile);
+  const client = plainClient(service, profile, profile.callTimeoutMs);
   // Convert errors in a proxy instead of an interceptor, because the Connect library wraps every error that an
   // interceptor throws in its own error type.
   return new Proxy(client, {
@@ -148,7 +149,7 @@ export function watchChanges({ profile }: Session, signal: AbortSignal) {
   return plainClient(DriveService, profile).watch({}, { signal });
 }
 
-function plainClient<S extends DescService>(service: S, profile: Target): Client<S> {
+function plainClient<S extends DescService>(service: S, profile: Target, defaultTimeoutMs?: number): Client<S> {
   if (profile.server.startsWith("https:")) trustSystemAuthorities();
   const authorise: Interceptor = (next) => (request) => {
     for (const [name, value] of Object.entries(headersOf(profile))) request.header.set(name, value);
@@ -159,6 +160,7 @@ function plainClient<S extends DescService>(service: S, profile: Target): Client
     httpVersion: "1.1",
     interceptors: [authorise, followGateways(profile)],
     useBinaryFormat: true,
+    ...(defaultTimeoutMs !== undefined && { defaultTimeoutMs }),
   });
   return createClient(service, transport);
 }

@@ -41,5 +41,7 @@ test("a client that is too old for its server gets the command that upgrades it"
 
 test.each([404, 405])("a server that answers a method with status %i is called too old", async (status) => {
   proxy.intercept = () => status;
-  await expect(sync.run([directory, "/", "--once"], recordedContext())).rejects.toThrow("The server is too old");
+  await expect(sync.run([path.join(directory, "synced"), "/", "--once"], recordedContext())).rejects.toThrow(
+    "The server is too old",
+  );
 });

@@ -1,6 +1,6 @@
 import { HoldfastError, hourMs } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { at } from "./testing/memory-tree.ts";
+import { at, textOf } from "./testing/memory-tree.ts";
 import { syncedWith } from "./testing/simulated-computer.ts";
 
 test("renaming a folder is one request, and an edit follows it", async () => {
@@ -100,7 +100,7 @@ test("a large deletion is held even if it arrives in small pieces", async () => 
     disk.remove(at(disk, name));
     await computer.sync();
   }
-  expect([(await computer.sync()).held, server.list().length]).toEqual([[{ side: "remote", fileCount: 20 }], 20]);
+  expect([(await computer.sync()).held, server.list().length]).toMatchObject([[{ side: "remote", fileCount: 20 }], 20]);
 });
 
 test("a folder that is no longer ignored is synced without a restart", async () => {
@@ -133,4 +133,41 @@ test("an upload that has outlasted its pass commits only if the next plan still 
   [computer.delaysTransfer, computer.isIgnored] = [() => false, (path) => path === "unwanted"];
   await computer.sync();
   expect(server.snapshot()).toEqual({ wanted: "wanted" });
+});
+
+test("if space is short, the oldest items of the trash go first", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "version 1" });
+  for (const number of [2, 3, 4]) {
+    server.write(at(server, "a"), `version ${number}`);
+    await computer.sync(hourMs);
+  }
+  disk.freeBytes = 10 * 2 * "version 1".length;
+  await computer.sync(hourMs);
+  const kept = disk.list(at(disk, ".holdfast/trash")).flatMap(([, item]) => textOf(item) ?? []);
+  expect(kept).toEqual(["version 2", "version 3"]);
+});
+
+test("a file that returns after the answer to its deletion was lost is uploaded again", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  const file = at(disk, "a");
+  disk.remove(file);
+  computer.onCall = () => {
+    if (server.find("a") === undefined) computer.cutPower();
+  };
+  await expect(computer.sync()).rejects.toThrow();
+  computer.onCall = () => undefined;
+  disk.move(file, disk.root, "a");
+  await computer.sync();
+  expect([disk.snapshot(), server.snapshot()]).toEqual([{ a: "1" }, { a: "1" }]);
+});
+
+test("a rename on the server does not reveal an item that is ignored by its path", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null });
+  computer.isIgnored = (path) => path === "a/secret";
+  disk.create(at(disk, "a"), "secret", "1");
+  server.move(at(server, "a"), server.root, "b");
+  expect((await computer.sync()).stuck).toEqual([{ path: "a/", reason: expect.stringContaining("Add /b/secret to") }]);
+  computer.isIgnored = (path) => path.endsWith("/secret");
+  await computer.sync(hourMs);
+  expect([server.snapshot(), disk.snapshot()]).toEqual([{ b: null }, { b: null, "b/secret": "1" }]);
 });

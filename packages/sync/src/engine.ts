@@ -1,7 +1,7 @@
 import { backOffMs, HoldfastError, isHoldfastError, minuteMs, packedFileBytesMax, secondMs } from "@holdfast/base";
 import { forEachConcurrently } from "@holdfast/runtime";
 import { DeletionGuard, type HeldDeletion } from "./core/deletion-guard.ts";
-import { ignoreFileName, isConflictName } from "./core/names.ts";
+import { isConflictName } from "./core/names.ts";
 import { rootId, type Side } from "./core/nodes.ts";
 import { plan, type Operation, type Plan } from "./core/plan.ts";
 import { Trees, type NodeRow } from "./core/trees.ts";
@@ -119,6 +119,11 @@ export class SyncEngine {
     return this.#observation.trees.unsavedIds.size > 0;
   }
 
+  /** Brings back the recently replaced files that a program has continued to write. Call it about once a minute. */
+  checkReplaced(): void {
+    this.#trash.checkRecent();
+  }
+
   /** Ends the running pass soon, so that the next one can look at new changes. Its transfers continue meanwhile. */
   interrupt(): void {
     this.#isInterrupted = true;
@@ -133,7 +138,7 @@ export class SyncEngine {
   async runPass(changed: ReadonlySet<string> | "all"): Promise<PassResult> {
     try {
       this.#observation.ports.state.requirePresent();
-      if (changed === "all") this.#trash.tidy();
+      if (changed === "all" || this.#trash.hasGrown) this.#trash.tidy();
       await this.#observe(changed);
       this.#isInterrupted = false;
       this.#askAboutDeletions();
@@ -148,10 +153,7 @@ export class SyncEngine {
         if (ready.length === 0 || this.#isInterrupted) return this.#resultOf(planned, held);
         const steps = ready.map((one) => this.#stepOf(one)).sort((one, other) => rankOf(one) - rankOf(other));
         this.#listener.onPlanned?.(steps);
-        // New patterns must apply before anything is uploaded, so they come first, and the caller then reads them.
-        const patterns = steps.filter(({ path, operation }) => path === ignoreFileName && isDownload(operation));
-        await this.#runAll(patterns.length > 0 ? patterns : steps, pass);
-        this.#isInterrupted ||= patterns.some(({ operation }) => !pass.failedIds.has(operation.id));
+        await this.#runAll(steps, pass);
       }
     } finally {
       await this.#save();
@@ -159,9 +161,11 @@ export class SyncEngine {
   }
 
   async #runAll(steps: readonly SyncStep[], { failedIds, runCounts }: Pass): Promise<void> {
-    const [{ signal }, { transfers }] = [this.#observation, this.#operations];
+    const [{ trees, signal }, { transfers }] = [this.#observation, this.#operations];
+    const deletions = steps.filter(({ operation }) => operation.kind === "delete" && operation.side === "remote");
+    for (const { operation } of deletions) trees.noteDeleting(operation.id);
     // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
-    if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
+    if (deletions.length > 0 || steps.some(({ operation }) => operation.kind === "update")) await this.#save();
     // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
     const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
       transfers.isRunning(operation.id) ? "running" : "new",
@@ -287,7 +291,7 @@ export class SyncEngine {
       row: this.#observation.trees.rowOf(id),
       isOutdated,
     });
-    if (error.kind === "noSpace" && count === 1 && this.#failures.size === 1) this.#trash.tidy({ isSpaceShort: true });
+    if (error.kind === "noSpace" && count === 1 && this.#failures.size === 1) this.#trash.tidy();
   }
 
   #resultOf({ operations, problems, waitingCount }: Plan, held: readonly HeldDeletion[]): PassResult {
@@ -357,10 +361,6 @@ function rankOf({ sizeBytes }: SyncStep): number {
 
 function isTransfer(operation: Operation): operation is Operation & { readonly side: Side } {
   return operation.kind === "create" || operation.kind === "update";
-}
-
-function isDownload(operation: Operation): boolean {
-  return isTransfer(operation) && operation.side === "local";
 }
 
 function concernsAll(error: HoldfastError): boolean {

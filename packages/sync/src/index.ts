@@ -1,5 +1,5 @@
 export type { HeldDeletion } from "./core/deletion-guard.ts";
-export { ignoreFileName, stateFolderName } from "./core/names.ts";
+export { stateFolderName } from "./core/names.ts";
 export type { IsIgnored } from "./core/plan.ts";
 export type { NodeRow } from "./core/trees.ts";
 export { SyncEngine, type PassResult, type SyncListener, type SyncStatus, type SyncStep } from "./engine.ts";

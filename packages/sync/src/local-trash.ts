@@ -1,4 +1,4 @@
-import { dayMs, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
+import { dayMs, ignoreHoldfastError, isHoldfastError, mebibyte, minuteMs, sumOf } from "@holdfast/base";
 import { conflictName, stateFolderName } from "./core/names.ts";
 import { isVisible, joinPath } from "./observe.ts";
 import type { DiskItem, SyncPorts } from "./ports.ts";
@@ -6,8 +6,13 @@ import type { DiskItem, SyncPorts } from "./ports.ts";
 const trashPath = `${stateFolderName}/trash`;
 const downloadsPath = `${stateFolderName}/downloads`;
 const keptMs = 30 * dayMs;
+/** The trash may be as large as this share of the free space. Beyond that, an item is kept only for `keptMsMin`. */
+const freeShareMax = 0.1;
+const keptMsMin = minuteMs;
+const tidiedBytesMin = 64 * mebibyte;
+const recentCountMax = 100;
 
-type Discarded = Pick<DiskItem, "name" | "diskName" | "sizeBytes" | "modifiedAtMs">;
+type Discarded = Pick<DiskItem, "kind" | "name" | "diskName" | "sizeBytes" | "modifiedAtMs">;
 
 /**
  * The client's own folders. Every local item that the client replaces or deletes is moved to the trash, in a folder whose
@@ -18,6 +23,8 @@ type Discarded = Pick<DiskItem, "name" | "diskName" | "sizeBytes" | "modifiedAtM
 export class LocalTrash {
   readonly #ports: SyncPorts;
   #count = 0;
+  #addedBytes = 0;
+  #recentHolderNames: readonly string[] = [];
 
   /** Also erases the unfinished downloads of an earlier run. */
   constructor(ports: SyncPorts) {
@@ -37,12 +44,20 @@ export class LocalTrash {
    */
   add(folderPath: string, item: Discarded, isIntact: (path: string) => boolean): boolean {
     const { disk, clock } = this.#ports;
-    const holderPath = `${trashPath}/${Math.floor(clock.wallMs())}_${++this.#count}_${versionOf(item)}`;
+    const holderName = `${Math.floor(clock.wallMs())}_${++this.#count}_${versionOf(item)}`;
+    const holderPath = `${trashPath}/${holderName}`;
     const path = `${holderPath}/${item.diskName}`;
     // The user may delete the trash at any time.
     if (disk.stat(trashPath) === undefined) disk.createFolder(trashPath);
     disk.createFolder(holderPath);
-    disk.move(joinPath(folderPath, item.diskName), path);
+    try {
+      disk.move(joinPath(folderPath, item.diskName), path);
+    } catch (error) {
+      if (disk.stat(path) === undefined) disk.erase(holderPath);
+      throw error;
+    }
+    this.#addedBytes += item.sizeBytes;
+    if (item.kind === "file") this.#recentHolderNames = [...this.#recentHolderNames, holderName].slice(-recentCountMax);
     let isDiscarded = false;
     try {
       isDiscarded = isIntact(path);
@@ -52,32 +67,52 @@ export class LocalTrash {
     return isDiscarded;
   }
 
-  /** Brings back the files that have changed, and erases what has expired. If space is short, a day is enough for that. */
-  tidy({ isSpaceShort = false } = {}): void {
+  /** Whether so much has been added that `tidy` should not wait for the next hour. */
+  get hasGrown(): boolean {
+    return this.#addedBytes >= tidiedBytesMin;
+  }
+
+  /** Brings back the files that have changed, and erases what has expired. If space is short, the oldest items go too. */
+  tidy(): void {
     const { disk, clock } = this.#ports;
+    this.#addedBytes = 0;
     if (disk.stat(trashPath) === undefined) return;
-    for (const { diskName } of disk.list(trashPath).filter(({ kind }) => kind === "folder")) {
-      try {
-        const holderPath = `${trashPath}/${diskName}`;
-        const newestMs = Number(diskName.slice(diskName.lastIndexOf("_") + 1));
-        this.#bringBackChanged(holderPath, (item, depth) =>
-          depth === 0 ? !diskName.endsWith(`_${versionOf(item)}`) : item.modifiedAtMs > newestMs,
-        );
-        if (clock.wallMs() - Number.parseInt(diskName, 10) > (isSpaceShort ? dayMs : keptMs)) disk.erase(holderPath);
-      } catch (error) {
-        // The item stays, for example because it contains a read-only folder. It must not stop the sync.
-        ignoreHoldfastError(error);
-      }
+    const holders = disk.list(trashPath).filter(({ kind }) => kind === "folder");
+    const ageMsOf = ({ diskName }: DiskItem): number => clock.wallMs() - Number.parseInt(diskName, 10);
+    let roomBytes = disk.freeBytes() * freeShareMax;
+    for (const holder of holders.sort((one, other) => ageMsOf(one) - ageMsOf(other)))
+      this.#tolerating(() => {
+        roomBytes -= this.#bringBackChanged(holder.diskName);
+        if (ageMsOf(holder) > (roomBytes < 0 ? keptMsMin : keptMs)) disk.erase(`${trashPath}/${holder.diskName}`);
+      });
+  }
+
+  /** Brings back the changed files among those that were added last. */
+  checkRecent(): void {
+    for (const holderName of this.#recentHolderNames) this.#tolerating(() => this.#bringBackChanged(holderName));
+  }
+
+  #tolerating(work: () => unknown): void {
+    try {
+      work();
+    } catch (error) {
+      // The item is gone, or it stays, for example because it contains a read-only folder. It must not stop the sync.
+      ignoreHoldfastError(error);
     }
   }
 
-  #bringBackChanged(folderPath: string, hasChanged: (file: DiskItem, depth: number) => boolean, depth = 0): void {
-    for (const item of this.#ports.disk.list(folderPath).filter(isVisible)) {
+  /** Returns the size of the files that remain. */
+  #bringBackChanged(holderName: string, folderPath = `${trashPath}/${holderName}`): number {
+    const newestMs = Number(holderName.slice(holderName.lastIndexOf("_") + 1));
+    const hasChanged = (file: DiskItem): boolean =>
+      folderPath.endsWith(holderName) ? !holderName.endsWith(`_${versionOf(file)}`) : file.modifiedAtMs > newestMs;
+    return sumOf(this.#ports.disk.list(folderPath).filter(isVisible), (item) => {
       const path = `${folderPath}/${item.diskName}`;
-      if (item.kind === "folder") this.#bringBackChanged(path, hasChanged, depth + 1);
-      else if (item.kind === "file" && hasChanged(item, depth))
-        this.#bringBack(path, { ...item, folderPath: "", firstAttempt: 1 });
-    }
+      if (item.kind === "folder") return this.#bringBackChanged(holderName, path);
+      if (item.kind !== "file" || item.hasOtherNames || !hasChanged(item)) return item.sizeBytes;
+      this.#bringBack(path, { ...item, folderPath: "", firstAttempt: 1 });
+      return 0;
+    });
   }
 
   /** Attempt 0 uses the item's own name, and later attempts make it a conflicted copy. The root is the last resort. */

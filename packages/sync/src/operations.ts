@@ -219,8 +219,23 @@ export class Operations {
   #moveLocal(node: LocalNode, to: Place): void {
     const { disk } = this.#ports;
     const diskName = disk.diskNameOf(to.name);
+    this.#requireStillIgnored(node, to);
     disk.move(this.#checkedPath(node.id), joinPath(this.#checkedPath(to.parentId), diskName));
     this.#trees.local.set({ ...this.#local(node.id), ...to, diskName });
+  }
+
+  /** Otherwise, anybody who may rename a remote folder could make us upload the ignored items in it. */
+  #requireStillIgnored(moved: LocalNode, to: Place): void {
+    const [{ local }, { isIgnored }] = [this.#trees, this.#ports];
+    const [fromPath, toPath] = [local.pathOf(moved.id), joinPath(local.pathOf(to.parentId), to.name)];
+    for (const { id, kind } of local.subtreeOf(moved).filter(({ isSkipped }) => isSkipped)) {
+      const path = toPath + local.pathOf(id).slice(fromPath.length);
+      if (isIgnored(local.pathOf(id), kind) && !isIgnored(path, kind))
+        throw new HoldfastError(
+          "precondition",
+          `After a move, ${local.pathOf(id)} would no longer be ignored. Add /${path} to .holdfastignore, or move that item away.`,
+        );
+    }
   }
 
   async #pair(id: number, { id: localId, kind, content }: LocalNode): Promise<void> {

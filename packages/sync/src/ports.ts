@@ -13,6 +13,8 @@ export interface DiskItem extends Pick<
   "name" | "diskName" | "identity" | "stamp" | "sizeBytes" | "modifiedAtMs" | "isExecutable" | "problem"
 > {
   readonly kind: "file" | "folder" | "other";
+  /** Set if the file has other hard links. */
+  readonly hasOtherNames?: true | undefined;
 }
 
 /** The synced folder. Most calls are synchronous, so that no other operation can come between a check and a change. */
@@ -34,6 +36,7 @@ export interface SyncDisk {
   move(fromPath: string, toPath: string): void;
   /** Deletes an item and everything in it. The engine uses this only inside its own folder. */
   erase(path: string): void;
+  freeBytes(): number;
   /** Makes all earlier moves and new folders durable. */
   flush(): Promise<void>;
 }

@@ -80,7 +80,7 @@ onLinux("one approval and one process serve all folders, and the last removal un
   writeFileSync(at("one/a"), "a");
   await addAndApprove(at("one"), "/One", "--server", edge.origin);
   const unit = at("config/systemd/user/holdfast-sync.service");
-  expect(readFileSync(unit, "utf8")).toMatch(/^ExecStart=.* sync\nEnvironment=XDG_CONFIG_HOME=/m);
+  expect(readFileSync(unit, "utf8")).toMatch(/^ExecStart=.* sync\n[^]*^Environment=XDG_CONFIG_HOME=/m);
   const [service, drive] = [startService(), await connect()];
   await expect.poll(() => run(syncStatus)).toContain("is syncing with /One, and is up to date");
   expect(await startService().exited).toBe(4);
@@ -122,9 +122,9 @@ onLinux("after its password was revoked, the status gives the command that signs
     headers: { Authorization: `Bearer ${token}` },
   });
   startService();
-  await expect.poll(() => run(syncStatus)).toContain(`holdfast sync add ${at("one")} / --exclude 'Big files'`);
+  await expect.poll(() => run(syncStatus)).toContain(`holdfast sync add ${at("one")} /\n`);
   await addAndApprove(at("one"), "/");
-  await expect.poll(() => run(syncStatus)).toContain("and is up to date");
+  await expect.poll(() => run(syncStatus)).toContain("and is up to date.\nexcluded: Big files");
 });
 
 test("a path with special characters stays one word for systemd and launchd", () => {

@@ -1,9 +1,10 @@
-import { mkdir, realpath, rm } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoreHoldfastError, ignoreSystemError, ignoringKinds, secondMs } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, ignoringKinds, secondMs } from "@holdfast/base";
 import { installation, releaseProgram } from "@holdfast/runtime/installation";
 import { stateFolderName } from "@holdfast/sync";
 import { approveDeviceInBrowser, revokeOwnPassword } from "../browser-sign-in.ts";
+import { explainUnreachable } from "../call-errors.ts";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { locally } from "../local/local-failure.ts";
@@ -11,14 +12,15 @@ import { loadAddedFolders, loadProfile, loadSyncProfile, removeSyncProfile } fro
 import { requireProfileFolder, saveAddedFolders, saveProfile, serverAddress, syncProfileOf } from "../profile.ts";
 import type { AddedFolder, Profile } from "../profile.ts";
 import { openSession, type Session } from "../session.ts";
+import { isInside, openPair, refuseCredentials, resolveRoot } from "../sync/folder-pair.ts";
 import { startAtLogin, stopStartingAtLogin, type LoginCommand } from "../sync/start-at-login.ts";
 import { isSyncing, readStatus, stateFiles } from "../sync/status-file.ts";
 import { pause } from "../transfer/retry.ts";
 import { anyText, localFolder } from "../values.ts";
-import { excludeOption, openFolders, pairArguments } from "./sync.ts";
+import { excludeOption, pairArguments } from "./sync.ts";
 
 /** The variables that the process at login needs in order to find its settings and to reach the server. */
-const inheritedVariables = ["XDG_CONFIG_HOME", "NODE_EXTRA_CA_CERTS"];
+const inheritedVariables = /^(XDG_CONFIG_HOME|NODE_EXTRA_CA_CERTS|NODE_USE_ENV_PROXY|(https?|no)_proxy)$/i;
 const stopWaitMsMax = 10 * secondMs;
 const stopPollMs = 100;
 
@@ -26,31 +28,37 @@ export const syncAdd = defineCommand({
   name: "sync add",
   summary: "sync a folder in the background, now and after every login",
   details:
-    "The first time, you approve this computer in a browser, which gives it an app password of its own. Run the command again to change the excluded paths, or to sign in again.",
+    "The first time, you approve this computer in a browser, which gives it an app password of its own. Run the command again to sign in again, or with --exclude to replace the list of excluded paths.",
   arguments: pairArguments,
   options: {
     server: { value: anyText("URL"), help: "the URL of the server (default: the one that you already use)" },
     exclude: excludeOption,
   },
   examples: ["holdfast sync add ~/Holdfast / --server https://drive.example.org"],
-  async run({ local, remote, server: givenServer, exclude: excluded }, context) {
+  async run({ local, remote, server: givenServer, exclude }, context) {
     const { output } = context;
     await requireProfileFolder();
     const wantedRoot = await resolveRoot(local);
+    await refuseCredentials(wantedRoot);
     const added = await loadAddedFolders();
     const others = added.filter(({ root }) => root !== wantedRoot);
     const nested = others.find(({ root }) => isInside(root, wantedRoot) || isInside(wantedRoot, root));
     if (nested !== undefined)
       throw new HoldfastError("precondition", `${nested.root} is already synced. Choose a folder beside it.`);
-    const known = added.find(({ root }) => root === wantedRoot) ?? added[0];
-    const server = await chooseServer(givenServer ?? known?.server);
-    const { root, remoteId } = await openFolders(await signIn(server, context), { local, remote }, context);
+    const before = added.find(({ root }) => root === wantedRoot);
+    const server = await chooseServer(givenServer ?? (before ?? added[0])?.server);
+    const wanted = { local, remote, exclude: exclude.length > 0 ? exclude : (before?.excluded ?? []) };
+    const session = await signIn(server, context).catch((error: unknown) => explainUnreachable(server, error));
+    const { root, remoteId, excluded } = await openPair(session, wanted, context);
     await locally(root, "written", () => mkdir(path.join(root, stateFolderName), { recursive: true, mode: 0o700 }));
     await saveAddedFolders([...others, { root, server, remotePath: remote, remoteId: String(remoteId), excluded }]);
     await signOutOfUnused(added);
     const refusal = await startAtLogin(loginCommand());
     output.document({ local: root, remote, server, startsAtLogin: refusal === undefined });
     output.line(`${root} is now syncing with ${remote}${refusal === undefined ? ", also after each login" : ""}.`);
+    if (excluded.length > 0) output.line(`These paths are excluded: ${excluded.join(", ")}`);
+    const included = before?.excluded.filter((one) => !excluded.includes(one)) ?? [];
+    if (included.length > 0) output.line(`These paths are no longer excluded: ${included.join(", ")}`);
     if (refusal !== undefined)
       output.note(`Syncing cannot start at login (${refusal}). Add \`holdfast sync\` to your startup programs.`);
     output.note("Run `holdfast sync status` to see the progress.");
@@ -59,37 +67,34 @@ export const syncAdd = defineCommand({
 
 export const syncRm = defineCommand({
   name: "sync rm",
-  summary: "stop syncing a folder in the background, and keep its files on both sides",
-  arguments: { local: { value: { ...localFolder, name: "LOCAL" }, help: "a folder that `sync add` has set up" } },
+  summary: "stop syncing a folder, and keep its files on both sides",
+  arguments: { local: { value: { ...localFolder, name: "LOCAL" }, help: "the synced folder" } },
   examples: ["holdfast sync rm ~/Holdfast"],
   async run({ local }, { output, signal }) {
     const [root, added] = [await resolveRoot(local), await loadAddedFolders()];
     const others = added.filter((folder) => folder.root !== root);
-    if (others.length === added.length)
-      throw new HoldfastError("notFound", `${root} is not synced in the background. See \`holdfast sync status\`.`);
-    await saveAddedFolders(others);
-    if (others.length === 0) await stopStartingAtLogin();
+    if (others.length < added.length) {
+      await saveAddedFolders(others);
+      if (others.length === 0) await stopStartingAtLogin();
+    } else if (readStatus(root) === undefined) {
+      throw new HoldfastError("notFound", `${root} is not a synced folder. See \`holdfast sync status\`.`);
+    } else if (isSyncing(readStatus(root))) {
+      throw new HoldfastError("locked", `Stop the \`holdfast sync\` command that is running for ${root} first.`);
+    }
     for (let waitedMs = 0; waitedMs < stopWaitMsMax && isSyncing(readStatus(root)); waitedMs += stopPollMs)
       await pause(stopPollMs, signal);
+    const wasUpToDate = readStatus(root)?.isUpToDate === true;
     // Files that the user deletes from now on must not be deleted on the server if the folder is ever added again.
     for (const file of stateFiles(root)) await locally(file, "written", () => rm(file, { force: true }));
     await signOutOfUnused(added);
     output.document({ local: root });
-    output.line(`${root} is no longer synced. Its files stay on this computer and on the server.`);
+    output.line(`${root} is no longer synced. Nothing was deleted here or on the server.`);
+    if (!wasUpToDate) output.note("warning: The folder was not up to date, so the server may lack some of its files.");
+    output.note(
+      `Replaced and deleted files remain in ${path.join(root, stateFolderName)} until you delete that folder.`,
+    );
   },
 });
-
-/** Returns the path that a local folder has in the list, even if the folder does not exist. */
-async function resolveRoot(local: string): Promise<string> {
-  const absolute = path.resolve(local);
-  const real = await realpath(absolute).catch(ignoreSystemError);
-  if (real !== undefined || path.dirname(absolute) === absolute) return real ?? absolute;
-  return path.join(await resolveRoot(path.dirname(absolute)), path.basename(absolute));
-}
-
-function isInside(inner: string, outer: string): boolean {
-  return inner.startsWith(path.join(outer, path.sep));
-}
 
 async function chooseServer(wanted: string | undefined): Promise<string> {
   const server = wanted ?? process.env["HOLDFAST_SERVER"] ?? (await loadProfile().catch(ignoreHoldfastError))?.server;
@@ -127,8 +132,8 @@ function loginCommand(): LoginCommand {
   // The script of a release sets up its libraries, but Windows cannot run it.
   const usesScript = installation() === "release" && process.platform !== "win32";
   const program = usesScript ? [releaseProgram] : [process.execPath, process.argv[1] ?? ""];
-  const variables = inheritedVariables.flatMap((name) =>
-    process.env[name] ? [[name, process.env[name]] as const] : [],
+  const variables = Object.entries(process.env).flatMap(([name, value]) =>
+    value && inheritedVariables.test(name) ? [[name, value] as const] : [],
   );
   return { words: [...program, "sync"], environment: Object.fromEntries(variables) };
 }

@@ -6,108 +6,22 @@ import {
   closeSync,
   cpSync,
   mkdirSync,
-  mkdtempSync,
   openSync,
-  readdirSync,
   readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+  writeSync,
 } from "node:fs";
-import { renameSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
-import type { Command } from "../command.ts";
-import { exitCodeOf } from "../exit-code.ts";
-import { openSession } from "../session.ts";
-import { startCountingProxy } from "../testing/counting-proxy.ts";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Laptop, startSyncServer, syncInTurn } from "../testing/laptops.ts";
 import { recordedContext } from "../testing/recorded-context.ts";
 import { sync, syncConfirm, syncRestore, syncStatus } from "./sync.ts";
 
-const chunkSizeBytes = 512 * 1024;
-const cluster = await startHttpGateway({ chunkSizeBytes, gateway: { partSizeBytes: 2 * chunkSizeBytes } });
-const proxy = await startCountingProxy(cluster.origin);
-const directory = mkdtempSync(path.join(tmpdir(), "holdfast-sync-"));
-vi.stubEnv("HOLDFAST_SERVER", proxy.origin);
-vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
-vi.stubEnv("XDG_CONFIG_HOME", directory);
-const { drive } = await openSession();
-afterAll(async () => {
-  vi.unstubAllEnvs();
-  proxy.stop();
-  await cluster.stop();
-  rmSync(directory, { recursive: true });
-});
-
-/** A local folder that is synced with a remote one. */
-class Laptop {
-  readonly root = mkdtempSync(path.join(directory, "laptop-"));
-  readonly remote: string;
-
-  constructor(remote: string) {
-    this.remote = remote;
-  }
-
-  at(name: string): string {
-    return path.join(this.root, name);
-  }
-
-  write(files: Readonly<Record<string, string | Buffer>>): void {
-    for (const [name, content] of Object.entries(files)) {
-      mkdirSync(path.dirname(this.at(name)), { recursive: true });
-      writeFileSync(this.at(name), content);
-    }
-  }
-
-  /** Returns the text of each file. The computer's name and the date are left out of the names of conflicted copies. */
-  files(folder = ""): Record<string, string> {
-    const found = readdirSync(this.at(folder), { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
-    const names = found.map(({ parentPath, name }) => path.relative(this.at(folder), path.join(parentPath, name)));
-    const shown = names.filter((name) => !name.startsWith(".holdfast/"));
-    return Object.fromEntries(
-      shown.map((name) => [
-        name.replace(/copy, .*?\)/, "copy)"),
-        readFileSync(this.at(path.join(folder, name)), "utf8"),
-      ]),
-    );
-  }
-
-  async run(command: Command, ...words: string[]) {
-    const context = recordedContext();
-    const code = await command.run([this.root, ...words], context).then(() => 0, exitCodeOf);
-    return { code, text: [...context.notes, ...context.lines].join("\n") };
-  }
-
-  syncOnce(...words: string[]) {
-    return this.run(sync, this.remote, "--once", ...words);
-  }
-
-  /** Syncs until the test ends. */
-  startSyncing(): void {
-    const stop = new AbortController();
-    const running = sync.run([this.root, this.remote], { ...recordedContext(), signal: stop.signal }).catch(exitCodeOf);
-    onTestFinished(async () => {
-      stop.abort();
-      expect(await running).toBe(130);
-    });
-  }
-}
-
-/** Returns two laptops that have synced these files with a new remote folder. */
-async function laptopsWith(files: Readonly<Record<string, string | Buffer>>): Promise<[Laptop, Laptop]> {
-  const name = randomBytes(6).toString("hex");
-  await drive.createFolder({ name });
-  const laptops = [new Laptop(`/${name}`), new Laptop(`/${name}`)] satisfies [Laptop, Laptop];
-  laptops[0].write(files);
-  await syncInTurn(...laptops);
-  return laptops;
-}
-
-async function syncInTurn(...laptops: readonly Laptop[]): Promise<void> {
-  for (const laptop of laptops) expect(await laptop.syncOnce()).toMatchObject({ code: 0 });
-}
-
-const entryIdOf = async ({ remote }: Laptop, name: string) =>
-  (await drive.getEntry({ path: `${remote}/${name}` })).entry?.entryId;
+const { cluster, proxy, drive, laptopsWith, entryIdOf } = await startSyncServer();
 const manyFiles = Object.fromEntries(Array.from({ length: 30 }, (_none, number) => [`many/${number}`, `${number}`]));
 
 describe.concurrent("holdfast sync --once", () => {
@@ -167,7 +81,6 @@ describe.concurrent("holdfast sync --once", () => {
 
   test("leaves ignored and excluded items alone, also when their parent is deleted", async () => {
     const [one, other] = await laptopsWith({
-      ".holdfastignore": "*.o",
       "p/big/a": "a",
       "p/b": "b",
       "q/c": "c",
@@ -175,12 +88,12 @@ describe.concurrent("holdfast sync --once", () => {
     });
     const third = new Laptop(one.remote);
     await third.syncOnce("--exclude", "p/big");
-    other.write({ "q/c.o": "object", "r/.DS_Store": "" });
+    other.write({ ".holdfastignore": "*.o", "q/c.o": "object", "r/.DS_Store": "" });
     for (const name of ["p", "q", "r"]) rmSync(third.at(name), { recursive: true });
     expect(await third.syncOnce("--exclude", "p/big")).toMatchObject({ code: 0 });
     await syncInTurn(other, one);
     expect(other.files()).toEqual({ ".holdfastignore": "*.o", "p/big/a": "a", "q/c.o": "object" });
-    expect(one.files()).toEqual({ ".holdfastignore": "*.o", "p/big/a": "a" });
+    expect(one.files()).toEqual({ "p/big/a": "a" });
   });
 
   test.each([
@@ -202,7 +115,7 @@ describe.concurrent("holdfast sync --once", () => {
     rmSync(one.at("many"), { recursive: true });
     expect(await one.syncOnce()).toEqual({
       code: 8,
-      text: expect.stringContaining("30 files disappeared from this computer"),
+      text: expect.stringContaining("30 files disappeared from this computer, including many."),
     });
     await one.run(syncConfirm);
     await syncInTurn(one);
@@ -224,15 +137,6 @@ describe.concurrent("holdfast sync --once", () => {
     closeSync(descriptor);
     await syncInTurn(one, other);
     expect(other.files()).toEqual({ log: "2", "log (conflicted copy)": "1 and more" });
-  });
-
-  test("reads the server's patterns before its first upload", async () => {
-    const [one] = await laptopsWith({ ".holdfastignore": "*.o" });
-    const third = new Laptop(one.remote);
-    third.write({ "a.o": "object", "a.c": "source" });
-    await syncInTurn(third);
-    await expect(entryIdOf(one, "a.o")).rejects.toMatchObject({ kind: "notFound" });
-    expect(await entryIdOf(one, "a.c")).toBeDefined();
   });
 
   test("deletes nothing if the remote folder is gone, and nothing in a dry run", async () => {

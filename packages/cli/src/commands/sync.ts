@@ -1,20 +1,18 @@
 import { existsSync } from "node:fs";
-import { mkdir, realpath } from "node:fs/promises";
 import path from "node:path";
-import { formatBytes, HoldfastError, ignoringKinds, must, quoteForShell } from "@holdfast/base";
+import { formatBytes, HoldfastError, quoteForShell } from "@holdfast/base";
 import { stateFolderName } from "@holdfast/sync";
-import { defineCommand, type Command, type CommandContext } from "../command.ts";
+import { defineCommand, type Command } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
 import { locally } from "../local/local-failure.ts";
 import { formatDuration, formatTime, withOwnCommands } from "../output.ts";
 import { loadAddedFolders, loadProfile, type AddedFolder } from "../profile.ts";
-import { folderAt, remoteFolderPath, splitPath } from "../remote-path.ts";
-import { openSession, type Session } from "../session.ts";
+import { remoteFolderPath } from "../remote-path.ts";
+import { openSession } from "../session.ts";
 import { DeviceReporter } from "../sync/device-report.ts";
-import { requireEpoch } from "../sync/server-epoch.ts";
-import { describeAttention, findSyncedFolder, isSyncing, missingFolderMessage } from "../sync/status-file.ts";
+import { openPair, resolveRoot } from "../sync/folder-pair.ts";
+import { describeAttention, findSyncedFolder, isSyncing, describeMissingFolder } from "../sync/status-file.ts";
 import { readStatus, writeAnswer, type StoredStatus } from "../sync/status-file.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
 import { localFolder, remoteText } from "../values.ts";
 
 /** The two folders of `sync` and `sync add`. */
@@ -30,14 +28,14 @@ export const pairArguments = {
 export const excludeOption = {
   value: remoteText,
   isRepeated: true,
-  help: "a subfolder or file that is left alone on both sides",
+  help: "the path of a subfolder or file that is left alone on both sides",
 } as const;
 
 export const sync = defineCommand({
   name: "sync",
   summary: "keep a local folder and a remote folder equal",
   details:
-    "Changes travel in both directions until you press Ctrl+C. If a file has changed on both sides, the local one becomes a conflicted copy. Replaced and deleted files stay in LOCAL/.holdfast/trash for 30 days. Patterns in LOCAL/.holdfastignore are not synced. Without arguments, the command syncs the folders that `holdfast sync add` has set up.",
+    "Changes travel in both directions until you press Ctrl+C. If a file has changed on both sides, the local one becomes a conflicted copy. Replaced and deleted files stay in LOCAL/.holdfast/trash for up to 30 days. Patterns in LOCAL/.holdfastignore are not synced. Without arguments, the command syncs the folders that `holdfast sync add` has set up.",
   arguments: {
     local: { ...pairArguments.local, isOptional: true },
     remote: { ...pairArguments.remote, isOptional: true },
@@ -49,22 +47,21 @@ export const sync = defineCommand({
   },
   keepsMemoryLow: true,
   examples: ["holdfast sync ~/Holdfast /", "holdfast sync work /Work --once --exclude Archive"],
-  async run({ local, remote, once, dryRun, exclude: excluded }, context) {
+  async run({ local, remote, once, dryRun, exclude }, context) {
     if (local === undefined || remote === undefined) {
-      const isBare = local === undefined && !once && !dryRun && excluded.length === 0;
+      const isBare = local === undefined && !once && !dryRun && exclude.length === 0;
       if (!isBare || (await loadAddedFolders()).length === 0)
         throw new UsageError("Name a local and a remote folder, as in: holdfast sync ~/Holdfast /");
       return (await import("../sync/added-folders.ts")).syncAddedFolders(context);
     }
-    const session = await openSession(once ? undefined : await loadProfile());
-    const { root, remoteId } = await openFolders(session, { local, remote, dryRun }, context);
+    const session = await openSession(await loadProfile());
+    const pair = await openPair(session, { local, remote, exclude, dryRun }, context);
     const { SyncedFolder } = await import("../sync/synced-folder.ts");
     using reporter = new DeviceReporter(session.devices);
-    const shown = { remotePath: remote, sharesOutput: false, reporter };
-    using folder = new SyncedFolder({ session, root, remoteId, excluded, ...shown }, context);
+    using folder = new SyncedFolder({ ...pair, session, reporter, sharesOutput: false }, context);
     if (dryRun) return await folder.preview();
     if (!once) {
-      context.output.note(`Keeping ${root} equal to ${remote}. Press Ctrl+C to stop.`);
+      context.output.note(`Keeping ${pair.root} equal to ${remote}. Press Ctrl+C to stop.`);
       return await folder.syncContinuously();
     }
     const status = await folder.syncOnce();
@@ -75,33 +72,6 @@ export const sync = defineCommand({
     context.output.line("The folders are equal.");
   },
 });
-
-/**
- * Finds both folders, and creates the one that is missing. The remote folder is not created for a local one that has
- * been synced before, because somebody must then have moved or deleted it. Errors: notFound, and those of the disk.
- */
-export async function openFolders(
-  session: Session,
-  { local, remote, dryRun }: { readonly local: string; readonly remote: string; readonly dryRun?: boolean },
-  { output, signal }: CommandContext,
-): Promise<{ readonly root: string; readonly remoteId: bigint }> {
-  requireEpoch(await withRetries(() => session.drive.getEntry({ path: "/" }, { signal }), signal));
-  const mayCreate = !dryRun && existsSync(local) && readStatus(local) === undefined;
-  let entry = await (mayCreate
-    ? folderAt(session, remote).catch(ignoringKinds("notFound"))
-    : folderAt(session, remote));
-  const root = await locally(local, "written", async () => {
-    await mkdir(local, { recursive: true });
-    return realpath(local);
-  });
-  if (entry === undefined) {
-    const { folder, name } = splitPath(remote);
-    const parentId = (await folderAt(session, folder)).entryId;
-    entry = (await sendChange(session.drive.createFolder, { parentId, name }, signal)).entry;
-    output.note(`The folder ${remote} was created on the server.`);
-  }
-  return { root, remoteId: must(entry, "the answer has the new folder").entryId };
-}
 
 const folderArgument = {
   local: { value: localFolder, isOptional: true, help: "the synced folder; by default, the one that you are in" },
@@ -117,8 +87,18 @@ export const syncStatus = defineCommand({
     const folders = await chooseFolders(local);
     output.document({
       folders: folders.map(({ root, status, added }) => {
-        const { pid: _pid, ...fields } = status ?? { remote: added?.remotePath, pid: undefined };
-        return { local: root, isRunning: isSyncing(status), isUpToDate: false, ...fields };
+        const {
+          remote = added?.remotePath,
+          isUpToDate = false,
+          sinceMs,
+          error,
+          progress,
+          stuck,
+          conflicts,
+          held,
+        } = status ?? {};
+        const state = { isRunning: isSyncing(status), isUpToDate, sinceMs, error, progress };
+        return { local: root, remote, excluded: added?.excluded, ...state, stuck, conflicts, held };
       }),
     });
     for (const line of folders.flatMap(describeFolder)) output.line(withOwnCommands(line));
@@ -157,7 +137,7 @@ interface ChosenFolder {
 
 /** Returns the synced folder that contains `local` or the working directory, or else all added folders. */
 async function chooseFolders(local: string | undefined): Promise<ChosenFolder[]> {
-  const [added, start] = [await loadAddedFolders(), path.resolve(local ?? ".")];
+  const [added, start] = [await loadAddedFolders(), await resolveRoot(local ?? ".")];
   const found = findSyncedFolder(start);
   const roots = found ? [found] : added.map(({ root }) => root).filter((root) => local === undefined || root === start);
   if (roots.length === 0)
@@ -169,7 +149,7 @@ function describeFolder({ root, status, added }: ChosenFolder): string[] {
   if (status === undefined) {
     const isPresent = existsSync(path.join(root, stateFolderName));
     return [
-      `${root}: ${isPresent ? "The status is unknown, because syncing has not begun yet." : missingFolderMessage}`,
+      `${root}: ${isPresent ? "The status is unknown. Syncing has not begun yet, or the disk is full." : describeMissingFolder(root)}`,
     ];
   }
   const { remote, isUpToDate, sinceMs, error, progress } = status;
@@ -187,12 +167,13 @@ function describeFolder({ root, status, added }: ChosenFolder): string[] {
     );
   }
   if (error?.kind === "unauthenticated" && added !== undefined) {
-    const words = [root, added.remotePath, ...added.excluded.flatMap((one) => ["--exclude", one])];
+    const words = [root, added.remotePath];
     lines.push(
       `error: This computer was signed out. To continue, run: holdfast sync add ${words.map(quoteForShell).join(" ")}`,
     );
   } else if (error !== undefined) lines.push(`error: ${error.message}`);
   else if (added !== undefined && !isSyncing(status))
     lines.push("Syncing starts at your next login, or with `holdfast sync`.");
+  if (added !== undefined && added.excluded.length > 0) lines.push(`excluded: ${added.excluded.join(", ")}`);
   return [...lines, ...describeAttention(status)];
 }

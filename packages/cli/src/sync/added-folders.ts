@@ -9,7 +9,7 @@ import { addedFoldersName, loadAddedFolders, loadSyncProfile, requireProfileFold
 import { openSession } from "../session.ts";
 import { pause } from "../transfer/retry.ts";
 import { DeviceReporter } from "./device-report.ts";
-import { missingFolderMessage } from "./status-file.ts";
+import { describeMissingFolder } from "./status-file.ts";
 import { lockProcess } from "./stored-state.ts";
 import { SyncedFolder, type SyncedFolderOptions } from "./synced-folder.ts";
 
@@ -58,7 +58,7 @@ async function keepSyncing(options: SyncedFolderOptions, context: CommandContext
     // Without this check, the files of an unplugged disk would be downloaded into its empty mount point.
     const isPresent = existsSync(path.join(root, stateFolderName));
     try {
-      if (!isPresent) throw new HoldfastError("notFound", missingFolderMessage);
+      if (!isPresent) throw new HoldfastError("notFound", describeMissingFolder(root));
       using synced = new SyncedFolder(options, context);
       await synced.syncContinuously();
     } catch (thrown) {

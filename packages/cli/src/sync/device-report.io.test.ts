@@ -29,7 +29,7 @@ test("a read-only app password for one folder reports, and an unchanged report s
   const status = { isUpToDate: true, stuck: [], conflicts: ["a"], held: [] };
   reporter.note("one", status);
   await reporter.flush();
-  reporter.note("two", { ...status, isUpToDate: false, held: [{ side: "local", fileCount: 30 }] });
+  reporter.note("two", { ...status, isUpToDate: false, held: [{ side: "local", fileCount: 30, examplePaths: [] }] });
   await reporter.flush();
   const context = recordedContext();
   await appPasswordLs.run([], context);

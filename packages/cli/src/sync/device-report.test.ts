@@ -18,7 +18,11 @@ function start() {
 test("the report is the sum of all folders", async () => {
   const { reporter, reports } = start();
   reporter.note("a", { ...upToDate, conflicts: ["x", "y"] });
-  reporter.note("b", { ...syncing, stuck: [{ path: "z", reason: "" }], held: [{ side: "local", fileCount: 30 }] });
+  reporter.note("b", {
+    ...syncing,
+    stuck: [{ path: "z", reason: "" }],
+    held: [{ side: "local", fileCount: 30, examplePaths: [] }],
+  });
   reporter.note("c", { ...syncing, error: { kind: "noSpace", message: "The disk is full." } });
   await reporter.flush();
   expect(reports()).toEqual([{ isUpToDate: false, stuckCount: 2, conflictCount: 2, heldFileCount: 30 }]);

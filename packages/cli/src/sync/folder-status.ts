@@ -3,6 +3,7 @@ import type { SyncStatus, SyncStep } from "@holdfast/sync";
 import { printable, type Output } from "../output.ts";
 import { Progress, type FileProgress } from "../progress.ts";
 import type { DeviceReporter } from "./device-report.ts";
+import type { FolderPair } from "./folder-pair.ts";
 import { describeAttention, writeStatus, type StoredStatus, type SyncError } from "./status-file.ts";
 
 const progressIntervalMs = 2 * secondMs;
@@ -16,9 +17,7 @@ const actionWords = {
   delete: { local: "delete here", remote: "delete on server" },
 } as const;
 
-export interface FolderStatusOptions {
-  readonly root: string;
-  readonly remotePath: string;
+export interface FolderStatusOptions extends FolderPair {
   /** Set if other folders are synced by the same process. Each line then names its folder, and no bar is drawn. */
   readonly sharesOutput: boolean;
   readonly reporter: DeviceReporter;
@@ -29,6 +28,7 @@ export class FolderStatus implements Disposable {
   readonly #options: FolderStatusOptions;
   readonly #output: Output;
   readonly #stepLines: string[] = [];
+  #isNews = true;
   /** It is undefined until the first real pass, so that a dry run keeps the status of the last run. */
   #stored: StoredStatus | undefined;
   #transfers: { readonly progress: Progress; readonly timer: NodeJS.Timeout; finishedBytes: number } | undefined;
@@ -38,15 +38,27 @@ export class FolderStatus implements Disposable {
     this.#output = output;
   }
 
+  get isUpToDate(): boolean {
+    return this.#stored?.isUpToDate === true;
+  }
+
   /** Records the result of a pass, and prints what newly needs the user's attention. */
-  set({ isUpToDate, stuck, conflicts, held }: SyncStatus, error?: SyncError): void {
-    const before = this.#stored;
-    const fields = { isUpToDate, stuck, conflicts, held, error: error && { kind: error.kind, message: error.message } };
+  set(result: SyncStatus & Pick<StoredStatus, "isPolling">, error?: SyncError): void {
+    const [before, { isUpToDate, stuck, conflicts, held, isPolling = false }] = [this.#stored, result];
+    const fields = {
+      isUpToDate,
+      stuck,
+      conflicts,
+      held,
+      isPolling,
+      error: error && { kind: error.kind, message: error.message },
+    };
     if (before !== undefined && JSON.stringify({ ...before, ...fields }) === JSON.stringify(before)) return;
-    const status = { ...fields, remote: this.#options.remotePath, sinceMs: Date.now(), pid: process.pid };
+    const { root, remotePath: remote, remoteId } = this.#options;
+    const status = { ...fields, root, remote, remoteId: String(remoteId), sinceMs: Date.now(), pid: process.pid };
     this.#stored = status;
     this.#write();
-    this.#options.reporter.note(this.#options.root, status);
+    this.#options.reporter.note(root, status);
     const known = new Set(before && describeAttention(before));
     for (const line of describeAttention(status)) if (!known.has(line)) this.note(line);
   }
@@ -84,6 +96,12 @@ export class FolderStatus implements Disposable {
       setTimeout(() => this.#printSteps(), printDelayMs).unref();
   }
 
+  /** Says that the work is done, unless nothing has been printed since it last said so. */
+  showUpToDate(): void {
+    if (this.#isNews) this.note("Everything is up to date.");
+    this.#isNews = false;
+  }
+
   endTransfers(): void {
     this.#printSteps();
     if (this.#transfers === undefined) return;
@@ -94,6 +112,7 @@ export class FolderStatus implements Disposable {
   }
 
   note(text: string): void {
+    this.#isNews = true;
     this.#printSteps();
     if (this.#transfers === undefined) this.#output.note(this.#withFolder(text));
     else this.#transfers.progress.interject(this.#withFolder(text));
@@ -107,6 +126,7 @@ export class FolderStatus implements Disposable {
 
   #printSteps(): void {
     if (this.#stepLines.length === 0) return;
+    this.#isNews = true;
     this.#transfers?.progress.erase();
     this.#output.line(this.#stepLines.splice(0).join("\n"));
   }

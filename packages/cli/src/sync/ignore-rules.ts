@@ -1,9 +1,12 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isSystemError, normaliseName } from "@holdfast/base";
-import { ignoreFileName, stateFolderName, type IsIgnored } from "@holdfast/sync";
+import { stateFolderName, type IsIgnored } from "@holdfast/sync";
 import ignore from "ignore";
 import { localFailure } from "../local/local-failure.ts";
+
+/** This file is never synced. Otherwise, anybody who may edit the remote folder could make us upload ignored files. */
+const ignoreFileName = ".holdfastignore";
 
 /** The lock files and swap files of editors, and the folders that systems create at the top of a disk. */
 const builtInPatterns = [
@@ -26,7 +29,7 @@ export class IgnoreRules {
   /** The excluded paths are relative to the synced folder. */
   constructor(root: string, excluded: readonly string[]) {
     this.#file = path.join(root, ignoreFileName);
-    this.#excluded = excluded.map((one) => `${normaliseName(one).replaceAll(/^\.?\/+|\/+$/g, "")}/`);
+    this.#excluded = excluded.map((one) => `${normaliseName(one)}/`);
   }
 
   /** Reads `.holdfastignore` again, and returns whether it has changed. Errors: those of the disk. */
@@ -40,8 +43,9 @@ export class IgnoreRules {
 
   readonly isIgnored: IsIgnored = (itemPath, kind) => {
     if (++this.#askedCount > rememberedPathsMax) this.#compile();
-    // No pattern can include the state folder of another client in a subfolder.
-    if (`${itemPath}/`.includes(`/${stateFolderName}/`)) return true;
+    // No pattern can include our own file, or the state folder of another client in a subfolder.
+    if (itemPath.split("/", 1)[0]?.toLowerCase() === ignoreFileName || `${itemPath}/`.includes(`/${stateFolderName}/`))
+      return true;
     if (this.#excluded.some((excluded) => `${itemPath}/`.startsWith(excluded))) return true;
     return this.#patterns.ignores(kind === "folder" ? `${itemPath}/` : itemPath);
   };

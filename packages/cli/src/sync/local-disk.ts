@@ -1,6 +1,16 @@
 import { createHash, randomBytes } from "node:crypto";
 import { constants, linkSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, unlinkSync } from "node:fs";
-import { chmodSync, closeSync, fchmodSync, fstatSync, openSync, readSync, utimesSync, type BigIntStats } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  fchmodSync,
+  fstatSync,
+  openSync,
+  readSync,
+  statfsSync,
+  utimesSync,
+  type BigIntStats,
+} from "node:fs";
 import { open } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { HoldfastError, ignoreMissingFile, isSystemError, keptModifiedAtMs, mebibyte } from "@holdfast/base";
@@ -72,7 +82,14 @@ export class LocalDisk implements SyncDisk {
   diskNameOf(name: string): string {
     if (process.platform === "win32" && refusedOnWindows.test(name))
       throw new HoldfastError("invalidArgument", "Windows does not allow this name. Rename the item in the web app.");
-    const diskName = safeLocalName(name).toString("latin1");
+    const bytes = safeLocalName(name);
+    // The next scan would take any other name for a rename.
+    if (escapeName(bytes) !== name && escapeNameWhole(bytes) !== name)
+      throw new HoldfastError(
+        "invalidArgument",
+        "This name looks like an escaped one. Rename the item in the web app.",
+      );
+    const diskName = bytes.toString("latin1");
     return diskName === name ? name : diskName;
   }
 
@@ -156,7 +173,8 @@ export class LocalDisk implements SyncDisk {
 
   move(fromPath: string, toPath: string): void {
     if (this.stat(fromPath) === undefined) throw new HoldfastError("notFound", "The item has disappeared.");
-    this.#createName(toPath, () => {
+    // An error must name the user's own item, and not a temporary one.
+    this.#createName(toPath.startsWith(`${stateFolderName}/`) ? fromPath : toPath, () => {
       // Nothing can be in the way inside our own folder, and a rename there cannot miss a save.
       if (toPath.startsWith(`${stateFolderName}/`) || !this.#tryLink(fromPath, toPath)) this.#rename(fromPath, toPath);
       else if (fromPath.startsWith(`${stateFolderName}/`)) unlinkSync(this.absolute(fromPath));
@@ -168,6 +186,11 @@ export class LocalDisk implements SyncDisk {
 
   erase(path: string): void {
     this.#attempt(path, "written", () => rmSync(this.absolute(path), { recursive: true, force: true }));
+  }
+
+  freeBytes(): number {
+    const { bavail, bsize } = this.#attempt("", "read", () => statfsSync(this.#root));
+    return bavail * bsize;
   }
 
   async flush(): Promise<void> {
@@ -260,6 +283,7 @@ export class LocalDisk implements SyncDisk {
       sizeBytes: Number(info.size),
       modifiedAtMs: keptModifiedAtMs(Number(info.mtimeMs)),
       isExecutable: kind === "file" && this.#hasExecutableBits ? isExecutableMode(Number(info.mode)) : undefined,
+      hasOtherNames: (kind === "file" && info.nlink > 1n) || undefined,
       problem:
         isMountPoint || kind === "other" ? `${what} are not synced. Add this one to .holdfastignore.` : undefined,
     };

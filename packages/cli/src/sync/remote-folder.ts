@@ -70,7 +70,10 @@ export class RemoteFolder implements SyncServer {
     const { rootId } = this.#options;
     const found = await this.#find(rootId, signal);
     if (found?.entry === undefined)
-      throw new HoldfastError("notFound", "The remote folder was deleted or is no longer shared. Nothing was deleted.");
+      throw new HoldfastError(
+        "notFound",
+        "The remote folder was deleted or is no longer shared. Your local files stay. Restore the folder, or run `holdfast sync rm` for the local one.",
+      );
     const treeRevision = Number(found.entry.treeRevision ?? 0);
     return { ...itemOf(found.entry), epoch: `${rootId}${requireEpoch(found)}`, treeRevision };
   }
@@ -201,9 +204,10 @@ export class RemoteFolder implements SyncServer {
   }
 
   /** Returns undefined if the entry does not exist, is in the trash, or is out of the user's reach. */
-  #find(entryId: bigint, signal: AbortSignal) {
+  async #find(entryId: bigint, signal: AbortSignal) {
     const ask = () => this.#options.session.drive.getEntry({ entryId }, { signal });
-    return withRetries(ask, signal).catch(ignoringKinds("notFound"));
+    const found = await withRetries(ask, signal).catch(ignoringKinds("notFound"));
+    return found && [found.entry, ...found.ancestors].every((entry) => entry?.trashedAtMs === 0n) ? found : undefined;
   }
 
   #limitFor({ sizeBytes }: RemoteItem | LocalFile): Limit {

@@ -104,7 +104,8 @@ export async function startAtLogin(command: LoginCommand): Promise<string | unde
   if (file !== undefined)
     await locally(file.path, "written", async () => {
       await mkdir(path.dirname(file.path), { recursive: true });
-      await writeFile(file.path, file.text);
+      // The URL of a proxy can contain a password.
+      await writeFile(file.path, file.text, { mode: 0o600 });
     });
   let refusal: string | undefined;
   for (const words of enable) if ((refusal = await refusalOf(words)) === undefined) break;

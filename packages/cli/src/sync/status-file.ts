@@ -1,7 +1,7 @@
 /** The two files through which `sync status`, `sync confirm` and `sync restore` talk to the process that syncs. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { counted, ignoreSystemError, isSystemError, type HoldfastError } from "@holdfast/base";
+import { counted, ignoreSystemError, isSystemError, quoteForShell, type HoldfastError } from "@holdfast/base";
 import { stateFolderName, type HeldDeletion, type SyncStatus } from "@holdfast/sync";
 import { printable } from "../output.ts";
 import type { ProgressCounts } from "../progress.ts";
@@ -9,18 +9,19 @@ import type { ProgressCounts } from "../progress.ts";
 /** The name of the database inside the state folder. */
 export const stateFileName = "state.sqlite";
 
-/** What the user is told about an added folder that has no state folder. */
-export const missingFolderMessage =
-  "The folder is missing, or its disk is not connected. Nothing is deleted meanwhile. If you have moved or emptied the folder, run `holdfast sync rm`, and then add it again.";
-
 export interface StoredStatus extends SyncStatus {
+  /** The path that the synced folder had when this status was written. */
+  readonly root: string;
   readonly remote: string;
+  readonly remoteId: string;
   /** When this status began, in ms since 1970. */
   readonly sinceMs: number;
   /** The process that is syncing, or undefined once it has stopped. */
   readonly pid: number | undefined;
   /** The error that has interrupted the last pass. */
   readonly error: SyncError | undefined;
+  /** Set if the system refuses to report some changes, so that they are found only once a minute. */
+  readonly isPolling?: boolean;
   /** It is present while files are being transferred. */
   readonly progress?: (ProgressCounts & { readonly secondsLeft: number | undefined }) | undefined;
 }
@@ -57,7 +58,9 @@ export function stateFiles(root: string): string[] {
 
 /** Returns the last status of a synced folder, or undefined if its file is missing or damaged. */
 export function readStatus(root: string): StoredStatus | undefined {
-  return read(root, "status") as StoredStatus | undefined;
+  const status = read(root, "status") as StoredStatus | undefined;
+  // No process syncs a folder that has been moved or copied.
+  return status?.root === root ? status : status && { ...status, pid: undefined };
 }
 
 /** The status is only information, so a full disk must not stop the sync here. */
@@ -66,6 +69,12 @@ export function writeStatus(root: string, status: StoredStatus): void {
     write(root, "status", status);
   } catch (error) {
     ignoreSystemError(error);
+    // The old status must not remain. On a full disk, the new one may fit in its place, or else the file stays empty.
+    try {
+      writeFileSync(fileIn(root, "status"), JSON.stringify(status));
+    } catch (again) {
+      ignoreSystemError(again);
+    }
   }
 }
 
@@ -88,12 +97,20 @@ export function takeAnswer(root: string, held: readonly HeldDeletion[]): Answer[
   return answer?.choice === "restore" || held.every(wasShown) ? answer?.choice : undefined;
 }
 
+/** Returns what the user is told about an added folder that has no state folder. */
+export function describeMissingFolder(root: string): string {
+  return `The folder is missing, or its disk is not connected. Nothing is deleted meanwhile. If you have moved or emptied the folder, run \`holdfast sync rm ${quoteForShell(root)}\`, and then add it again.`;
+}
+
 /** Returns a sentence for everything that needs the user's attention. */
-export function describeAttention({ stuck, conflicts, held }: SyncStatus): string[] {
+export function describeAttention({ stuck, conflicts, held, isPolling }: StoredStatus): string[] {
+  const polling =
+    "warning: Some folders cannot be watched, so changes take up to a minute. On Linux, raise fs.inotify.max_user_watches.";
   return [
-    ...held.map(({ side, fileCount }) => {
+    ...(isPolling === true ? [polling] : []),
+    ...held.map(({ side, fileCount, examplePaths }) => {
       const [there, here] = side === "local" ? ["the server", "this computer"] : ["this computer", "the server"];
-      return `waiting: ${counted(fileCount, "file")} disappeared from ${there}. In the synced folder, run \`holdfast sync confirm\` to delete them from ${here} too, or \`holdfast sync restore\` to bring them back.`;
+      return `waiting: ${counted(fileCount, "file")} disappeared from ${there}, including ${examplePaths.join(", ")}. Run \`holdfast sync confirm\` to delete them from ${here} too, or \`holdfast sync restore\` to bring them back.`;
     }),
     ...stuck.map((item) => `not synced: ${item.path}: ${item.reason}`),
     ...conflicts.map((copy) => `conflict: ${copy}: Keep what you need from this copy, and then delete or rename it.`),

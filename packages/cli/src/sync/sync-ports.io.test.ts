@@ -49,3 +49,8 @@ test("a rename never replaces a file whose name the disk may treat as equal", ()
   const disk = diskWith([".holdfast/STATE.SQLITE", "straße", "strasse"]);
   expect(() => disk.move(disk.diskNameOf("straße"), "strasse")).toThrow("already has an item with this name");
 });
+
+test("a remote name that a scan would spell differently is refused, so that it is not renamed on the server", () => {
+  expect(diskWith([]).diskNameOf("a\u201bFF")).toBe("a\xff");
+  expect(() => diskWith([]).diskNameOf("a\u201b41")).toThrow("looks like an escaped one");
+});

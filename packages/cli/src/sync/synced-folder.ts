@@ -6,7 +6,6 @@ import type { CommandContext } from "../command.ts";
 import { formatTime } from "../output.ts";
 import { watchChanges, type Session } from "../session.ts";
 import { pause } from "../transfer/retry.ts";
-import { isInterruption } from "../transfer/upload-parts.ts";
 import { FolderStatus, type FolderStatusOptions } from "./folder-status.ts";
 import { FolderWatcher } from "./folder-watcher.ts";
 import { IgnoreRules } from "./ignore-rules.ts";
@@ -21,6 +20,8 @@ const quietMs = 50;
 const gatherMsMax = 2 * secondMs;
 /** A change interrupts a pass once that has worked for `factor` times as long as it took to look at both sides. */
 const workTimes = { factor: 20, minMs: 2 * secondMs, maxMs: minuteMs };
+/** The folders no longer count as equal once a pass has taken this long. */
+const slowPassMs = 2 * secondMs;
 /** `--once` gives up on reaching a moment without changes after this many passes. */
 const passesMax = 20;
 /** The stream of changes has heartbeats, so this much silence means that its connection is lost, as after a sleep. */
@@ -29,10 +30,6 @@ const reconnectPauses = { minMs: secondMs, maxMs: 30 * secondMs };
 
 export interface SyncedFolderOptions extends FolderStatusOptions {
   readonly session: Session;
-  /** The absolute path of the local folder, without links. */
-  readonly root: string;
-  readonly remoteId: bigint;
-  readonly excluded: readonly string[];
 }
 
 /** Connects the sync engine to a real folder and a server, and decides when it runs. */
@@ -47,6 +44,7 @@ export class SyncedFolder implements Disposable {
   readonly #engine: SyncEngine;
   /** The number of changes that have been noticed on either side. */
   #changeCount = 0;
+  #watcher: FolderWatcher | undefined;
   #wake: (() => void) | undefined;
   /** The wall clock continues while a computer sleeps, so a scan of everything follows a long sleep. */
   #scannedAllAtMs = 0;
@@ -103,18 +101,25 @@ export class SyncedFolder implements Disposable {
     using watcher = new FolderWatcher(this.#options.root, () => this.#noteChange());
     this.#disk.onListing = (path, identity) => watcher.add(path, identity);
     void this.#followServer();
+    this.#watcher = watcher;
     this.#status.setBehind();
     for (let failureCount = 0; ;) {
       const [seenCount, changed] = [this.#changeCount, watcher.take()];
       try {
         const result = await this.#runPass(this.#takeScan(watcher) || failureCount > 0 ? "all" : changed);
         failureCount = 0;
+        if (result.status.isUpToDate) this.#status.showUpToDate();
         watcher.retain((identity) => this.#engine.hasLocalFolder(identity));
         await this.#awaitWork(result, seenCount, watcher);
       } catch (error) {
         if (isHoldfastError(error) && error.kind !== "cancelled") this.#status.setBehind(error);
-        const isTemporary = isInterruption(error) || isHoldfastError(error, "noSpace");
-        if (!isTemporary || isHoldfastError(error, "cancelled", "unauthenticated")) throw error;
+        // Any other error may pass, even a nonsensical one, because the portal of a hotel's network may have answered.
+        if (
+          !isHoldfastError(error) ||
+          isHoldfastError(error, "cancelled", "unauthenticated", "notFound", "precondition")
+        )
+          throw error;
+        if (failureCount === 0) this.#status.note(`${error.message} Syncing continues automatically.`);
         await pause(backOffMs(reconnectPauses, failureCount++, Math.random()), this.#signal);
       }
     }
@@ -127,9 +132,11 @@ export class SyncedFolder implements Disposable {
   async #runPass(changed: ReadonlySet<string> | "all"): Promise<PassResult> {
     this.#pass = { startedAtMs: performance.now(), seenCount: this.#changeCount };
     let result: PassResult | undefined;
+    // The server may be unreachable, and its calls are then repeated for minutes.
+    using _delayed = setTimeout(() => this.#status.isUpToDate && this.#status.setBehind(), slowPassMs);
     try {
       result = await this.#engine.runPass(this.#rules.reload() ? "all" : changed);
-      this.#status.set(result.status);
+      this.#status.set({ ...result.status, isPolling: this.#watcher?.isIncomplete === true });
       if (result.status.isUpToDate) this.#disk.erase(partialPath);
       return result;
     } catch (error) {
@@ -172,6 +179,7 @@ export class SyncedFolder implements Disposable {
       if (this.#changeCount === seenCount)
         await pause(waitMs, AbortSignal.any([this.#signal, changed.signal])).catch(ignoreHoldfastError);
       this.#wake = undefined;
+      if (!changed.signal.aborted) this.#engine.checkReplaced();
     }
     const waitedMsMax = continuesInMs === 0 ? quietMs : gatherMsMax;
     for (let [waitedMs, count] = [0, -1]; count !== this.#changeCount && waitedMs < waitedMsMax; waitedMs += quietMs) {

@@ -3,9 +3,11 @@ import { Agent as TlsAgent, request as httpsRequest } from "node:https";
 import { errorCodeOf, errorFromHttp, errorMessageOf, HoldfastError } from "@holdfast/base";
 import { headersOf, type Target } from "../profile.ts";
 
+/** With NODE_USE_ENV_PROXY, Node sends all other requests through the proxy that the environment names. */
+const proxyEnv = process.env["NODE_USE_ENV_PROXY"] === "1" ? process.env : undefined;
 const agents = {
-  "http:": new Agent({ keepAlive: true, maxSockets: 64 }),
-  "https:": new TlsAgent({ keepAlive: true, maxSockets: 64 }),
+  "http:": new Agent({ keepAlive: true, maxSockets: 64, proxyEnv }),
+  "https:": new TlsAgent({ keepAlive: true, maxSockets: 64, proxyEnv }),
 };
 const idleTimeoutMs = 60_000;
 

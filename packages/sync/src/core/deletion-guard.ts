@@ -3,6 +3,7 @@ import { otherSide, type Side } from "./nodes.ts";
 import type { Trees } from "./trees.ts";
 
 const freeCountMax = 20;
+const examplesMax = 3;
 /** Deletions that follow each other within this time count together, because deleting a large folder takes a while. */
 const seriesGapMs = 10 * minuteMs;
 
@@ -10,6 +11,8 @@ const seriesGapMs = 10 * minuteMs;
 export interface HeldDeletion {
   readonly side: Side;
   readonly fileCount: number;
+  /** The paths of the first few files and folders that have disappeared. */
+  readonly examplePaths: readonly string[];
 }
 
 /** Holds deletions back if they concern over half of the files, and more than 20. */
@@ -29,7 +32,10 @@ export class DeletionGuard {
       const earlierCount = this.#countInSeries(side, nowMs);
       if (fileCount === 0 || fileCount + earlierCount <= freeCountMax) return [];
       const syncedCount = [...this.#trees.allSynced()].filter(({ kind }) => kind === "file").length;
-      return fileCount + earlierCount > (syncedCount + earlierCount) / 2 ? [{ side, fileCount }] : [];
+      if (fileCount + earlierCount <= (syncedCount + earlierCount) / 2) return [];
+      const [tree, other] = [this.#trees.of(side), this.#trees.of(otherSide[side])];
+      const tops = this.#trees.missingOn(otherSide[side]).filter(({ id }) => other.get(tree.get(id)?.parentId));
+      return [{ side, fileCount, examplePaths: tops.slice(0, examplesMax).map(({ id }) => tree.pathOf(id)) }];
     });
   }
 

@@ -5,9 +5,6 @@ import type { TreeNode } from "./nodes.ts";
 /** The folder inside a synced folder that holds the client's state, unfinished downloads and trash. */
 export const stateFolderName = ".holdfast";
 
-/** The file at the top of a synced folder that lists the patterns of ignored items. */
-export const ignoreFileName = ".holdfastignore";
-
 /** Returns a name such as "report (conflicted copy, laptop 2027-01-05).txt". `attempt` counts from 1. */
 export function conflictName(node: Pick<TreeNode, "name" | "kind">, label: string, attempt: number): string {
   return withRemark(node, `conflicted copy, ${label}${attempt > 1 ? ` ${attempt}` : ""}`);

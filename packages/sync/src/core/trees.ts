@@ -79,6 +79,18 @@ export class Trees {
     });
   }
 
+  /**
+   * Call this before a node is deleted on the server. If its files return to the disk before the answer is recorded, they
+   * count as changed, so that our own deletion is not taken for somebody else's.
+   */
+  noteDeleting(id: number): void {
+    const top = this.remote.get(id);
+    for (const { id: belowId, kind } of top === undefined ? [] : this.remote.subtreeOf(top)) {
+      const synced = this.#synced.get(belowId);
+      if (kind === "file" && synced) this.setSynced({ ...synced, content: { ...synced.content, local: "" } });
+    }
+  }
+
   /** Forgets the synced state of a node, so that it counts as new. It must be on at most one side. */
   forget(id: number): void {
     this.#synced.delete(id);

@@ -21,6 +21,7 @@ export function sha256Of(text: string): string {
 /** The disk and the clock of a simulated computer. Users call the methods of `MemoryTree`, and the engine uses `port`. */
 export class SimulatedDisk extends MemoryTree {
   nowMs = 1e9;
+  freeBytes = 1e9;
   readonly unreadableIds = new Set<number>();
   /** The items that cannot be moved or erased, like a file that is open on Windows. */
   readonly busyIds = new Set<number>();
@@ -116,6 +117,7 @@ export class SimulatedDisk extends MemoryTree {
         this.#requireIdle(this.list(item).map(([, below]) => below));
         this.remove(item);
       }),
+      freeBytes: () => this.freeBytes,
       flush: async () => {
         onCall();
         this.#takeUndos();

@@ -1,5 +1,5 @@
 import { Code, ConnectError } from "@connectrpc/connect";
-import { errorCodeOf, HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import {
   SessionService,
   type CodeWay,
@@ -7,6 +7,7 @@ import {
   type SecondStep,
 } from "@holdfast/proto/drive/v1/drive";
 import { approveInBrowser } from "../../browser-sign-in.ts";
+import { explainUnreachable } from "../../call-errors.ts";
 import { defineCommand, type CommandContext } from "../../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../../exit-code.ts";
 import {
@@ -46,11 +47,7 @@ export const login = defineCommand({
     const server = serverAddress(given.server ?? process.env["HOLDFAST_SERVER"] ?? "http://127.0.0.1:8080");
     await requireProfileFolder();
     const usesBrowser = given.email === undefined && !given.passwordStdin && code === undefined;
-    const explain = (thrown: unknown): never => {
-      if (!isHoldfastError(thrown) || errorCodeOf(thrown.cause) !== "ECONNREFUSED") throw thrown;
-      const message = `The server at ${server} cannot be reached. Start it, or name another server with --server URL.`;
-      throw new HoldfastError("unavailable", message, { cause: thrown });
-    };
+    const explain = (thrown: unknown): never => explainUnreachable(server, thrown);
     const approved = usesBrowser ? await signInWithBrowser(server, context).catch(explain) : undefined;
     const answer = approved ?? (await signInWithPassword({ ...given, server, code }, context).catch(explain));
     await saveProfile({ server, token: answer.token });

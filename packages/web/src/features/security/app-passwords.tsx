@@ -141,6 +141,7 @@ function RevokeDialog({ info, onRevoked, onClose }: RevokeDialogProps): ReactNod
 function tagsOf(info: AppPasswordInfo): readonly string[] {
   return [
     describeScope(info),
+    info.device?.state === "stuck" && t("Needs attention"),
     info.isReadOnly && t("Read-only"),
     info.pinnedAtMs !== undefined && t("Files as of {when}", { when: formatExactDate(Number(info.pinnedAtMs)) }),
     info.isMomentExpired && t("No longer in the history"),
@@ -188,6 +189,7 @@ function describeSync(device: DeviceStatus | undefined): readonly (string | fals
     state === "syncing" && t("Syncing (last seen: {when})", { when }),
     state === "stuck" && t("Sync is stuck (last seen: {when})", { when }),
     ...(state === "unknown" ? [t("Sync status unknown")] : counts),
+    state === "stuck" && t("Run “holdfast sync status” on that computer"),
     upToDateAtMs > 0n && t("Last up to date: {when}", { when: formatWhen(Number(upToDateAtMs), nowMs()) }),
   ];
 }

@@ -76,6 +76,7 @@ export const deviceKinds = {
       t("Enter the server URL. In Dolphin, add “web” to the start of the URL."),
       t("Enter the user name and password."),
     ],
+    note: t("To keep a copy of your files on this computer, choose “Sync app” instead."),
   },
   other: {
     label: t("rclone and others"),

@@ -1,0 +1,83 @@
+/** Tests what `holdfast sync` does with the mistakes and habits that its trials have found. */
+import { appendFileSync, cpSync, linkSync, rmSync } from "node:fs";
+import { expect, test } from "vitest";
+import { Laptop, startSyncServer, syncInTurn } from "../testing/laptops.ts";
+import { recordedContext } from "../testing/recorded-context.ts";
+import { syncRm } from "./sync-add.ts";
+import { sync, syncStatus } from "./sync.ts";
+
+const { proxy, directory, drive, laptopsWith, entryIdOf } = await startSyncServer();
+
+test.each(["local", "remote"])("an item can be excluded by its whole %s path", async (side) => {
+  const [one] = await laptopsWith({ "videos/a": "a" });
+  rmSync(one.at("videos"), { recursive: true });
+  const excluded = side === "local" ? one.at("videos") : `${one.remote}/videos`;
+  expect(await one.syncOnce("--exclude", excluded)).toEqual({ code: 0, text: "The folders are equal." });
+  expect(await entryIdOf(one, "videos/a")).toBeDefined();
+});
+
+test("an exclusion that matches nothing gets a warning", async () => {
+  const [one] = await laptopsWith({});
+  expect((await one.syncOnce("--exclude", "*.o")).text).toContain("*.o is excluded, but neither folder contains it");
+});
+
+test("a folder that contains the credentials is refused", async () => {
+  await expect(sync.run([directory, "/", "--once"], recordedContext())).rejects.toThrow("your Holdfast credentials");
+});
+
+test("a synced folder is merged into another remote folder only after sync rm", async () => {
+  const [[one], [other]] = [await laptopsWith({ a: "a" }), await laptopsWith({ b: "b" })];
+  expect((await one.run(sync, other.remote, "--once")).code).not.toBe(0);
+  expect(one.files()).toEqual({ a: "a" });
+  await one.run(syncRm);
+  await one.run(sync, other.remote, "--once");
+  expect(one.files()).toEqual({ a: "a", b: "b" });
+});
+
+test("a running sync notices that its remote folder is in the trash, and a copy of it is not called syncing", async () => {
+  const [one] = await laptopsWith({ a: "a" });
+  const running = one.run(sync, one.remote);
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+  const copy = new Laptop("");
+  cpSync(one.at(".holdfast/status.json"), copy.at(".holdfast/status.json"));
+  expect((await copy.run(syncStatus)).text).toContain("is not syncing now");
+  await drive.trashEntry({ entryId: (await entryIdOf(one, "")) ?? 0n });
+  expect([(await running).code, one.files()]).toEqual([3, { a: "a" }]);
+});
+
+test("an edit through a second hard link is no conflict with the replaced first one", async () => {
+  const [one, other] = await laptopsWith({ first: "1" });
+  linkSync(one.at("first"), one.at("second"));
+  other.write({ first: "2" });
+  await syncInTurn(one, other, one);
+  appendFileSync(one.at("second"), "3");
+  await syncInTurn(one);
+  expect(one.files()).toEqual({ first: "2", second: "13" });
+});
+
+test("nothing on the server can change what this computer ignores", async () => {
+  const [one] = await laptopsWith({ ".holdfastignore": "secret", secret: "1" });
+  await drive.createFolder({ parentId: (await entryIdOf(one, "")) ?? 0n, name: ".holdfastignore" });
+  await syncInTurn(one);
+  expect(one.files()).toEqual({ ".holdfastignore": "secret", secret: "1" });
+  await expect(entryIdOf(one, "secret")).rejects.toMatchObject({ kind: "notFound" });
+});
+
+test("a folder inside a synced one is refused, because it could end up containing itself", async () => {
+  const [one] = await laptopsWith({});
+  await expect(sync.run([one.at("inner"), one.remote], recordedContext())).rejects.toThrow("inside the synced folder");
+});
+
+test("the status is not up to date while the server is silent, and a portal's answer does not end the sync", async () => {
+  const [one, other] = await laptopsWith({});
+  one.startSyncing();
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is up to date");
+  const answer = Promise.withResolvers<number>();
+  proxy.intercept = () => answer.promise;
+  one.write({ a: "a" });
+  await expect.poll(async () => (await one.run(syncStatus)).text).toContain("and is not up to date");
+  proxy.intercept = () => undefined;
+  answer.resolve(403);
+  other.startSyncing();
+  await expect.poll(() => other.files()).toEqual({ a: "a" });
+});
