@@ -26,6 +26,8 @@ const slowPassMs = 2 * secondMs;
 const passesMax = 20;
 /** The stream of changes has heartbeats, so this much silence means that its connection is lost, as after a sleep. */
 const silenceMsMax = minuteMs;
+/** Any other error may pass, even a nonsensical one, because the portal of a hotel's network may have answered. */
+const endingKinds: ReadonlySet<string> = new Set(["cancelled", "unauthenticated", "notFound", "precondition"]);
 const reconnectPauses = { minMs: secondMs, maxMs: 30 * secondMs };
 
 export interface SyncedFolderOptions extends FolderStatusOptions {
@@ -113,12 +115,7 @@ export class SyncedFolder implements Disposable {
         await this.#awaitWork(result, seenCount, watcher);
       } catch (error) {
         if (isHoldfastError(error) && error.kind !== "cancelled") this.#status.setBehind(error);
-        // Any other error may pass, even a nonsensical one, because the portal of a hotel's network may have answered.
-        if (
-          !isHoldfastError(error) ||
-          isHoldfastError(error, "cancelled", "unauthenticated", "notFound", "precondition")
-        )
-          throw error;
+        if (!isHoldfastError(error) || endingKinds.has(error.kind)) throw error;
         if (failureCount === 0) this.#status.note(`${error.message} Syncing continues automatically.`);
         await pause(backOffMs(reconnectPauses, failureCount++, Math.random()), this.#signal);
       }
