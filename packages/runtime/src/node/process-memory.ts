@@ -1,6 +1,6 @@
 import { PerformanceObserver } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { measureMemory } from "node:vm";
 import { ignoreSystemError, mebibyte } from "@holdfast/base";
 import { overwriteReleasedBuffers } from "../buffer-pool.ts";
@@ -18,6 +18,9 @@ const shrinking = { attemptsMax: 20, intervalMs: 50, smallBytes: 4 * mebibyte };
  * timeout. Between the steps, V8 sweeps the heap and the leader sends heartbeats.
  */
 const compaction = { stepCount: 3, intervalMs: 300 };
+
+/** How much garbage `keepMemoryLow` allows between two full collections. The larger of the two limits applies. */
+const [garbageBytesMax, garbagePercentMin] = [32 * mebibyte, 20];
 
 /** These timers do not keep the process alive. */
 const sleep = (ms: number): Promise<void> => delay(ms, undefined, { ref: false });
@@ -89,13 +92,16 @@ export function startReleasingMemory(): void {
  * other options on Windows, so this sets only flags that V8 still reads later. They halve the memory of a large sync.
  */
 export function keepMemoryLow(): void {
-  // The last flag is explained in bulk-options.ts.
-  for (const flag of [
-    "--heap-growing-percent=20",
-    "--semi-space-growth-factor=1",
-    "--invocation-count-for-turbofan=30000",
-  ])
-    setFlagsFromString(flag);
+  setFlagsFromString("--semi-space-growth-factor=1");
+  // This flag is explained in bulk-options.ts.
+  setFlagsFromString("--invocation-count-for-turbofan=30000");
+  // V8 has only a relative limit for garbage, but a small heap would then be collected all the time.
+  const limitGarbage = (): void => {
+    const percent = Math.ceil((100 * garbageBytesMax) / getHeapStatistics().used_heap_size);
+    setFlagsFromString(`--heap-growing-percent=${Math.max(percent, garbagePercentMin)}`);
+  };
+  setFlagsFromString(`--heap-growing-percent=${garbagePercentMin}`);
+  processMemory.onCollection(limitGarbage);
   // Node would warn that the functions for releasing memory are experimental.
   process.removeAllListeners("warning");
   startReleasingMemory();
