@@ -147,19 +147,23 @@ test("if space is short, the oldest items of the trash go first", async () => {
   expect(kept).toEqual(["version 2", "version 3"]);
 });
 
-test("a file that returns after the answer to its deletion was lost is uploaded again", async () => {
-  const { server, computer, disk } = await syncedWith({ a: "1" });
-  const file = at(disk, "a");
-  disk.remove(file);
-  computer.onCall = () => {
-    if (server.find("a") === undefined) computer.cutPower();
-  };
-  await expect(computer.sync()).rejects.toThrow();
-  computer.onCall = () => undefined;
-  disk.move(file, disk.root, "a");
-  await computer.sync();
-  expect([disk.snapshot(), server.snapshot()]).toEqual([{ a: "1" }, { a: "1" }]);
-});
+test.each(["disk", "server"] as const)(
+  "a file that returns to the %s after a crash in its deletion stays",
+  async (side) => {
+    const { server, computer, disk } = await syncedWith({ a: "1" });
+    const [tree, other] = side === "disk" ? [disk, server] : [server, disk];
+    const file = at(tree, "a");
+    tree.remove(file);
+    computer.onCall = () => {
+      if (other.find("a") === undefined) computer.cutPower(0);
+    };
+    await expect(computer.sync()).rejects.toThrow();
+    computer.onCall = () => undefined;
+    tree.move(file, tree.root, "a");
+    await computer.sync();
+    expect([disk.snapshot(), server.snapshot()]).toEqual([{ a: "1" }, { a: "1" }]);
+  },
+);
 
 test("a rename on the server does not reveal an item that is ignored by its path", async () => {
   const { server, computer, disk } = await syncedWith({ a: null });

@@ -161,11 +161,9 @@ export class SyncEngine {
   }
 
   async #runAll(steps: readonly SyncStep[], { failedIds, runCounts }: Pass): Promise<void> {
-    const [{ trees, signal }, { transfers }] = [this.#observation, this.#operations];
-    const deletions = steps.filter(({ operation }) => operation.kind === "delete" && operation.side === "remote");
-    for (const { operation } of deletions) trees.noteDeleting(operation.id);
+    const [{ signal }, { transfers }] = [this.#observation, this.#operations];
     // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
-    if (deletions.length > 0 || steps.some(({ operation }) => operation.kind === "update")) await this.#save();
+    if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
     // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
     const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
       transfers.isRunning(operation.id) ? "running" : "new",
@@ -257,8 +255,7 @@ export class SyncEngine {
           "This item does not settle. That is a bug in Holdfast, so please report it.",
         );
       if (operation.kind === "delete" || operation.kind === "keep") await this.#confirmAbsence(operation);
-      if (operation.kind === "delete" && !this.#failures.has(operation.id))
-        this.#guard.noteDeletion(operation.side, operation.id, this.#nowMs());
+      if (operation.kind === "delete") await this.#prepareDeletion(operation.side, operation.id);
       await this.#operations.run(operation);
     } catch (error) {
       if (!isHoldfastError(error) || concernsAll(error)) throw error;
@@ -270,6 +267,12 @@ export class SyncEngine {
     this.#listener.onDone?.(step);
     if (this.#nowMs() - this.#savedAtMs >= saveIntervalMs) await this.#save();
     return true;
+  }
+
+  async #prepareDeletion(side: Side, id: number): Promise<void> {
+    if (!this.#failures.has(id)) this.#guard.noteDeletion(side, id, this.#nowMs());
+    this.#observation.trees.noteDeleting(side, id);
+    await this.#save();
   }
 
   /** Listings that were read at different times can miss an entry that has only moved. */

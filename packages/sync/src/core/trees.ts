@@ -1,4 +1,4 @@
-import { bitsDiffer, hasSyncedBit, isSamePlace, placeOf, rootId } from "./nodes.ts";
+import { bitsDiffer, hasSyncedBit, isSamePlace, otherSide, placeOf, rootId } from "./nodes.ts";
 import type { LocalNode, Place, RemoteNode, Side, SyncedNode, TreeNode } from "./nodes.ts";
 import { Tree } from "./tree.ts";
 
@@ -80,14 +80,14 @@ export class Trees {
   }
 
   /**
-   * Call this before a node is deleted on the server. If its files return to the disk before the answer is recorded, they
-   * count as changed, so that our own deletion is not taken for somebody else's.
+   * Call this before a node is deleted on one side. If its files return to the other side before the deletion has been
+   * stored, they count as changed there, so that our own deletion is not taken for somebody else's.
    */
-  noteDeleting(id: number): void {
-    const top = this.remote.get(id);
-    for (const { id: belowId, kind } of top === undefined ? [] : this.remote.subtreeOf(top)) {
-      const synced = this.#synced.get(belowId);
-      if (kind === "file" && synced) this.setSynced({ ...synced, content: { ...synced.content, local: "" } });
+  noteDeleting(side: Side, id: number): void {
+    const top = this[side].get(id);
+    for (const { id: belowId, kind } of top === undefined ? [] : this.of(side).subtreeOf(top)) {
+      const synced = kind === "file" ? this.#synced.get(belowId) : undefined;
+      if (synced) this.setSynced({ ...synced, content: { ...synced.content, [otherSide[side]]: "" } });
     }
   }
 
