@@ -175,3 +175,16 @@ test("a rename on the server does not reveal an item that is ignored by its path
   await computer.sync(hourMs);
   expect([server.snapshot(), disk.snapshot()]).toEqual([{ b: null }, { b: null, "b/secret": "1" }]);
 });
+
+test("an edit that is undone after a crash in its upload does not return in place of the file", async () => {
+  const { server, computer, disk } = await syncedWith({ a: "1" });
+  disk.write(at(disk, "a"), "2");
+  computer.onCall = () => {
+    if (textOf(server.find("a")) === "2") computer.cutPower(0);
+  };
+  await expect(computer.sync()).rejects.toThrow();
+  computer.onCall = () => undefined;
+  disk.write(at(disk, "a"), "1");
+  await computer.sync();
+  expect(Object.values(server.snapshot())).toContain("1");
+});

@@ -161,9 +161,13 @@ export class SyncEngine {
   }
 
   async #runAll(steps: readonly SyncStep[], { failedIds, runCounts }: Pass): Promise<void> {
-    const [{ signal }, { transfers }] = [this.#observation, this.#operations];
-    // After a crash, a scan could decide differently which file continues an entry, and replace the wrong one.
-    if (steps.some(({ operation }) => operation.kind === "update")) await this.#save();
+    const [{ trees, signal }, { transfers }] = [this.#observation, this.#operations];
+    const updates = steps.flatMap(({ operation }) =>
+      operation.kind === "update" ? { side: operation.side, id: operation.id } : [],
+    );
+    for (const { side, id } of updates) if (side === "remote") trees.noteDiscarding(side, id);
+    // After a crash, a scan could also decide differently which file continues an entry, and replace the wrong one.
+    if (updates.length > 0) await this.#save();
     // A transfer that waits to commit may hold what a new one needs, so the running ones must not queue.
     const { running = [], new: others = [] } = Object.groupBy(steps, ({ operation }) =>
       transfers.isRunning(operation.id) ? "running" : "new",
@@ -271,7 +275,7 @@ export class SyncEngine {
 
   async #prepareDeletion(side: Side, id: number): Promise<void> {
     if (!this.#failures.has(id)) this.#guard.noteDeletion(side, id, this.#nowMs());
-    this.#observation.trees.noteDeleting(side, id);
+    this.#observation.trees.noteDiscarding(side, id);
     await this.#save();
   }
 

@@ -80,10 +80,10 @@ export class Trees {
   }
 
   /**
-   * Call this before a node is deleted on one side. If its files return to the other side before the deletion has been
-   * stored, they count as changed there, so that our own deletion is not taken for somebody else's.
+   * Call this before a node is deleted or replaced on one side. If its files return to the other side before the result
+   * has been stored, they count as changed there, so that our own change is not taken for somebody else's.
    */
-  noteDeleting(side: Side, id: number): void {
+  noteDiscarding(side: Side, id: number): void {
     const top = this[side].get(id);
     for (const { id: belowId, kind } of top === undefined ? [] : this.of(side).subtreeOf(top)) {
       const synced = kind === "file" ? this.#synced.get(belowId) : undefined;

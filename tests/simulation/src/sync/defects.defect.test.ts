@@ -53,7 +53,7 @@ const checks: Readonly<Record<Name, () => Promise<void>>> = {
     server.remove(at(server, "a"));
     // The save comes after the first check, when the folder in the trash has been created.
     computer.onCall = () => {
-      if (at(disk, ".holdfast/trash").children?.size === 1 && file.versions.length === 1) disk.write(file, "saved");
+      if (disk.find(".holdfast/trash")?.children?.size === 1 && file.versions.length === 1) disk.write(file, "saved");
     };
     await computer.sync();
     expect(server.snapshot()).toEqual({ a: "saved" });
