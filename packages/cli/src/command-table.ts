@@ -151,8 +151,8 @@ import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./command
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/sharing/share.ts";
 import { teamAppoint, teamCreate, teamLs, teamRm, teamSet } from "./commands/sharing/team.ts";
 import { star, unstar } from "./commands/stars.ts";
-import { syncAdd, syncRm } from "./commands/sync-add.ts";
-import { sync, syncConfirm, syncRestore, syncStatus } from "./commands/sync.ts";
+import { syncAdd, syncRm } from "./commands/sync/sync-add.ts";
+import { sync, syncConfirm, syncRestore, syncStatus } from "./commands/sync/sync.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { undo } from "./commands/undo.ts";
 import { df, du } from "./commands/usage.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { clientHeader } from "@holdfast/base";
 import { afterAll, expect, test, vi } from "vitest";
 import { startHttpGateway } from "../../gateway/src/testing/http-gateway.ts";
-import { sync } from "./commands/sync.ts";
+import { sync } from "./commands/sync/sync.ts";
 import { headersOf } from "./profile.ts";
 import { startCountingProxy } from "./testing/counting-proxy.ts";
 import { recordedContext } from "./testing/recorded-context.ts";

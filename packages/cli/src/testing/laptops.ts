@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, expect, onTestFinished, vi } from "vitest";
 import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import type { Command } from "../command.ts";
-import { sync } from "../commands/sync.ts";
+import { sync } from "../commands/sync/sync.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { openSession } from "../session.ts";
 import { startCountingProxy } from "./counting-proxy.ts";

@@ -1,8 +1,8 @@
 /** Tests what `holdfast sync` does with the mistakes and habits that its trials have found. */
 import { appendFileSync, cpSync, linkSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Laptop, startSyncServer, syncInTurn } from "../testing/laptops.ts";
-import { recordedContext } from "../testing/recorded-context.ts";
+import { Laptop, startSyncServer, syncInTurn } from "../../testing/laptops.ts";
+import { recordedContext } from "../../testing/recorded-context.ts";
 import { syncRm } from "./sync-add.ts";
 import { sync, syncStatus } from "./sync.ts";
 

@@ -2,18 +2,18 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { formatBytes, HoldfastError, quoteForShell } from "@holdfast/base";
 import { stateFolderName } from "@holdfast/sync";
-import { defineCommand, type Command } from "../command.ts";
-import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
-import { locally } from "../local/local-failure.ts";
-import { formatDuration, formatTime, withOwnCommands } from "../output.ts";
-import { loadAddedFolders, loadProfile, type AddedFolder } from "../profile.ts";
-import { remoteFolderPath } from "../remote-path.ts";
-import { openSession } from "../session.ts";
-import { DeviceReporter } from "../sync/device-report.ts";
-import { openPair, resolveRoot } from "../sync/folder-pair.ts";
-import { describeAttention, findSyncedFolder, isSyncing, describeMissingFolder } from "../sync/status-file.ts";
-import { readStatus, writeAnswer, type StoredStatus } from "../sync/status-file.ts";
-import { localFolder, remoteText } from "../values.ts";
+import { defineCommand, type Command } from "../../command.ts";
+import { exitCodes, ExitSignal, UsageError } from "../../exit-code.ts";
+import { locally } from "../../local/local-failure.ts";
+import { formatDuration, formatTime, withOwnCommands } from "../../output.ts";
+import { loadAddedFolders, loadProfile, type AddedFolder } from "../../profile.ts";
+import { remoteFolderPath } from "../../remote-path.ts";
+import { openSession } from "../../session.ts";
+import { DeviceReporter } from "../../sync/device-report.ts";
+import { openPair, resolveRoot } from "../../sync/folder-pair.ts";
+import { describeAttention, findSyncedFolder, isSyncing, describeMissingFolder } from "../../sync/status-file.ts";
+import { readStatus, writeAnswer, type StoredStatus } from "../../sync/status-file.ts";
+import { localFolder, remoteText } from "../../values.ts";
 
 /** The two folders of `sync` and `sync add`. */
 export const pairArguments = {
@@ -52,11 +52,11 @@ export const sync = defineCommand({
       const isBare = local === undefined && !once && !dryRun && exclude.length === 0;
       if (!isBare || (await loadAddedFolders()).length === 0)
         throw new UsageError("Name a local and a remote folder, as in: holdfast sync ~/Holdfast /");
-      return (await import("../sync/added-folders.ts")).syncAddedFolders(context);
+      return (await import("../../sync/added-folders.ts")).syncAddedFolders(context);
     }
     const session = await openSession(await loadProfile());
     const pair = await openPair(session, { local, remote, exclude, dryRun }, context);
-    const { SyncedFolder } = await import("../sync/synced-folder.ts");
+    const { SyncedFolder } = await import("../../sync/synced-folder.ts");
     using reporter = new DeviceReporter(session.devices);
     using folder = new SyncedFolder({ ...pair, session, reporter, sharesOutput: false }, context);
     if (dryRun) return await folder.preview();
