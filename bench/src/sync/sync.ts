@@ -87,9 +87,11 @@ export async function measureSyncMemory(options: VersusOptions): Promise<readonl
     await untilAtRest([pid], 60_000);
     const peakMebibytes = Number(/VmHWM:\s+(\d+)/.exec(readOrEmpty(`/proc/${pid}/status`))?.[1]) / 1024;
     const detail = `at most ${Math.round(peakMebibytes)} MiB; ${cpuMsOf([pid])} ms of processor time`;
+    // The client returns its unused memory after about 40 quiet seconds.
+    await delay(60_000);
     const value = Math.round(memoryOf([pid]).rssMebibytes);
     await stop();
-    return { what: `memory with ${fileCount} files after ${when}`, value, unit: "MiB", detail };
+    return { what: `memory with ${fileCount} files, a minute after ${when}`, value, unit: "MiB", detail };
   };
   const [a, b] = laptops;
   return [await measure("the first upload", a), await measure("the first download", b), await measure("a restart", b)];
