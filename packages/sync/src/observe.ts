@@ -68,8 +68,7 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
   for (const one of found) {
     const { item, scansAll } = one;
     if (item.isSkipped || item.problem !== undefined) continue;
-    const node = trees.local.withIdentity(item.identity);
-    const known = node?.isSkipped || node?.problem !== undefined ? undefined : node;
+    const known = findExamined(trees, item);
     if (item.kind !== "file") {
       const isNew = known === undefined || hasMoved(trees, known, item);
       if (!scansAll && !isNew && !revisitedIds.has(known.id)) continue;
@@ -92,6 +91,12 @@ export async function scanLocal(observation: Observation, changed: ReadonlySet<s
     found.map(({ item }) => item),
     unchangedIds,
   );
+}
+
+/** Returns the node with an item's inode, unless its content was not examined when it was last seen. */
+function findExamined(trees: Trees, { identity }: ScannedItem): LocalNode | undefined {
+  const node = trees.local.withIdentity(identity);
+  return node?.isSkipped || node?.problem !== undefined ? undefined : node;
 }
 
 /** On a disk without birth times, a folder that seems to have moved may be a new one that has reused an inode. */

@@ -10,7 +10,9 @@ import {
   isSamePlace,
   otherSide,
   placeOf,
+  type LocalNode,
   type Place,
+  type RemoteNode,
   type Side,
   type SyncedNode,
   type TreeNode,
@@ -119,6 +121,12 @@ class Planner {
     const side = local === undefined ? "remote" : "local";
     if (synced === undefined) return this.#place(node, otherSide[side], node);
     if (local === undefined || remote === undefined) return this.#mergeDeletion(node, side);
+    return this.#mergeChanges(local, remote, synced);
+  }
+
+  /** Decides about a node that both sides have. */
+  #mergeChanges(local: LocalNode, remote: RemoteNode, synced: SyncedNode): Outcome {
+    const { id } = local;
     const isEdited = {
       local: local.content !== synced.content.local,
       remote: remote.content !== synced.content.remote,
