@@ -145,9 +145,8 @@ test.each([1000, 30_000, 59_000])(
     await world.runFor(10 * minuteMs + ms - (world.nowMs() % minuteMs));
     eventsAtMs.clear();
     world.machine("node-1").pause();
-    // The node is down after 8.5 s at the earliest, and an alert then waits for 90 s.
-    expect(await world.runUntil(() => eventsAtMs.has("alertIssued"), 98_500)).toBe(false);
-    expect(await world.runUntil(() => eventsAtMs.has("alertIssued"), 81_500)).toBe(true);
+    expect(await world.runUntil(() => eventsAtMs.has("alertIssued"), 100_000)).toBe(false);
+    expect(await world.runUntil(() => eventsAtMs.has("alertIssued"), 80_000)).toBe(true);
   },
 );
 

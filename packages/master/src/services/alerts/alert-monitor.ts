@@ -54,8 +54,10 @@ export class AlertMonitor {
     const health = healthOf(view, nowMs - this.#startedAtMs, rebootingNodeIds(tables, clock.wallMs()));
     const elapsedMs = nowMs - this.#observedAtMs;
     const hasGap = elapsedMs > gapMsMax + (this.#wasResting ? restIntervalMs : 0);
-    // A problem that has ended the rest has only just begun.
-    const countedMs = this.#wasResting && !rest.isResting ? Math.min(elapsedMs, sampleIntervalMs) : elapsedMs;
+    // A problem that is first seen after a rest has only just begun, even if the cluster is already resting again.
+    const hasEndedRest =
+      this.#wasResting && (!rest.isResting || hasRecentProblem(advanceTimings(this.#timings, health, problems, 0)));
+    const countedMs = hasEndedRest ? Math.min(elapsedMs, sampleIntervalMs) : elapsedMs;
     [this.#observedAtMs, this.#wasResting] = [nowMs, rest.isResting];
     this.#timings = hasGap ? new Map() : advanceTimings(this.#timings, health, problems, countedMs);
     // At rest, the next sample would delay the alert by up to a minute.
