@@ -113,7 +113,7 @@ describe.skipIf(mustSkipBrowser("security"))("the security page", () => {
         headers: { Authorization: `Bearer ${password}`, "Content-Type": "application/json" },
       });
     await item("Photo frame")
-      .getByText(/^Sync is stuck .* 2 items cannot be synced · 1 conflicted copy · Last up to date: just now/)
+      .getByText(/^Sync is stuck .* 2 items cannot be synced · 1 conflicted copy · Run .* · Last up to date: just now/)
       .waitFor();
     await page.getByRole("button", { name: "Revoke Photo frame" }).press("Enter");
     await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).press("Enter");

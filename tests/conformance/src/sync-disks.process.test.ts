@@ -33,7 +33,7 @@ it.skipIf(withoutExfat)(
     expect(first.stderr).toContain("not synced: what?: This disk cannot hold this name.");
     await rename(path.join(root, "up"), path.join(root, "UP"));
     await holdfast.ok(["mv", "/down", "/DOWN"]);
-    const steps = (await syncOnce(root)).stderr.split("\n").filter((line) => !line.startsWith("not synced"));
+    const steps = (await syncOnce(root)).stdout.toString().split("\n");
     expect(steps.filter((line) => line.includes(": ")).toSorted()).toEqual(["move here: DOWN", "move on server: UP"]);
     await syncOnce(other);
     expect(await filesIn(other)).toEqual({ twin: "1", Twin: "2", "what?": "3", UP: "4", DOWN: "5" });
