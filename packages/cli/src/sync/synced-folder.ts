@@ -162,7 +162,7 @@ export class SyncedFolder implements Disposable {
     return isDue;
   }
 
-  /** Waits until a pass has something to do. An idle client calls its server once a day, so that the server can rest. */
+  /** Waits until a pass has something to do. Without changes, a pass runs only once a day, so the server can rest. */
   async #awaitWork(result: PassResult, seenCount: number, watcher: FolderWatcher): Promise<void> {
     const { status, continuesInMs = dayMs, retriesInMs = dayMs } = result;
     const untilMs = performance.now() + Math.min(continuesInMs, retriesInMs);

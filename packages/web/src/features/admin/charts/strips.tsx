@@ -17,7 +17,7 @@ import styles from "./strips.module.css";
 const lineColors = ["var(--chart-1)", "var(--chart-2)"] as const;
 /** Later areas show worse states, so their colours are stronger. */
 const areaOpacities = [0.12, 0.3, 0.8];
-/** A state that has any chunks is drawn at least this high, so that a few among millions remain visible. */
+/** A count above zero fills at least this share of the chart's height, so that one chunk at risk is still visible. */
 const visibleShareMin = 0.025;
 const margin = { top: 5, right: 0, bottom: 1, left: 0 };
 
