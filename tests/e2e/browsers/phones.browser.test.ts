@@ -211,17 +211,22 @@ describe.skipIf(mustSkipBrowser("phones"))("the web app on a phone", () => {
     const { page } = await openPhone(undefined, shown.cluster.origin.replace("127.0.0.1", "drive.lan"));
     await page.goto(path);
     await page.route(/name=wedding/, () => undefined);
-    // The browser receives the answer for this file, but the page does not.
+    // The browser receives the answer for the other file, but the page does not. Chromium calls a request's listeners
+    // in the order in which they were added, even if they capture, so this one has to be the first.
     await page.evaluate(() => {
-      const open = Reflect.get(XMLHttpRequest.prototype, "open");
-      XMLHttpRequest.prototype.open = function (method: string, url: string) {
-        for (const type of ["load", "loadend"])
-          this.addEventListener(type, (event) => event.stopImmediatePropagation(), true);
-        open.call(this, method, url, true);
+      window.XMLHttpRequest = class extends XMLHttpRequest {
+        constructor() {
+          super();
+          this.addEventListener("loadend", (event) => {
+            event.stopImmediatePropagation();
+            document.title = "answer lost";
+          });
+        }
       };
     });
     await choose(page, { "cake.jpg": "sweet", "wedding.jpg": "photo" }, "Choose files");
-    await expect.poll(() => shown.names("/Inbox")).toEqual(["cake.jpg"]);
+    await expect.poll(() => page.title()).toBe("answer lost");
+    expect(await shown.names("/Inbox")).toEqual(["cake.jpg"]);
     await expect.poll(() => copiesIn(page)).toEqual(["cake.jpg", "wedding.jpg"]);
     await restart(page);
     await page.getByText("Thank you").waitFor();
