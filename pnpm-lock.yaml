@@ -66,6 +66,9 @@ catalogs:
     '@firecrawl/anydoc-wasm':
       specifier: 0.2.4
       version: 0.2.4
+    '@fontsource-variable/inter':
+      specifier: 6.0.3
+      version: 6.0.3
     '@formatjs/icu-messageformat-parser':
       specifier: 3.5.23
       version: 3.5.23
@@ -273,6 +276,9 @@ catalogs:
     minisearch:
       specifier: 7.2.0
       version: 7.2.0
+    mrml:
+      specifier: 1.6.1
+      version: 1.6.1
     music-metadata:
       specifier: 12.1.0
       version: 12.1.0
@@ -699,6 +705,9 @@ importers:
       mime:
         specifier: 'catalog:'
         version: 4.1.2
+      mrml:
+        specifier: 'catalog:'
+        version: 1.6.1
       nodemailer:
         specifier: 'catalog:'
         version: 10.6.7
@@ -1125,6 +1134,9 @@ importers:
       '@docx-editor.dev/react':
         specifier: 'catalog:'
         version: 2.35.0(@docx-editor.dev/core@2.35.0)(@types/react-dom@19.3.0(@types/react@19.3.0))(@types/react@19.3.0)(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
+      '@fontsource-variable/inter':
+        specifier: 'catalog:'
+        version: 6.0.3
       '@formatjs/intl-segmenter':
         specifier: 'catalog:'
         version: 12.3.4
@@ -1755,6 +1767,9 @@ packages:
 
   '@floating-ui/utils@0.2.12':
     resolution: {integrity: sha512-HpCo8tmWzLVad5s2d19EhAz5zqrrQ6s69qd6moPMQvkOuSwDT1YgRfWSVuc4ennqrgv3OHppiOGMQ7oC13yIww==}
+
+  '@fontsource-variable/inter@6.0.3':
+    resolution: {integrity: sha512-QzlUocp2GxMmIfps17LnUZytDXffgL7UM+1t2h36j0am6bKF1WMsyaBspS5/J3vTF6me+IIyvO0xzKwE82dkDw==}
 
   '@formatjs/fast-memoize@3.1.8':
     resolution: {integrity: sha512-Y9YFFfeBDkAWmLWD3LVNHbHlyELsP2lYRNoY6+QhtPh1/ujCiX5QYBzAqe0cWdkCxKVezHLt0qjWz1veEUV7UA==}
@@ -4875,6 +4890,9 @@ packages:
     resolution: {integrity: sha512-0yuvsqSCv8LbaOKhnsQ/T5JhyFlCYLPXK3U2sgV10zoKQwzs/MyfuQUOZQ1V/6OCOJsK/TRgNVrPuPDqtdMFtA==}
     engines: {node: '>=10'}
 
+  mrml@1.6.1:
+    resolution: {integrity: sha512-yA+AjczelRhVSvHTfnRPM9TKwNjMWhu9oIM33J05HU8Q9wSvAsAV/dJvcJ7/Y9sOPTkP40G7hKhchirK3Z3O5w==}
+
   ms@2.1.3:
     resolution: {integrity: sha512-6FlzubTLZG3J2a/NVCAleEhjzq5oxgHyaCU9yYXvcLsvoVaHJq/s5xXI6/XXP6tz7R9xAOtHnSO/tXtF3WRTlA==}
 
@@ -6253,6 +6271,8 @@ snapshots:
       react-dom: 19.3.1(react@19.3.1)
 
   '@floating-ui/utils@0.2.12': {}
+
+  '@fontsource-variable/inter@6.0.3': {}
 
   '@formatjs/fast-memoize@3.1.8': {}
 
@@ -8918,6 +8938,8 @@ snapshots:
   mkdirp@3.0.1: {}
 
   module-error@1.0.2: {}
+
+  mrml@1.6.1: {}
 
   ms@2.1.3: {}
 

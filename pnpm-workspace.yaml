@@ -48,6 +48,7 @@ catalog:
   "@e965/xlsx": 0.20.3
   "@firecrawl/anydoc-wasm": 0.2.4
   "@grpc/grpc-js": 1.14.7
+  "@fontsource-variable/inter": 6.0.3
   "@formatjs/icu-messageformat-parser": 3.5.23
   "@formatjs/intl-segmenter": 12.3.4
   "@hyzyla/pdfium": 2.1.13
@@ -114,6 +115,7 @@ catalog:
   mediabunny: 1.64.0
   mime: 4.1.2
   minisearch: 7.2.0
+  mrml: 1.6.1
   music-metadata: 12.1.0
   node-diff3: 4.0.0
   nodemailer: 10.6.7

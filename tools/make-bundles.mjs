@@ -6,7 +6,7 @@ import { build } from "rolldown";
 import { freshBundle, programs, root, stampOf } from "./bundles.mjs";
 
 /** These libraries are not bundled, because they look for native code or data next to their own files. */
-const leftInPlace = /^(level|sharp|@node-rs\/crc32)$/;
+const leftInPlace = /^(level|mrml|sharp|@node-rs\/crc32)$/;
 
 /**
  * Makes bundled modules resolve files and packages relative to their source files, and records which sources were read.

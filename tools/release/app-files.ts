@@ -37,6 +37,7 @@ function unusedFilesOf(name: string, architecture: Architecture): RegExp | undef
     "classic-level": new RegExp(`^(deps|build)/|^prebuilds/(?!linux-${architecture}/)|musl`),
     jschardet: /^dist\//,
     level: /^browser\.js$/,
+    mrml: /^(bundler|web)\//,
     "libheif-js": /^libheif\/|^libheif-wasm\/libheif(\.js|\.wasm|-bundle\.mjs)$/,
     mediabunny: /^dist\/bundles\//,
   };

@@ -32,6 +32,10 @@
   }
   // Only a written script is certain to run before the app's modules. The document frame loads it too.
   if (!URL.parse) document.write('<script id="fallbacks" src="' + new URL("fallbacks.js", script.src) + '"></script>');
+  // Load the typeface once the app's script has arrived, while the app waits for the server's first response.
+  addEventListener("DOMContentLoaded", function () {
+    document.fonts.load("1em Inter Variable").catch(Boolean);
+  });
   // On Admin pages, load their files in parallel with the main script. The build lists them in `data-admin-files`.
   if (!script.dataset.adminFiles || !/\/admin(\/|$)/.test(location.pathname)) return;
   // Request the overview now, so that it arrives while the scripts load. src/features/admin/frame/cluster-store.ts

@@ -83,7 +83,7 @@ test("the name and the logo reach pages, links and e-mails at every gateway, unt
   await admin().setBranding({ name: "", logo: new Uint8Array(0) });
   expect(await textAt(`${edge.origin}/signin`)).toBe(html);
   expect((await fetch(`${edge.origin}/${logoPath}`)).status).toBe(404);
-  expect(await sentMail()).not.toContain("text/html");
+  expect(await sentMail()).not.toContain("cid:");
 });
 
 test.each([

@@ -159,6 +159,7 @@ export class Alerts {
       severity,
       subject: `[Holdfast] ${label}: ${title}`,
       text: `${withInstalledCommands(text, commandNamesOf(installation))}\n\n${footer}\n`,
+      button: { label: "Open the Admin overview", url: `${pageUrl}/admin` },
     };
     return recipients.map(({ recipientId, address }) => ({ number, recipientId, address, message }));
   }

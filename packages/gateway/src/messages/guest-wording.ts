@@ -18,7 +18,7 @@ export function guestInvitationMessage(
     phrase("{invitedBy} has invited you to Holdfast as a guest. Open this link to see what they shared with you:", {
       invitedBy,
     }),
-    link,
+    { label: phrase("Accept the invitation"), url: link },
     phrase(
       "You do not need a password. When you open the link, you can request a sign-in code for this e-mail address. If you were not expecting this invitation, you can ignore this e-mail.",
     ),

@@ -34,8 +34,12 @@ export interface Message {
   readonly expiresAtMs: number;
   /** Whether even a copy of the cluster sends the message, because an administrator needs it to sign in. */
   readonly isSentByCopy?: boolean;
-  /** The sender's name, the logo and the HTML part of an e-mail. `Messages` adds them, so callers leave this unset. */
-  readonly branded?: Branding & { readonly html: string };
+  /** The person whose action the e-mail reports. The sender's name then begins with this name. */
+  readonly author?: { readonly name: string; readonly replyAddress?: string };
+  /** The button of an e-mail's HTML part. It replaces the line of `text` that consists of its URL. */
+  readonly button?: { readonly label: string; readonly url: string };
+  /** The organisation, and the HTML part of an e-mail in MJML. `Messages` adds them, so callers leave this unset. */
+  readonly branded?: Branding & { readonly mjml: string };
 }
 
 /** Sends the messages of one channel. */
@@ -89,7 +93,7 @@ export interface MessagesDeps {
   };
   /** A copy of a cluster sends nothing through `transports`. */
   readonly clusterOrigin?: { isCopy(signal: AbortSignal, atLeastIndex?: bigint): Promise<boolean> };
-  /** Adds the organisation's name and logo to a message. */
+  /** Adds the HTML part and the organisation's name and logo to a message. */
   readonly addBranding?: (message: Message) => Promise<Message>;
   /** Receives the messages that have no transport, or that could not be sent. */
   readonly outbox: MessageTransport;

@@ -24,22 +24,24 @@ const timeoutMs = 10_000;
 /** SMTP reply codes of 500 and above mean that a retry will not help. */
 const firstPermanentFailureCode = 500;
 
-/** Sends e-mail through a mail server. The mail library is loaded when the first message is sent. */
+/** Sends e-mail through a mail server. The mail libraries are loaded when the first message is sent. */
 export function createSmtpTransport(settings: SmtpSettings): MessageTransport {
   const { host, port, from } = settings;
   let pool: ReturnType<typeof openPool> | undefined;
   return {
-    async send({ to, subject, text, branded }) {
+    async send({ to, subject, text, author, branded }) {
       const transport = await (pool ??= openPool(settings));
+      const htmlPart = branded && (await htmlPartOf(branded));
       try {
         await transport.sendMail({
-          from: brandedSender(senderOf(from), branded?.name ?? ""),
+          from: brandedSender(senderOf(from), branded?.name ?? "", author?.name ?? ""),
+          ...(author?.replyAddress !== undefined && { replyTo: { name: author.name, address: author.replyAddress } }),
           // Pass the recipient as an object, because nodemailer would treat a comma in a string as the start of another
           // recipient.
           to: { name: "", address: to },
           subject,
           text,
-          ...(branded && htmlPartOf(branded)),
+          ...htmlPart,
           headers: { "Auto-Submitted": "auto-generated" },
         });
       } catch (thrown) {
@@ -93,16 +95,26 @@ function senderOf(from: string): string | { name: string; address: string } {
   return { name: quoted?.replaceAll(/\\(.)/g, "$1") ?? name.trim(), address };
 }
 
-/** Gives the sender the organisation's name, unless the administrator has configured another name than "Holdfast". */
-function brandedSender(sender: ReturnType<typeof senderOf>, organisation: string): ReturnType<typeof senderOf> {
+/**
+ * Gives the sender the organisation's name, unless the administrator has configured another name than "Holdfast". An
+ * author's name never stands alone, because a user could otherwise pass for the organisation or for another sender.
+ */
+function brandedSender(sender: ReturnType<typeof senderOf>, organisation: string, author: string) {
   const { name, address } = typeof sender === "string" ? { name: "", address: sender } : sender;
-  return organisation !== "" && (name === "" || name === "Holdfast") ? { name: organisation, address } : sender;
+  const service = organisation !== "" && (name === "" || name === "Holdfast") ? organisation : name;
+  return { name: author === "" ? service : `${author} (via ${service || "Holdfast"})`, address };
 }
 
 /** Returns nodemailer's options for the HTML part. The logo is embedded, so that opening the e-mail loads nothing. */
-function htmlPartOf({ html, logoPng }: NonNullable<Message["branded"]>) {
+async function htmlPartOf({ mjml, logoPng }: NonNullable<Message["branded"]>) {
+  const { Engine } = await import("mrml");
+  using engine = new Engine();
+  // By default, the layout would load some typefaces from Google.
+  engine.setRenderOptions({ disableComments: false, socialIconOrigin: null, fonts: {} });
+  const result = engine.toHtml(mjml);
+  if (result.type === "error") throw new HoldfastError("internal", `An e-mail's layout is invalid: ${result.message}`);
   const logo = { filename: "logo.png", contentType: "image/png", cid: logoContentId, content: Buffer.from(logoPng) };
-  return { html, attachments: logoPng.length === 0 ? [] : [logo] };
+  return { html: result.content, attachments: logoPng.length === 0 ? [] : [logo] };
 }
 
 /** An error with the fields that nodemailer adds. */

@@ -26,7 +26,10 @@ it("an e-mail quotes a reply, but its copy for the outbox does not", () => {
 it("finds the token in an invitation in every language, but not in a name that looks like a link", () => {
   const linkWith = (letter: string) => `https://example.org/invite#${letter.repeat(43)}`;
   for (const language of languages) {
-    const { text } = invitationMessage({ name: linkWith("x"), invitedBy: "ada", link: linkWith("a") }, language);
+    const { text } = invitationMessage(
+      { name: linkWith("x"), sender: { email: "ada@example.org" }, link: linkWith("a") },
+      language,
+    );
     expect(linkTokenIn(text)).toBe("a".repeat(43));
   }
 });

@@ -7,7 +7,7 @@ import type { Message, Purpose } from "./messages.ts";
 import { translateSentence } from "./translate-sentence.ts";
 
 /** A message without its recipient. */
-export type Wording = Pick<Message, "channel" | "subject" | "text" | "outboxText" | "purpose">;
+export type Wording = Pick<Message, "channel" | "subject" | "text" | "outboxText" | "purpose" | "author" | "button">;
 
 const listedNotificationsMax = 20;
 
@@ -22,22 +22,39 @@ export function languageOfRecipient(
   return [user.chosenLanguage, user.browserLanguage].find(isLanguage) ?? requested;
 }
 
-/** Returns the e-mail that invites a person. `name` is empty if the administrator did not enter one. */
-export function invitationMessage(
-  { name, invitedBy, link }: { readonly name: string; readonly invitedBy: string; readonly link: string },
-  language: Language,
-): Wording {
-  return email("Invitation", language, phrase("You have been invited to Holdfast"), [
+/** A paragraph that is a URL in the plain text, and a button in the HTML part. */
+interface ButtonParagraph {
+  readonly label: Phrase;
+  readonly url: string;
+}
+
+interface Invitation {
+  /** The invited person's name. It is empty if the administrator did not enter one. */
+  readonly name: string;
+  readonly sender: { readonly name?: string; readonly email: string };
+  readonly link: string;
+}
+
+/** Returns the e-mail that invites a person. Replies go to the administrator who sent it. */
+export function invitationMessage({ name, sender, link }: Invitation, language: Language): Wording {
+  const invitedBy = asOneLine(sender.name || sender.email);
+  const wording = email("Invitation", language, phrase("{invitedBy} has invited you to Holdfast", { invitedBy }), [
     name === "" ? phrase("Hello,") : phrase("Hello {name},", { name }),
     phrase(
       "{invitedBy} has created an account for you on Holdfast, where you can store and share files. Open this link to choose your password:",
       { invitedBy },
     ),
-    link,
+    { label: phrase("Accept the invitation"), url: link },
     phrase(
       "You can use the link once, and it expires in 7 days. If you were not expecting this invitation, you can ignore this e-mail.",
     ),
   ]);
+  return { ...wording, author: { name: authorNameOf(invitedBy), replyAddress: sender.email } };
+}
+
+/** Spam filters distrust a sender's name that contains a different address, so only its first part is used. */
+function authorNameOf(name: string): string {
+  return asOneLine(name.replace(/@.*/s, ""));
 }
 
 /** Returns the e-mail for a user who has forgotten their password. */
@@ -46,7 +63,7 @@ export function passwordLinkMessage(link: string, language: Language): Wording {
     phrase(
       "We received a request to reset the password of your Holdfast account. Open this link to choose a new password:",
     ),
-    link,
+    { label: phrase("Choose a new password"), url: link },
     phrase(
       "You can use the link once, and it expires in 1 hour. If you did not request it, you can ignore this e-mail. Your password has not been changed.",
     ),
@@ -64,7 +81,7 @@ export function accountDisabledMessage(provider: string, link: string, language:
       "If you still have an account at {provider}, open this link and sign in with it. Your account will then be enabled again:",
       { provider },
     ),
-    link,
+    { label: phrase("Sign in"), url: link },
     phrase(
       'Apps that have signed themselves out in the meantime need a new sign-in. In the Nextcloud desktop client, select "Log in".',
     ),
@@ -130,7 +147,19 @@ export function notificationMessage(
       ...(listed.length < notifications.length ? [phrase("You can see all your notifications at {url}", { url })] : []),
       phrase("To turn off these e-mails, go to {url} and click the bell icon at the top of the page.", { url }),
     ]);
-  return { ...compose(quotedLines), outboxText: compose(() => []).text };
+  const [only] = listed.length === 1 ? listed : [];
+  const button = {
+    label: translatePhrase(phrase("Open in Holdfast"), language),
+    url: only ? pageUrl + pathOf(only) : url,
+  };
+  return { ...compose(quotedLines), outboxText: compose(() => []).text, button, ...authorOf(notifications) };
+}
+
+/** Returns the person whom all notifications are about, if there is one. */
+function authorOf(notifications: readonly Notification[]): Pick<Wording, "author"> {
+  const names = new Set(notifications.map(({ actor, who }) => (actor === undefined ? "" : who)));
+  const [name = ""] = names;
+  return names.size === 1 && name !== "" ? { author: { name: authorNameOf(name) } } : {};
 }
 
 /** Marks every line of a comment as a quotation, so that it cannot pass for Holdfast's own text. */
@@ -163,8 +192,18 @@ export function email(
   purpose: Purpose,
   language: Language,
   subject: Phrase | string,
-  paragraphs: readonly (Phrase | string)[],
+  paragraphs: readonly (Phrase | ButtonParagraph | string)[],
 ): Wording {
-  const text = paragraphs.map((paragraph) => translatePhrase(paragraph, language)).join("\n\n");
-  return { purpose, channel: "email", subject: translatePhrase(subject, language), text: `${text}\n` };
+  const isButton = (paragraph: (typeof paragraphs)[number]) => typeof paragraph === "object" && "url" in paragraph;
+  const lines = paragraphs.map((paragraph) =>
+    isButton(paragraph) ? paragraph.url : translatePhrase(paragraph, language),
+  );
+  const button = paragraphs.find(isButton);
+  return {
+    purpose,
+    channel: "email",
+    subject: translatePhrase(subject, language),
+    text: `${lines.join("\n\n")}\n`,
+    ...(button && { button: { label: translatePhrase(button.label, language), url: button.url } }),
+  };
 }

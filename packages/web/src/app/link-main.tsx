@@ -4,6 +4,7 @@
  */
 import "../ui/base.css";
 import "../ui/tokens.css";
+import "../ui/typeface.css";
 import { must } from "@holdfast/base";
 import { createRootRoute, createRoute, createRouter, RouterProvider } from "@tanstack/react-router";
 import { StrictMode } from "react";

@@ -1,5 +1,6 @@
 import "../ui/base.css";
 import "../ui/tokens.css";
+import "../ui/typeface.css";
 import { handledElsewhere, must } from "@holdfast/base";
 import { RouterProvider } from "@tanstack/react-router";
 import { StrictMode } from "react";

@@ -69,7 +69,7 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
   const done = await execute("inviteUser", { email, name, isAdmin, quotaBytes, convertsGuest, ...secret });
   const { userId } = must(done.outcome, "an invitation has an outcome");
   const link = `${page}/invite#${token}`;
-  const message = invitationMessage({ name: name.trim(), invitedBy: caller.email, link }, language);
+  const message = invitationMessage({ name: name.trim(), sender: caller, link }, language);
   gateway.messages.send({ ...message, to: email, expiresAtMs }, accountClient(caller.userId));
   return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent };
 }
