@@ -19,8 +19,7 @@ describe.skipIf(mustSkipBrowser("admin layout"))("the Admin pages at 1366 × 800
   const region = (name: string) => page.getByRole("region", { name, exact: true });
 
   test("the checklist leads to inviting twenty people into a new group", async () => {
-    await region("Get started").getByRole("link", { name: "Invite people" }).click();
-    await page.getByRole("button", { name: "Invite" }).click();
+    await region("Get started").getByRole("button", { name: "Invite people" }).click();
     const lines = Array.from({ length: 20 }, (_, number) => `Person ${number} <p${number}@example.org>`);
     await page.getByLabel("E-mail addresses").fill([seedAccount.email, ...lines].join("\n"));
     await page.getByLabel("Group").fill("Staff");
@@ -80,7 +79,7 @@ describe.skipIf(mustSkipBrowser("admin layout"))("the Admin pages at 1366 × 800
       const repair =
         scene === "repairing" ? [region("Repair").getByRole("progressbar"), page.getByText(/min.* left$/)] : [];
       const screen = await boxOf(region("Overview page"));
-      for (const element of [chart, ...states, ...repair, page.getByRole("button", { name: "Simulate a failure…" })]) {
+      for (const element of [chart, ...states, ...repair, page.getByRole("button", { name: "Test a failure…" })]) {
         const { y, height } = await boxOf(element);
         expect(y + height).toBeLessThanOrEqual(screen.y + screen.height);
       }

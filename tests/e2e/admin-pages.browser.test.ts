@@ -183,7 +183,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
       .locator("[data-weakest='Pair of nodes']")
       .getByText(/^Without node-\d+ and node-\d+/)
       .waitFor();
-    await press("Simulate a failure…");
+    await press("Test a failure…");
     await page.getByRole("checkbox", { name: "node-1" }).check();
     await page.getByText("every chunk keeps a replica").waitFor();
     for (const node of await page.getByRole("checkbox").all()) await node.check();
@@ -219,7 +219,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
       };
       await small.getByRole("navigation", { name: "Breadcrumbs" }).getByRole("link").last().tap();
       await small.waitForURL("**/admin/machines/*");
-      await small.getByRole("button", { name: "Failure drill" }).tap();
+      await small.getByRole("button", { name: "Test a failure" }).tap();
       await fits("Actions");
       await goWithin(small, "/admin/machines?tab=masters");
       await small.getByText("had just started and found no leader").waitFor();

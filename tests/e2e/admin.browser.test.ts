@@ -89,7 +89,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
         await choose("node-4", "Remove…");
         await dialog()
           .getByRole("alert")
-          .getByText(/node-4 .*holds/)
+          .getByText(/node-4 can't be drained/)
           .waitFor();
         await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
         await page.keyboard.press("Escape");
@@ -137,9 +137,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       });
 
     test("a drill shows its remaining time, takes its node offline, and can be stopped immediately", async () => {
-      await page.getByRole("button", { name: "Simulate a failure…" }).click();
+      await page.getByRole("button", { name: "Test a failure…" }).click();
       await dialog().getByLabel("node-3").check();
-      await dialog().getByRole("button", { name: "Run as a drill…" }).click();
       await dialog().getByLabel("Slow disk").check();
       await dialog().getByLabel("Delay per operation").fill("50");
       await dialog().getByLabel("Network partition").check();
@@ -268,7 +267,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       await other.page.getByRole("region", { name: "Capacity" }).waitFor();
       await other.page.getByRole("progressbar").waitFor();
       expect(await axeFindings(other.page)).toEqual([]);
-      for (const action of ["Failure drill…", "Remove…", "Zone and rack…"]) {
+      for (const action of ["Test a failure…", "Remove…", "Zone and rack…"]) {
         await other.page.getByRole("button", { name: "Actions on node-3" }).click();
         await other.page.getByRole("menuitem", { name: action }).click();
         await other.page.getByText(action === "Zone and rack…" ? "across zones" : "Full repair possible").waitFor();
@@ -298,7 +297,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
         );
       await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
       await phone.page.getByRole("button", { name: "Actions on node-3" }).tap();
-      await phone.page.getByRole("menuitem", { name: "Failure drill…" }).tap();
+      await phone.page.getByRole("menuitem", { name: "Test a failure…" }).tap();
       await phone.page.getByText("Full repair possible").waitFor();
       await expect.poll(() => Promise.all([overflow(), clipped()])).toEqual([0, []]);
       const box = await phone.page.getByRole("button", { name: "Start drill" }).boundingBox();

@@ -65,16 +65,13 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     expect(await cluster.isRunning("node-5")).toBe(true);
   });
 
-  test("an old node is drained with its progress shown, and removed; the file is intact", async () => {
-    await choose("node-2", "Drain…");
-    await dialog().getByRole("button", { name: "Drain node-2" }).click();
-    const task = page.locator("[data-task='node-2']");
-    await task.getByText("Drained. You can now remove this node.").waitFor({ timeout: 180_000 });
-    await task.getByRole("button", { name: "Remove node-2…" }).click();
+  test("an old node is drained, removed and stopped by one action; the file is intact", async () => {
+    await choose("node-2", "Remove…");
     await dialog().getByText("Full repair possible").waitFor();
     await dialog().getByLabel("Type node-2 to confirm").fill("node-2");
     await dialog().getByRole("button", { name: "Remove permanently" }).click();
-    await page.locator("[data-node='node-2']").waitFor({ state: "detached" });
+    await page.locator("[data-node='node-2']").waitFor({ state: "detached", timeout: 180_000 });
+    await expect.poll(() => cluster.isRunning("node-2"), { timeout: 20_000 }).toBe(false);
     await expectFileIntact();
     const nodes = await nodesNow();
     expect(nodes.map(({ name }) => name).sort()).toEqual(["node-1", "node-3", "node-4", "node-5"]);
@@ -91,7 +88,6 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     await page.locator("[data-node='node-1']").waitFor();
     await page.locator("[data-node='node-1.old']").waitFor({ state: "detached", timeout: 180_000 });
     expect(await idOf("node-1")).not.toBe(oldId);
-    await page.getByRole("button", { name: "Stop the removed node in the folder node-1" }).click();
     await expect.poll(() => cluster.isRunning("node-1"), { timeout: 20_000 }).toBe(false);
     expect(await cluster.isRunning("node-6")).toBe(true);
     await expectFileIntact();
@@ -112,7 +108,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
   });
 
   test("a drill takes a node offline, is labelled in the timeline, and ends immediately when stopped", async () => {
-    await choose("node-3", "Failure drill…");
+    await choose("node-3", "Test a failure…");
     await dialog().getByRole("button", { name: "Start drill" }).click();
     await page.getByTestId("countdown").waitFor();
     const row = page.locator("[data-node='node-3']");

@@ -80,9 +80,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the Ad
     await page.getByText("node-4 was started").waitFor();
     shown.freeDisks();
     await page.locator("[data-node='node-4.old']").waitFor({ state: "detached" });
-    await page.getByRole("button", { name: "Stop the removed node" }).click();
-    await page.getByRole("button", { name: "Stop the removed node" }).waitFor({ state: "detached" });
-    expect([await stateOf("node-4"), await stateOf("node-5")]).toEqual(["stopped", "running"]);
+    expect(await stateOf("node-5")).toBe("running");
   });
 
   // CI covers this refusal in admin-fleet.io.test.ts, and the display of refusals in admin-pages.browser.test.ts.

@@ -6,7 +6,7 @@ import {
   decideDrain,
   decideFail,
   decideMaintenance,
-  decideRemove,
+  decideRemoveOrSchedule,
 } from "./cluster/nodes/decide-intents.ts";
 import { decideIssueJoinToken, decideRevokeJoinToken } from "./cluster/nodes/decide-join-tokens.ts";
 import { decideHousekeeping, decideLabel, decideReplication } from "./cluster/nodes/decide-settings.ts";
@@ -37,7 +37,7 @@ export function decideFleet(tables: TableReader, command: FleetCommand, context:
     case "failNode":
       return decideFail(tables, request.value);
     case "removeNode":
-      return decideRemove(tables, request.value);
+      return decideRemoveOrSchedule(tables, request.value);
     case "labelNode":
       return decideLabel(tables, request.value);
     case "setReplication":

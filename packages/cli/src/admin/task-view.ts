@@ -16,14 +16,16 @@ export function taskDocument(task: NodeTask): Record<string, unknown> {
     reason: task.reason,
     isSafeToRemove: task.isSafeToRemove,
     replacedByNodeId: task.replacedByNodeId === 0 ? undefined : task.replacedByNodeId,
+    isRemovalScheduled: task.isRemovalScheduled || undefined,
   };
 }
 
 /** Describes a node's task in one line. */
 export function taskSentence(task: NodeTask): string {
   const why = task.reason === "" ? "" : ` (${task.reason})`;
-  const end = task.replacedByNodeId === 0 ? "safe to switch off permanently" : "will be removed shortly";
-  const safe = task.isSafeToRemove ? `; ${end}` : "";
+  const isLeaving = task.replacedByNodeId !== 0 || task.isRemovalScheduled;
+  const end = isLeaving ? "will be removed shortly" : "safe to switch off permanently";
+  const safe = task.isSafeToRemove ? `; ${end}` : task.isRemovalScheduled ? "; will be removed afterwards" : "";
   const blocked = task.blockedReasons.length === 0 ? "" : `; blocked: ${task.blockedReasons.join(" ")}`;
   if (task.kind !== "drain") {
     const until = task.endsAtMs === 0n ? "" : ` until ${formatTime(task.endsAtMs)}`;

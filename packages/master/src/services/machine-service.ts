@@ -1,7 +1,14 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, must, ok, safeInteger, taskActors } from "@holdfast/base";
 import { compareRecords, type LogPosition } from "@holdfast/domain/accounts";
-import { decideInvitation, decideNodesStopped, decideReport, findMachineBySecret } from "@holdfast/domain/cluster";
+import {
+  decideInvitation,
+  decideNodesStopped,
+  decideReport,
+  findMachineBySecret,
+  nodeIntent,
+  nodeWithUuid,
+} from "@holdfast/domain/cluster";
 import { clusterEpoch, type DecideResult } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
@@ -155,6 +162,9 @@ async function answerReport(
     answer.backupKey = orderBackupKey(tables, row, report.backupKey, machines);
   if (!answer.isRemoved) {
     answer.isUnreached = hasUnreachedNode(tables, options.observer, row.nodeIds);
+    answer.removedNodeUuids = report.nodeUuids.filter(
+      (nodeUuid) => nodeWithUuid(tables, nodeUuid)?.intent === nodeIntent.removed,
+    );
     answer.mayRest = mayRest(options, row.machineId);
     answer.connectionWarning = warnAboutConnections(tables, options.observer, row);
   }

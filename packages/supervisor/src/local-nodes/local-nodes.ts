@@ -55,6 +55,11 @@ export class LocalNodes {
     for (const name of this.#known) if (!this.#stopped.has(name)) await this.#run(name);
   }
 
+  /** The names of the nodes that have not been stopped on request. Their processes may have ended. */
+  get startedNames(): readonly string[] {
+    return [...this.#processes.keys()];
+  }
+
   /** Returns all nodes, including stopped ones, in numeric order of their names. */
   list(): readonly LocalNode[] {
     return [...this.#known].sort(byNumber).map((name) => {

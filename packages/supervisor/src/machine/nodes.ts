@@ -3,7 +3,7 @@ import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { dataFolderNames } from "@holdfast/base";
 import type { CertificateAuthority } from "@holdfast/trust";
-import { createJoinFiles, nodeNameOf, readNodeId } from "../join-files.ts";
+import { createJoinFiles, nodeNameOf, readJoinedNode, readNodeId } from "../join-files.ts";
 import { openLocalNodesFile } from "../local-nodes/local-nodes-file.ts";
 import { listenForGateway } from "../local-nodes/local-nodes-listener.ts";
 import { LocalNodes } from "../local-nodes/local-nodes.ts";
@@ -64,4 +64,28 @@ export async function serveLocalNodes(
   const nodeIdOf = (name: string): Promise<number> => readNodeId(dataPath, name);
   const listener = await listenForGateway(supervisorAddress, { nodes, secret, nodeIdOf, authority, clusterId });
   return () => listener.close();
+}
+
+/**
+ * Stops the local nodes that have been removed from the cluster. Only the first machine does this, because nothing can
+ * start a stopped node on another machine, and its administrator may empty the node's folder to let it join again.
+ */
+export async function stopRemovedNodes(
+  nodeUuids: readonly string[],
+  parts: {
+    readonly dataPath: string;
+    readonly nodes: LocalNodes;
+    readonly roles: Roles;
+    readonly report: (line: string) => void;
+  },
+): Promise<void> {
+  const { dataPath, nodes, roles, report } = parts;
+  if (!roles.state.isFirst) return;
+  for (const name of nodes.startedNames) {
+    if (!nodeUuids.includes((await readJoinedNode(dataPath, name))?.nodeUuid ?? "")) continue;
+    await nodes.stop(name);
+    report(
+      `The node in ${path.join(dataPath, name)} was removed from the cluster and stopped. You can delete that folder.`,
+    );
+  }
 }

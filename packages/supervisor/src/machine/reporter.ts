@@ -44,6 +44,8 @@ export interface ReporterOptions {
   readonly describe: () => Promise<MachineReport>;
   /** See `listRunningNodes`. It is undefined if nobody needs to know whether this machine is ready. */
   readonly runningNodes: (() => Promise<readonly (string | undefined)[]>) | undefined;
+  /** Receives the UUIDs of this machine's nodes that have been removed from the cluster. */
+  readonly onNodesRemoved: (nodeUuids: readonly string[]) => Promise<void>;
   readonly onDiagnosticsRequest: (request: DiagnosticsRequest, signal: AbortSignal) => void;
   readonly report: (line: string) => void;
 }
@@ -164,6 +166,7 @@ export class Reporter {
     if (isRemoved) return this.dismissed.resolve(removedMessage);
     if (masterIds.some((id) => !state.masterIds.includes(id))) this.#options.report(`${name} now runs a master.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} now runs a gateway.`);
+    if (answer.removedNodeUuids.length > 0) await this.#options.onNodesRemoved(answer.removedNodeUuids);
     this.#announceRollback(answer);
     this.#noteConnections(answer);
     // The copy of the backup key is stored before the machine reports ready, because the next machine may then be lost.

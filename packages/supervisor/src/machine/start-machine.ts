@@ -27,7 +27,7 @@ import { answerDiagnostics } from "./diagnostics.ts";
 import { gatewayUrls } from "./gateway-urls.ts";
 import { tokenOf } from "./join.ts";
 import { readKnownAddresses, readMachineState, readmitAdvice, withPreset, type MachineState } from "./machine-file.ts";
-import { openNodes, serveLocalNodes } from "./nodes.ts";
+import { openNodes, serveLocalNodes, stopRemovedNodes } from "./nodes.ts";
 import { PendingMoves } from "./pending-moves.ts";
 import { refuseCopy } from "./refuse-copy.ts";
 import { Reporter, type ReporterOptions } from "./reporter.ts";
@@ -192,7 +192,8 @@ async function followLeader(
   const wantsGateway = settings.gateway === "yes";
   const onDiagnosticsRequest = answerDiagnostics(settings, { dataPath, link, report });
   const runningNodes = settings.healthPort === 0 ? undefined : () => listRunningNodes(deps);
-  const parts = { ...deps, files, link, moves, archiver, backups, onDiagnosticsRequest };
+  const onNodesRemoved = (nodeUuids: readonly string[]) => stopRemovedNodes(nodeUuids, deps);
+  const parts = { ...deps, files, link, moves, archiver, backups, onDiagnosticsRequest, onNodesRemoved };
   const reporter = new Reporter({ ...parts, tokenSecret, describe, wantsGateway, runningNodes });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());

@@ -122,11 +122,22 @@ describe("commands that ask for confirmation", () => {
   });
 
   test("a command that the cluster would refuse fails before the question", async () => {
-    const [name] = await storeFile();
+    const [name, other] = await storeFile();
+    await run(adminNodeDrain, `${other} --yes`);
+    commands.splice(0);
     const { code, refusal, questions } = await run(adminNodeRm, `${name} --yes`, { answer: "y" });
     expect([code, questions]).toEqual([exitCodes.conflict, []]);
-    expect(refusal).toContain(`${name} still holds replicas of 1 chunk`);
+    expect(refusal).toContain(`${name} can't be drained`);
     expect(commands).toEqual([]);
+  });
+
+  test("node rm drains the node, and returns only when it has been removed", async () => {
+    const [name] = await storeFile();
+    await run(adminRepair, "resume");
+    expect((await run(adminNodeRm, `${name} --yes`)).code).toBe(exitCodes.ok);
+    const { confirmed } = (await run(adminChunk, "1")).documents[0] as { readonly confirmed: readonly string[] };
+    expect(confirmed.filter((each) => each !== name)).toHaveLength(3);
+    expect((await run(adminNodeDrain, `${name} --yes`)).code).toBe(exitCodes.notFound);
   });
 
   test("after a lost response the command is repeated with the same id, so that it is executed once", async () => {
@@ -275,7 +286,7 @@ describe("other node commands", () => {
     const wordsOf = async (words: string) => (await run(adminWhatIf, words)).lines.join("\n");
     expect(await wordsOf(`--nodes ${placed.join(",")}`)).toContain("/kept.bin");
     expect(await wordsOf("--nodes node-1,2")).toContain("Without node-1 and node-2: every chunk keeps a replica");
-    expect(await wordsOf(`remove ${placed[0]}`)).toContain("The cluster would refuse this action: ");
+    expect(await wordsOf(`remove ${placed[0]}`)).toContain("10 kB would be copied");
     expect((await run(adminWeakest, "")).lines.join("\n")).toMatch(
       /^pair +node-\d and node-\d: all files would remain/m,
     );
@@ -283,6 +294,8 @@ describe("other node commands", () => {
     expect(commands).toEqual([]);
     for (const name of placed) await run(adminNodeSet, `${name} --zone cellar`);
     expect(await wordsOf("--zone cellar")).toContain("/kept.bin");
+    await run(adminNodeDrain, `${placed[1]} --yes`);
+    expect(await wordsOf(`remove ${placed[0]}`)).toContain("The cluster would refuse this action: ");
   });
 
   test("local nodes are started and stopped; stopping shows the predicted effect", async () => {

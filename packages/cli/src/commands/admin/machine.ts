@@ -72,11 +72,11 @@ export const adminMachineSet = defineCommand({
 
 export const adminMachineRm = defineCommand({
   name: "admin machine rm",
-  summary: "remove a machine permanently",
+  summary: "move all replicas off a machine, and remove it permanently",
   arguments: machineArgument,
   options: {
     force: {
-      help: "remove the machine even if its nodes are not drained; a machine that holds the last replica of a file is never removed",
+      help: "remove the machine without draining it first; a machine that holds the last replica of a file is never removed",
     },
     timeout: timeoutOption,
     yes: yesOption,
@@ -89,7 +89,8 @@ export const adminMachineRm = defineCommand({
       if (!context.terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to confirm.");
       await confirm(context.terminal, `Permanently remove ${name} from the cluster?`);
     }
-    await sendCommand(session, { case: "removeMachine", value: { machineId, isForced: given.force } }, context);
+    const value = { machineId, isForced: given.force, drainsFirst: true };
+    await sendCommand(session, { case: "removeMachine", value }, context);
     await untilDone(session, given.timeout, context, (machines) =>
       machines.every((machine) => machine.machineId !== machineId),
     );

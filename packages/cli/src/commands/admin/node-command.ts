@@ -13,7 +13,7 @@ const forceOption = { help: "continue even if some files would have no readable 
 
 export const adminNodeDrain = defineCommand({
   name: "admin node drain",
-  summary: "move all replicas off a node before you remove it",
+  summary: "move all replicas off a node, but keep it in the cluster",
   arguments: { node: nodeArgument },
   options: {
     reason: reasonOption,
@@ -78,14 +78,23 @@ export const adminNodeFail = defineCommand({
 
 export const adminNodeRm = defineCommand({
   name: "admin node rm",
-  summary: "permanently remove a node after draining it",
+  summary: "move all replicas off a node, and remove it permanently",
   arguments: { node: nodeArgument },
-  options: { force: { help: "remove the node even if it is not drained" }, yes: yesOption },
+  options: {
+    force: { help: "remove the node without draining it first" },
+    timeout: { value: duration, default: "1h", help: "the maximum time to wait for the drain" },
+    yes: yesOption,
+  },
   examples: ["holdfast admin node rm node-2"],
-  async run({ force: isForced, ...given }, context) {
-    const commandFor = (nodeId: number): AdminCommand => ({ case: "removeNode", value: { nodeId, isForced } });
-    const { name } = await changeNode(given, { describe: (node) => `permanently remove ${node}`, commandFor }, context);
-    context.output.line(`${name} was removed from the cluster. Its data folder cannot rejoin.`);
+  async run({ force: isForced, timeout: timeoutMs, ...given }, context) {
+    const commandFor = (nodeId: number): AdminCommand => ({
+      case: "removeNode",
+      value: { nodeId, isForced, drainsFirst: true },
+    });
+    const describe = (name: string): string => `permanently remove ${name}`;
+    const { session, ...node } = await changeNode(given, { describe, commandFor }, context);
+    await waitForDrain(session, node, { context, timeoutMs, isRemoval: true });
+    context.output.line(`${node.name} was removed from the cluster. Its data folder cannot rejoin.`);
   },
 });
 

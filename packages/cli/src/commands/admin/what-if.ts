@@ -77,7 +77,7 @@ function commandOf(
   const { nodeId } = findNode(status, subject);
   if (action === "drain") return { case: "drainNode", value: { nodeId } };
   if (action === "fail") return { case: "failNode", value: { nodeId } };
-  if (action === "remove") return { case: "removeNode", value: { nodeId } };
+  if (action === "remove") return { case: "removeNode", value: { nodeId, drainsFirst: true } };
   if (action === "replace") return replacementCommand(nodeId);
   return { case: "startMaintenance", value: { nodeId, durationMs: BigInt(durationMs) } };
 }

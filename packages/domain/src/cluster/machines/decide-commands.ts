@@ -1,20 +1,22 @@
 import { listWords, ok, type Result } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
-import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideRemove, lastReplicasAdvice } from "../nodes/decide-intents.ts";
+import { decideRemove, decideScheduleRemoval, lastReplicasAdvice } from "../nodes/decide-intents.ts";
+import { isSuperfluous } from "../nodes/decide-replacement.ts";
 import { countLosses } from "../nodes/losses.ts";
 import { standingsIn } from "../nodes/standing.ts";
-import { nodeTable } from "../nodes/tables.ts";
+import { intentDetailsTable, nodeTable, removalScope, type NodeRow } from "../nodes/tables.ts";
 import {
   findAnyMachine,
   findMachine,
   foundingMasterIdMax,
   listMachines,
   machineChanged,
+  remainingNodesOf,
   type MachineRow,
 } from "./state.ts";
 
@@ -30,14 +32,39 @@ export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"set
   return changes.length === 0 ? unchanged : decided(machineChanged(after, listWords(changes)));
 }
 
-/** Removes a machine and its nodes permanently. Errors: `notFound`, `precondition`. */
+/**
+ * Removes a machine and its nodes permanently. If the nodes are still needed and the request has `drainsFirst`, it
+ * schedules the removal instead. Errors: `notFound`, `precondition`.
+ */
 export function decideRemoveMachine(
   tables: TableReader,
-  { machineId, isForced }: AdminCommandOf<"removeMachine">,
+  { machineId, isForced, drainsFirst = false }: AdminCommandOf<"removeMachine">,
 ): DecideResult {
   const changed = withRoles(tables, { machineId, master: false, gateway: false });
   if (!changed.ok) return changed;
   const row = changed.value.after;
+  const removal = removeImmediately(tables, row, isForced);
+  if (removal.ok || !drainsFirst || isForced) return removal;
+  return decideScheduleRemoval(tables, remainingNodesOf(tables, row), { isWithMachine: true });
+}
+
+/**
+ * Removes a machine whose removal is scheduled and whose nodes are no longer needed. It removes only one machine at a
+ * time, because each removal changes which machines the roles depend on.
+ */
+export function decideRetireMachine(tables: TableReader): Decision {
+  const isReady = (node: NodeRow): boolean =>
+    tables.get(intentDetailsTable, [node.nodeId])?.removalScope === removalScope.machine && isSuperfluous(tables, node);
+  for (const row of listMachines(tables)) {
+    const nodes = remainingNodesOf(tables, row);
+    if (nodes.length === 0 || !nodes.every(isReady)) continue;
+    const removal = decideRemoveMachine(tables, { machineId: row.machineId, isForced: false });
+    if (removal.ok) return removal.value;
+  }
+  return { events: [], outcome: {} };
+}
+
+function removeImmediately(tables: TableReader, row: MachineRow, isForced: boolean): DecideResult {
   const { counts } = standingsIn(tables);
   const isLeft = (nodeId: number): boolean => counts(nodeId) && !row.nodeIds.includes(nodeId);
   const events: DomainEvent[] = [];

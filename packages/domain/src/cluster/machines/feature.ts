@@ -1,7 +1,8 @@
-import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { aboutCluster, defineController, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { noteId } from "../../kernel/state.ts";
 import { userName } from "../../kernel/users.ts";
 import { revokeUnlockSecret } from "../encryption/state.ts";
+import { decideRetireMachine } from "./decide-commands.ts";
 import { backupKeyTable, findAnyMachine, listAllMachines, machinesTable } from "./state.ts";
 
 /**
@@ -51,4 +52,5 @@ export const machinesFeature = [
     },
     timeline: ({ machineId }) => ({ kind: "change", machineId }),
   }),
+  defineController("machine-removal", { interval: 1000, dueAtMs: "never", decide: decideRetireMachine }),
 ];

@@ -1,6 +1,7 @@
-import { counted, dayMs, listFewWords, machinesMinOf, parityCountOf } from "@holdfast/base";
+import { counted, dayMs, listFewWords, machinesMinOf, ok, parityCountOf } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterClassOf, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -10,7 +11,7 @@ import { machinesIn } from "./placement-nodes.ts";
 import { chunksText, findNode, flawOfText, namesOf } from "./refusals.ts";
 import { replacementTable } from "./replacements.ts";
 import { isExcused, replicasAreReliable, replicasCount, replicasStay, standingsIn } from "./standing.ts";
-import { listNodes, nodeIntent, intentDetailsTable, nodeTable, type NodeRow } from "./tables.ts";
+import { listNodes, nodeIntent, intentDetailsTable, nodeTable, removalScope, type NodeRow } from "./tables.ts";
 
 const maintenanceMsMax = dayMs;
 
@@ -28,30 +29,34 @@ export function decideDrain(tables: TableReader, request: AdminCommandOf<"drainN
       `${row.name} is marked as failed, so its replicas are already being replaced. Remove the node, or return it to service before you drain it.`,
     );
   }
-  const replication = replicationOf(tables);
-  const others = listNodes(tables).filter((other) => other.nodeId !== row.nodeId && replicasAreReliable(other));
-  if (others.length < replication) {
-    const available =
-      others.length === 0
-        ? "no other node is online and active"
-        : `only ${others.length} other ${others.length === 1 ? "node is" : "nodes are"} online and active (${others.map(({ name }) => name).join(", ")})`;
-    return refuse(
-      "precondition",
-      `${row.name} can't be drained: every chunk requires ${counted(replication, "replica")}, but ${available}. ` +
-        "Add a node, return one to service, or lower the number of replicas first.",
-    );
-  }
-  const shortage = explainTooFewMachines(tables, row);
+  const shortage = explainTooFewNodes(tables, row, [row.nodeId]);
   if (shortage !== undefined) return refuse("precondition", shortage);
-  const copiesTotal = countHeldReplicas(tables, row.nodeId);
-  return decided({ kind: "nodeDraining", nodeId: row.nodeId, reason: request.reason, copiesTotal });
+  return decided(nodeDraining(tables, row, request.reason));
+}
+
+function nodeDraining(tables: TableReader, { nodeId }: NodeRow, reason: string): DomainEvent {
+  return { kind: "nodeDraining", nodeId, reason, copiesTotal: countHeldReplicas(tables, nodeId) };
+}
+
+/** Explains why the nodes that are not in `leavingIds` cannot take over a node's data. Returns undefined if they can. */
+function explainTooFewNodes(tables: TableReader, row: NodeRow, leavingIds: readonly number[]): string | undefined {
+  const replication = replicationOf(tables);
+  const remaining = listNodes(tables).filter(({ nodeId }) => !leavingIds.includes(nodeId));
+  const others = remaining.filter(replicasAreReliable);
+  if (others.length >= replication) return explainTooFewMachines(tables, row, remaining);
+  const available =
+    others.length === 0
+      ? "no other node is online and active"
+      : `only ${others.length} other ${others.length === 1 ? "node is" : "nodes are"} online and active (${others.map(({ name }) => name).join(", ")})`;
+  return (
+    `${row.name} can't be drained: every chunk requires ${counted(replication, "replica")}, but ${available}. ` +
+    "Add a node, return one to service, or lower the number of replicas first."
+  );
 }
 
 /** Returns a refusal if the cluster's class, or the class of a folder on the node, could not be kept without the node. */
-function explainTooFewMachines(tables: TableReader, row: NodeRow): string | undefined {
-  const others = listNodes(tables).filter(
-    (other) => other.nodeId !== row.nodeId && (replicasStay(other) || isExcused(other)),
-  );
+function explainTooFewMachines(tables: TableReader, row: NodeRow, remaining: readonly NodeRow[]): string | undefined {
+  const others = remaining.filter((other) => replicasStay(other) || isExcused(other));
   const machineOf = machinesIn(tables);
   const machineCount = new Set(others.map(({ nodeId }) => machineOf(nodeId))).size;
   const ofFolders = copySetsOfNode(tables, row.nodeId).flatMap((set) => (set.heldCount > 0 && set.storageClass) || []);
@@ -66,7 +71,7 @@ function explainTooFewMachines(tables: TableReader, row: NodeRow): string | unde
   );
 }
 
-/** Makes a node active again. Errors: `notFound`, `precondition` (removed or replaced). */
+/** Makes a node active again, which cancels its removal. Errors: `notFound`, `precondition` (removed or replaced). */
 export function decideActivate(tables: TableReader, request: AdminCommandOf<"activateNode">): DecideResult {
   const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
@@ -79,7 +84,21 @@ export function decideActivate(tables: TableReader, request: AdminCommandOf<"act
       `${name} was replaced by ${namesOf(tables, [replacement.byNodeId])} and can't return to service.`,
     );
   }
-  return decided({ kind: "nodeActivated", nodeId, reason: activationReason(intent) });
+  const events = leavingTogether(tables, found.value).map((row) => ({
+    kind: "nodeActivated" as const,
+    nodeId: row.nodeId,
+    reason: activationReason(row.intent),
+  }));
+  return ok({ events, outcome: {} });
+}
+
+/** Returns a node and, if its machine is being removed, the other nodes that are being removed with it. */
+function leavingTogether(tables: TableReader, row: NodeRow): readonly NodeRow[] {
+  const isWithMachine = ({ nodeId }: NodeRow): boolean =>
+    tables.get(intentDetailsTable, [nodeId])?.removalScope === removalScope.machine;
+  if (!isWithMachine(row)) return [row];
+  const machineOf = machinesIn(tables);
+  return listNodes(tables).filter((other) => isWithMachine(other) && machineOf(other.nodeId) === machineOf(row.nodeId));
 }
 
 function activationReason(formerIntent: NodeRow["intent"]): "maintenance-over" | "readmitted" | "cancelled" {
@@ -175,6 +194,43 @@ export function decideRemove(
     );
   }
   return decided({ kind: "nodeRemoved", nodeId: row.nodeId, copiesLeft: losses.replicasCount });
+}
+
+/**
+ * Removes a node immediately if that is possible. Otherwise, if the request has `drainsFirst`, it schedules the removal.
+ */
+export function decideRemoveOrSchedule(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
+  const removal = decideRemove(tables, request);
+  if (removal.ok || request.drainsFirst !== true || request.isForced) return removal;
+  const found = findNode(tables, request.nodeId);
+  return found.ok ? decideScheduleRemoval(tables, [found.value], { isWithMachine: false }) : found;
+}
+
+/**
+ * Drains nodes, and marks them for removal. A failed node is not drained, because repair replaces its replicas. Refuses
+ * with `precondition` if the removal could not finish without an administrator's help.
+ */
+export function decideScheduleRemoval(
+  tables: TableReader,
+  rows: readonly NodeRow[],
+  { isWithMachine }: { readonly isWithMachine: boolean },
+): DecideResult {
+  const leavingIds = rows.map(({ nodeId }) => nodeId);
+  const { counts } = standingsIn(tables);
+  const events: DomainEvent[] = [];
+  for (const row of rows) {
+    const { nodeId, intent, name } = row;
+    const last = countLosses(tables, nodeId, counts);
+    if (last.lastReplicasCount > 0 && !replicasCount(row))
+      return refuse("precondition", `${explainLast(tables, row, last)} ${lastReplicasAdvice(name, true)}`);
+    const obstacle = explainUnavailableDisks(row) ?? explainTooFewNodes(tables, row, leavingIds);
+    if (obstacle !== undefined) return refuse("precondition", obstacle);
+    if (intent === nodeIntent.active || intent === nodeIntent.maintenance) events.push(nodeDraining(tables, row, ""));
+    const scope = isWithMachine ? removalScope.machine : removalScope.node;
+    if (tables.get(intentDetailsTable, [nodeId])?.removalScope !== scope)
+      events.push({ kind: "nodeRemovalScheduled", nodeId, isWithMachine });
+  }
+  return ok({ events, outcome: {} });
 }
 
 /** Returns advice for a node or machine that cannot be removed because it has the last replicas of some chunks. */

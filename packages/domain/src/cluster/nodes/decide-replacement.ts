@@ -18,6 +18,8 @@ import {
   nodeNameLengthMax,
   nodeTable,
   type NodeRow,
+  intentDetailsTable,
+  removalScope,
 } from "./tables.ts";
 
 /** The name and labels of a new node. A replacement node inherits them from the old node. */
@@ -90,18 +92,22 @@ function nodeReplaced(tables: TableReader, { nodeId, name }: NodeRow, byNodeId: 
 }
 
 /**
- * Removes replaced nodes that are no longer needed. A node that is up is removed once it has been drained. A node that
- * is down is removed once all its chunks have enough replicas elsewhere.
+ * Removes the nodes that were replaced or marked for removal, and are no longer needed. A node that is up is removed once
+ * it has been drained. A node that is down is removed once all its chunks have enough replicas elsewhere.
  */
 export function decideRetire(tables: TableReader): Decision {
+  const isLeaving = ({ nodeId }: NodeRow): boolean =>
+    tables.get(replacementTable, [nodeId]) !== undefined ||
+    tables.get(intentDetailsTable, [nodeId])?.removalScope === removalScope.node;
   const events = listNodes(tables)
-    .filter((row) => row.intent !== nodeIntent.active && tables.get(replacementTable, [row.nodeId]) !== undefined)
+    .filter((row) => row.intent !== nodeIntent.active && isLeaving(row))
     .filter((row) => isSuperfluous(tables, row))
     .map(({ nodeId }) => ({ kind: "nodeRemoved" as const, nodeId, copiesLeft: countHeldReplicas(tables, nodeId) }));
   return { events, outcome: {} };
 }
 
-function isSuperfluous(tables: TableReader, row: NodeRow): boolean {
+/** Whether a node that is leaving can be removed without any chunk losing protection. */
+export function isSuperfluous(tables: TableReader, row: NodeRow): boolean {
   if (!row.isDown && row.intent !== nodeIntent.failed && row.intent !== nodeIntent.drained) return false;
   if (replicasCount(row) && row.unavailableDisks !== undefined) return false;
   // A drained node is checked too, because an upload may commit chunks that it wrote there before the drain.

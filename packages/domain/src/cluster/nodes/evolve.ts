@@ -12,6 +12,7 @@ import {
   nodeByUuidTable,
   nodeIntent,
   nodeTable,
+  removalScope,
   type IntentDetailsRow,
   type NodeIntent,
   type NodeRow,
@@ -37,6 +38,13 @@ export function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, conte
   if (intent === nodeIntent.failed) return;
   const details = detailsOf(context, { reason: `replaced by ${name}`, copiesTotal });
   changeIntent(tables, nodeId, { intent: nodeIntent.draining, details });
+}
+
+/** Marks a node for removal. The mark is part of the node's intent, so returning it to service cancels the removal. */
+export function onRemovalScheduled(tables: Tables, { nodeId, isWithMachine }: EventOf<"nodeRemovalScheduled">): void {
+  const details = tables.get(intentDetailsTable, [nodeId]);
+  const scope = isWithMachine ? removalScope.machine : removalScope.node;
+  if (details !== undefined) tables.set(intentDetailsTable, [nodeId], { ...details, removalScope: scope });
 }
 
 /** Stores a new node, and marks its join token as used. */

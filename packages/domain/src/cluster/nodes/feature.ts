@@ -6,7 +6,16 @@ import type { TableReader } from "../../store/tables.ts";
 import { decideFleetExpiry, fleetExpiryDueAtMs } from "./decide-expiry.ts";
 import { decideRetire } from "./decide-replacement.ts";
 import { addDrill, drillTable, endDrill } from "./drills.ts";
-import { changeIntent, changeNode, detailsOf, nodeOf, onJoined, onReplaced, onReplicationChanged } from "./evolve.ts";
+import {
+  changeIntent,
+  changeNode,
+  detailsOf,
+  nodeOf,
+  onJoined,
+  onRemovalScheduled,
+  onReplaced,
+  onReplicationChanged,
+} from "./evolve.ts";
 import { noteFlap } from "./flapping.ts";
 import { addJoinToken, endJoinToken, joinTokenState, joinTokenTable } from "./join-tokens.ts";
 import { replicasText } from "./refusals.ts";
@@ -110,6 +119,13 @@ export const nodesFeature = [
       changeIntent(tables, nodeId, { intent: nodeIntent.drained, details: tables.get(intentDetailsTable, [nodeId]) }),
     describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} is drained`,
   }),
+  defineEvent("nodeRemovalScheduled", {
+    ...aboutNode,
+    since: "second",
+    evolve: onRemovalScheduled,
+    describe: ({ nodeId, isWithMachine }, tables) =>
+      `Node ${nodeName(tables, nodeId)}${isWithMachine ? " and its machine" : ""} will be removed when its data is stored elsewhere`,
+  }),
   defineEvent("nodeActivated", {
     ...aboutNode,
     evolve: (tables, { nodeId }) => changeIntent(tables, nodeId, { intent: nodeIntent.active, details: undefined }),
@@ -130,8 +146,13 @@ export const nodesFeature = [
   }),
   defineEvent("nodeFailed", {
     ...aboutNode,
-    evolve: (tables, { nodeId, reason }, context) =>
-      changeIntent(tables, nodeId, { intent: nodeIntent.failed, details: detailsOf(context, { reason }) }),
+    evolve: (tables, { nodeId, reason }, context) => {
+      const { removalScope } = tables.get(intentDetailsTable, [nodeId]) ?? {};
+      changeIntent(tables, nodeId, {
+        intent: nodeIntent.failed,
+        details: detailsOf(context, { reason, removalScope }),
+      });
+    },
     describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} was marked as failed${because(event.reason)}`,
     timeline: ({ nodeId }) => ({
       kind: "failure",
@@ -237,7 +258,7 @@ export const nodesFeature = [
     changes: "none",
   }),
 
-  // Removes replaced nodes once nothing depends on them.
+  // Removes replaced nodes, and nodes whose removal is scheduled, once nothing depends on them.
   defineController("replacement", { interval: 1000, dueAtMs: "never", decide: decideRetire }),
   defineController("fleet-expiry", {
     interval: 500,

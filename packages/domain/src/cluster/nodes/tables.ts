@@ -123,12 +123,24 @@ export interface IntentDetailsRow {
   /** For a drain, the number of replicas that the node had when the drain began. */
   readonly copiesTotal: number;
   readonly actor: string;
+  /** What is removed as soon as no data depends on the node (see `removalScope`). Undefined if the node stays. */
+  readonly removalScope?: number | undefined;
 }
+
+/** An administrator can remove a single node, or a machine with all its nodes. */
+export const removalScope = { node: 1, machine: 2 } as const;
 
 /** Intent details by node id. Active nodes have no row. */
 export const intentDetailsTable = defineTable({
   name: "nodeOrder",
   tag: 0x33,
   keyParts: [uint32Part],
-  value: record<IntentDetailsRow>({ reason: text, sinceMs: uint, endsAtMs: uint, copiesTotal: uint, actor: text }),
+  value: record<IntentDetailsRow>({
+    reason: text,
+    sinceMs: uint,
+    endsAtMs: uint,
+    copiesTotal: uint,
+    actor: text,
+    removalScope: later(optionalUint),
+  }),
 });

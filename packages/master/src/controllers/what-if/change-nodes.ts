@@ -1,5 +1,5 @@
 import { sumOf } from "@holdfast/base";
-import type { AdminCommand } from "@holdfast/domain/kernel";
+import type { AdminCommand, AdminCommandOf } from "@holdfast/domain/kernel";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { Scenario } from "./forecast.ts";
@@ -30,6 +30,16 @@ function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]):
   });
 }
 
+/** Returns the scenario in which nodes are removed, either immediately or after they have been drained. */
+export function withRemoval(
+  scenario: Scenario,
+  nodeIds: readonly number[],
+  { isForced, drainsFirst }: Omit<AdminCommandOf<"removeNode">, "nodeId">,
+): Scenario {
+  if (isForced || drainsFirst !== true) return withoutNodes(scenario, nodeIds);
+  return { ...scenario, nodes: changed(scenario.nodes, nodeIds, draining) };
+}
+
 /**
  * Returns the scenario after an administrator's command. A command that does not affect replicas leaves the scenario
  * unchanged.
@@ -42,8 +52,9 @@ export function withCommand(scenario: Scenario, request: AdminCommand): Scenario
     case "startMaintenance":
       return { ...scenario, nodes: changed(nodes, [request.value.nodeId], { ...offline, isExcused: true }) };
     case "failNode":
-    case "removeNode":
       return withoutNodes(scenario, [request.value.nodeId]);
+    case "removeNode":
+      return withRemoval(scenario, [request.value.nodeId], request.value);
     case "activateNode": {
       const { nodeId } = request.value;
       const isUp = nodes.some((node) => node.nodeId === nodeId && node.liveness !== "dead");

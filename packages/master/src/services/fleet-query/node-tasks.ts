@@ -51,9 +51,10 @@ function taskOf(tables: TableReader, row: NodeRow, state: TaskState): NodeTask {
   const losses = countLosses(tables, nodeId, standings.stays);
   const isDrain = kind === "drain";
   const replacedByNodeId = tables.get(replacementTable, [nodeId])?.byNodeId ?? 0;
-  // An offline node cannot be drained, so the progress of its replacement is measured by the replicas that are missing.
-  const isReplacedWhileOffline = replacedByNodeId !== 0 && !standings.counts(nodeId);
-  const replicasLeft = isReplacedWhileOffline ? losses.shortCount : losses.replicasCount;
+  const isRemovalScheduled = details?.removalScope !== undefined;
+  // An offline node cannot be drained, so the progress of its removal is measured by the replicas that are missing.
+  const isLeavingWhileOffline = (replacedByNodeId !== 0 || isRemovalScheduled) && !standings.counts(nodeId);
+  const replicasLeft = isLeavingWhileOffline ? losses.shortCount : losses.replicasCount;
   return create(NodeTaskSchema, {
     nodeId,
     kind,
@@ -67,6 +68,7 @@ function taskOf(tables: TableReader, row: NodeRow, state: TaskState): NodeTask {
     blockedReasons: blockedReasonsOf(row, state),
     isSafeToRemove: losses.shortCount === 0 && row.unavailableDisks === undefined,
     replacedByNodeId,
+    isRemovalScheduled,
   });
 }
 

@@ -11,7 +11,7 @@ import {
   type PredictResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
 import type { ReplicaNode } from "../../controllers/replication/replica-node.ts";
-import { withCommand, withoutNodes } from "../../controllers/what-if/change-nodes.ts";
+import { withCommand, withoutNodes, withRemoval } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { summarise } from "../../controllers/what-if/summary.ts";
 import { fleetFromWire } from "../../wire/command.ts";
@@ -113,8 +113,12 @@ async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): P
     throw new HoldfastError(decided.error.kind, decided.error.message);
   const refusal = decided.ok ? undefined : decided.error.message;
   const machine = request.case === "removeMachine" ? findMachine(tables, request.value.machineId) : undefined;
-  if (machine !== undefined)
-    return { subject: `With ${machine.name} removed`, scenario: withoutNodes(now, machine.nodeIds), refusal };
+  if (request.case === "removeMachine" && machine !== undefined)
+    return {
+      subject: `With ${machine.name} removed`,
+      scenario: withRemoval(now, machine.nodeIds, request.value),
+      refusal,
+    };
   return { subject: subjectOf(request, now.nodes), scenario: withCommand(now, request), command: request, refusal };
 }
 

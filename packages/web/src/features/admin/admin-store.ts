@@ -23,7 +23,7 @@ export interface ClassRequest {
 export type AdminDialog =
   | { readonly kind: "machine"; readonly machine: Machine; readonly change: MachineChange }
   | {
-      readonly kind: "drain" | "activate" | "maintenance" | "fail" | "replace" | "remove" | "label" | "drill";
+      readonly kind: "drain" | "activate" | "maintenance" | "fail" | "replace" | "remove" | "label";
       readonly node: ClusterNode;
     }
   | { readonly kind: "startLocal" | "stopLocal"; readonly node: ClusterNode; readonly processName: string }
@@ -34,7 +34,7 @@ export type AdminDialog =
   | ({ readonly kind: "clusterClass" } & ClassRequest)
   | ({ readonly kind: "folderClass"; readonly entryId?: number } & ClassRequest)
   | { readonly kind: "conversion"; readonly isPaused: boolean }
-  | { readonly kind: "whatIf"; readonly nodeIds: readonly number[]; readonly zone: string };
+  | { readonly kind: "testFailure"; readonly nodeIds: readonly number[]; readonly zone: string };
 
 interface AdminDialogState {
   readonly dialog: AdminDialog | undefined;

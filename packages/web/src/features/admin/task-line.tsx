@@ -38,7 +38,7 @@ export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly 
         ))}
       </p>
       <span className={styles.taskButtons} hidden={isStale}>
-        {task.isSafeToRemove && task.replacedByNodeId === 0 && (
+        {task.isSafeToRemove && !isLeaving(task) && (
           <Button onClick={() => openAdminDialog({ kind: "remove", node })}>Remove {node.name}…</Button>
         )}
         {task.replacedByNodeId === 0 && (
@@ -52,14 +52,22 @@ export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly 
 function taskText(task: FleetTask, percent: number): string {
   if (task.kind === "maintenance")
     return `In maintenance until ${formatClock(task.endsAtMs)}. Its replicas are not replaced if it goes offline.`;
-  if (task.kind === "failed") return "This node’s replicas are treated as lost.";
-  if (task.isSafeToRemove && task.replacedByNodeId > 0) return "No data depends on this node, so it is being removed.";
+  if (task.isSafeToRemove && isLeaving(task)) return "No data depends on this node, so it is being removed.";
+  const removal = task.isRemovalScheduled ? " · It will be removed afterwards" : "";
+  if (task.kind === "failed")
+    return `This node’s replicas are treated as lost.${removal && " It will be removed when they have been replaced."}`;
   if (task.isSafeToRemove) return "Drained. You can now remove this node.";
   const left = `${formatCount(task.copiesLeft)} of ${formatCount(task.copiesTotal)} replicas left (${formatBytes(task.bytesLeft)})`;
-  return `${percent} % drained · ${left}${task.remainingMs === 0 ? "" : ` · ${formatDuration(task.remainingMs)}`}`;
+  return `${percent} % drained · ${left}${task.remainingMs === 0 ? "" : ` · ${formatDuration(task.remainingMs)}`}${removal}`;
+}
+
+/** Whether the node is removed automatically when its task has finished. */
+function isLeaving(task: FleetTask): boolean {
+  return task.replacedByNodeId > 0 || task.isRemovalScheduled;
 }
 
 function undoLabel(task: FleetTask): string {
   if (task.kind === "maintenance") return "End maintenance…";
+  if (task.isRemovalScheduled) return "Cancel removal…";
   return task.kind === "failed" || task.isSafeToRemove ? "Return to service…" : "Cancel drain…";
 }

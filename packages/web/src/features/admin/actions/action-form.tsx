@@ -3,12 +3,10 @@ import { useAdminDialog, type AdminDialog } from "../admin-store.ts";
 import { ClusterClassForm, ConversionForm, FolderClassForm } from "../storage/class-forms.tsx";
 import { AddNodeForm } from "./add-node-form.tsx";
 import { HousekeepingForm, ScrubForm, TransferForm } from "./cluster-forms.tsx";
-import { FormFrame } from "./command-form.tsx";
 import { RemoveMachineForm, RoleForm } from "./machine-form.tsx";
 import {
   ActivateForm,
   DrainForm,
-  DrillForm,
   FailForm,
   LabelForm,
   MaintenanceForm,
@@ -17,7 +15,7 @@ import {
   StopLocalForm,
 } from "./node-forms.tsx";
 import { ReplaceForm } from "./replace-form.tsx";
-import { WhatIf } from "./what-if.tsx";
+import { TestFailureForm } from "./test-failure-form.tsx";
 
 /** Shows the open dialog. This module is loaded lazily, after the page. */
 export function AdminDialogs(): ReactNode {
@@ -42,8 +40,6 @@ export function ActionForm({ request }: { readonly request: AdminDialog }): Reac
       return <RemoveForm node={request.node} />;
     case "label":
       return <LabelForm node={request.node} />;
-    case "drill":
-      return <DrillForm node={request.node} />;
     case "startLocal":
       return <StartLocalForm node={request.node} processName={request.processName} />;
     case "stopLocal":
@@ -62,12 +58,8 @@ export function ActionForm({ request }: { readonly request: AdminDialog }): Reac
       return <FolderClassForm request={request} />;
     case "conversion":
       return <ConversionForm isPaused={request.isPaused} />;
-    case "whatIf":
-      return (
-        <FormFrame title="Simulate a failure" text="See what would happen if nodes failed now. Nothing is changed.">
-          <WhatIf startWith={request} />
-        </FormFrame>
-      );
+    case "testFailure":
+      return <TestFailureForm startWith={request} />;
     case "machine":
       return request.change === "remove" ? (
         <RemoveMachineForm machine={request.machine} />

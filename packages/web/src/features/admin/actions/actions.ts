@@ -1,5 +1,4 @@
 import { formatBytes, sumOf } from "@holdfast/base";
-import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import {
   ArrowLeftRight,
@@ -27,7 +26,7 @@ import { successorOf } from "../model/masters.ts";
 import { absenceText, copyText, type Prediction } from "../model/prediction.ts";
 import { nodesOf } from "../model/snapshot.ts";
 import type { AdminView } from "../use-admin.ts";
-import { drillDefaults, maintenanceDefaultMs, replaceCommand, type RoleChange, rolesCommand } from "./commands.ts";
+import { maintenanceDefaultMs, replaceCommand, type RoleChange, rolesCommand } from "./commands.ts";
 import { questionOf } from "./use-prediction.ts";
 
 /** An action that is currently available for a machine or node. */
@@ -66,8 +65,6 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
   const isOtherRepairDue = view.cluster.repair.leftBytes > 0 && node.liveness !== "dead";
   const moved = (prediction: Prediction) =>
     `${copyText(prediction)}${isOtherRepairDue ? ", including pending repairs" : ""}`;
-  const { durationMs: drillMs, delayMs } = drillDefaults;
-  const drill = { nodeId, kind: DrillKind.STOP, durationMs: BigInt(drillMs), delayMs };
   const maintenance = { nodeId, durationMs: BigInt(maintenanceDefaultMs), reason: "", isForced: false };
   return present([
     undo !== undefined && { ...undo, icon: Undo2, request: { kind: "activate", node } },
@@ -102,11 +99,10 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
     },
     scrubAction([node]),
     {
-      title: "Failure drill",
+      title: "Test a failure",
       icon: Zap,
-      request: { kind: "drill", node },
-      question: questionOf({ case: "startDrill", value: drill }),
-      effect: (prediction) => `${absence(prediction)}. The drill ends automatically.`,
+      request: { kind: "testFailure", nodeIds: [nodeId], zone: "" },
+      effect: "Predicts the effect of losing the node, and can make it fail for a limited time",
     },
     processAction(view, node, absence),
     intent !== "failed" && {
@@ -121,7 +117,7 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
       title: "Remove",
       icon: Trash2,
       request: { kind: "remove", node },
-      question: questionOf({ case: "removeNode", value: { nodeId, isForced: false } }),
+      question: questionOf({ case: "removeNode", value: { nodeId, isForced: false, drainsFirst: true } }),
       effect: removalText,
     },
   ]);
@@ -183,7 +179,7 @@ export function actionsOfMachine(view: AdminView, machine: Machine): readonly Ac
       title: "Remove",
       icon: Trash2,
       request: { kind: "machine", machine, change: "remove" },
-      question: questionOf({ case: "removeMachine", value: { machineId, isForced: false } }),
+      question: questionOf({ case: "removeMachine", value: { machineId, isForced: false, drainsFirst: true } }),
       effect: removalText,
     },
   ]);
@@ -203,7 +199,9 @@ function withoutMasterText({ overview }: AdminView): string {
 
 function removalText(prediction: Prediction): string {
   if (prediction.bytesToCopy === 0) return "Removes it permanently; no data depends on it";
-  return prediction.isRepairable ? `Removes it permanently; repair copies ${copyText(prediction)}` : cannotRepair;
+  return prediction.isRepairable
+    ? `Moves ${copyText(prediction)} to other nodes, and then removes it permanently`
+    : cannotRepair;
 }
 
 function scrubAction(nodes: readonly ClusterNode[]): Action | false {

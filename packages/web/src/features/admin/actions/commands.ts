@@ -12,9 +12,6 @@ const tokenHashBytes = 32;
 /** The duration that the maintenance form starts with. */
 export const maintenanceDefaultMs = 30 * minuteMs;
 
-/** The values that the failure drill form starts with. */
-export const drillDefaults = { durationMs: minuteMs, delayMs: 200 };
-
 /** A change that adds a role to a machine or removes a role from it. */
 export type RoleChange = Exclude<MachineChange, "remove">;
 const roles = {
@@ -36,4 +33,12 @@ export function rolesCommand({ machineId }: Machine, change: RoleChange): FleetC
 export function replaceCommand(replacesNodeId: number): FleetCommand {
   const value = { tokenSha256: new Uint8Array(tokenHashBytes), lifetimeMs: BigInt(hourMs), replacesNodeId };
   return { case: "issueJoinToken", value };
+}
+
+/** Explains what removing a node or a machine involves. */
+export function removalStepsText(noun: "node" | "machine", isForced: boolean): string {
+  const steps = isForced
+    ? `Holdfast removes this ${noun} immediately, and repair replaces its replicas.`
+    : `Holdfast first moves all needed replicas to other nodes, and then removes this ${noun}. You can cancel until the replicas have moved.`;
+  return `${steps} Its data folder can never rejoin the cluster.`;
 }

@@ -1,7 +1,7 @@
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { useState, type ReactNode } from "react";
 import { CommandForm } from "./command-form.tsx";
-import { type RoleChange, rolesCommand } from "./commands.ts";
+import { removalStepsText, type RoleChange, rolesCommand } from "./commands.ts";
 
 type FormWords = Record<"title" | "text" | "verb" | "done", string>;
 
@@ -46,11 +46,11 @@ export function RemoveMachineForm({ machine: { machineId, name } }: { readonly m
   return (
     <CommandForm
       title={`Remove ${name}`}
-      text="This permanently removes the machine and its nodes, masters and gateway. Its data folder can never rejoin the cluster."
+      text={`${removalStepsText("machine", isForced)} Its master and gateway are removed too.`}
       verb="Remove permanently"
       isDangerous
-      command={{ case: "removeMachine", value: { machineId, isForced } }}
-      done={`${name} is no longer part of the cluster`}
+      command={{ case: "removeMachine", value: { machineId, isForced, drainsFirst: true } }}
+      done={`Removing ${name}`}
       wordToType={name}
       force={{ label: "Remove without draining first", isOn: isForced, onChange: setForced }}
     />

@@ -1,11 +1,10 @@
-import { dayMs, drillDelayMsMax, hourMs, labelLengthMax, minuteMs, reasonLengthMax, secondMs } from "@holdfast/base";
-import { drillKinds, drillWords, type DrillWord } from "@holdfast/proto/fleet-words";
+import { dayMs, hourMs, labelLengthMax, minuteMs, reasonLengthMax } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { admin, type FleetCommand } from "../admin-client.ts";
 import type { ClusterNode } from "../model/cluster.ts";
-import { drillTexts } from "../model/fleet.ts";
+import { useAdmin } from "../use-admin.ts";
 import { CommandForm } from "./command-form.tsx";
-import { drillDefaults, maintenanceDefaultMs } from "./commands.ts";
+import { maintenanceDefaultMs, removalStepsText } from "./commands.ts";
 import { DurationField, TextField } from "./fields.tsx";
 import styles from "./form.module.css";
 
@@ -19,12 +18,6 @@ const maintenanceTimes = [
   [hourMs, "1 hour"],
   [4 * hourMs, "4 hours"],
   [dayMs, "24 hours"],
-] as const;
-const drillTimes = [
-  [30 * secondMs, "30 seconds"],
-  [minuteMs, "1 minute"],
-  [5 * minuteMs, "5 minutes"],
-  [10 * minuteMs, "10 minutes"],
 ] as const;
 
 /** Starts moving all replicas off a node. */
@@ -72,7 +65,7 @@ function activationWords({ intent, name }: ClusterNode): Record<"title" | "verb"
   return {
     title: `Cancel the drain of ${name}`,
     verb: "Cancel drain",
-    text: "The node will store new replicas again. Replicas that have already moved stay on their new nodes.",
+    text: "The node stays in the cluster, and will store new replicas again. Replicas that have already moved stay on their new nodes.",
   };
 }
 
@@ -116,18 +109,19 @@ export function FailForm({ node }: NodeFormProps): ReactNode {
   );
 }
 
-/** Removes a node from the cluster permanently, once the user has typed its name. */
-export function RemoveForm({ node }: NodeFormProps): ReactNode {
+/** Drains a node if necessary and removes it from the cluster permanently, once the user has typed its name. */
+export function RemoveForm({ node: { nodeId, name } }: NodeFormProps): ReactNode {
   const [isForced, setForced] = useState(false);
+  const isLocal = useAdmin().localNodes?.some((process) => process.nodeId === nodeId) === true;
   return (
     <CommandForm
-      title={`Remove ${node.name}`}
-      text="This permanently removes the node. Its data folder can never rejoin the cluster. If the node is still running, stop it afterwards."
+      title={`Remove ${name}`}
+      text={`${removalStepsText("node", isForced)} ${isLocal ? "Holdfast also stops the node." : "You can then switch it off."}`}
       verb="Remove permanently"
       isDangerous
-      command={{ case: "removeNode", value: { nodeId: node.nodeId, isForced } }}
-      done={`${node.name} is no longer part of the cluster`}
-      wordToType={node.name}
+      command={{ case: "removeNode", value: { nodeId, isForced, drainsFirst: true } }}
+      done={`Removing ${name}`}
+      wordToType={name}
       force={{ label: "Remove without draining first", isOn: isForced, onChange: setForced }}
     />
   );
@@ -153,54 +147,6 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
       <div className={styles.pair}>
         <TextField label="Zone" value={zone} maxLength={labelLengthMax} onChange={setZone} />
         <TextField label="Rack" value={rack} maxLength={labelLengthMax} onChange={setRack} />
-      </div>
-    </CommandForm>
-  );
-}
-
-/** Starts a failure drill. */
-export function DrillForm({ node }: NodeFormProps): ReactNode {
-  const [word, setWord] = useState<DrillWord>("stop");
-  const [durationMs, setDurationMs] = useState(drillDefaults.durationMs);
-  const [delayMs, setDelayMs] = useState(drillDefaults.delayMs);
-  const value = { nodeId: node.nodeId, kind: drillKinds[word], durationMs: BigInt(durationMs), delayMs };
-  return (
-    <CommandForm
-      title={`Failure drill on ${node.name}`}
-      text="A drill simulates a failure of this node for a limited time. The resulting events are labelled as a drill. You can stop it at any time."
-      verb="Start drill"
-      isDangerous
-      command={{ case: "startDrill", value }}
-      done={`The drill on ${node.name} has started`}
-    >
-      <fieldset className={styles.group}>
-        <legend>Type of failure</legend>
-        {drillWords.map((one) => (
-          <label key={one} className={styles.choice}>
-            <input type="radio" name="drill" checked={one === word} onChange={() => setWord(one)} />
-            <span>
-              {drillTexts[one].title} <span>{drillTexts[one].text}</span>
-            </span>
-          </label>
-        ))}
-      </fieldset>
-      <div className={styles.pair}>
-        <DurationField label="Duration" choices={drillTimes} value={durationMs} onChange={setDurationMs} />
-        {word === "slow" && (
-          <label className={styles.field}>
-            Delay per operation (ms)
-            <input
-              className={styles.input}
-              type="number"
-              min={1}
-              max={drillDelayMsMax}
-              value={delayMs}
-              onChange={(event) =>
-                setDelayMs(Math.max(1, Math.min(drillDelayMsMax, Math.round(event.target.valueAsNumber) || 1)))
-              }
-            />
-          </label>
-        )}
       </div>
     </CommandForm>
   );

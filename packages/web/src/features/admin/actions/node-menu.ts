@@ -7,12 +7,10 @@ import { actionsOfNode } from "./actions.ts";
 /** Returns a node's actions as menu items. Each item opens a dialog that shows the predicted effect. */
 export function nodeMenu(view: AdminView, node: ClusterNode, anchor: HTMLElement): readonly MenuItem[] {
   const opening = (dialog: AdminDialog) => () => openAdminDialogFromMenu(dialog, anchor);
-  const items = actionsOfNode(view, node).map(({ title, request }) => ({
+  return actionsOfNode(view, node).map(({ title, request }) => ({
     label: `${title}…`,
     isDangerous: request.kind === "fail" || request.kind === "remove",
-    startsGroup: request.kind === "drill",
+    startsGroup: request.kind === "testFailure",
     onSelect: opening(request),
   }));
-  const whatIf = opening({ kind: "whatIf", nodeIds: [node.nodeId], zone: "" });
-  return [...items, { label: "Simulate a failure…", startsGroup: true, onSelect: whatIf }];
 }

@@ -5,7 +5,7 @@ import { formatItems } from "../../../lib/format.ts";
 import type { Weakness } from "../model/fleet.ts";
 import { lostFilesText } from "../model/prediction.ts";
 import { NodeNames } from "../node-names.ts";
-import { SimulateButton } from "../overview/machines-section.tsx";
+import { TestFailureButton } from "../overview/machines-section.tsx";
 import { AdminSheet, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { Properties } from "../parts/properties.tsx";
@@ -32,7 +32,7 @@ export function DataPage(): ReactNode {
       <Upkeep />
       <FilesAtRisk onChunk={setChunkId} />
       <div className={pages.columns}>
-        <Section title="Weakest points" end={<SimulateButton />}>
+        <Section title="Weakest points" end={<TestFailureButton />}>
           <WeakestPoints />
         </Section>
         <div>

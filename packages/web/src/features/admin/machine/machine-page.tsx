@@ -60,7 +60,7 @@ function verdictOf({ name, mustStayReason }: Machine, state: State, problems: re
 
 function Nodes({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode {
   return (
-    <Section title="Nodes" note="Open a node to drain it, start maintenance or run a failure drill.">
+    <Section title="Nodes" note="Open a node to drain it, start maintenance or test a failure.">
       <table className={pages.table}>
         <thead>
           <tr>

@@ -21,30 +21,20 @@ export function localNodeFromWire(wire: Omit<LocalNode, "state"> & { readonly st
   return { name: wire.name, state, nodeId: wire.nodeId };
 }
 
-/** A local node that the user may want to start or stop. */
-export interface IdleProcess {
+/** A local node that the user may want to start. */
+export interface StoppedProcess {
   readonly name: string;
   /** The node's name in the cluster, or its local name if it has not joined yet. */
   readonly nodeName: string;
-  /** The kind is "removed" if the node was removed from the cluster but its process is still running. */
-  readonly kind: "stopped" | "removed";
 }
 
-/**
- * Returns the local nodes that are stopped, and those that are still running although they were removed from the
- * cluster.
- */
-export function idleProcesses(
+/** Returns the local nodes that are stopped, except for those that were removed from the cluster. */
+export function stoppedProcesses(
   processes: readonly LocalNode[] | undefined,
   nodes: readonly Pick<ClusterNode, "nodeId" | "name">[],
-  lastNodeId: number,
-): readonly IdleProcess[] {
-  return (processes ?? []).flatMap(({ name, state, nodeId }): readonly IdleProcess[] => {
-    const node = nodes.find((candidate) => candidate.nodeId === nodeId);
-    // Node ids only increase, so an id above `lastNodeId` belongs to a node that has just joined and is not in the
-    // status yet.
-    const isRemoved = node === undefined && nodeId > 0 && nodeId <= lastNodeId;
-    if (state === "stopped") return isRemoved ? [] : [{ name, nodeName: node?.name ?? name, kind: "stopped" }];
-    return isRemoved ? [{ name, nodeName: name, kind: "removed" }] : [];
+): readonly StoppedProcess[] {
+  return (processes ?? []).flatMap(({ name, state, nodeId }) => {
+    const nodeName = nodeId === 0 ? name : nodes.find((node) => node.nodeId === nodeId)?.name;
+    return state === "stopped" && nodeName !== undefined ? { name, nodeName } : [];
   });
 }

@@ -3,7 +3,7 @@ import { useMemo, useState, type ReactNode } from "react";
 import { formatItems } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
 import { openAdminDialog } from "../admin-store.ts";
-import { IdleLocalNodes } from "../local-nodes.tsx";
+import { StoppedLocalNodes } from "../local-nodes.tsx";
 import { stateOf } from "../model/snapshot.ts";
 import { isTooManyForCards, statesText, zonesWorstFirst } from "../model/zones.ts";
 import { Actions, AdminSheet, Section } from "../parts/admin-sheet.tsx";
@@ -21,7 +21,7 @@ const pageRowsAtOnce = 100;
  */
 export function MachinesSection(): ReactNode {
   const view = useAdmin();
-  const { cluster, overview, localNodes, isStale } = view;
+  const { cluster, overview, isStale } = view;
   const zones = useMemo(
     () => (isTooManyForCards(view) ? zonesWorstFirst(view, { rowsMax: overviewRowsMax }).zones : undefined),
     [overview],
@@ -40,7 +40,7 @@ export function MachinesSection(): ReactNode {
         </>
       )}
       <Actions>
-        <IdleLocalNodes processes={localNodes} cluster={cluster} />
+        <StoppedLocalNodes />
       </Actions>
     </Section>
   );
@@ -89,22 +89,22 @@ function MachineActions(): ReactNode {
             Add a node
           </button>
         )}
-        <SimulateButton />
+        <TestFailureButton />
       </span>
     </Actions>
   );
 }
 
-/** The button that opens the dialog "Simulate a failure". */
-export function SimulateButton(): ReactNode {
+/** The button that opens the dialog "Test a failure". */
+export function TestFailureButton(): ReactNode {
   return (
     <Actions>
       <button
         type="button"
         className={parts.textButton}
-        onClick={(event) => openAdminDialog({ kind: "whatIf", nodeIds: [], zone: "" }, event.currentTarget)}
+        onClick={(event) => openAdminDialog({ kind: "testFailure", nodeIds: [], zone: "" }, event.currentTarget)}
       >
-        Simulate a failure…
+        Test a failure…
       </button>
     </Actions>
   );

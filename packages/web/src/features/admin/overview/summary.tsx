@@ -2,7 +2,7 @@ import { listWords } from "@holdfast/base";
 import { nextStepActions } from "@holdfast/proto/fleet-words";
 import type { Tolerance } from "@holdfast/proto/machines/v1/machines";
 import { useNavigate } from "@tanstack/react-router";
-import { lazy, Suspense, type MouseEvent, type ReactNode } from "react";
+import type { MouseEvent, ReactNode } from "react";
 import { formatClock } from "../../../lib/format.ts";
 import { openAdminDialog } from "../admin-store.ts";
 import { useClusterStore } from "../frame/cluster-store.ts";
@@ -24,9 +24,7 @@ const toneWords: Readonly<Record<Tone, string>> = {
   unknown: "Unknown",
 };
 
-const Checklist = lazy(() => import("./checklist.tsx").then((module) => ({ default: module.Checklist })));
-
-/** Shows one sentence about the cluster. A failure gets one action, and a healthy cluster gets the checklist. */
+/** Shows one sentence about the cluster. A failure gets one action. */
 export function Summary(): ReactNode {
   const view = useAdmin();
   const seenAtMs = useClusterStore((state) => state.seenAtMs);
@@ -39,16 +37,12 @@ export function Summary(): ReactNode {
   const hasAction = problem !== undefined && (stoppedReason === "" || waitingChunks === 0);
   // `data-main-action` removes the highlight from the sidebar's "Add a machine" button.
   return (
-    <>
-      <section className={styles.state} aria-label="State of the data" data-main-action={tone !== "ok" || undefined}>
-        <Shape tone={tone} size={20} label={toneWords[tone]} />
-        <h1 aria-live="polite">{text}</h1>
-        <p>{tone === "ok" ? view.overview.tolerance?.sentence : <AdviceText text={advice} />}</p>
-        {hasAction && <ProblemLink problem={problem} />}
-      </section>
-      {/* A new cluster may well start on a disk that is nearly full. */}
-      <Suspense>{(tone === "ok" || problem?.kind === "disk_filling") && <Checklist />}</Suspense>
-    </>
+    <section className={styles.state} aria-label="State of the data" data-main-action={tone !== "ok" || undefined}>
+      <Shape tone={tone} size={20} label={toneWords[tone]} />
+      <h1 aria-live="polite">{text}</h1>
+      <p>{tone === "ok" ? view.overview.tolerance?.sentence : <AdviceText text={advice} />}</p>
+      {hasAction && <ProblemLink problem={problem} />}
+    </section>
   );
 }
 

@@ -18,7 +18,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/cluster.proto.
  */
 export const file_holdfast_events_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9ldmVudHMvdjEvY2x1c3Rlci5wcm90bxISaG9sZGZhc3QuZXZlbnRzLnYxIkUKDE5vZGVEcmFpbmluZxIPCgdub2RlX2lkGAEgASgNEg4KBnJlYXNvbhgCIAEoCRIUCgxjb3BpZXNfdG90YWwYAyABKAQiHgoLTm9kZURyYWluZWQSDwoHbm9kZV9pZBgBIAEoDSIwCg1Ob2RlQWN0aXZhdGVkEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIkkKEk1haW50ZW5hbmNlU3RhcnRlZBIPCgdub2RlX2lkGAEgASgNEhIKCmVuZHNfYXRfbXMYAiABKAQSDgoGcmVhc29uGAMgASgJIoQBCgtBbGVydElzc3VlZBIoCgVhbGVydBgBIAEoCzIZLmhvbGRmYXN0LmFsZXJ0cy52MS5BbGVydBI0Cghwcm9ibGVtcxgCIAMoCzIiLmhvbGRmYXN0LmFsZXJ0cy52MS5BbGVydGVkUHJvYmxlbRIVCg1yZWNpcGllbnRfaWRzGAMgAygEIlwKF0FsZXJ0RGVsaXZlcmllc1JlcG9ydGVkEjAKCmRlbGl2ZXJpZXMYASADKAsyHC5ob2xkZmFzdC5hbGVydHMudjEuRGVsaXZlcnkSDwoHZmFpbHVyZRgCIAEoCSJKCgtBbGVydFVybFNldBIVCg1lbmNyeXB0ZWRfdXJsGAEgASgMEgwKBGhvc3QYAiABKAkSFgoOaXNfcmVlbmNyeXB0ZWQYAyABKAgiDgoMTWFya2VkQXNDb3B5IhMKEU9yaWdpbmFsQ29uZmlybWVkIi0KCk5vZGVGYWlsZWQSDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkiMwoLTm9kZVJlbW92ZWQSDwoHbm9kZV9pZBgBIAEoDRITCgtjb3BpZXNfbGVmdBgCIAEoBCJfCgxOb2RlUmVwbGFjZWQSDwoHbm9kZV9pZBgBIAEoDRISCgpieV9ub2RlX2lkGAIgASgNEhQKDHJldGlyZWRfbmFtZRgDIAEoCRIUCgxjb3BpZXNfdG90YWwYBCABKAQiOwoMTm9kZUxhYmVsbGVkEg8KB25vZGVfaWQYASABKA0SDAoEem9uZRgCIAEoCRIMCgRyYWNrGAMgASgJIikKElJlcGxpY2F0aW9uQ2hhbmdlZBITCgtyZXBsaWNhdGlvbhgBIAEoDSJpChNIb3VzZWtlZXBpbmdDaGFuZ2VkEhkKEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgIEhgKEGlzX3JlcGFpcl9wYXVzZWQYAiABKAgSHQoVaXNfbWFzc19sb3NzX2FjY2VwdGVkGAMgASgIImsKDVR1bmluZ0NoYW5nZWQSFwoPcmVwYWlyX2RlbGF5X21zGAEgASgEEh8KF3JlcGFpcl9ieXRlc19wZXJfc2Vjb25kGAIgASgEEiAKGGJhbGFuY2VfYnl0ZXNfcGVyX3NlY29uZBgDIAEoBCKsAQoPSm9pblRva2VuSXNzdWVkEhUKDWpvaW5fdG9rZW5faWQYASABKA0SFAoMdG9rZW5fc2hhMjU2GAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSDQoFbGFiZWwYBCABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgFIAEoDRISCgpnaXZlc19rZXlzGAYgASgIEhgKEHJlYWRtaXRzX25vZGVfaWQYByABKA0iOQoQSm9pblRva2VuUmV2b2tlZBIVCg1qb2luX3Rva2VuX2lkGAEgASgNEg4KBnJlYXNvbhgCIAEoCSJ9CgxEcmlsbFN0YXJ0ZWQSEAoIZHJpbGxfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDRISCgpkcmlsbF9raW5kGAMgASgJEhIKCmVuZHNfYXRfbXMYBCABKAQSEAoIZGVsYXlfbXMYBSABKA0SEAoIY2h1bmtfaWQYBiABKAQiLgoKRHJpbGxFbmRlZBIQCghkcmlsbF9pZBgBIAEoBBIOCgZyZWFzb24YAiABKAkiggEKEkNsdXN0ZXJJbml0aWFsaXNlZBISCgpjbHVzdGVyX2lkGAEgASgJEhgKEGNodW5rX3NpemVfYnl0ZXMYAiABKA0SEwoLcmVwbGljYXRpb24YAyABKA0SGQoLZXRhZ19zdWZmaXgYggEgASgJSACIAQFCDgoMX2V0YWdfc3VmZml4IqUBCgtDaHVua1BsYWNlZBIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZkaWdlc3QYBCABKAwSEAoIbm9kZV9pZHMYBSADKA0SGgoSY29uZmlybWVkX25vZGVfaWRzGAYgAygNEhIKBWNyYzMyGAcgASgHSACIAQFCCAoGX2NyYzMyIjcKFVRyYXNoUmV0ZW50aW9uQ2hhbmdlZBIMCgRkYXlzGAEgASgNEhAKCHNpbmNlX21zGAIgASgEIiUKFVJldGVudGlvbkxpbWl0Q2hhbmdlZBIMCgRkYXlzGAEgASgNIjAKDlRyYXNoVGltZU5vdGVkEgwKBGRheXMYASABKA0SEAoIc2luY2VfbXMYAiABKAQiewoNQ2h1bmtzR3JhbnRlZBIQCghncmFudF9pZBgBIAEoBBIPCgdnYXRld2F5GAIgASgJEjAKBmNodW5rcxgDIAMoCzIgLmhvbGRmYXN0LmV2ZW50cy52MS5HcmFudGVkQ2h1bmsSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCIyCgxHcmFudGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEAoIbm9kZV9pZHMYAiADKA0iswEKCk5vZGVKb2luZWQSDwoHbm9kZV9pZBgBIAEoDRIRCglub2RlX3V1aWQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdhZGRyZXNzGAQgASgJEgoKAmlwGAUgASgJEgsKA21hYxgGIAEoCRIWCg5jYXBhY2l0eV9ieXRlcxgHIAEoBBIMCgR6b25lGAggASgJEgwKBHJhY2sYCSABKAkSFQoNam9pbl90b2tlbl9pZBgKIAEoDSJhCgxOb2RlUmVwb3J0ZWQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEgoKAmlwGAMgASgJEgsKA21hYxgEIAEoCRIWCg5jYXBhY2l0eV9ieXRlcxgFIAEoBCI/ChFOb2RlRGlza3NSZXBvcnRlZBIPCgdub2RlX2lkGAEgASgNEhkKEXVuYXZhaWxhYmxlX2Rpc2tzGAIgAygJIj8KEk5vZGVLZXlzU3VwZXJzZWRlZBIPCgdub2RlX2lkGAEgASgNEhgKEGlzc3VlZF9iZWZvcmVfbXMYAiABKAQiZgoITm9kZURvd24SDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkSEAoIZHJpbGxfaWQYAyABKAQSGAoKaXNfc3RvcHBlZBjsCSABKAhIAIgBAUINCgtfaXNfc3RvcHBlZCIZCgZOb2RlVXASDwoHbm9kZV9pZBgBIAEoDSJDCg1SZXBsaWNhUGxhY2VkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCSI2ChBSZXBsaWNhQ29uZmlybWVkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNIlMKC1JlcGxpY2FMb3N0EhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCRIQCghkcmlsbF9pZBgEIAEoBCIsChNTdG9yYWdlQ2xhc3NDaGFuZ2VkEhUKDXN0b3JhZ2VfY2xhc3MYASABKAkieQoRQ29udmVyc2lvbkNoYW5nZWQSEQoJaXNfcGF1c2VkGAEgASgIEiIKGmltbWVkaWF0ZV90aHJvdWdoX2NodW5rX2lkGAIgASgEEhcKD2ltbWVkaWF0ZV9hdF9tcxgDIAEoBBIUCgxpc19pbW1lZGlhdGUYBCABKAgiQAoMU3RyaXBlU2VhbGVkEhYKDmRhdGFfY2h1bmtfaWRzGAEgAygEEhgKEHBhcml0eV9jaHVua19pZHMYAiADKAQiNwoRU3RyaXBlc0Rpc3NvbHZpbmcSEgoKc3RyaXBlX2lkcxgBIAMoBBIOCgZyZWFzb24YAiABKAkiJgoQU3RyaXBlc0Rpc3NvbHZlZBISCgpzdHJpcGVfaWRzGAEgAygEIn4KC1RyaW1PcmRlcmVkEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SDwoHbm9kZV9pZBgDIAEoDRIMCgR0ZXJtGAQgASgEEg4KBnJlYXNvbhgFIAEoCRIaChJjb25maXJtZWRfbm9kZV9pZHMYBiADKA0iMwoOUmVwbGljYVRyaW1tZWQSEAoIY2h1bmtfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDSKjAQoQQ2x1c3RlclJlY292ZXJlZBIQCghpZF9mbG9vchgBIAEoBBIZChFncmFudGVkX2NodW5rX2lkcxgCIAMoBBIeChBrbm93bl92ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEhsKDWxvc3Rfc2luY2VfbXMY5BQgASgESAGIAQFCEwoRX2tub3duX3ZlcnNpb25faWRCEAoOX2xvc3Rfc2luY2VfbXMiRwoNUm9sbGJhY2tOb3RlZBI2CghldmlkZW5jZRgBIAEoDjIkLmhvbGRmYXN0LmV2ZW50cy52MS5Sb2xsYmFja0V2aWRlbmNlIiYKElJlcGxpY2FTZWFyY2hFbmRlZBIQCghpZF9mbG9vchgBIAEoBCImChFSZXBsaWNhc0ZvcmdvdHRlbhIRCgljaHVua19pZHMYASADKAQikAEKFUNsdXN0ZXJSZXN0b3JlU3RhcnRlZBITCgtzbmFwc2hvdF9pZBgBIAEoCRIWCg5zbmFwc2hvdF9hdF9tcxgCIAEoBBIYChByZXBsaWNhdGlvbl9nb2FsGAMgASgNEhwKD2hhc19wYXJpdHlfZ29hbBgEIAEoCEgAiAEBQhIKEF9oYXNfcGFyaXR5X2dvYWwiMgoTQ2x1c3RlclJlc3RvcmVFbmRlZBIbChNtaXNzaW5nX2NodW5rX2NvdW50GAEgASgEIrICCg5NYWNoaW5lQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSFQoNc2VjcmV0X3NoYTI1NhgDIAEoDBIVCg1qb2luX3Rva2VuX2lkGAQgASgNEgwKBGhvc3QYBSABKAkSFAoMd2FudHNfbWFzdGVyGAYgASgIEjIKB21hc3RlcnMYByADKAsyIS5ob2xkZmFzdC5ldmVudHMudjEuTWFjaGluZU1hc3RlchITCgtoYXNfZ2F0ZXdheRgIIAEoCBITCgtnYXRld2F5X3VybBgJIAEoCRIQCghub2RlX2lkcxgKIAMoDRISCgppc19yZW1vdmVkGAsgASgIEg4KBmNoYW5nZRgMIAEoCRIYChByZXBsaWNhdGlvbl9nb2FsGA0gASgNIkAKDU1hY2hpbmVNYXN0ZXISCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCRISCgppc19sZWF2aW5nGAMgASgIIiUKEEJhY2t1cEtleUNoYW5nZWQSEQoJcmVjaXBpZW50GAEgASgJIiQKDkJhY2t1cEtleU1vdmVkEhIKCm1hY2hpbmVfaWQYASABKA0ilAEKGE1hY2hpbmVFbmNyeXB0aW9uQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKCnByb3RlY3Rpb24YAiABKA4yIi5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlByb3RlY3Rpb24SFAoMaGFzX2Rpc2tfa2V5GAMgASgIEhYKDmJhY2t1cF9rZXlfaWRzGAQgAygJIlgKElVubG9ja1NlY3JldFN0b3JlZBISCgptYWNoaW5lX2lkGAEgASgNEhQKDHRva2VuX3NoYTI1NhgCIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAMgASgMIikKE1VubG9ja1NlY3JldFJldm9rZWQSEgoKbWFjaGluZV9pZBgBIAEoDSJ6CgtVbmxvY2tOb3RlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKB291dGNvbWUYAiABKA4yJS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlVubG9ja091dGNvbWUSDwoHYWRkcmVzcxgDIAEoCRIOCgZhZ2VfbXMYBCABKAQiaAoXVW5hdHRlbmRlZFVubG9ja0NoYW5nZWQSOwoEbW9kZRgBIAEoDjItLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuVW5hdHRlbmRlZFVubG9jay5Nb2RlEhAKCGxpbWl0X21zGAIgASgEIicKEkJhY2t1cEtleUNvbmZpcm1lZBIRCglyZWNpcGllbnQYASABKAkiUgoSRmVhdHVyZUxldmVsUmFpc2VkEg0KBWxldmVsGAEgASgNEhsKDXJlY29yZGVkX2RhdGUY5BQgASgMSACIAQFCEAoOX3JlY29yZGVkX2RhdGUiMQoJVGltZU5vdGVkEhYKCXJlc3RlZF9tcxgBIAEoBEgAiAEBQgwKCl9yZXN0ZWRfbXMiWwoNTGVhZGVyRWxlY3RlZBIRCgltYXN0ZXJfaWQYASABKA0SDAoEdGVybRgCIAEoBBIaChJwcmV2aW91c19sZWFkZXJfaWQYAyABKA0SDQoFY2F1c2UYBCABKAkiIgoLUmVwYWlyQmVnYW4SEwoLY2h1bmtfY291bnQYASABKAQiOQoLUmVwYWlyRW5kZWQSEwoLZHVyYXRpb25fbXMYASABKAQSFQoNbWlzc2luZ19jb3VudBgCIAEoBCKJAQoOUHJvY2Vzc0NyYXNoZWQSEgoKbWFjaGluZV9pZBgBIAEoDRIQCghjcmFzaF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEg4KBnJlYXNvbhgEIAEoCRINCgVjb3VudBgFIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBiABKAgSDgoGYWdlX21zGAcgASgEIj0KDFJvd3NSZXN0b3JlZBItCgRyb3dzGAEgAygLMh8uaG9sZGZhc3QuZXZlbnRzLnYxLlJlc3RvcmVkUm93IjgKC1Jlc3RvcmVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSJVChBPZmZzaXRlVGFyZ2V0U2V0EjEKBnRhcmdldBgBIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuU3RvcmVkVGFyZ2V0Eg4KBmNoYW5nZRgCIAEoCSIkChRPZmZzaXRlVGFyZ2V0UmVtb3ZlZBIMCgRuYW1lGAEgASgJIrsBChBPZmZzaXRlSm9iUXVldWVkEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIuCghqb2Jfa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBINCgVhY3RvchgEIAEoCRI0CgljYW5kaWRhdGUYBSABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgGIAEoDCJgChFPZmZzaXRlSm9iQ2xhaW1lZBIOCgZqb2JfaWQYASABKAkSDwoHbWFjaGluZRgCIAEoCRIQCghsZWFzZV9pZBgDIAEoCRIYChBsZWFzZV9lbmRzX2F0X21zGAQgASgEImcKE09mZnNpdGVMZWFzZVJlbmV3ZWQSDgoGam9iX2lkGAEgASgJEhgKEGxlYXNlX2VuZHNfYXRfbXMYAiABKAQSFwoKY2hlY2twb2ludBgDIAEoDEgAiAEBQg0KC19jaGVja3BvaW50IlEKEU9mZnNpdGVDaHVua3NIZWxkEg4KBmpvYl9pZBgBIAEoCRIsCgRob2xkGAIgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5DaHVua0hvbGQiPAoWT2Zmc2l0ZUNoZWNrcG9pbnRTYXZlZBIOCgZqb2JfaWQYASABKAkSEgoKY2hlY2twb2ludBgCIAEoDCIbCglKb2JRdWV1ZWQSDgoGam9iX2lkGAEgASgJIj8KCkpvYkNsYWltZWQSDgoGam9iX2lkGAEgASgJEg8KB21hY2hpbmUYAiABKAkSEAoIbGVhc2VfaWQYAyABKAkiIQoPSm9iTGVhc2VSZW5ld2VkEg4KBmpvYl9pZBgBIAEoCSIuCgtKb2JSZWxlYXNlZBIOCgZqb2JfaWQYASABKAkSDwoHZmFpbHVyZRgCIAEoCSIeCgxKb2JDYW5jZWxsZWQSDgoGam9iX2lkGAEgASgJIhoKCEpvYkVuZGVkEg4KBmpvYl9pZBgBIAEoCSI3ChVPZmZzaXRlSm9iSW50ZXJydXB0ZWQSDgoGam9iX2lkGAEgASgJEg4KBnJlYXNvbhgCIAEoCSLlAQoPT2Zmc2l0ZUpvYkVuZGVkEg4KBmpvYl9pZBgBIAEoCRIsCgVzdGF0ZRgCIAEoDjIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iU3RhdGUSLgoGcmVzdWx0GAMgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JSZXN1bHQSNQoIY29udGVudHMYBCABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldENvbnRlbnRzEhsKDXJlY29yZHNfY2hlY2sY7BMgASgISACIAQFCEAoOX3JlY29yZHNfY2hlY2siJgoTQmFja3VwS2V5RG93bmxvYWRlZBIPCgd1c2VyX2lkGAEgASgEKt8BChBSb2xsYmFja0V2aWRlbmNlEiEKHVJPTExCQUNLX0VWSURFTkNFX1VOU1BFQ0lGSUVEEAASGgoWUk9MTEJBQ0tfRVZJREVOQ0VfRkxBRxABEiEKHVJPTExCQUNLX0VWSURFTkNFX0xBVEVSX1NUQVJUEAISIwofUk9MTEJBQ0tfRVZJREVOQ0VfQ09QSUVEX0ZPTERFUhADEiIKHlJPTExCQUNLX0VWSURFTkNFX01BU1RFUl9BSEVBRBAEEiAKHFJPTExCQUNLX0VWSURFTkNFX05PREVfQUhFQUQQBWIGcHJvdG8z", [file_holdfast_alerts_v1_model, file_holdfast_encryption_v1_encryption, file_holdfast_offsite_v1_model]);
+  fileDesc("CiBob2xkZmFzdC9ldmVudHMvdjEvY2x1c3Rlci5wcm90bxISaG9sZGZhc3QuZXZlbnRzLnYxIkUKDE5vZGVEcmFpbmluZxIPCgdub2RlX2lkGAEgASgNEg4KBnJlYXNvbhgCIAEoCRIUCgxjb3BpZXNfdG90YWwYAyABKAQiQAoUTm9kZVJlbW92YWxTY2hlZHVsZWQSDwoHbm9kZV9pZBgBIAEoDRIXCg9pc193aXRoX21hY2hpbmUYAiABKAgiHgoLTm9kZURyYWluZWQSDwoHbm9kZV9pZBgBIAEoDSIwCg1Ob2RlQWN0aXZhdGVkEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIkkKEk1haW50ZW5hbmNlU3RhcnRlZBIPCgdub2RlX2lkGAEgASgNEhIKCmVuZHNfYXRfbXMYAiABKAQSDgoGcmVhc29uGAMgASgJIoQBCgtBbGVydElzc3VlZBIoCgVhbGVydBgBIAEoCzIZLmhvbGRmYXN0LmFsZXJ0cy52MS5BbGVydBI0Cghwcm9ibGVtcxgCIAMoCzIiLmhvbGRmYXN0LmFsZXJ0cy52MS5BbGVydGVkUHJvYmxlbRIVCg1yZWNpcGllbnRfaWRzGAMgAygEIlwKF0FsZXJ0RGVsaXZlcmllc1JlcG9ydGVkEjAKCmRlbGl2ZXJpZXMYASADKAsyHC5ob2xkZmFzdC5hbGVydHMudjEuRGVsaXZlcnkSDwoHZmFpbHVyZRgCIAEoCSJKCgtBbGVydFVybFNldBIVCg1lbmNyeXB0ZWRfdXJsGAEgASgMEgwKBGhvc3QYAiABKAkSFgoOaXNfcmVlbmNyeXB0ZWQYAyABKAgiDgoMTWFya2VkQXNDb3B5IhMKEU9yaWdpbmFsQ29uZmlybWVkIi0KCk5vZGVGYWlsZWQSDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkiMwoLTm9kZVJlbW92ZWQSDwoHbm9kZV9pZBgBIAEoDRITCgtjb3BpZXNfbGVmdBgCIAEoBCJfCgxOb2RlUmVwbGFjZWQSDwoHbm9kZV9pZBgBIAEoDRISCgpieV9ub2RlX2lkGAIgASgNEhQKDHJldGlyZWRfbmFtZRgDIAEoCRIUCgxjb3BpZXNfdG90YWwYBCABKAQiOwoMTm9kZUxhYmVsbGVkEg8KB25vZGVfaWQYASABKA0SDAoEem9uZRgCIAEoCRIMCgRyYWNrGAMgASgJIikKElJlcGxpY2F0aW9uQ2hhbmdlZBITCgtyZXBsaWNhdGlvbhgBIAEoDSJpChNIb3VzZWtlZXBpbmdDaGFuZ2VkEhkKEWlzX2JhbGFuY2VfcGF1c2VkGAEgASgIEhgKEGlzX3JlcGFpcl9wYXVzZWQYAiABKAgSHQoVaXNfbWFzc19sb3NzX2FjY2VwdGVkGAMgASgIImsKDVR1bmluZ0NoYW5nZWQSFwoPcmVwYWlyX2RlbGF5X21zGAEgASgEEh8KF3JlcGFpcl9ieXRlc19wZXJfc2Vjb25kGAIgASgEEiAKGGJhbGFuY2VfYnl0ZXNfcGVyX3NlY29uZBgDIAEoBCKsAQoPSm9pblRva2VuSXNzdWVkEhUKDWpvaW5fdG9rZW5faWQYASABKA0SFAoMdG9rZW5fc2hhMjU2GAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSDQoFbGFiZWwYBCABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgFIAEoDRISCgpnaXZlc19rZXlzGAYgASgIEhgKEHJlYWRtaXRzX25vZGVfaWQYByABKA0iOQoQSm9pblRva2VuUmV2b2tlZBIVCg1qb2luX3Rva2VuX2lkGAEgASgNEg4KBnJlYXNvbhgCIAEoCSJ9CgxEcmlsbFN0YXJ0ZWQSEAoIZHJpbGxfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDRISCgpkcmlsbF9raW5kGAMgASgJEhIKCmVuZHNfYXRfbXMYBCABKAQSEAoIZGVsYXlfbXMYBSABKA0SEAoIY2h1bmtfaWQYBiABKAQiLgoKRHJpbGxFbmRlZBIQCghkcmlsbF9pZBgBIAEoBBIOCgZyZWFzb24YAiABKAkiggEKEkNsdXN0ZXJJbml0aWFsaXNlZBISCgpjbHVzdGVyX2lkGAEgASgJEhgKEGNodW5rX3NpemVfYnl0ZXMYAiABKA0SEwoLcmVwbGljYXRpb24YAyABKA0SGQoLZXRhZ19zdWZmaXgYggEgASgJSACIAQFCDgoMX2V0YWdfc3VmZml4IqUBCgtDaHVua1BsYWNlZBIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZkaWdlc3QYBCABKAwSEAoIbm9kZV9pZHMYBSADKA0SGgoSY29uZmlybWVkX25vZGVfaWRzGAYgAygNEhIKBWNyYzMyGAcgASgHSACIAQFCCAoGX2NyYzMyIjcKFVRyYXNoUmV0ZW50aW9uQ2hhbmdlZBIMCgRkYXlzGAEgASgNEhAKCHNpbmNlX21zGAIgASgEIiUKFVJldGVudGlvbkxpbWl0Q2hhbmdlZBIMCgRkYXlzGAEgASgNIjAKDlRyYXNoVGltZU5vdGVkEgwKBGRheXMYASABKA0SEAoIc2luY2VfbXMYAiABKAQiewoNQ2h1bmtzR3JhbnRlZBIQCghncmFudF9pZBgBIAEoBBIPCgdnYXRld2F5GAIgASgJEjAKBmNodW5rcxgDIAMoCzIgLmhvbGRmYXN0LmV2ZW50cy52MS5HcmFudGVkQ2h1bmsSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCIyCgxHcmFudGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEAoIbm9kZV9pZHMYAiADKA0iswEKCk5vZGVKb2luZWQSDwoHbm9kZV9pZBgBIAEoDRIRCglub2RlX3V1aWQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdhZGRyZXNzGAQgASgJEgoKAmlwGAUgASgJEgsKA21hYxgGIAEoCRIWCg5jYXBhY2l0eV9ieXRlcxgHIAEoBBIMCgR6b25lGAggASgJEgwKBHJhY2sYCSABKAkSFQoNam9pbl90b2tlbl9pZBgKIAEoDSJhCgxOb2RlUmVwb3J0ZWQSDwoHbm9kZV9pZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEgoKAmlwGAMgASgJEgsKA21hYxgEIAEoCRIWCg5jYXBhY2l0eV9ieXRlcxgFIAEoBCI/ChFOb2RlRGlza3NSZXBvcnRlZBIPCgdub2RlX2lkGAEgASgNEhkKEXVuYXZhaWxhYmxlX2Rpc2tzGAIgAygJIj8KEk5vZGVLZXlzU3VwZXJzZWRlZBIPCgdub2RlX2lkGAEgASgNEhgKEGlzc3VlZF9iZWZvcmVfbXMYAiABKAQiZgoITm9kZURvd24SDwoHbm9kZV9pZBgBIAEoDRIOCgZyZWFzb24YAiABKAkSEAoIZHJpbGxfaWQYAyABKAQSGAoKaXNfc3RvcHBlZBjsCSABKAhIAIgBAUINCgtfaXNfc3RvcHBlZCIZCgZOb2RlVXASDwoHbm9kZV9pZBgBIAEoDSJDCg1SZXBsaWNhUGxhY2VkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCSI2ChBSZXBsaWNhQ29uZmlybWVkEhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNIlMKC1JlcGxpY2FMb3N0EhEKCWNodW5rX2lkcxgBIAMoBBIPCgdub2RlX2lkGAIgASgNEg4KBnJlYXNvbhgDIAEoCRIQCghkcmlsbF9pZBgEIAEoBCIsChNTdG9yYWdlQ2xhc3NDaGFuZ2VkEhUKDXN0b3JhZ2VfY2xhc3MYASABKAkieQoRQ29udmVyc2lvbkNoYW5nZWQSEQoJaXNfcGF1c2VkGAEgASgIEiIKGmltbWVkaWF0ZV90aHJvdWdoX2NodW5rX2lkGAIgASgEEhcKD2ltbWVkaWF0ZV9hdF9tcxgDIAEoBBIUCgxpc19pbW1lZGlhdGUYBCABKAgiQAoMU3RyaXBlU2VhbGVkEhYKDmRhdGFfY2h1bmtfaWRzGAEgAygEEhgKEHBhcml0eV9jaHVua19pZHMYAiADKAQiNwoRU3RyaXBlc0Rpc3NvbHZpbmcSEgoKc3RyaXBlX2lkcxgBIAMoBBIOCgZyZWFzb24YAiABKAkiJgoQU3RyaXBlc0Rpc3NvbHZlZBISCgpzdHJpcGVfaWRzGAEgAygEIn4KC1RyaW1PcmRlcmVkEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SDwoHbm9kZV9pZBgDIAEoDRIMCgR0ZXJtGAQgASgEEg4KBnJlYXNvbhgFIAEoCRIaChJjb25maXJtZWRfbm9kZV9pZHMYBiADKA0iMwoOUmVwbGljYVRyaW1tZWQSEAoIY2h1bmtfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDSKjAQoQQ2x1c3RlclJlY292ZXJlZBIQCghpZF9mbG9vchgBIAEoBBIZChFncmFudGVkX2NodW5rX2lkcxgCIAMoBBIeChBrbm93bl92ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEhsKDWxvc3Rfc2luY2VfbXMY5BQgASgESAGIAQFCEwoRX2tub3duX3ZlcnNpb25faWRCEAoOX2xvc3Rfc2luY2VfbXMiRwoNUm9sbGJhY2tOb3RlZBI2CghldmlkZW5jZRgBIAEoDjIkLmhvbGRmYXN0LmV2ZW50cy52MS5Sb2xsYmFja0V2aWRlbmNlIiYKElJlcGxpY2FTZWFyY2hFbmRlZBIQCghpZF9mbG9vchgBIAEoBCImChFSZXBsaWNhc0ZvcmdvdHRlbhIRCgljaHVua19pZHMYASADKAQikAEKFUNsdXN0ZXJSZXN0b3JlU3RhcnRlZBITCgtzbmFwc2hvdF9pZBgBIAEoCRIWCg5zbmFwc2hvdF9hdF9tcxgCIAEoBBIYChByZXBsaWNhdGlvbl9nb2FsGAMgASgNEhwKD2hhc19wYXJpdHlfZ29hbBgEIAEoCEgAiAEBQhIKEF9oYXNfcGFyaXR5X2dvYWwiMgoTQ2x1c3RlclJlc3RvcmVFbmRlZBIbChNtaXNzaW5nX2NodW5rX2NvdW50GAEgASgEIrICCg5NYWNoaW5lQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSFQoNc2VjcmV0X3NoYTI1NhgDIAEoDBIVCg1qb2luX3Rva2VuX2lkGAQgASgNEgwKBGhvc3QYBSABKAkSFAoMd2FudHNfbWFzdGVyGAYgASgIEjIKB21hc3RlcnMYByADKAsyIS5ob2xkZmFzdC5ldmVudHMudjEuTWFjaGluZU1hc3RlchITCgtoYXNfZ2F0ZXdheRgIIAEoCBITCgtnYXRld2F5X3VybBgJIAEoCRIQCghub2RlX2lkcxgKIAMoDRISCgppc19yZW1vdmVkGAsgASgIEg4KBmNoYW5nZRgMIAEoCRIYChByZXBsaWNhdGlvbl9nb2FsGA0gASgNIkAKDU1hY2hpbmVNYXN0ZXISCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCRISCgppc19sZWF2aW5nGAMgASgIIiUKEEJhY2t1cEtleUNoYW5nZWQSEQoJcmVjaXBpZW50GAEgASgJIiQKDkJhY2t1cEtleU1vdmVkEhIKCm1hY2hpbmVfaWQYASABKA0ilAEKGE1hY2hpbmVFbmNyeXB0aW9uQ2hhbmdlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKCnByb3RlY3Rpb24YAiABKA4yIi5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlByb3RlY3Rpb24SFAoMaGFzX2Rpc2tfa2V5GAMgASgIEhYKDmJhY2t1cF9rZXlfaWRzGAQgAygJIlgKElVubG9ja1NlY3JldFN0b3JlZBISCgptYWNoaW5lX2lkGAEgASgNEhQKDHRva2VuX3NoYTI1NhgCIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAMgASgMIikKE1VubG9ja1NlY3JldFJldm9rZWQSEgoKbWFjaGluZV9pZBgBIAEoDSJ6CgtVbmxvY2tOb3RlZBISCgptYWNoaW5lX2lkGAEgASgNEjYKB291dGNvbWUYAiABKA4yJS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLlVubG9ja091dGNvbWUSDwoHYWRkcmVzcxgDIAEoCRIOCgZhZ2VfbXMYBCABKAQiaAoXVW5hdHRlbmRlZFVubG9ja0NoYW5nZWQSOwoEbW9kZRgBIAEoDjItLmhvbGRmYXN0LmVuY3J5cHRpb24udjEuVW5hdHRlbmRlZFVubG9jay5Nb2RlEhAKCGxpbWl0X21zGAIgASgEIicKEkJhY2t1cEtleUNvbmZpcm1lZBIRCglyZWNpcGllbnQYASABKAkiUgoSRmVhdHVyZUxldmVsUmFpc2VkEg0KBWxldmVsGAEgASgNEhsKDXJlY29yZGVkX2RhdGUY5BQgASgMSACIAQFCEAoOX3JlY29yZGVkX2RhdGUiMQoJVGltZU5vdGVkEhYKCXJlc3RlZF9tcxgBIAEoBEgAiAEBQgwKCl9yZXN0ZWRfbXMiWwoNTGVhZGVyRWxlY3RlZBIRCgltYXN0ZXJfaWQYASABKA0SDAoEdGVybRgCIAEoBBIaChJwcmV2aW91c19sZWFkZXJfaWQYAyABKA0SDQoFY2F1c2UYBCABKAkiIgoLUmVwYWlyQmVnYW4SEwoLY2h1bmtfY291bnQYASABKAQiOQoLUmVwYWlyRW5kZWQSEwoLZHVyYXRpb25fbXMYASABKAQSFQoNbWlzc2luZ19jb3VudBgCIAEoBCKJAQoOUHJvY2Vzc0NyYXNoZWQSEgoKbWFjaGluZV9pZBgBIAEoDRIQCghjcmFzaF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEg4KBnJlYXNvbhgEIAEoCRINCgVjb3VudBgFIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBiABKAgSDgoGYWdlX21zGAcgASgEIj0KDFJvd3NSZXN0b3JlZBItCgRyb3dzGAEgAygLMh8uaG9sZGZhc3QuZXZlbnRzLnYxLlJlc3RvcmVkUm93IjgKC1Jlc3RvcmVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSJVChBPZmZzaXRlVGFyZ2V0U2V0EjEKBnRhcmdldBgBIAEoCzIhLmhvbGRmYXN0Lm9mZnNpdGUudjEuU3RvcmVkVGFyZ2V0Eg4KBmNoYW5nZRgCIAEoCSIkChRPZmZzaXRlVGFyZ2V0UmVtb3ZlZBIMCgRuYW1lGAEgASgJIrsBChBPZmZzaXRlSm9iUXVldWVkEg4KBmpvYl9pZBgBIAEoCRITCgt0YXJnZXRfbmFtZRgCIAEoCRIuCghqb2Jfa2luZBgDIAEoDjIcLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iS2luZBINCgVhY3RvchgEIAEoCRI0CgljYW5kaWRhdGUYBSABKAsyIS5ob2xkZmFzdC5vZmZzaXRlLnYxLlN0b3JlZFRhcmdldBINCgVpbnB1dBgGIAEoDCJgChFPZmZzaXRlSm9iQ2xhaW1lZBIOCgZqb2JfaWQYASABKAkSDwoHbWFjaGluZRgCIAEoCRIQCghsZWFzZV9pZBgDIAEoCRIYChBsZWFzZV9lbmRzX2F0X21zGAQgASgEImcKE09mZnNpdGVMZWFzZVJlbmV3ZWQSDgoGam9iX2lkGAEgASgJEhgKEGxlYXNlX2VuZHNfYXRfbXMYAiABKAQSFwoKY2hlY2twb2ludBgDIAEoDEgAiAEBQg0KC19jaGVja3BvaW50IlEKEU9mZnNpdGVDaHVua3NIZWxkEg4KBmpvYl9pZBgBIAEoCRIsCgRob2xkGAIgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5DaHVua0hvbGQiPAoWT2Zmc2l0ZUNoZWNrcG9pbnRTYXZlZBIOCgZqb2JfaWQYASABKAkSEgoKY2hlY2twb2ludBgCIAEoDCIbCglKb2JRdWV1ZWQSDgoGam9iX2lkGAEgASgJIj8KCkpvYkNsYWltZWQSDgoGam9iX2lkGAEgASgJEg8KB21hY2hpbmUYAiABKAkSEAoIbGVhc2VfaWQYAyABKAkiIQoPSm9iTGVhc2VSZW5ld2VkEg4KBmpvYl9pZBgBIAEoCSIuCgtKb2JSZWxlYXNlZBIOCgZqb2JfaWQYASABKAkSDwoHZmFpbHVyZRgCIAEoCSIeCgxKb2JDYW5jZWxsZWQSDgoGam9iX2lkGAEgASgJIhoKCEpvYkVuZGVkEg4KBmpvYl9pZBgBIAEoCSI3ChVPZmZzaXRlSm9iSW50ZXJydXB0ZWQSDgoGam9iX2lkGAEgASgJEg4KBnJlYXNvbhgCIAEoCSLlAQoPT2Zmc2l0ZUpvYkVuZGVkEg4KBmpvYl9pZBgBIAEoCRIsCgVzdGF0ZRgCIAEoDjIdLmhvbGRmYXN0Lm9mZnNpdGUudjEuSm9iU3RhdGUSLgoGcmVzdWx0GAMgASgLMh4uaG9sZGZhc3Qub2Zmc2l0ZS52MS5Kb2JSZXN1bHQSNQoIY29udGVudHMYBCABKAsyIy5ob2xkZmFzdC5vZmZzaXRlLnYxLlRhcmdldENvbnRlbnRzEhsKDXJlY29yZHNfY2hlY2sY7BMgASgISACIAQFCEAoOX3JlY29yZHNfY2hlY2siJgoTQmFja3VwS2V5RG93bmxvYWRlZBIPCgd1c2VyX2lkGAEgASgEKt8BChBSb2xsYmFja0V2aWRlbmNlEiEKHVJPTExCQUNLX0VWSURFTkNFX1VOU1BFQ0lGSUVEEAASGgoWUk9MTEJBQ0tfRVZJREVOQ0VfRkxBRxABEiEKHVJPTExCQUNLX0VWSURFTkNFX0xBVEVSX1NUQVJUEAISIwofUk9MTEJBQ0tfRVZJREVOQ0VfQ09QSUVEX0ZPTERFUhADEiIKHlJPTExCQUNLX0VWSURFTkNFX01BU1RFUl9BSEVBRBAEEiAKHFJPTExCQUNLX0VWSURFTkNFX05PREVfQUhFQUQQBWIGcHJvdG8z", [file_holdfast_alerts_v1_model, file_holdfast_encryption_v1_encryption, file_holdfast_offsite_v1_model]);
 
 /**
  * A node started draining: its replicas are moved to other nodes, and it receives no new replicas.
@@ -54,6 +54,32 @@ export const NodeDrainingSchema: GenMessage<NodeDraining> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_cluster, 0);
 
 /**
+ * A draining or failed node will be removed as soon as no data depends on it, unless it returns to service first.
+ *
+ * @generated from message holdfast.events.v1.NodeRemovalScheduled
+ */
+export type NodeRemovalScheduled = Message<"holdfast.events.v1.NodeRemovalScheduled"> & {
+  /**
+   * @generated from field: uint32 node_id = 1;
+   */
+  nodeId: number;
+
+  /**
+   * Whether the node's machine is removed together with it.
+   *
+   * @generated from field: bool is_with_machine = 2;
+   */
+  isWithMachine: boolean;
+};
+
+/**
+ * Describes the message holdfast.events.v1.NodeRemovalScheduled.
+ * Use `create(NodeRemovalScheduledSchema)` to create a new message.
+ */
+export const NodeRemovalScheduledSchema: GenMessage<NodeRemovalScheduled> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_cluster, 1);
+
+/**
  * A draining node no longer stores any replicas that are needed.
  *
  * @generated from message holdfast.events.v1.NodeDrained
@@ -70,7 +96,7 @@ export type NodeDrained = Message<"holdfast.events.v1.NodeDrained"> & {
  * Use `create(NodeDrainedSchema)` to create a new message.
  */
 export const NodeDrainedSchema: GenMessage<NodeDrained> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 1);
+  messageDesc(file_holdfast_events_v1_cluster, 2);
 
 /**
  * A node is active again, because its drain was cancelled, its maintenance ended, or it is no longer marked as failed.
@@ -96,7 +122,7 @@ export type NodeActivated = Message<"holdfast.events.v1.NodeActivated"> & {
  * Use `create(NodeActivatedSchema)` to create a new message.
  */
 export const NodeActivatedSchema: GenMessage<NodeActivated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 2);
+  messageDesc(file_holdfast_events_v1_cluster, 3);
 
 /**
  * Maintenance has started on a node, so the node may be offline until ends_at_ms. Until then, its replicas are not
@@ -130,7 +156,7 @@ export type MaintenanceStarted = Message<"holdfast.events.v1.MaintenanceStarted"
  * Use `create(MaintenanceStartedSchema)` to create a new message.
  */
 export const MaintenanceStartedSchema: GenMessage<MaintenanceStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 3);
+  messageDesc(file_holdfast_events_v1_cluster, 4);
 
 /**
  * The leader issued an alert or an all-clear.
@@ -163,7 +189,7 @@ export type AlertIssued = Message<"holdfast.events.v1.AlertIssued"> & {
  * Use `create(AlertIssuedSchema)` to create a new message.
  */
 export const AlertIssuedSchema: GenMessage<AlertIssued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 4);
+  messageDesc(file_holdfast_events_v1_cluster, 5);
 
 /**
  * See holdfast.master.v1.ReportAlertDeliveries.
@@ -187,7 +213,7 @@ export type AlertDeliveriesReported = Message<"holdfast.events.v1.AlertDeliverie
  * Use `create(AlertDeliveriesReportedSchema)` to create a new message.
  */
 export const AlertDeliveriesReportedSchema: GenMessage<AlertDeliveriesReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 5);
+  messageDesc(file_holdfast_events_v1_cluster, 6);
 
 /**
  * See holdfast.master.v1.SetAlertUrl.
@@ -218,7 +244,7 @@ export type AlertUrlSet = Message<"holdfast.events.v1.AlertUrlSet"> & {
  * Use `create(AlertUrlSetSchema)` to create a new message.
  */
 export const AlertUrlSetSchema: GenMessage<AlertUrlSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 6);
+  messageDesc(file_holdfast_events_v1_cluster, 7);
 
 /**
  * The cluster continues from restored or copied data, so the original may still be running elsewhere.
@@ -233,7 +259,7 @@ export type MarkedAsCopy = Message<"holdfast.events.v1.MarkedAsCopy"> & {
  * Use `create(MarkedAsCopySchema)` to create a new message.
  */
 export const MarkedAsCopySchema: GenMessage<MarkedAsCopy> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 7);
+  messageDesc(file_holdfast_events_v1_cluster, 8);
 
 /**
  * An administrator confirmed that this cluster has taken the original's place.
@@ -248,7 +274,7 @@ export type OriginalConfirmed = Message<"holdfast.events.v1.OriginalConfirmed"> 
  * Use `create(OriginalConfirmedSchema)` to create a new message.
  */
 export const OriginalConfirmedSchema: GenMessage<OriginalConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 8);
+  messageDesc(file_holdfast_events_v1_cluster, 9);
 
 /**
  * An administrator marked a node as failed. Its replicas no longer count.
@@ -274,7 +300,7 @@ export type NodeFailed = Message<"holdfast.events.v1.NodeFailed"> & {
  * Use `create(NodeFailedSchema)` to create a new message.
  */
 export const NodeFailedSchema: GenMessage<NodeFailed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 9);
+  messageDesc(file_holdfast_events_v1_cluster, 10);
 
 /**
  * A node was removed from the cluster. It can never come back with the same identity.
@@ -300,7 +326,7 @@ export type NodeRemoved = Message<"holdfast.events.v1.NodeRemoved"> & {
  * Use `create(NodeRemovedSchema)` to create a new message.
  */
 export const NodeRemovedSchema: GenMessage<NodeRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 10);
+  messageDesc(file_holdfast_events_v1_cluster, 11);
 
 /**
  * A node was replaced by a new node. The new node takes over the name and labels immediately, and the replicas
@@ -342,7 +368,7 @@ export type NodeReplaced = Message<"holdfast.events.v1.NodeReplaced"> & {
  * Use `create(NodeReplacedSchema)` to create a new message.
  */
 export const NodeReplacedSchema: GenMessage<NodeReplaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 11);
+  messageDesc(file_holdfast_events_v1_cluster, 12);
 
 /**
  * An administrator changed a node's labels.
@@ -375,7 +401,7 @@ export type NodeLabelled = Message<"holdfast.events.v1.NodeLabelled"> & {
  * Use `create(NodeLabelledSchema)` to create a new message.
  */
 export const NodeLabelledSchema: GenMessage<NodeLabelled> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 12);
+  messageDesc(file_holdfast_events_v1_cluster, 13);
 
 /**
  * The wanted number of replicas of every chunk was changed.
@@ -394,7 +420,7 @@ export type ReplicationChanged = Message<"holdfast.events.v1.ReplicationChanged"
  * Use `create(ReplicationChangedSchema)` to create a new message.
  */
 export const ReplicationChangedSchema: GenMessage<ReplicationChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 13);
+  messageDesc(file_holdfast_events_v1_cluster, 14);
 
 /**
  * Balancing or repair was paused or resumed. The event contains all settings, including the unchanged ones.
@@ -425,7 +451,7 @@ export type HousekeepingChanged = Message<"holdfast.events.v1.HousekeepingChange
  * Use `create(HousekeepingChangedSchema)` to create a new message.
  */
 export const HousekeepingChangedSchema: GenMessage<HousekeepingChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 14);
+  messageDesc(file_holdfast_events_v1_cluster, 15);
 
 /**
  * An administrator changed the repair delay or the copy rates; see holdfast.fleet.v1.Tuning. From feature level 6.
@@ -454,7 +480,7 @@ export type TuningChanged = Message<"holdfast.events.v1.TuningChanged"> & {
  * Use `create(TuningChangedSchema)` to create a new message.
  */
 export const TuningChangedSchema: GenMessage<TuningChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 15);
+  messageDesc(file_holdfast_events_v1_cluster, 16);
 
 /**
  * A join token was issued, with which one new node may join.
@@ -515,7 +541,7 @@ export type JoinTokenIssued = Message<"holdfast.events.v1.JoinTokenIssued"> & {
  * Use `create(JoinTokenIssuedSchema)` to create a new message.
  */
 export const JoinTokenIssuedSchema: GenMessage<JoinTokenIssued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 16);
+  messageDesc(file_holdfast_events_v1_cluster, 17);
 
 /**
  * A join token was revoked or expired.
@@ -541,7 +567,7 @@ export type JoinTokenRevoked = Message<"holdfast.events.v1.JoinTokenRevoked"> & 
  * Use `create(JoinTokenRevokedSchema)` to create a new message.
  */
 export const JoinTokenRevokedSchema: GenMessage<JoinTokenRevoked> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 17);
+  messageDesc(file_holdfast_events_v1_cluster, 18);
 
 /**
  * A drill was started, in which Holdfast makes a node fail for a limited time. Events that the drill causes are marked
@@ -594,7 +620,7 @@ export type DrillStarted = Message<"holdfast.events.v1.DrillStarted"> & {
  * Use `create(DrillStartedSchema)` to create a new message.
  */
 export const DrillStartedSchema: GenMessage<DrillStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 18);
+  messageDesc(file_holdfast_events_v1_cluster, 19);
 
 /**
  * @generated from message holdfast.events.v1.DrillEnded
@@ -618,7 +644,7 @@ export type DrillEnded = Message<"holdfast.events.v1.DrillEnded"> & {
  * Use `create(DrillEndedSchema)` to create a new message.
  */
 export const DrillEndedSchema: GenMessage<DrillEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 19);
+  messageDesc(file_holdfast_events_v1_cluster, 20);
 
 /**
  * The first event of every log.
@@ -662,7 +688,7 @@ export type ClusterInitialised = Message<"holdfast.events.v1.ClusterInitialised"
  * Use `create(ClusterInitialisedSchema)` to create a new message.
  */
 export const ClusterInitialisedSchema: GenMessage<ClusterInitialised> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 20);
+  messageDesc(file_holdfast_events_v1_cluster, 21);
 
 /**
  * A chunk was committed. Lists the nodes that should have a replica; nodes confirm their replicas in their reports.
@@ -721,7 +747,7 @@ export type ChunkPlaced = Message<"holdfast.events.v1.ChunkPlaced"> & {
  * Use `create(ChunkPlacedSchema)` to create a new message.
  */
 export const ChunkPlacedSchema: GenMessage<ChunkPlaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 21);
+  messageDesc(file_holdfast_events_v1_cluster, 22);
 
 /**
  * An administrator changed how long deleted files stay in the trash.
@@ -749,7 +775,7 @@ export type TrashRetentionChanged = Message<"holdfast.events.v1.TrashRetentionCh
  * Use `create(TrashRetentionChangedSchema)` to create a new message.
  */
 export const TrashRetentionChangedSchema: GenMessage<TrashRetentionChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 22);
+  messageDesc(file_holdfast_events_v1_cluster, 23);
 
 /**
  * An administrator has set the longest retention that Object Lock accepts.
@@ -768,7 +794,7 @@ export type RetentionLimitChanged = Message<"holdfast.events.v1.RetentionLimitCh
  * Use `create(RetentionLimitChangedSchema)` to create a new message.
  */
 export const RetentionLimitChangedSchema: GenMessage<RetentionLimitChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 23);
+  messageDesc(file_holdfast_events_v1_cluster, 24);
 
 /**
  * Retired at feature level 11, and replaced by TimeNoted.
@@ -794,7 +820,7 @@ export type TrashTimeNoted = Message<"holdfast.events.v1.TrashTimeNoted"> & {
  * Use `create(TrashTimeNotedSchema)` to create a new message.
  */
 export const TrashTimeNotedSchema: GenMessage<TrashTimeNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 24);
+  messageDesc(file_holdfast_events_v1_cluster, 25);
 
 /**
  * Chunk ids were issued to a gateway, together with the nodes to write to. Unused ids expire after some time.
@@ -832,7 +858,7 @@ export type ChunksGranted = Message<"holdfast.events.v1.ChunksGranted"> & {
  * Use `create(ChunksGrantedSchema)` to create a new message.
  */
 export const ChunksGrantedSchema: GenMessage<ChunksGranted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 25);
+  messageDesc(file_holdfast_events_v1_cluster, 26);
 
 /**
  * @generated from message holdfast.events.v1.GrantedChunk
@@ -858,7 +884,7 @@ export type GrantedChunk = Message<"holdfast.events.v1.GrantedChunk"> & {
  * Use `create(GrantedChunkSchema)` to create a new message.
  */
 export const GrantedChunkSchema: GenMessage<GrantedChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 26);
+  messageDesc(file_holdfast_events_v1_cluster, 27);
 
 /**
  * A chunkserver joined the cluster.
@@ -940,7 +966,7 @@ export type NodeJoined = Message<"holdfast.events.v1.NodeJoined"> & {
  * Use `create(NodeJoinedSchema)` to create a new message.
  */
 export const NodeJoinedSchema: GenMessage<NodeJoined> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 27);
+  messageDesc(file_holdfast_events_v1_cluster, 28);
 
 /**
  * A node's address, network interface or capacity changed.
@@ -987,7 +1013,7 @@ export type NodeReported = Message<"holdfast.events.v1.NodeReported"> & {
  * Use `create(NodeReportedSchema)` to create a new message.
  */
 export const NodeReportedSchema: GenMessage<NodeReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 28);
+  messageDesc(file_holdfast_events_v1_cluster, 29);
 
 /**
  * The disks changed that may hold replicas which a node cannot read at the moment. From feature level 12.
@@ -1013,7 +1039,7 @@ export type NodeDisksReported = Message<"holdfast.events.v1.NodeDisksReported"> 
  * Use `create(NodeDisksReportedSchema)` to create a new message.
  */
 export const NodeDisksReportedSchema: GenMessage<NodeDisksReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 29);
+  messageDesc(file_holdfast_events_v1_cluster, 30);
 
 /**
  * A node has a newer key, so its older keys can no longer be exchanged for a certificate. From feature level 12.
@@ -1039,7 +1065,7 @@ export type NodeKeysSuperseded = Message<"holdfast.events.v1.NodeKeysSuperseded"
  * Use `create(NodeKeysSupersededSchema)` to create a new message.
  */
 export const NodeKeysSupersededSchema: GenMessage<NodeKeysSuperseded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 30);
+  messageDesc(file_holdfast_events_v1_cluster, 31);
 
 /**
  * A node went offline: it sent no heartbeat for too long. Its replicas no longer count.
@@ -1080,7 +1106,7 @@ export type NodeDown = Message<"holdfast.events.v1.NodeDown"> & {
  * Use `create(NodeDownSchema)` to create a new message.
  */
 export const NodeDownSchema: GenMessage<NodeDown> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 31);
+  messageDesc(file_holdfast_events_v1_cluster, 32);
 
 /**
  * A node is back online, and its replicas count again.
@@ -1099,7 +1125,7 @@ export type NodeUp = Message<"holdfast.events.v1.NodeUp"> & {
  * Use `create(NodeUpSchema)` to create a new message.
  */
 export const NodeUpSchema: GenMessage<NodeUp> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 32);
+  messageDesc(file_holdfast_events_v1_cluster, 33);
 
 /**
  * Each of these chunks should get a replica on this node. A replica counts once the node has confirmed it.
@@ -1130,7 +1156,7 @@ export type ReplicaPlaced = Message<"holdfast.events.v1.ReplicaPlaced"> & {
  * Use `create(ReplicaPlacedSchema)` to create a new message.
  */
 export const ReplicaPlacedSchema: GenMessage<ReplicaPlaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 33);
+  messageDesc(file_holdfast_events_v1_cluster, 34);
 
 /**
  * A node has durable, verified replicas of these chunks.
@@ -1154,7 +1180,7 @@ export type ReplicaConfirmed = Message<"holdfast.events.v1.ReplicaConfirmed"> & 
  * Use `create(ReplicaConfirmedSchema)` to create a new message.
  */
 export const ReplicaConfirmedSchema: GenMessage<ReplicaConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 34);
+  messageDesc(file_holdfast_events_v1_cluster, 35);
 
 /**
  * A node's replicas of these chunks are missing or damaged.
@@ -1192,7 +1218,7 @@ export type ReplicaLost = Message<"holdfast.events.v1.ReplicaLost"> & {
  * Use `create(ReplicaLostSchema)` to create a new message.
  */
 export const ReplicaLostSchema: GenMessage<ReplicaLost> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 35);
+  messageDesc(file_holdfast_events_v1_cluster, 36);
 
 /**
  * The storage class of the cluster was changed (ADR 110). This also sets the number of replicas that uploads write.
@@ -1213,7 +1239,7 @@ export type StorageClassChanged = Message<"holdfast.events.v1.StorageClassChange
  * Use `create(StorageClassChangedSchema)` to create a new message.
  */
 export const StorageClassChangedSchema: GenMessage<StorageClassChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 36);
+  messageDesc(file_holdfast_events_v1_cluster, 37);
 
 /**
  * The conversion between replicas and stripes was paused, resumed or told not to wait. The event contains all settings.
@@ -1253,7 +1279,7 @@ export type ConversionChanged = Message<"holdfast.events.v1.ConversionChanged"> 
  * Use `create(ConversionChangedSchema)` to create a new message.
  */
 export const ConversionChangedSchema: GenMessage<ConversionChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 37);
+  messageDesc(file_holdfast_events_v1_cluster, 38);
 
 /**
  * Chunks were joined into a stripe, after another node had decoded them from the parity. The same batch places the parity
@@ -1280,7 +1306,7 @@ export type StripeSealed = Message<"holdfast.events.v1.StripeSealed"> & {
  * Use `create(StripeSealedSchema)` to create a new message.
  */
 export const StripeSealedSchema: GenMessage<StripeSealed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 38);
+  messageDesc(file_holdfast_events_v1_cluster, 39);
 
 /**
  * The chunks of these stripes that files still use get their replicas back. The stripes protect them until then.
@@ -1306,7 +1332,7 @@ export type StripesDissolving = Message<"holdfast.events.v1.StripesDissolving"> 
  * Use `create(StripesDissolvingSchema)` to create a new message.
  */
 export const StripesDissolvingSchema: GenMessage<StripesDissolving> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 39);
+  messageDesc(file_holdfast_events_v1_cluster, 40);
 
 /**
  * These stripes are no longer needed. Their parity chunks and their deleted data chunks become garbage.
@@ -1325,7 +1351,7 @@ export type StripesDissolved = Message<"holdfast.events.v1.StripesDissolved"> & 
  * Use `create(StripesDissolvedSchema)` to create a new message.
  */
 export const StripesDissolvedSchema: GenMessage<StripesDissolved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 40);
+  messageDesc(file_holdfast_events_v1_cluster, 41);
 
 /**
  * A node must delete a replica. Nodes never delete replicas without this command.
@@ -1376,7 +1402,7 @@ export type TrimOrdered = Message<"holdfast.events.v1.TrimOrdered"> & {
  * Use `create(TrimOrderedSchema)` to create a new message.
  */
 export const TrimOrderedSchema: GenMessage<TrimOrdered> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 41);
+  messageDesc(file_holdfast_events_v1_cluster, 42);
 
 /**
  * A node has carried out a trim command.
@@ -1400,7 +1426,7 @@ export type ReplicaTrimmed = Message<"holdfast.events.v1.ReplicaTrimmed"> & {
  * Use `create(ReplicaTrimmedSchema)` to create a new message.
  */
 export const ReplicaTrimmedSchema: GenMessage<ReplicaTrimmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 42);
+  messageDesc(file_holdfast_events_v1_cluster, 43);
 
 /**
  * The cluster was recovered from one surviving master or from a backup. The lost masters may have issued ids that are
@@ -1446,7 +1472,7 @@ export type ClusterRecovered = Message<"holdfast.events.v1.ClusterRecovered"> & 
  * Use `create(ClusterRecoveredSchema)` to create a new message.
  */
 export const ClusterRecoveredSchema: GenMessage<ClusterRecovered> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 43);
+  messageDesc(file_holdfast_events_v1_cluster, 44);
 
 /**
  * The last ClusterRecovered was written because of a rollback. From feature level 10.
@@ -1465,7 +1491,7 @@ export type RollbackNoted = Message<"holdfast.events.v1.RollbackNoted"> & {
  * Use `create(RollbackNotedSchema)` to create a new message.
  */
 export const RollbackNotedSchema: GenMessage<RollbackNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 44);
+  messageDesc(file_holdfast_events_v1_cluster, 45);
 
 /**
  * After the last recovery, all nodes have been searched for missing chunks. Chunks that are still missing are lost.
@@ -1487,7 +1513,7 @@ export type ReplicaSearchEnded = Message<"holdfast.events.v1.ReplicaSearchEnded"
  * Use `create(ReplicaSearchEndedSchema)` to create a new message.
  */
 export const ReplicaSearchEndedSchema: GenMessage<ReplicaSearchEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 45);
+  messageDesc(file_holdfast_events_v1_cluster, 46);
 
 /**
  * The nodes that stored these chunks were lost with their cluster, which is being restored from an off-site snapshot
@@ -1507,7 +1533,7 @@ export type ReplicasForgotten = Message<"holdfast.events.v1.ReplicasForgotten"> 
  * Use `create(ReplicasForgottenSchema)` to create a new message.
  */
 export const ReplicasForgottenSchema: GenMessage<ReplicasForgotten> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 46);
+  messageDesc(file_holdfast_events_v1_cluster, 47);
 
 /**
  * The metadata was restored from an off-site snapshot, and the snapshot's chunks will now be copied back. Until
@@ -1548,7 +1574,7 @@ export type ClusterRestoreStarted = Message<"holdfast.events.v1.ClusterRestoreSt
  * Use `create(ClusterRestoreStartedSchema)` to create a new message.
  */
 export const ClusterRestoreStartedSchema: GenMessage<ClusterRestoreStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 47);
+  messageDesc(file_holdfast_events_v1_cluster, 48);
 
 /**
  * The restore has copied all chunks that the snapshot could supply, or an administrator has abandoned it. From feature
@@ -1570,7 +1596,7 @@ export type ClusterRestoreEnded = Message<"holdfast.events.v1.ClusterRestoreEnde
  * Use `create(ClusterRestoreEndedSchema)` to create a new message.
  */
 export const ClusterRestoreEndedSchema: GenMessage<ClusterRestoreEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 48);
+  messageDesc(file_holdfast_events_v1_cluster, 49);
 
 /**
  * A machine joined or changed. The event contains the machine's complete state.
@@ -1665,7 +1691,7 @@ export type MachineChanged = Message<"holdfast.events.v1.MachineChanged"> & {
  * Use `create(MachineChangedSchema)` to create a new message.
  */
 export const MachineChangedSchema: GenMessage<MachineChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 49);
+  messageDesc(file_holdfast_events_v1_cluster, 50);
 
 /**
  * @generated from message holdfast.events.v1.MachineMaster
@@ -1696,7 +1722,7 @@ export type MachineMaster = Message<"holdfast.events.v1.MachineMaster"> & {
  * Use `create(MachineMasterSchema)` to create a new message.
  */
 export const MachineMasterSchema: GenMessage<MachineMaster> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 50);
+  messageDesc(file_holdfast_events_v1_cluster, 51);
 
 /**
  * The key with which scheduled backups are encrypted was changed.
@@ -1717,7 +1743,7 @@ export type BackupKeyChanged = Message<"holdfast.events.v1.BackupKeyChanged"> & 
  * Use `create(BackupKeyChangedSchema)` to create a new message.
  */
 export const BackupKeyChangedSchema: GenMessage<BackupKeyChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 51);
+  messageDesc(file_holdfast_events_v1_cluster, 52);
 
 /**
  * The machine that stores the backup key for an administrator has changed (ADR 87).
@@ -1738,7 +1764,7 @@ export type BackupKeyMoved = Message<"holdfast.events.v1.BackupKeyMoved"> & {
  * Use `create(BackupKeyMovedSchema)` to create a new message.
  */
 export const BackupKeyMovedSchema: GenMessage<BackupKeyMoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 52);
+  messageDesc(file_holdfast_events_v1_cluster, 53);
 
 /**
  * A machine reported a change in the encryption of its data (ADR 101).
@@ -1776,7 +1802,7 @@ export type MachineEncryptionChanged = Message<"holdfast.events.v1.MachineEncryp
  * Use `create(MachineEncryptionChangedSchema)` to create a new message.
  */
 export const MachineEncryptionChangedSchema: GenMessage<MachineEncryptionChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 53);
+  messageDesc(file_holdfast_events_v1_cluster, 54);
 
 /**
  * A machine registered the secret that decrypts its disk key. It replaces any earlier secret.
@@ -1809,7 +1835,7 @@ export type UnlockSecretStored = Message<"holdfast.events.v1.UnlockSecretStored"
  * Use `create(UnlockSecretStoredSchema)` to create a new message.
  */
 export const UnlockSecretStoredSchema: GenMessage<UnlockSecretStored> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 54);
+  messageDesc(file_holdfast_events_v1_cluster, 55);
 
 /**
  * An administrator deleted a machine's unlock secret.
@@ -1828,7 +1854,7 @@ export type UnlockSecretRevoked = Message<"holdfast.events.v1.UnlockSecretRevoke
  * Use `create(UnlockSecretRevokedSchema)` to create a new message.
  */
 export const UnlockSecretRevokedSchema: GenMessage<UnlockSecretRevoked> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 55);
+  messageDesc(file_holdfast_events_v1_cluster, 56);
 
 /**
  * A locked machine was unlocked or refused.
@@ -1866,7 +1892,7 @@ export type UnlockNoted = Message<"holdfast.events.v1.UnlockNoted"> & {
  * Use `create(UnlockNotedSchema)` to create a new message.
  */
 export const UnlockNotedSchema: GenMessage<UnlockNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 56);
+  messageDesc(file_holdfast_events_v1_cluster, 57);
 
 /**
  * An administrator changed when machines are unlocked without approval. See holdfast.encryption.v1.UnattendedUnlock.
@@ -1890,7 +1916,7 @@ export type UnattendedUnlockChanged = Message<"holdfast.events.v1.UnattendedUnlo
  * Use `create(UnattendedUnlockChangedSchema)` to create a new message.
  */
 export const UnattendedUnlockChangedSchema: GenMessage<UnattendedUnlockChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 57);
+  messageDesc(file_holdfast_events_v1_cluster, 58);
 
 /**
  * An administrator entered the current backup key on an encrypted machine, and thereby proved that they have it.
@@ -1911,7 +1937,7 @@ export type BackupKeyConfirmed = Message<"holdfast.events.v1.BackupKeyConfirmed"
  * Use `create(BackupKeyConfirmedSchema)` to create a new message.
  */
 export const BackupKeyConfirmedSchema: GenMessage<BackupKeyConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 58);
+  messageDesc(file_holdfast_events_v1_cluster, 59);
 
 /**
  * Every member of the cluster supports this feature level, so its events may now be written.
@@ -1938,7 +1964,7 @@ export type FeatureLevelRaised = Message<"holdfast.events.v1.FeatureLevelRaised"
  * Use `create(FeatureLevelRaisedSchema)` to create a new message.
  */
 export const FeatureLevelRaisedSchema: GenMessage<FeatureLevelRaised> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 59);
+  messageDesc(file_holdfast_events_v1_cluster, 60);
 
 /**
  * The cluster was running at the time of this batch. A long step between two such events delays deletions by age.
@@ -1960,7 +1986,7 @@ export type TimeNoted = Message<"holdfast.events.v1.TimeNoted"> & {
  * Use `create(TimeNotedSchema)` to create a new message.
  */
 export const TimeNotedSchema: GenMessage<TimeNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 60);
+  messageDesc(file_holdfast_events_v1_cluster, 61);
 
 /**
  * A master became the leader.
@@ -1996,7 +2022,7 @@ export type LeaderElected = Message<"holdfast.events.v1.LeaderElected"> & {
  * Use `create(LeaderElectedSchema)` to create a new message.
  */
 export const LeaderElectedSchema: GenMessage<LeaderElected> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 61);
+  messageDesc(file_holdfast_events_v1_cluster, 62);
 
 /**
  * The leader has begun to copy chunks that have too few replicas.
@@ -2015,7 +2041,7 @@ export type RepairBegan = Message<"holdfast.events.v1.RepairBegan"> & {
  * Use `create(RepairBeganSchema)` to create a new message.
  */
 export const RepairBeganSchema: GenMessage<RepairBegan> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 62);
+  messageDesc(file_holdfast_events_v1_cluster, 63);
 
 /**
  * Repair has finished: every readable chunk has enough replicas.
@@ -2043,7 +2069,7 @@ export type RepairEnded = Message<"holdfast.events.v1.RepairEnded"> & {
  * Use `create(RepairEndedSchema)` to create a new message.
  */
 export const RepairEndedSchema: GenMessage<RepairEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 63);
+  messageDesc(file_holdfast_events_v1_cluster, 64);
 
 /**
  * A master, node or gateway exited unexpectedly.
@@ -2094,7 +2120,7 @@ export type ProcessCrashed = Message<"holdfast.events.v1.ProcessCrashed"> & {
  * Use `create(ProcessCrashedSchema)` to create a new message.
  */
 export const ProcessCrashedSchema: GenMessage<ProcessCrashed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 64);
+  messageDesc(file_holdfast_events_v1_cluster, 65);
 
 /**
  * A restore replaced rows of the backup with those in the recovery records. No longer written.
@@ -2113,7 +2139,7 @@ export type RowsRestored = Message<"holdfast.events.v1.RowsRestored"> & {
  * Use `create(RowsRestoredSchema)` to create a new message.
  */
 export const RowsRestoredSchema: GenMessage<RowsRestored> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 65);
+  messageDesc(file_holdfast_events_v1_cluster, 66);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -2139,7 +2165,7 @@ export type RestoredRow = Message<"holdfast.events.v1.RestoredRow"> & {
  * Use `create(RestoredRowSchema)` to create a new message.
  */
 export const RestoredRowSchema: GenMessage<RestoredRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 66);
+  messageDesc(file_holdfast_events_v1_cluster, 67);
 
 /**
  * An off-site target was stored (ADR 98).
@@ -2165,7 +2191,7 @@ export type OffsiteTargetSet = Message<"holdfast.events.v1.OffsiteTargetSet"> & 
  * Use `create(OffsiteTargetSetSchema)` to create a new message.
  */
 export const OffsiteTargetSetSchema: GenMessage<OffsiteTargetSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 67);
+  messageDesc(file_holdfast_events_v1_cluster, 68);
 
 /**
  * An administrator removed an off-site target.
@@ -2184,7 +2210,7 @@ export type OffsiteTargetRemoved = Message<"holdfast.events.v1.OffsiteTargetRemo
  * Use `create(OffsiteTargetRemovedSchema)` to create a new message.
  */
 export const OffsiteTargetRemovedSchema: GenMessage<OffsiteTargetRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 68);
+  messageDesc(file_holdfast_events_v1_cluster, 69);
 
 /**
  * A job for an off-site target was created. For the fields of this event and the next five, see
@@ -2229,7 +2255,7 @@ export type OffsiteJobQueued = Message<"holdfast.events.v1.OffsiteJobQueued"> & 
  * Use `create(OffsiteJobQueuedSchema)` to create a new message.
  */
 export const OffsiteJobQueuedSchema: GenMessage<OffsiteJobQueued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 69);
+  messageDesc(file_holdfast_events_v1_cluster, 70);
 
 /**
  * A machine has started a job.
@@ -2264,7 +2290,7 @@ export type OffsiteJobClaimed = Message<"holdfast.events.v1.OffsiteJobClaimed"> 
  * Use `create(OffsiteJobClaimedSchema)` to create a new message.
  */
 export const OffsiteJobClaimedSchema: GenMessage<OffsiteJobClaimed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 70);
+  messageDesc(file_holdfast_events_v1_cluster, 71);
 
 /**
  * A job is still running.
@@ -2294,7 +2320,7 @@ export type OffsiteLeaseRenewed = Message<"holdfast.events.v1.OffsiteLeaseRenewe
  * Use `create(OffsiteLeaseRenewedSchema)` to create a new message.
  */
 export const OffsiteLeaseRenewedSchema: GenMessage<OffsiteLeaseRenewed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 71);
+  messageDesc(file_holdfast_events_v1_cluster, 72);
 
 /**
  * The range of chunks that a job still has to read has changed.
@@ -2318,7 +2344,7 @@ export type OffsiteChunksHeld = Message<"holdfast.events.v1.OffsiteChunksHeld"> 
  * Use `create(OffsiteChunksHeldSchema)` to create a new message.
  */
 export const OffsiteChunksHeldSchema: GenMessage<OffsiteChunksHeld> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 72);
+  messageDesc(file_holdfast_events_v1_cluster, 73);
 
 /**
  * An off-site job has stored what its next attempt needs in order to resume.
@@ -2342,7 +2368,7 @@ export type OffsiteCheckpointSaved = Message<"holdfast.events.v1.OffsiteCheckpoi
  * Use `create(OffsiteCheckpointSavedSchema)` to create a new message.
  */
 export const OffsiteCheckpointSavedSchema: GenMessage<OffsiteCheckpointSaved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 73);
+  messageDesc(file_holdfast_events_v1_cluster, 74);
 
 /**
  * The leader offers a feature's work to the gateways. See holdfast.jobs.v1.GatewayJob for the id.
@@ -2361,7 +2387,7 @@ export type JobQueued = Message<"holdfast.events.v1.JobQueued"> & {
  * Use `create(JobQueuedSchema)` to create a new message.
  */
 export const JobQueuedSchema: GenMessage<JobQueued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 74);
+  messageDesc(file_holdfast_events_v1_cluster, 75);
 
 /**
  * A gateway got the lease on a job.
@@ -2390,7 +2416,7 @@ export type JobClaimed = Message<"holdfast.events.v1.JobClaimed"> & {
  * Use `create(JobClaimedSchema)` to create a new message.
  */
 export const JobClaimedSchema: GenMessage<JobClaimed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 75);
+  messageDesc(file_holdfast_events_v1_cluster, 76);
 
 /**
  * The lease on a job begins again.
@@ -2409,7 +2435,7 @@ export type JobLeaseRenewed = Message<"holdfast.events.v1.JobLeaseRenewed"> & {
  * Use `create(JobLeaseRenewedSchema)` to create a new message.
  */
 export const JobLeaseRenewedSchema: GenMessage<JobLeaseRenewed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 76);
+  messageDesc(file_holdfast_events_v1_cluster, 77);
 
 /**
  * The lease on an unfinished job has ended.
@@ -2435,7 +2461,7 @@ export type JobReleased = Message<"holdfast.events.v1.JobReleased"> & {
  * Use `create(JobReleasedSchema)` to create a new message.
  */
 export const JobReleasedSchema: GenMessage<JobReleased> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 77);
+  messageDesc(file_holdfast_events_v1_cluster, 78);
 
 /**
  * A job must be stopped, or must not start. It need not have been queued.
@@ -2454,7 +2480,7 @@ export type JobCancelled = Message<"holdfast.events.v1.JobCancelled"> & {
  * Use `create(JobCancelledSchema)` to create a new message.
  */
 export const JobCancelledSchema: GenMessage<JobCancelled> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 78);
+  messageDesc(file_holdfast_events_v1_cluster, 79);
 
 /**
  * A job has ended, together with its lease. Its feature records the result.
@@ -2473,7 +2499,7 @@ export type JobEnded = Message<"holdfast.events.v1.JobEnded"> & {
  * Use `create(JobEndedSchema)` to create a new message.
  */
 export const JobEndedSchema: GenMessage<JobEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 79);
+  messageDesc(file_holdfast_events_v1_cluster, 80);
 
 /**
  * A job has lost its lease and its hold, and waits for a machine to resume it.
@@ -2498,7 +2524,7 @@ export type OffsiteJobInterrupted = Message<"holdfast.events.v1.OffsiteJobInterr
  * Use `create(OffsiteJobInterruptedSchema)` to create a new message.
  */
 export const OffsiteJobInterruptedSchema: GenMessage<OffsiteJobInterrupted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 80);
+  messageDesc(file_holdfast_events_v1_cluster, 81);
 
 /**
  * A job has succeeded, has failed or was cancelled.
@@ -2539,7 +2565,7 @@ export type OffsiteJobEnded = Message<"holdfast.events.v1.OffsiteJobEnded"> & {
  * Use `create(OffsiteJobEndedSchema)` to create a new message.
  */
 export const OffsiteJobEndedSchema: GenMessage<OffsiteJobEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 81);
+  messageDesc(file_holdfast_events_v1_cluster, 82);
 
 /**
  * The backup key was handed to an administrator (ADR 131).
@@ -2558,7 +2584,7 @@ export type BackupKeyDownloaded = Message<"holdfast.events.v1.BackupKeyDownloade
  * Use `create(BackupKeyDownloadedSchema)` to create a new message.
  */
 export const BackupKeyDownloadedSchema: GenMessage<BackupKeyDownloaded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_cluster, 82);
+  messageDesc(file_holdfast_events_v1_cluster, 83);
 
 /**
  * How the cluster learned that its masters' data was rolled back, for example to a snapshot.
