@@ -30,10 +30,14 @@ export const activity = defineCommand({
         text: `${line.who} ${line.text}`,
         count: line.count,
         ...(line.entryId !== 0n && { entryId: String(line.entryId) }),
+        ...(line.versionAtMs !== undefined && { versionAt: isoTime(line.versionAtMs) }),
       })),
       hasMore,
     });
-    for (const line of lines) output.line(`${formatTime(line.atMs)}  ${sentenceOf(line)}`);
+    for (const line of lines) {
+      const version = line.versionAtMs === undefined ? "" : ` (the version from ${formatTime(line.versionAtMs)})`;
+      output.line(`${formatTime(line.atMs)}  ${sentenceOf(line)}${version}`);
+    }
     if (lines.length === 0) output.line("No activity.");
     if (hasMore) output.line("There is older activity. Use --limit to show more.");
   },

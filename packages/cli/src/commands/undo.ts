@@ -22,6 +22,7 @@ const actionWords = new Map([
   ["moved", "move"],
   ["trashed", "deletion"],
   ["restored", "restore"],
+  ["versionRestored", "restore of a version"],
   ["rewound", "rewind"],
   ["purged", "permanent deletion"],
   ["trashEmptied", "permanent deletion"],

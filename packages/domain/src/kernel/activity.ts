@@ -32,6 +32,8 @@ export interface Action {
   readonly actorId?: number;
   /** The name that a link's visitor entered, which can be empty. A visitor's action is recorded only if this is set. */
   readonly sender?: string;
+  /** When the version that the action concerns was stored. */
+  readonly versionAtMs?: number;
 }
 
 /** The fields of a folder that are needed to record activity. A `LocatedEntry` has these fields. */

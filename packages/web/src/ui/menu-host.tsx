@@ -6,6 +6,8 @@ import { fields } from "./hooks/use-window-event.ts";
 import { closeMenu, useOverlays, type MenuItem, type OpenMenu } from "./overlay-store.ts";
 import styles from "./overlay.module.css";
 
+const obstacleId = "menu-obstacle";
+
 /** Renders the open menu. Only one menu can be open at a time. */
 export function MenuHost(): ReactNode {
   const open = useOverlays((state) => state.menu);
@@ -15,6 +17,7 @@ export function MenuHost(): ReactNode {
   const menu = last.current;
   if (menu === undefined) return null;
   const returnTo = menu.returnTo ?? (menu.anchor instanceof HTMLElement ? menu.anchor : undefined);
+  const obstacle = menu.items.find((item) => item.obstacle !== undefined)?.obstacle;
   return (
     <Menu.Root open={open !== undefined} onOpenChange={(isOpen) => !isOpen && closeMenu()}>
       <Menu.Portal>
@@ -40,6 +43,11 @@ export function MenuHost(): ReactNode {
               </p>
             )}
             <Items items={menu.items} />
+            {obstacle !== undefined && (
+              <p id={obstacleId} className={styles.obstacle} aria-hidden>
+                {obstacle}
+              </p>
+            )}
           </Menu.Popup>
         </Menu.Positioner>
       </Menu.Portal>
@@ -86,6 +94,8 @@ function Item({ item }: { readonly item: MenuItem }): ReactNode {
       {item.startsGroup === true && <Menu.Separator className={styles.separator ?? ""} />}
       <Menu.Item
         className={`${styles.item} ${item.isDangerous === true ? styles.dangerous : ""}`}
+        disabled={item.obstacle !== undefined}
+        aria-describedby={item.obstacle && obstacleId}
         onClick={() => item.onSelect()}
       >
         {item.icon !== undefined && <item.icon size={16} />}

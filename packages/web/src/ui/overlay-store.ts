@@ -14,6 +14,8 @@ export interface MenuItem {
   readonly startsGroup?: boolean;
   /** Whether the item is in the submenu "More", which takes the place of the last such item. */
   readonly isRare?: boolean;
+  /** Why the item is disabled. The menu shows the reason below its items. */
+  readonly obstacle?: string;
   readonly onSelect: () => void;
 }
 

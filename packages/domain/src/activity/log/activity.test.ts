@@ -161,3 +161,16 @@ it("tells the creator of a team folder that they shared it with themselves", () 
   const teamRootId = other + 1;
   expect(lines(ann, teamRootId)).toContain("You shared “Team” with yourself as manager");
 });
+
+it("says which version was restored", () => {
+  const { world, ann, plans, as } = setUp();
+  const entryId = as(ann).file(ann, plans, "a");
+  const { versionId, arrivedAtMs } = world.ask(asAccount(ann), "getEntry", { entryId: BigInt(entryId) }).entry ?? {};
+  world.atMs += 1000;
+  world.must(commitFile({ userId: ann, parentId: plans, name: "a", conflict: 2 }));
+  world.must({ kind: "restoreVersion", userId: ann, entryId, versionId: Number(versionId) });
+  expect(world.ask(asAccount(ann), "listActivity", { entryId: BigInt(entryId) }).lines.slice(0, 2)).toMatchObject([
+    { text: "restored an earlier version of “a”", versionAtMs: arrivedAtMs },
+    { text: "saved a new version of “a”" },
+  ]);
+});

@@ -91,7 +91,10 @@ function store(tables: Tables, action: AttributedAction, context: EvolveContext,
   tables.set(ownerActivityTable, [ownerId], { ...owner, sequence, actors });
 }
 
-function newRow({ kind, sender = "", changerId, deviceId }: AttributedAction, item: ActivityItem): ActivityRow {
+function newRow(
+  { kind, sender = "", changerId, deviceId, versionAtMs }: AttributedAction,
+  item: ActivityItem,
+): ActivityRow {
   const { firstAtMs, lastDatedAtMs } = item;
   const firstDatedAtMs = changerId === undefined || lastDatedAtMs === firstAtMs ? undefined : lastDatedAtMs;
   return {
@@ -103,6 +106,7 @@ function newRow({ kind, sender = "", changerId, deviceId }: AttributedAction, it
     changerId,
     deviceId,
     firstDatedAtMs,
+    versionAtMs,
   };
 }
 
@@ -140,12 +144,13 @@ function itemOf(action: AttributedAction, context: EvolveContext, sequence: numb
 function findOpenRow(
   tables: TableReader,
   { actorId, first, next }: ActorRows,
-  { ownerId, kind, sender = "", changerId, deviceId }: AttributedAction,
+  { ownerId, kind, sender = "", changerId, deviceId, versionAtMs }: AttributedAction,
   { atMs, kinds }: { readonly atMs: number; readonly kinds: ActivityKinds },
 ): { readonly number: number; readonly row: ActivityRow } | undefined {
   for (let number = next - 1; number >= Math.max(first, next - openRowsMax); number--) {
     const row = must(tables.get(activityTable, [ownerId, actorId, number]), "an actor's rows have no gap");
-    if (row.kind === kind.name && row.sender === sender && row.changerId === changerId && row.deviceId === deviceId)
+    const isSameSource = row.sender === sender && row.changerId === changerId && row.deviceId === deviceId;
+    if (row.kind === kind.name && isSameSource && row.versionAtMs === versionAtMs)
       return atMs - row.lastAtMs < pauseMs && atMs - row.firstAtMs < rowSpanMs ? { number, row } : undefined;
     // A new grantee cannot see activity from before the share. An action after the share must therefore not be merged
     // into a row from before it.

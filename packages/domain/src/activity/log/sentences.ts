@@ -75,6 +75,7 @@ export function lineOf(
     actorEmail: profileOf(tables, actorId)?.email ?? "",
     count: sumOf(items, (item) => item.count),
     entryId: isOneEntry && first.isReadable ? first.entryId : 0,
+    ...(row.versionAtMs !== undefined && { versionAtMs: row.versionAtMs }),
   };
 }
 

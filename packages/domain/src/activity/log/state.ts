@@ -83,6 +83,8 @@ export interface ActivityRow {
   readonly deviceId?: number | undefined;
   /** The date of the first action, if it differs from `firstAtMs`. It is recorded together with `changerId`. */
   readonly firstDatedAtMs?: number | undefined;
+  /** See `Action.versionAtMs`. Actions on different versions never share a row. */
+  readonly versionAtMs?: number | undefined;
 }
 
 /** The activity in each owner's files; key: owner id, actor id, row number. */
@@ -118,6 +120,7 @@ export const activityTable = defineTable({
     changerId: later(optionalUint),
     deviceId: later(optionalUint),
     firstDatedAtMs: later(optionalUint),
+    versionAtMs: later(optionalUint),
   }),
 });
 

@@ -1,4 +1,4 @@
-import { asAccount, must, roles } from "@holdfast/base";
+import { asAccount, dayMs, must, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import type { Role } from "@holdfast/proto/model/v1/model";
@@ -166,6 +166,29 @@ test("an editor who moves something out of a team folder gets a copy, and a mana
   expect(newsOf(cy)).toBe("moved 1 item out of the team folder “Design”");
 });
 
+test.each([offerId, fileId])("an editor can take back entry %i, which they have just moved in", (entryId) => {
+  share(bob, offerId, cy, viewer);
+  const works = link();
+  move(bob, entryId, teamRootId);
+  settle();
+  share(ann, teamRootId, cy, editor);
+  expect(move(cy, entryId, cy)).toBe("denied");
+  expect(move(bob, entryId, bob)).toMatchObject({ entryId });
+  settle();
+  expect([ownerOfFile(), works(), usedBytes(world.tables, team)]).toEqual([bob, true, 0]);
+});
+
+test.each<[string, () => unknown]>([
+  ["a file was added deep inside it", () => world.file(ann, innerId, "b.txt")],
+  ["the editor moved a file into it", () => move(bob, world.file(ann, teamRootId, "b.txt"), offerId)],
+  ["it was renamed", () => move(ann, offerId, teamRootId, { targetName: "Final" })],
+  ["a day has passed", () => (world.atMs += dayMs)],
+])("an editor cannot take back a folder after %s", (_what, change) => {
+  move(bob, offerId, teamRootId);
+  change();
+  expect(move(bob, offerId, bob)).toBe("denied");
+});
+
 test("a restricted app password gives files to a team folder, but only a copy to a person", () => {
   const cysId = world.folder(cy, cy, "Drop");
   share(cy, cysId, bob, editor);
@@ -198,6 +221,7 @@ test.each([
   ["folder", offerId, "/Offer/Inner"],
 ])("a %s that a move copies keeps its ETags until the content changes", (_kind, entryId, path) => {
   move(bob, offerId, teamRootId);
+  world.atMs += dayMs;
   const before = world.ask(asAccount(bob), "getEntry", { entryId: BigInt(fileId) }).entry;
   const copy = () =>
     must(

@@ -2,9 +2,10 @@
  * Decides moves into another owner's folder. Such a move transfers ownership if the mover may give the entry away (ADR
  * 82).
  */
-import { asAccount, judgeAccess, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+import { asAccount, dayMs, judgeAccess, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { teamOf } from "../../kernel/users.ts";
@@ -22,6 +23,8 @@ import { sharedWithin } from "../sharing/subtrees.ts";
 
 /** The most rows that a move reads to find the shares and links inside a folder. */
 const searchedRowsMax = 4000;
+/** A mistake is noticed soon, whereas people come to rely on an item that has been in their folder for longer. */
+const takeBackMsMax = dayMs;
 
 /** An entry and its destination folder. Both include the shares that give the mover access. */
 export interface Move {
@@ -35,11 +38,28 @@ export interface Move {
  * cannot take other people's files or version history. A restricted app password cannot transfer an entry, because a
  * thief with that password could move the entry to another account and delete it there.
  */
-export function isTransfer(tables: TableReader, { source, parent }: Move, mover: AccountPrincipal): boolean {
+export function isTransfer(
+  tables: TableReader,
+  { source, parent }: Move,
+  mover: AccountPrincipal,
+  nowMs: number,
+): boolean {
+  if (parent.ownerId === mover.userId && mayTakeBack(source, mover.userId, nowMs)) return true;
   const mayGiveAway = judgeAccess(asAccount(mover.userId, mover.folderId), "purge", source) === "allowed";
   if (!mayGiveAway) return false;
   const isToOtherPerson = parent.ownerId !== mover.userId && teamOf(tables, parent.ownerId) === undefined;
   return mover.restrictedWriterId === undefined || !isToOtherPerson;
+}
+
+/**
+ * Returns whether a person may undo their move of an entry to another owner. Any change in the entry ends that right,
+ * even the person's own, because they could otherwise move other people's files into a folder and take those along.
+ */
+function mayTakeBack({ entry }: LocatedEntry, userId: number, nowMs: number): boolean {
+  const { giverId, givenRevision = 0, revision, treeRevision = 0, changedAtMs } = entry;
+  // A change in the same batch as the move has the same log index, and may have followed the move.
+  const isUnchanged = revision === givenRevision && treeRevision < givenRevision;
+  return giverId === userId && isUnchanged && nowMs - changedAtMs < takeBackMsMax;
 }
 
 /**
@@ -71,7 +91,12 @@ export function decideTransferringMove(
   if (!carried.ok) return carried;
   const owners = { formerOwnerId: source.ownerId, ownerId };
   const places = { sourceParentId: entry.parentId, targetParentId: parent.entryId, targetName: name };
-  const marks = { isMove: true, ...(carried.value.length > 0 && { carriesAccess: true }) };
+  const isReversible = source.ownerId === mover.userId && hasLevel(tables, featureLevels.second);
+  const marks = {
+    isMove: true,
+    ...(isReversible && { isReversible }),
+    ...(carried.value.length > 0 && { carriesAccess: true }),
+  };
   const events: DomainEvent[] = [{ kind: "entryTransferred", entryId, ...owners, ...places, ...marks }];
   if (tables.get(shareTable, [entryId, ownerId]) !== undefined)
     events.push({ kind: "shareRemoved", entryId, granteeId: ownerId, userId: mover.userId });

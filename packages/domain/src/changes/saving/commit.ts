@@ -49,6 +49,8 @@ export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget,
   readonly sourceId?: number;
   /** Set if the content comes from an older version of the file that it replaces. */
   readonly restoredVersionId?: number;
+  /** When that version was stored, if the activity should report the restore. */
+  readonly restoredFromMs?: number;
   /** Set if the source file is deleted by the same command, so the content needs no additional space. */
   readonly isMoved?: boolean;
   /** Set if the content is stored through S3. */
@@ -201,7 +203,7 @@ function decideNewVersion(
   content: Content,
   context: ContentContext,
 ): DecideResult {
-  const { parent, sizeBytes, restoredVersionId, clientId, isFromS3, editSession } = content;
+  const { parent, sizeBytes, restoredVersionId, restoredFromMs, clientId, isFromS3, editSession } = content;
   const isRestored = restoredVersionId !== undefined;
   const needsSpace = !isRestored && content.isMoved !== true;
   const added = { ownerId: parent.ownerId, entry, sizeBytes, needsSpace, isFromS3, isRestored, editSession };
@@ -216,7 +218,12 @@ function decideNewVersion(
   return ok({
     // The new version comes first, because it may share chunks with a version that is deleted.
     events: [
-      { ...committed, ...(isRestored && { restoredVersionId }), ...(editSession !== undefined && { editSession }) },
+      {
+        ...committed,
+        ...(isRestored && { restoredVersionId }),
+        ...(restoredFromMs !== undefined && { restoredFromMs }),
+        ...(editSession !== undefined && { editSession }),
+      },
       ...purges.value,
       ...dropped,
     ],

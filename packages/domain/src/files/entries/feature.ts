@@ -109,7 +109,7 @@ export const entriesFeature = [
     decide: (tables, move, context) =>
       decideMoveOrCopy(tables, move, context, (now, rest, parent) => {
         const ends = { source: context.source, parent };
-        const keepsId = ends.source.ownerId === parent.ownerId || isTransfer(now, ends, context.writer);
+        const keepsId = ends.source.ownerId === parent.ownerId || isTransfer(now, ends, context.writer, context.atMs);
         return (keepsId ? decideMoveEntry : decideMoveByCopy)(now, rest, ends, context);
       }),
   }),

@@ -22,8 +22,24 @@ export const saveActivity: ActivityRule<EventOf<"versionCommitted">> = {
         : phrase("saved new versions of {items} in {folder}", { items, folder });
     },
   },
-  action({ entryId }, tables) {
+  action({ entryId, restoredFromMs }, tables) {
+    if (restoredFromMs !== undefined) return undefined;
     const isFirst = tables.get(entryTable, [entryId])?.versionCount === 0;
     return isFirst ? undefined : unlessTransient(tables, actionOn(tables, entryId));
+  },
+};
+
+/** The activity for restoring an older version. The sentence has no date, because the reader's time zone is not known. */
+export const versionRestoreActivity: ActivityRule<EventOf<"versionCommitted">> = {
+  kind: {
+    name: "versionRestored",
+    grouping: "separate",
+    undo: ChangeKind.EDITED,
+    sentence: ({ items }) => phrase("restored an earlier version of {items}", { items }),
+  },
+  action({ entryId, restoredFromMs: versionAtMs }, tables) {
+    if (versionAtMs === undefined) return undefined;
+    const action = actionOn(tables, entryId);
+    return action && { ...action, versionAtMs };
   },
 };

@@ -31,6 +31,7 @@ import { checkAccessChange } from "../../changes/sharing/consent.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { dateOf } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import {
   aboutEntry,
   defineCommand,
@@ -66,7 +67,7 @@ import {
   type Version,
 } from "../../tree/versions/versions.ts";
 import { noteSave } from "../recent/list.ts";
-import { saveActivity } from "./activity.ts";
+import { saveActivity, versionRestoreActivity } from "./activity.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
 
 interface FileVersion extends LocatedEntry {
@@ -118,7 +119,11 @@ function decideRestoreVersion(
     conflict: ConflictPolicy.REPLACE,
     modifiedAtMs: 0,
   };
-  return decideContent(tables, { ...file, ...contentOf(version), restoredVersionId: command.versionId }, context);
+  const restored = {
+    restoredVersionId: command.versionId,
+    ...(hasLevel(tables, featureLevels.second) && { restoredFromMs: version.createdAtMs }),
+  };
+  return decideContent(tables, { ...file, ...contentOf(version), ...restored }, context);
 }
 
 function decidePinVersion(
@@ -238,7 +243,7 @@ export const versionsFeature = [
     },
     describe: (event, tables) =>
       `${entryName(tables, event.entryId)} has new content of ${formatBytes(event.sizeBytes)}`,
-    activity: [saveActivity, lockActivity],
+    activity: [saveActivity, versionRestoreActivity, lockActivity],
     notifications: [lockNotification, versionLimitNotification],
     addsMetadata: true,
   }),

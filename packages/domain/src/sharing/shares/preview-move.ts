@@ -22,7 +22,7 @@ export function* previewMove(
   { account: mover, nowMs }: { readonly account: AccountPrincipal; readonly nowMs: number },
 ): Slices<PreviewMoveResponse> {
   const leaving = sources.filter(({ ownerId }) => ownerId !== target.ownerId);
-  const copied = leaving.filter((source) => !isTransfer(tables, { source, parent: target }, mover));
+  const copied = leaving.filter((source) => !isTransfer(tables, { source, parent: target }, mover, nowMs));
   const changes: PublicChange[] = [];
   const [gaining, losing] = [new Set<number>(), new Set<number>()];
   for (const from of sources) {

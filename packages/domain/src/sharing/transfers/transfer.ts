@@ -128,7 +128,8 @@ export function evolveEntryTransferred(
   const { entryId, ownerId } = event;
   evolveEntryMoved(tables, event, context);
   const entry = changeOwner(tables, entryId, entryOf(tables, entryId), ownerId);
-  tables.set(entryTable, [entryId], entry);
+  const gift = event.isReversible === true && { giverId: event.formerOwnerId, givenRevision: context.index };
+  tables.set(entryTable, [entryId], { ...entry, ...gift });
   if (holdsAnything(entry)) beginFollowing(tables, entryId, event);
   if (event.isMove === true) retainArrived(tables, entryId, event.sourceParentId, context);
 }

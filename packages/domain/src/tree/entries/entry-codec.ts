@@ -87,6 +87,8 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   mayContainAppData: later(optionalFlag),
   isRestricted: later(optionalFlag),
   isExecutable: later(optionalFlag),
+  giverId: later(optionalUint),
+  givenRevision: later(optionalUint),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -146,6 +148,8 @@ const fileWithVersionCodec = record<FileWithVersion>({
   actionTag: later(optionalUint),
   appDataPlaceId: later(optionalUint),
   isExecutable: later(optionalFlag),
+  giverId: later(optionalUint),
+  givenRevision: later(optionalUint),
 });
 
 /**
@@ -219,6 +223,8 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     returnedAtMs: file.returnedAtMs,
     appDataPlaceId: file.appDataPlaceId,
     isExecutable: file.isExecutable,
+    giverId: file.giverId,
+    givenRevision: file.givenRevision,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

@@ -112,6 +112,9 @@ export interface EntryRecord extends ObjectFields {
   readonly birthAtMs?: number | undefined;
   /** Files only. The bit belongs to the file, so every new version keeps it. */
   readonly isExecutable?: boolean | undefined;
+  /** The person who last moved this entry from their own files to another owner, and the log index of that move. */
+  readonly giverId?: number | undefined;
+  readonly givenRevision?: number | undefined;
   /** Set if the entry has a row in `propertiesTable`. */
   readonly hasProperties?: boolean | undefined;
   /** Set for temporary and helper files that apps create for their own use. See `changes/entries/transient-entries.ts`. */

@@ -31,7 +31,7 @@ import { canSendFiles } from "../../ui/saving/share-sheet.ts";
 import { isGuest } from "../auth/session.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { downloadEntries, sendCopies } from "./download.ts";
-import { areStarred, entriesOf, folderName, useDrive } from "./drive-store.ts";
+import { areStarred, entriesOf, folderName, parentOf } from "./drive-store.ts";
 import { revealInNextFolder } from "./grid/use-list-place.ts";
 import type { EntryAction } from "./list/row-source.ts";
 import { noParentId, type DriveEntry } from "./model/entry.ts";
@@ -39,8 +39,6 @@ import { entryAddress } from "./navigation/entry-link.tsx";
 import { may } from "./permissions.ts";
 import { showVersions, toggleDetails, useSelection } from "./selection-store.ts";
 import { noThreadId } from "./use-preview-address.ts";
-
-const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? noParentId;
 
 const isOneEntry = (single: DriveEntry | undefined): boolean => single !== undefined;
 const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === "file";
@@ -132,6 +130,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Rename"),
+    mayBeBlocked: true,
     needs: "change",
     icon: PencilLine,
     shortcut: "F2",
@@ -142,6 +141,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Move to…"),
+    mayBeBlocked: true,
     isForPairs: true,
     icon: FolderInput,
     barWord: t("Move to…"),
@@ -243,6 +243,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Upload a new version…"),
+    mayBeBlocked: true,
     isRare: true,
     icon: FileUp,
     needs: "edit",
@@ -277,6 +278,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Move to trash"),
+    mayBeBlocked: true,
     isForPairs: true,
     needs: "change",
     icon: Trash2,
@@ -288,6 +290,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Cut"),
+    mayBeBlocked: true,
     isForPairs: true,
     isKeyboardOnly: true,
     icon: FolderInput,

@@ -2,7 +2,7 @@ import { sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { create } from "zustand";
 import type { Failure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
-import { isPast, mergeEntry, type DriveEntry, type PastEntry } from "./model/entry.ts";
+import { isPast, mergeEntry, noParentId, type DriveEntry, type PastEntry } from "./model/entry.ts";
 import { emptyFolderPages, type FolderPages } from "./model/folder-pages.ts";
 
 /** State of the change feed. */
@@ -95,6 +95,11 @@ export function folderName(folderId: number, atMs?: number): string {
   if (folderId === teamFoldersId) return t("Team folders");
   return loadedEntries(atMs).get(folderId)?.name || t("My files");
 }
+/** Returns the id of an entry's folder, or `noParentId` if the entry is not loaded. */
+export function parentOf(id: number): number {
+  return useDrive.getState().entries.get(id)?.parentId ?? noParentId;
+}
+
 /** Whether all the entries are starred. Returns false for an empty list. */
 export function areStarred(ids: readonly number[]): boolean {
   const { starredIds } = useDrive.getState();

@@ -16,7 +16,7 @@ import { entriesOf, folderName } from "./drive-store.ts";
 import { noParentId, type DriveEntry } from "./model/entry.ts";
 import { subjectOf } from "./model/item-text.ts";
 import { describeMove } from "./model/move-effect.ts";
-import { adopt, move, putBack } from "./operations.ts";
+import { adopt, move, notUndoneText, putBack } from "./operations.ts";
 import { isPrivate } from "./permissions.ts";
 
 /**
@@ -83,10 +83,12 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number, cons
   const folder = folderName(targetId);
   const [target] = entriesOf([targetId]);
   const changesOwner = ({ ownerId }: DriveEntry) => target !== undefined && ownerId !== target.ownerId;
+  // Somebody else's entry is copied when its owner changes, and that cannot be undone.
+  const isOwnOnly = moving.every(({ role }) => role === undefined);
   const moveOne = async (entry: DriveEntry) => {
     if (entry.id === targetId) throw new HoldfastError("wouldCycle", t("A folder cannot be moved into itself"));
     await (changesOwner(entry)
-      ? moveToOwner(entry, targetId, consent)
+      ? moveToOwner(entry, { parentId: targetId, name: entry.name }, consent)
       : move(entry, { parentId: targetId, name: entry.name }, consent));
   };
   await runBulkAction(moving, {
@@ -99,8 +101,16 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number, cons
     act: moveOne,
     retry: (held, given) => executeMove(held, targetId, given),
     onNeedsManager: (refused) => offerToAskManager(refused, targetId),
-    // Undo is not offered if the owner changes, because moving the entry back might only create a copy.
-    ...(moving.some(changesOwner) ? {} : { undo: putBack }),
+    ...(moving.some(changesOwner) ? isOwnOnly && { undo: takeBack } : { undo: putBack }),
+  });
+}
+
+/** Undoes a move of the user's own entries. Those that another owner has changed meanwhile are copied or refused. */
+async function takeBack(moved: readonly DriveEntry[], consent: AccessConsent = AccessConsent.PRIVATE): Promise<void> {
+  await runBulkAction(moved, {
+    refused: notUndoneText,
+    act: (before) => moveToOwner(entriesOf([before.id])[0] ?? before, before, consent),
+    retry: takeBack,
   });
 }
 
@@ -108,11 +118,16 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number, cons
  * Moves an entry into a folder that has a different owner. The server either transfers the entry or copies it. If a
  * folder is copied, the original goes to the trash only when the copy is complete.
  */
-async function moveToOwner(entry: DriveEntry, targetId: number, consent: AccessConsent): Promise<void> {
+async function moveToOwner(
+  entry: DriveEntry,
+  target: Pick<DriveEntry, "parentId" | "name">,
+  consent: AccessConsent,
+): Promise<void> {
   const answer = await drive.moveEntry({
     requestId: randomHex(),
     entryId: BigInt(entry.id),
-    targetParentId: BigInt(targetId),
+    targetParentId: BigInt(target.parentId),
+    targetName: target.name,
     conflict: ConflictPolicy.KEEP_BOTH,
     consent,
   });

@@ -10,6 +10,7 @@ import { runBulkAction } from "./bulk-action.ts";
 import { entriesOf, folderPages, noteChange, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire, noParentId, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
+import type { Subject } from "./model/item-text.ts";
 import { subjectOf, type Subject } from "./model/item-text.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
@@ -158,14 +159,18 @@ export async function putBack(
   consent: AccessConsent = AccessConsent.NONE,
 ): Promise<void> {
   await runBulkAction(changed, {
-    refused: (subject) =>
-      t(
-        "{count, plural, one {The change to {name} could not be undone} other {The changes to # items could not be undone}}",
-        subject,
-      ),
+    refused: notUndoneText,
     act: (before) => move(current(before), { parentId: before.parentId, name: before.name }, consent),
     retry: putBack,
   });
+}
+
+/** Says that an undo has failed. */
+export function notUndoneText(subject: Subject): string {
+  return t(
+    "{count, plural, one {The change to {name} could not be undone} other {The changes to # items could not be undone}}",
+    subject,
+  );
 }
 
 /** Moves or renames an entry. A rename is shown immediately, and is reverted if the server rejects it. */

@@ -3,8 +3,9 @@ import { explainFailure, failureText } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { openMenu, type OpenMenu } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { entriesOf } from "./drive-store.ts";
+import { entriesOf, parentOf } from "./drive-store.ts";
 import type { EntryAction, List, RowSource } from "./list/row-source.ts";
+import { obstacleOf } from "./locks/obstacles.ts";
 import { idsInRange } from "./model/rows.ts";
 import { may } from "./permissions.ts";
 import { useSelection } from "./selection-store.ts";
@@ -15,10 +16,16 @@ export function actionsFor(source: RowSource, ids: readonly number[]): readonly 
   // An empty list of ids means that all rows are selected. In that case, the first row is checked on behalf of all
   // rows.
   const judged = ids.length > 0 ? ids : idsInRange(source.rows, 0, 0);
-  return source.actions.filter(
-    ({ needs, appliesTo }) =>
-      (needs === undefined || judged.every((id) => may(needs, id))) && (appliesTo?.(single, source, ids) ?? true),
-  );
+  const obstacle = entriesOf(judged).map(obstacleOf).find(Boolean);
+  return source.actions.flatMap((action) => {
+    const { needs, appliesTo, mayBeBlocked } = action;
+    if (appliesTo?.(single, source, ids) === false) return [];
+    const isBlocked = mayBeBlocked && obstacle !== undefined;
+    // An action that a restricted folder prevents is shown to those who could otherwise use it.
+    const isAllowed = (id: number) => needs === undefined || may(needs, id) || (isBlocked && may("add", parentOf(id)));
+    if (!judged.every(isAllowed)) return [];
+    return isBlocked ? { ...action, obstacle, run: () => showToast(obstacle) } : action;
+  });
 }
 
 /** Opens the menu of actions for the selected entries. */

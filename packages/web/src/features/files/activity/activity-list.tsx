@@ -74,6 +74,8 @@ function Line({ line }: { readonly line: ActivityLine }): ReactNode {
           <bdi>{line.who}</bdi>
         </b>{" "}
         {line.text}
+        {line.versionAtMs !== undefined &&
+          ` ${t("(the version from {time})", { time: formatMoment(safeInteger(line.versionAtMs)) })}`}
       </span>
       <div className={styles.footer}>
         <small title={formatMoment(atMs)}>{formatDayAndTime(atMs, nowMs)}</small>

@@ -119,7 +119,7 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
       </span>
       <span className={styles.bytes}>{sizeBytes === 0 ? "" : formatSize(sizeBytes)}</span>
       {actionsFor(source, judgedIds).map(
-        ({ label, toggle, barWord, isSecondary, icon: Icon, run }) =>
+        ({ label, toggle, barWord, isSecondary, icon: Icon, obstacle, run }) =>
           barWord !== undefined && (
             <button
               key={toggle ?? label}
@@ -127,7 +127,8 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
               className={styles.action}
               data-secondary={isSecondary}
               aria-label={label}
-              title={label}
+              aria-disabled={obstacle !== undefined}
+              title={obstacle ?? label}
               onClick={() => void withSelected(source, (selected) => run(selected, list))}
             >
               <Icon size={18} strokeWidth={1.75} aria-hidden />

@@ -146,6 +146,10 @@ export interface EntryAction {
   readonly rowLabel?: (name: string) => string;
   /** The permission that the user needs on all selected entries for the action to be offered. */
   readonly needs?: Action;
+  /** Whether a lock or a restricted folder prevents the action. `actionsFor` then sets `obstacle`. */
+  readonly mayBeBlocked?: boolean;
+  /** Why the action is disabled. Running it only shows this text. */
+  readonly obstacle?: string;
   /**
    * Whether to offer the action. The default is true. `single` is the entry if exactly one is selected. `ids` can be
    * empty if all rows are selected.

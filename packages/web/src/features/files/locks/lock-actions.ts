@@ -1,4 +1,4 @@
-import { isVirtualFolder, must } from "@holdfast/base";
+import { must } from "@holdfast/base";
 import type { Entry, Lock } from "@holdfast/proto/model/v1/model";
 import { formatList } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -6,25 +6,12 @@ import { randomHex } from "../../../lib/random.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
-import { entriesOf, useDrive } from "../drive-store.ts";
-import { noParentId } from "../model/entry.ts";
+import { entriesOf } from "../drive-store.ts";
 import { adopt } from "../operations.ts";
 import { may } from "../permissions.ts";
 import { lockClient } from "./lock-client.ts";
+import { locksOf } from "./obstacles.ts";
 import { isOwn, isOwnManual } from "./own-locks.ts";
-
-/** Returns the locks that protect an entry: its own locks, followed by the deep locks of its loaded ancestors. */
-export function locksOf(entryId: number): readonly Lock[] {
-  const { entries } = useDrive.getState();
-  const locks: Lock[] = [];
-  // The depth is limited, because folders that were loaded at different times can form a cycle.
-  for (let id = entryId, depth = 0; id !== noParentId && !isVirtualFolder(id) && depth < entries.size; depth++) {
-    const entry = entries.get(id);
-    locks.push(...(entry?.locks ?? []).filter(({ isDeep }) => isDeep || depth === 0));
-    id = entry?.parentId ?? noParentId;
-  }
-  return locks;
-}
 
 /** Whether the user may break a lock. */
 export function mayBreak(lock: Lock): boolean {

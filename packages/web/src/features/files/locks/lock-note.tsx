@@ -9,8 +9,9 @@ import { useNow } from "../../../ui/hooks/use-now.ts";
 import { folderName, useDrive } from "../drive-store.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { describeLock, isEditingLock } from "./describe-lock.ts";
-import { locksOf, mayBreak, onlyManagersText, unlock } from "./lock-actions.ts";
+import { mayBreak, onlyManagersText, unlock } from "./lock-actions.ts";
 import styles from "./lock-note.module.css";
+import { locksOf } from "./obstacles.ts";
 import { isOwn, isOwnManual } from "./own-locks.ts";
 
 /** The section of the details panel that says who has locked an entry. It is hidden if there is no lock. */
