@@ -251,7 +251,7 @@ export {
   keptModifiedAtMs,
   modifiedTimeOf,
 } from "./time/modification-time.ts";
-export { photosAtOnceMax, shownPhotoTimeMs } from "./photos.ts";
+export { noMediaName, photosAtOnceMax, shownPhotoTimeMs } from "./photos.ts";
 export {
   checkName,
   checkPath,

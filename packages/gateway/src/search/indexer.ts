@@ -10,6 +10,7 @@ import { Backlogs } from "./backlogs.ts";
 import { Cleaner } from "./cleaner.ts";
 import { firstStepOf } from "./core/first-step.ts";
 import { findChanged } from "./find-changed.ts";
+import { contentKeyOf } from "./photo.ts";
 import { createScrubber } from "./scrubber.ts";
 import {
   resumeShare,
@@ -208,7 +209,7 @@ export class Indexer {
       extension: extensionOf(file.name),
       // The hash is copied, because a view would keep the whole message in memory.
       sha256: file.sha256.slice(),
-      photo: step === "tags" ? photo : undefined,
+      photo: step === "tags" ? { ...photo, contentKey: contentKeyOf(file) } : undefined,
     };
   }
 

@@ -1,4 +1,4 @@
-/** The rules for the dates and pairs of photos. After a change here, raise `recipe` in `node/index-folder.ts`. */
+/** The rules for the dates, pairs and copies of photos. After a change, raise `recipe` in `node/index-folder.ts`. */
 import { dayMs, isFileTime, kindOf, minuteMs } from "@holdfast/base";
 import { languages } from "@holdfast/i18n/languages";
 import { parseTakenAt } from "@holdfast/previews";
@@ -9,12 +9,15 @@ export interface PhotoFile {
   readonly name: string;
   /** In ms since 1970, and negative before that year. */
   readonly modifiedAtMs: number;
+  /** The result of `contentKeyOf`. */
+  readonly contentKey: string;
 }
 
 /** See `holdfast.drive.v1.Photo`. */
 interface PhotoTime {
   readonly timeMs: number;
   readonly isUtc: boolean;
+  readonly isUndated?: boolean;
 }
 
 /** What the index keeps from the tags of a file. */
@@ -58,15 +61,28 @@ export function photoTagsOf(answer: Readonly<Record<string, unknown>>, nowMs: nu
 }
 
 /** Returns when a photo was taken, according to its tags, or else its name, or else its modification time. */
-export function timeOf({ name, modifiedAtMs }: PhotoFile, { taken, latestMs }: PhotoTags): PhotoTime {
+export function timeOf(
+  { name, modifiedAtMs }: Omit<PhotoFile, "contentKey">,
+  { taken, latestMs }: PhotoTags,
+): PhotoTime {
   if (taken !== undefined) return taken;
   const [, year, , month, day, hour, , minute, second, half] = dateInName.exec(name) ?? [];
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half === "P" ? 12 : 0);
   const date = `${year}-${month}-${day}`;
   const named = parseTakenAt(`${date}T${String(hours).padStart(2, "0")}:${minute}:${second}`) ?? parseTakenAt(date);
-  if (named === undefined || named.takenAtMs > latestMs) return { timeMs: modifiedAtMs, isUtc: true };
+  if (named === undefined || named.takenAtMs > latestMs) return { timeMs: modifiedAtMs, isUtc: true, isUndated: true };
   // Pixel phones name their files in UTC.
   return { timeMs: named.takenAtMs, isUtc: name.startsWith("PXL_") };
+}
+
+/** Returns what identical files have in common. A large file may have no hash, and is then known by size and name. */
+export function contentKeyOf(file: { readonly sha256: Uint8Array; readonly sizeBytes: bigint; readonly name: string }) {
+  return file.sha256.length > 0 ? Buffer.from(file.sha256).toString("base64") : `${file.sizeBytes}/${file.name}`;
+}
+
+/** Returns what a photo and its copies have in common. A file whose name gives it another date is not a copy. */
+export function copyKeyOf({ contentKey }: PhotoFile, { timeMs, isUndated }: PhotoTime): string {
+  return isUndated === true ? contentKey : `${timeMs}/${contentKey}`;
 }
 
 /** Whether a path is hidden, or belongs to a NAS. Such files are thumbnails, deleted photos or Apple's "._" files. */

@@ -109,16 +109,24 @@ export interface PhotoRange {
   readonly start: PhotoPosition;
   readonly end: PhotoPosition;
   readonly limit: number;
+  /** See `holdfast.drive.v1.ListPhotosRequest`. */
+  readonly isUndated?: boolean | undefined;
   /** Limits the photos to the children of these folders, and to these files. */
   readonly within?: { readonly folderIds: readonly number[]; readonly fileIds: readonly number[] } | undefined;
 }
 
+/** A photo or video with the result of `copyKeyOf`, which is null until its tags have been read. */
+export interface PhotoVersion extends Version {
+  readonly copyKey: string | null;
+}
+
 /** A photo or video in the index. */
-export interface IndexedPhoto extends Version, PhotoPosition {
+export interface IndexedPhoto extends PhotoVersion, PhotoPosition {
   readonly isUtc: boolean;
+  readonly isUndated: boolean;
   readonly tags: PhotoTags | undefined;
   /** The first few files with the same folder and pair key, which usually include this one. */
-  readonly group: readonly Version[];
+  readonly group: readonly PhotoVersion[];
 }
 
 /** The queries on one owner's index. */
@@ -126,6 +134,8 @@ export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
   /** Lists photos, beginning with the one nearest to `start`. */
   photos(request: PhotoRange): IndexedPhoto[];
+  /** Lists the oldest few photos that have the key of one of these files and are older than that file. */
+  originals(files: readonly PhotoVersion[]): PhotoVersion[];
   /**
    * Returns an excerpt for each file. An excerpt is empty unless the given version is indexed and contains all terms.
    * Pass the `score` of a file that is a hit, to skip the check for the terms.

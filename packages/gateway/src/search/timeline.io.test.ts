@@ -101,7 +101,8 @@ test("pairs need the same folder and identifier, or the same name, camera and ti
     "6.nef": "{}",
   };
   const ids = new Map<string, bigint>();
-  for (const [name, tags] of Object.entries(files)) ids.set(name, await edge.write(name, tags, folderId));
+  for (const [name, tags] of Object.entries(files))
+    ids.set(name, await edge.write(name, tags + scanMark + name, folderId));
   await edge.write("elsewhere.mov", live("three"), await subfolder(folderId, "Inner"));
   const all = await tiles(folderId);
   expect(all.filter((name) => name.includes("+"))).toEqual(["4.jpg+4.NEF", "2.jpg+other name.mov", "1.heic+1.mov"]);
@@ -111,6 +112,45 @@ test("pairs need the same folder and identifier, or the same name, camera and ti
   for (const id of [0n, BigInt(sharedWithMeId)]) expect(await tiles(id, bob)).toEqual(["4.jpg", "1.mov"]);
   await edge.api(bob).setShareHidden({ entryId: must(ids.get("4.jpg"), "stored"), isHidden: true });
   expect([await tiles(0n, bob), await tiles(bob.rootEntryId, bob)]).toEqual([["1.mov"], []]);
+});
+
+test("a .nomedia file hides a tree from all timelines but its own, also for people with whom it is shared", async () => {
+  const [erik, folderId] = [await edge.addPerson("erik@example.org"), await edge.mkdir("Media")];
+  const musicId = await subfolder(folderId, "Music");
+  const innerId = await subfolder(musicId, "Inner");
+  await edge.write("cover.jpg", taken("1971"), musicId);
+  await edge.write("back.jpg", taken("1972"), innerId);
+  await share(innerId, erik);
+  const entryId = await edge.write(".nomedia", "", musicId);
+  expect([await tiles(folderId), await tiles(0n, erik)]).toEqual([[], []]);
+  expect(await tiles(0n)).not.toContain("back.jpg");
+  expect([await tiles(musicId), await tiles(innerId, erik)]).toEqual([["back.jpg", "cover.jpg"], ["back.jpg"]]);
+  // A large hidden folder would be slow if the masters had to reject each of its photos.
+  const { owners } = await new Requester(edge.masters, edge.caller, edge.scope()).query("getPhotoScope", { folderId });
+  expect(owners[0]?.folderIds).toEqual([folderId]);
+  await edge.api().trashEntry({ entryId });
+  expect([await tiles(folderId), await tiles(0n, erik)]).toEqual([["back.jpg", "cover.jpg"], ["back.jpg"]]);
+});
+
+test("a timeline lists the oldest identical file that the caller can see, and can separate undated photos", async () => {
+  const [fay, folderId] = [await edge.addPerson("fay@example.org"), await edge.mkdir("Originals")];
+  const albumId = await subfolder(folderId, "Album");
+  const [still, raw] = [taken("1981", { camera: "X" }), taken("1981", { camera: "X", widthPx: 9 })];
+  const entryId = await edge.write("first.jpg", taken("1982"), folderId);
+  await edge.write("alone.jpg", still, folderId);
+  await edge.write("scan.png", '{"widthPx":7}', folderId);
+  const album = { "copy.jpg": taken("1982"), "scan 2.png": '{"widthPx":7}', "a.jpg": still, "a.dng": raw };
+  for (const [name, tags] of Object.entries(album)) await edge.write(name, tags, albumId);
+  await edge.api().copyEntry({ entryId: albumId, targetParentId: folderId, targetName: "Second album" });
+  await edge.write("saved.jpg", taken("1982"), 0n, fay);
+  await share(albumId, fay);
+  expect(await tiles(folderId)).toEqual(["scan.png", "first.jpg", "a.jpg+a.dng", "alone.jpg"]);
+  expect(await tiles(0n, fay)).toEqual(["scan 2.png", "copy.jpg", "a.jpg+a.dng"]);
+  expect(await tiles(fay.rootEntryId, fay)).toEqual(["saved.jpg"]);
+  expect(await tiles(folderId, undefined, { isUndated: true })).toEqual(["scan.png"]);
+  expect((await edge.api().listPhotoYears({ folderId, isUndated: false })).years).toEqual([1982, 1981]);
+  await edge.api().trashEntry({ entryId });
+  expect(await tiles(folderId, undefined, { isUndated: false })).toEqual(["copy.jpg", "a.jpg+a.dng", "alone.jpg"]);
 });
 
 test("a timeline is closed to limited links and app passwords, and omits the folders in the trash", async () => {
@@ -180,7 +220,7 @@ test("thousands of private photos change no answer to others, and are not examin
   onTestFinished(() => edge.heldNames.clear());
   await edge.write("waits.jpg", taken("2023"), privateId);
   const { index } = must(edge.gateway.indexer, "it is on");
-  const photo = { parentId: Number(privateId), name: "a.gif", modifiedAtMs: Date.UTC(2015, 0) };
+  const photo = { parentId: Number(privateId), name: "a.gif", modifiedAtMs: Date.UTC(2015, 0), contentKey: "a" };
   const row = { versionId: 1, extension: "gif", sha256: new Uint8Array(), photo, tags: photoTagsOf({}, 0) };
   const rows = Array.from({ length: 2500 }, (_, at) => ({ ...row, entryId: 1e9 + at }));
   await Promise.all((["note", "store"] as const).map((name) => index.change(Number(edge.caller.userId), name, rows)));

@@ -3,7 +3,7 @@
  * and state, is derived from files that the masters have authorised for the caller.
  */
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, photosAtOnceMax } from "@holdfast/base";
+import { HoldfastError, must, photosAtOnceMax, type ClientId } from "@holdfast/base";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
 import { PhotoSchema, type ListPhotosRequest, type Photo } from "@holdfast/proto/drive/v1/photos";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
@@ -11,7 +11,15 @@ import { clientOf } from "../fs/caller.ts";
 import type { Requester } from "../fs/requester.ts";
 import type { Indexer } from "./indexer.ts";
 import { isSystemPath, pairsAmong } from "./photo.ts";
-import { unreadTimeMs, type IndexedPhoto, type PhotoPosition, type PhotoRange, type Version } from "./search-index.ts";
+import {
+  unreadTimeMs,
+  type IndexedPhoto,
+  type PhotoPosition,
+  type PhotoRange,
+  type PhotoVersion,
+  type SearchIndex,
+  type Version,
+} from "./search-index.ts";
 
 const pagePhotos = { usual: 200, max: 500 };
 const yearsMax = 300;
@@ -40,7 +48,7 @@ export class Timeline {
   }
 
   /** Answers `PhotoService.ListPhotos`. Throws `invalidArgument` if the limit or the time is out of range. */
-  async page({ afterTimeMs, afterId, isAscending, ...request }: ListPhotosRequest) {
+  async page({ afterTimeMs, afterId, isAscending, isUndated, ...request }: ListPhotosRequest) {
     const limit = request.limit || pagePhotos.usual;
     if (limit > pagePhotos.max)
       throw new HoldfastError(
@@ -54,16 +62,17 @@ export class Timeline {
     // The state is read first, so that a photo that is indexed meanwhile is either reported as waiting or listed.
     const indexState = await this.#state();
     const [first, end] = isAscending ? [oldest, newest] : [newest, oldest];
-    const photos = await this.#find({ start: afterTimeMs === undefined ? first : after, end, limit: limit + 1 });
+    const start = afterTimeMs === undefined ? first : after;
+    const photos = await this.#find({ start, end, limit: limit + 1, isUndated }, { skipsCopies: true });
     return { photos: photos.slice(0, limit), hasMore: photos.length > limit, indexState };
   }
 
   /** Returns the years that have photos, latest first. It looks for one photo in each year. */
-  async years(): Promise<number[]> {
+  async years(isUndated: boolean | undefined): Promise<number[]> {
     await this.#loadScopes();
     const years: number[] = [];
     for (let start = newest; years.length < yearsMax;) {
-      const [photo] = await this.#find({ start, end: oldest, limit: 1 });
+      const [photo] = await this.#find({ start, end: oldest, limit: 1, isUndated });
       if (photo === undefined) break;
       const year = new Date(Number(photo.timeMs)).getUTCFullYear();
       years.push(year);
@@ -96,13 +105,19 @@ export class Timeline {
   }
 
   /** Returns at least `limit` photos of a range if it has that many, however many files the masters reject. */
-  async #find(range: PhotoRange): Promise<Photo[]> {
+  async #find(range: PhotoRange, { skipsCopies = false } = {}): Promise<Photo[]> {
     const photos: Photo[] = [];
     for (let { start, limit } = range; photos.length < range.limit; limit = Math.min(2 * limit, photosAtOnceMax)) {
       if (this.#rejectedCount > rejectedMax && !this.#isThorough) await this.#loadScopes(true);
       const proposed = await this.#propose({ ...range, start, limit });
-      const readable = await this.#judge(proposed.flatMap((photo) => [photo, ...photo.group]));
-      photos.push(...proposed.flatMap((photo) => photoMessageOf(photo, readable) ?? []));
+      const files = proposed.flatMap((photo) => [photo, ...photo.group]);
+      const readable = await this.#judge(files);
+      const found = proposed.flatMap((photo) => photoMessageOf(photo, readable) ?? []);
+      const copyIds = await this.#copiesAmong(skipsCopies ? files.filter(({ entryId }) => readable.has(entryId)) : []);
+      // A pair stays unless both halves are copies, because the other half would otherwise be missing.
+      const isCopy = ({ entry, pairedEntry = entry }: Photo) =>
+        copyIds.has(Number(entry?.entryId)) && copyIds.has(Number(pairedEntry?.entryId));
+      photos.push(...found.filter((photo) => !isCopy(photo)));
       const last = proposed[limit - 1];
       if (last === undefined) break;
       start = last;
@@ -110,15 +125,36 @@ export class Timeline {
     return photos;
   }
 
+  /** Returns the ids of those files for which this timeline has an older, identical file. */
+  async #copiesAmong(files: readonly PhotoVersion[]): Promise<ReadonlySet<number>> {
+    if (files.length === 0) return new Set();
+    const request = files.map(({ entryId, versionId, copyKey }) => ({ entryId, versionId, copyKey }));
+    const proposed = await this.#askAll((index, client, ownerId) => index.ask(client, ownerId, "originals", request));
+    const readable = await this.#judge(proposed);
+    const originals = Map.groupBy(
+      proposed.filter(({ entryId }) => readable.has(entryId)),
+      ({ copyKey }) => copyKey,
+    );
+    const copies = files.filter(({ entryId, copyKey }) => originals.get(copyKey)?.some((one) => one.entryId < entryId));
+    return new Set(copies.map(({ entryId }) => entryId));
+  }
+
+  /** Joins the answers from the indexes of all owners. */
+  async #askAll<T>(ask: (index: SearchIndex, client: ClientId, ownerId: number) => Promise<T[]>): Promise<T[]> {
+    const index = this.#indexer?.index;
+    if (index === undefined) return [];
+    const client = clientOf(this.#requester.caller);
+    const ownerIds = [...this.#scopes.keys()].filter((ownerId) => index.ownerIds().has(ownerId));
+    return (await Promise.all(ownerIds.map((ownerId) => ask(index, client, ownerId)))).flat();
+  }
+
   /** Merges the nearest photos from the indexes of all owners. */
   async #propose(range: PhotoRange): Promise<IndexedPhoto[]> {
-    const index = this.#indexer?.index;
-    const client = clientOf(this.#requester.caller);
-    const lists = [...this.#scopes].map(async ([ownerId, within]) =>
-      index?.ownerIds().has(ownerId) === true ? index.ask(client, ownerId, "photos", { ...range, within }) : [],
+    const all = await this.#askAll((index, client, ownerId) =>
+      index.ask(client, ownerId, "photos", { ...range, within: this.#scopes.get(ownerId) }),
     );
     // After a transfer, a file is briefly in the indexes of both owners.
-    const photos = new Map((await Promise.all(lists)).flat().map((photo) => [photo.entryId, photo]));
+    const photos = new Map(all.map((photo) => [photo.entryId, photo]));
     const direction = Math.sign(oldestFirst(range.end, range.start));
     return [...photos.values()].sort((one, other) => direction * oldestFirst(one, other)).slice(0, range.limit);
   }
@@ -155,6 +191,7 @@ function photoMessageOf(photo: IndexedPhoto, readable: ReadonlyMap<number, Found
   const pairs = pairsAmong(group.filter(({ parentId }) => parentId === entry.parentId));
   if ([...pairs.values()].includes(entry)) return undefined;
   const { widthPx, heightPx, durationMs, camera } = photo.tags ?? {};
-  const facts = { timeMs: BigInt(photo.timeMs), isUtc: photo.isUtc, widthPx, heightPx, durationMs, camera };
+  const { timeMs, isUtc, isUndated } = photo;
+  const facts = { timeMs: BigInt(timeMs), isUtc, isUndated, widthPx, heightPx, durationMs, camera };
   return create(PhotoSchema, { ...facts, entry, folderPath: found.folderPath, pairedEntry: pairs.get(entry) });
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, photosAtOnceMax, safeInteger } from "@holdfast/base";
+import { HoldfastError, noMediaName, photosAtOnceMax, safeInteger } from "@holdfast/base";
 import {
   GetPhotoScopeResponseSchema,
   JudgePhotosResponseSchema,
@@ -16,6 +16,7 @@ import { allPlaced } from "../../tree/access/received-shares.ts";
 import { childrenSet, entryKind } from "../../tree/entries/entries.ts";
 import { entryDescriber } from "../../tree/listings/shown.ts";
 import { isAppData } from "../../tree/places/app-data.ts";
+import { childNamed } from "../../tree/places/children.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { folderSumsTable } from "../../tree/usage/usage.ts";
 
@@ -26,11 +27,31 @@ function timelineAccess({ folderId }: { readonly folderId: bigint }) {
   return { found: listedEntry(folderId === 0n ? { path: "/" } : idOrPath(folderId)), view: ownView };
 }
 
+type TimelineContext = Granted<ReturnType<typeof timelineAccess>>;
+
+function hasNoMediaFile(tables: TableReader, folderId: number): boolean {
+  return childNamed(tables, folderId, noMediaName) !== undefined;
+}
+
+/**
+ * Returns a function that tells whether any of an entry's ancestors hides it. The folder whose timeline is requested
+ * hides nothing, and neither do the folders above it.
+ */
+function hiddenChecker(tables: TableReader, { found }: TimelineContext): (ancestorIds: readonly number[]) => boolean {
+  const requestedIds = "entry" in found ? [found.entryId, ...found.ancestorIds] : [];
+  const known = new Map(requestedIds.map((id) => [id, false]));
+  return (ancestorIds) =>
+    ancestorIds.some((id) => {
+      if (!known.has(id)) known.set(id, hasNoMediaFile(tables, id));
+      return known.get(id);
+    });
+}
+
 /** Returns the entries at and below which a timeline's photos are. Throws `notFound` for a folder in the trash. */
 function* topsOf(
   tables: TableReader,
   folderId: bigint,
-  { found, view: { principal } }: Granted<ReturnType<typeof timelineAccess>>,
+  { found, view: { principal } }: TimelineContext,
 ): Slices<readonly LocatedEntry[]> {
   const stored = "entry" in found ? [found] : [];
   if (stored[0]?.isInTrash === true) throw absent("folder");
@@ -45,7 +66,7 @@ function subfolderCountOf(tables: TableReader, folderId: number): number {
   return tables.get(folderSumsTable, [folderId])?.folderCount ?? 0;
 }
 
-/** Adds the id of a folder, and those of all folders below it, to a list. */
+/** Adds the id of a folder, and those of all folders below it that are not hidden, to a list. */
 function* addTree(tables: TableReader, topId: number, folderIds: bigint[]): Slices<void> {
   const folders = [{ id: topId, belowCount: subfolderCountOf(tables, topId) }];
   for (const { id, belowCount } of folders) {
@@ -56,7 +77,7 @@ function* addTree(tables: TableReader, topId: number, folderIds: bigint[]): Slic
       const [childId] = orderedIds(tables, childrenSet(id), { offset, limit: 1 });
       if (childId === undefined) break;
       const child = { id: childId, belowCount: subfolderCountOf(tables, childId) };
-      folders.push(child);
+      if (!hasNoMediaFile(tables, childId)) folders.push(child);
       seenCount += 1 + child.belowCount;
     }
   }
@@ -81,7 +102,11 @@ export const photosFeature = [
   defineQuery("getPhotoScope", {
     access: (request) => timelineAccess(request),
     *answer(tables, { folderId, isThorough }, context) {
-      const owners = yield* scopesOf(tables, yield* topsOf(tables, folderId, context), isThorough);
+      const isHidden = hiddenChecker(tables, context);
+      const tops = yield* mapInSlices(yield* topsOf(tables, folderId, context), (top) =>
+        isHidden([top.entryId, ...top.ancestorIds]) ? undefined : top,
+      );
+      const owners = yield* scopesOf(tables, tops, isThorough);
       return create(GetPhotoScopeResponseSchema, { owners });
     },
     files: "none",
@@ -95,9 +120,10 @@ export const photosFeature = [
       const { view } = context;
       const topIds = new Set((yield* topsOf(tables, folderId, context)).map(({ entryId }) => entryId));
       const describe = entryDescriber(tables, view);
+      const isHidden = hiddenChecker(tables, context);
       const entries = yield* mapInSlices(entryIds, (id) => {
         const found = view.find(safeInteger(id, "entry_ids"));
-        if (found === undefined || isAppData(found)) return undefined;
+        if (found === undefined || isAppData(found) || isHidden(found.ancestorIds)) return undefined;
         return [found.entryId, ...found.ancestorIds].some((one) => topIds.has(one))
           ? describe(found.entryId)
           : undefined;

@@ -11,8 +11,8 @@ export const photoHandlers: Handlers<typeof PhotoService> = {
   },
   listPhotoYears: {
     requires: "read",
-    handle: async ({ folderId }, { gateway, requester }) => ({
-      years: await new Timeline(gateway.indexer, requester, folderId).years(),
+    handle: async ({ folderId, isUndated }, { gateway, requester }) => ({
+      years: await new Timeline(gateway.indexer, requester, folderId).years(isUndated),
     }),
   },
 };

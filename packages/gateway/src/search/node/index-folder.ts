@@ -29,7 +29,7 @@ import { ProgressFile } from "./progress-file.ts";
  * The version of the index format. Increase it whenever you change how files are read, split into words or stored. A
  * new version makes every gateway rebuild its indexes.
  */
-const recipe = 7;
+const recipe = 8;
 /**
  * The index may use this fraction of the free space beyond the masters' reserve. The space that the index already
  * occupies counts as free.

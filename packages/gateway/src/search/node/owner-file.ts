@@ -97,6 +97,10 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     return this.#sql.atomically(() => this.#photos.list(request));
   }
 
+  originals(files: Request<"originals">): ReturnType<IndexQueries["originals"]> {
+    return this.#photos.originals(files);
+  }
+
   excerpts({ terms, files }: Request<"excerpts">): ReturnType<IndexQueries["excerpts"]> {
     return this.#sql.atomically(() => {
       const matcher = this.#matcherFor(terms);

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/drive/v1/photos.proto.
  */
 export const file_holdfast_drive_v1_photos: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9kcml2ZS92MS9waG90b3MucHJvdG8SEWhvbGRmYXN0LmRyaXZlLnYxIosBChFMaXN0UGhvdG9zUmVxdWVzdBIRCglmb2xkZXJfaWQYASABKAQSDQoFbGltaXQYAiABKA0SGgoNYWZ0ZXJfdGltZV9tcxgDIAEoEkgAiAEBEhAKCGFmdGVyX2lkGAQgASgEEhQKDGlzX2FzY2VuZGluZxgFIAEoCEIQCg5fYWZ0ZXJfdGltZV9tcyKEAQoSTGlzdFBob3Rvc1Jlc3BvbnNlEigKBnBob3RvcxgBIAMoCzIYLmhvbGRmYXN0LmRyaXZlLnYxLlBob3RvEhAKCGhhc19tb3JlGAIgASgIEjIKC2luZGV4X3N0YXRlGAMgASgOMh0uaG9sZGZhc3QuZHJpdmUudjEuSW5kZXhTdGF0ZSKqAgoFUGhvdG8SJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRITCgtmb2xkZXJfcGF0aBgCIAEoCRIPCgd0aW1lX21zGAMgASgSEg4KBmlzX3V0YxgEIAEoCBIVCgh3aWR0aF9weBgFIAEoDUgAiAEBEhYKCWhlaWdodF9weBgGIAEoDUgBiAEBEhgKC2R1cmF0aW9uX21zGAcgASgNSAKIAQESEwoGY2FtZXJhGAggASgJSAOIAQESLgoMcGFpcmVkX2VudHJ5GAkgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnlCCwoJX3dpZHRoX3B4QgwKCl9oZWlnaHRfcHhCDgoMX2R1cmF0aW9uX21zQgkKB19jYW1lcmEiKgoVTGlzdFBob3RvWWVhcnNSZXF1ZXN0EhEKCWZvbGRlcl9pZBgBIAEoBCInChZMaXN0UGhvdG9ZZWFyc1Jlc3BvbnNlEg0KBXllYXJzGAEgAygNMtABCgxQaG90b1NlcnZpY2USWQoKTGlzdFBob3RvcxIkLmhvbGRmYXN0LmRyaXZlLnYxLkxpc3RQaG90b3NSZXF1ZXN0GiUuaG9sZGZhc3QuZHJpdmUudjEuTGlzdFBob3Rvc1Jlc3BvbnNlEmUKDkxpc3RQaG90b1llYXJzEiguaG9sZGZhc3QuZHJpdmUudjEuTGlzdFBob3RvWWVhcnNSZXF1ZXN0GikuaG9sZGZhc3QuZHJpdmUudjEuTGlzdFBob3RvWWVhcnNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_drive_v1_drive, file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9kcml2ZS92MS9waG90b3MucHJvdG8SEWhvbGRmYXN0LmRyaXZlLnYxIrQBChFMaXN0UGhvdG9zUmVxdWVzdBIRCglmb2xkZXJfaWQYASABKAQSDQoFbGltaXQYAiABKA0SGgoNYWZ0ZXJfdGltZV9tcxgDIAEoEkgAiAEBEhAKCGFmdGVyX2lkGAQgASgEEhQKDGlzX2FzY2VuZGluZxgFIAEoCBIYCgppc191bmRhdGVkGIQbIAEoCEgBiAEBQhAKDl9hZnRlcl90aW1lX21zQg0KC19pc191bmRhdGVkIoQBChJMaXN0UGhvdG9zUmVzcG9uc2USKAoGcGhvdG9zGAEgAygLMhguaG9sZGZhc3QuZHJpdmUudjEuUGhvdG8SEAoIaGFzX21vcmUYAiABKAgSMgoLaW5kZXhfc3RhdGUYAyABKA4yHS5ob2xkZmFzdC5kcml2ZS52MS5JbmRleFN0YXRlItMCCgVQaG90bxInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhMKC2ZvbGRlcl9wYXRoGAIgASgJEg8KB3RpbWVfbXMYAyABKBISDgoGaXNfdXRjGAQgASgIEhUKCHdpZHRoX3B4GAUgASgNSACIAQESFgoJaGVpZ2h0X3B4GAYgASgNSAGIAQESGAoLZHVyYXRpb25fbXMYByABKA1IAogBARITCgZjYW1lcmEYCCABKAlIA4gBARIuCgxwYWlyZWRfZW50cnkYCSABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRIYCgppc191bmRhdGVkGIQbIAEoCEgEiAEBQgsKCV93aWR0aF9weEIMCgpfaGVpZ2h0X3B4Qg4KDF9kdXJhdGlvbl9tc0IJCgdfY2FtZXJhQg0KC19pc191bmRhdGVkIlMKFUxpc3RQaG90b1llYXJzUmVxdWVzdBIRCglmb2xkZXJfaWQYASABKAQSGAoKaXNfdW5kYXRlZBiEGyABKAhIAIgBAUINCgtfaXNfdW5kYXRlZCInChZMaXN0UGhvdG9ZZWFyc1Jlc3BvbnNlEg0KBXllYXJzGAEgAygNMtABCgxQaG90b1NlcnZpY2USWQoKTGlzdFBob3RvcxIkLmhvbGRmYXN0LmRyaXZlLnYxLkxpc3RQaG90b3NSZXF1ZXN0GiUuaG9sZGZhc3QuZHJpdmUudjEuTGlzdFBob3Rvc1Jlc3BvbnNlEmUKDkxpc3RQaG90b1llYXJzEiguaG9sZGZhc3QuZHJpdmUudjEuTGlzdFBob3RvWWVhcnNSZXF1ZXN0GikuaG9sZGZhc3QuZHJpdmUudjEuTGlzdFBob3RvWWVhcnNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_drive_v1_drive, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.drive.v1.ListPhotosRequest
@@ -53,6 +53,13 @@ export type ListPhotosRequest = Message<"holdfast.drive.v1.ListPhotosRequest"> &
    * @generated from field: bool is_ascending = 5;
    */
   isAscending: boolean;
+
+  /**
+   * If set, lists only the photos whose `Photo.is_undated` has this value.
+   *
+   * @generated from field: optional bool is_undated = 3460;
+   */
+  isUndated?: boolean | undefined;
 };
 
 /**
@@ -151,6 +158,13 @@ export type Photo = Message<"holdfast.drive.v1.Photo"> & {
    * @generated from field: holdfast.model.v1.Entry paired_entry = 9;
    */
   pairedEntry?: Entry | undefined;
+
+  /**
+   * Set if neither the file nor its name contains a date, so that `time_ms` is the modification time.
+   *
+   * @generated from field: optional bool is_undated = 3460;
+   */
+  isUndated?: boolean | undefined;
 };
 
 /**
@@ -165,11 +179,16 @@ export const PhotoSchema: GenMessage<Photo> = /*@__PURE__*/
  */
 export type ListPhotoYearsRequest = Message<"holdfast.drive.v1.ListPhotoYearsRequest"> & {
   /**
-   * See ListPhotosRequest.
+   * For both fields, see ListPhotosRequest.
    *
    * @generated from field: uint64 folder_id = 1;
    */
   folderId: bigint;
+
+  /**
+   * @generated from field: optional bool is_undated = 3460;
+   */
+  isUndated?: boolean | undefined;
 };
 
 /**
@@ -205,7 +224,8 @@ export const ListPhotoYearsResponseSchema: GenMessage<ListPhotoYearsResponse> = 
  */
 export const PhotoService: GenService<{
   /**
-   * Returns a page of a timeline. Errors: notFound, invalidArgument, unavailable.
+   * Returns a page of a timeline, which skips subfolders with a file ".nomedia", and lists only the oldest of
+   * identical files. Errors: notFound, invalidArgument, unavailable.
    *
    * @generated from rpc holdfast.drive.v1.PhotoService.ListPhotos
    */
