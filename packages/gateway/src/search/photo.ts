@@ -103,10 +103,10 @@ export function captionOf(timeMs: number, { camera }: PhotoTags): string {
 /** Returns what both halves of a pair have in common besides their folder, or undefined if the file cannot be one. */
 export function pairKeyOf({ name }: PhotoFile, { livePhotoId, camera, taken }: PhotoTags): string | undefined {
   if (kindOf({ kind: "file", name }) === "video") return livePhotoId;
+  // A move or a copy adds a number to only one half if only its name is taken.
+  const stem = stemOf(name).replace(/ \(\d+\)$/, "");
   const shot =
-    camera === undefined || taken === undefined
-      ? undefined
-      : `${stemOf(name)}/${Math.floor(taken.timeMs / 1000)}/${camera}`;
+    camera === undefined || taken === undefined ? undefined : `${stem}/${Math.floor(taken.timeMs / 1000)}/${camera}`;
   if (rawName.test(name)) return shot;
   return stillName.test(name) ? (livePhotoId ?? shot) : undefined;
 }

@@ -91,7 +91,7 @@ test("pairs need the same folder and identifier, or the same name, camera and ti
     "2.jpg": live("two"),
     "3.heic": live("three"),
     "3.mov": live("unrelated"),
-    "4.NEF": shot,
+    "4 (2).NEF": shot,
     "4.jpg": shot,
     "4.mov": shot,
     "5.jpg": shot,
@@ -105,7 +105,7 @@ test("pairs need the same folder and identifier, or the same name, camera and ti
     ids.set(name, await edge.write(name, tags + scanMark + name, folderId));
   await edge.write("elsewhere.mov", live("three"), await subfolder(folderId, "Inner"));
   const all = await tiles(folderId);
-  expect(all.filter((name) => name.includes("+"))).toEqual(["4.jpg+4.NEF", "2.jpg+other name.mov", "1.heic+1.mov"]);
+  expect(all.filter((name) => name.includes("+"))).toEqual(["4.jpg+4 (2).NEF", "2.jpg+other name.mov", "1.heic+1.mov"]);
   expect(all.flatMap((name) => name.split("+")).sort()).toEqual([...ids.keys(), "elsewhere.mov"].sort());
   const bob = await edge.addPerson("bob@example.org");
   for (const name of ["1.mov", "4.jpg"]) await share(must(ids.get(name), "stored"), bob);
