@@ -161,8 +161,13 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
   );
 
   test("without ffmpeg, the viewer names the codec and says what to install", async () => {
-    await page.route(/\/video\?/, (route) => route.fulfill({ status: 422, json: { message: "Install ffmpeg." } }));
+    const refusal = Promise.withResolvers<string>();
+    await page.route(/\/video\?/, async (route) =>
+      route.fulfill({ status: 422, json: { message: await refusal.promise } }),
+    );
     const partly = await open("hevc.mkv", await bytesOf("hevc.mkv"));
+    await partly.getByText("Preparing this video…").waitFor(limits);
+    refusal.resolve("Install ffmpeg.");
     await partly
       .getByRole("status")
       .getByText(/HEVC.*Install ffmpeg/)

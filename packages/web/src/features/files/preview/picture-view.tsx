@@ -10,6 +10,7 @@ import type { DriveEntry } from "../model/entry.ts";
 import { useTags } from "./media/use-tags.ts";
 import { NotDecoded } from "./not-decoded.tsx";
 import styles from "./picture-view.module.css";
+import { Preparing } from "./preparing.tsx";
 import { useZoom, zoomStep } from "./use-zoom.ts";
 
 const PicturePins = lazy(() =>
@@ -74,6 +75,7 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
           </Suspense>
         </div>
       </div>
+      {source === undefined && <Preparing text={t("Preparing this image…")} />}
       {usesThumbnail && <ConversionNote entry={entry} />}
       <ZoomControls zoom={zoom} realScale={realScale} zoomBy={zoomBy} toggle={toggle} />
     </div>

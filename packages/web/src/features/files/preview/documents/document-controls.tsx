@@ -99,15 +99,18 @@ interface OpeningProps {
   readonly entry: Pick<DriveEntry, "kind" | "name">;
   /** The fraction that has been downloaded. It is undefined if no download is in progress. */
   readonly fraction?: number | undefined;
+  /** Says what the server is doing. */
+  readonly text?: string;
   readonly onText?: (() => void) | undefined;
 }
 
 /** The placeholder that is shown while a document loads. After a delay, it offers to show only the text. */
-export function Opening({ entry, fraction, onText }: OpeningProps): ReactNode {
+export function Opening({ entry, fraction, text, onText }: OpeningProps): ReactNode {
   return (
     <div className={styles.cover}>
       <TypeTile entry={entry} className={styles.tile} />
       <progress value={fraction} aria-label={t("Opening {name}", { name: entry.name })} />
+      {text !== undefined && <p role="status">{text}</p>}
       {onText !== undefined && (
         <Button look="quiet" className={styles.late ?? ""} onClick={onText}>
           {t("Show text only")}

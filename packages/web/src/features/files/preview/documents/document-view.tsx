@@ -88,7 +88,7 @@ function ConvertedPages(props: Props & FallbackProps & { readonly onText: () => 
   const { entry, sought, problem, onText } = props;
   const { data, isPending } = useReading(entry, "pages");
   const [hasFailed, setFailed] = useState(false);
-  if (isPending) return <Opening entry={entry} onText={onText} />;
+  if (isPending) return <Opening entry={entry} text={t("Converting this document for the preview…")} onText={onText} />;
   if (data?.value !== undefined && !hasFailed) {
     const onProblem = () => setFailed(true);
     return (
@@ -112,7 +112,7 @@ function ConvertedPages(props: Props & FallbackProps & { readonly onText: () => 
 function OnlyText({ entry, problem, onBack }: FallbackProps & { readonly onBack?: () => void }): ReactNode {
   const { data, error, refetch } = useReading(entry, "text");
   if (error !== null) return <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
-  if (data === undefined) return <Opening entry={entry} />;
+  if (data === undefined) return <Opening entry={entry} text={t("Extracting the text of this file…")} />;
   const { sections = [], isTruncated = false } = data.value ?? {};
   const hasText = sections.some(({ text }) => text.trim() !== "");
   const reason =

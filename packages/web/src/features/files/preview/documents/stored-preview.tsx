@@ -16,7 +16,7 @@ interface Props {
 export function StoredPreview({ entry, otherwise }: Props): ReactNode {
   const url = thumbnailUrl(entry, "large");
   const state = useThumbnailState(url);
-  if (state === "waiting") return <Opening entry={entry} />;
+  if (state === "waiting") return <Opening entry={entry} text={t("Preparing this image…")} />;
   if (state === "none") return otherwise;
   return (
     <div className={styles.view}>

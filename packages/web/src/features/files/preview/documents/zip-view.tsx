@@ -25,7 +25,7 @@ export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const isCurrent = useDrive(({ entries }) => entries.get(entry.id)?.versionId === entry.versionId);
   const canExtract = isCurrent && entry.past === undefined && !isLinkPage && !isGuest() && isExtractable(entry.name);
   if (error !== null) return <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
-  if (data === undefined) return <Opening entry={entry} />;
+  if (data === undefined) return <Opening entry={entry} text={t("Reading this archive…")} />;
   if (data.value === undefined)
     return (
       <NotShown

@@ -4,6 +4,7 @@ import { contentUrl, readingUrl } from "../../../../lib/addresses.ts";
 import { t } from "../../../../lib/i18n.ts";
 import { showToast } from "../../../../ui/toast-store.ts";
 import type { DriveEntry } from "../../model/entry.ts";
+import { Preparing } from "../preparing.tsx";
 import styles from "../preview.module.css";
 import { useConvertedVideo } from "./use-converted-video.ts";
 import { useTags } from "./use-tags.ts";
@@ -35,21 +36,24 @@ interface MotionProps {
 
 function Motion({ entry, isConverted, onEnd }: MotionProps): ReactNode {
   const video = useRef<HTMLVideoElement>(null);
-  const failure = useConvertedVideo(video, isConverted ? readingUrl(entry, "video") : undefined);
+  const { failure, isPreparing } = useConvertedVideo(video, isConverted ? readingUrl(entry, "video") : undefined);
   useEffect(() => {
     if (failure === undefined) return;
     showToast(failure);
     onEnd("unplayable");
   }, [failure, onEnd]);
   return (
-    <video
-      ref={video}
-      className={styles.live}
-      src={isConverted ? undefined : contentUrl(entry, true)}
-      autoPlay
-      playsInline
-      onEnded={() => onEnd("still")}
-      onError={() => onEnd("unplayable")}
-    />
+    <>
+      <video
+        ref={video}
+        className={styles.live}
+        src={isConverted ? undefined : contentUrl(entry, true)}
+        autoPlay
+        playsInline
+        onEnded={() => onEnd("still")}
+        onError={() => onEnd("unplayable")}
+      />
+      {isPreparing && <Preparing text={t("Preparing this video…")} />}
+    </>
   );
 }

@@ -21,18 +21,23 @@ const loadPolicy: LoadPolicy = {
 
 /**
  * Plays the HLS playlist at `url`, whose segments the gateway converts on demand. It does nothing while `url` is
- * undefined. Returns a message for the user if the conversion has failed, and has then released the element.
+ * undefined. `failure` is a message for the user if the conversion has failed, and the element has then been released.
+ * `isPreparing` is set while the video waits for the gateway, at its start or later.
  */
 export function useConvertedVideo(
   video: RefObject<HTMLVideoElement | null>,
   url: string | undefined,
-): string | undefined {
+): { readonly failure: string | undefined; readonly isPreparing: boolean } {
   const [failure, setFailure] = useState<string>();
+  const [hasFrames, setHasFrames] = useState(false);
   // This is a layout effect, so that the player has released the element before `useSource` gives it another source.
   useLayoutEffect(() => {
     const element = video.current;
     if (url === undefined || element === null) return undefined;
     const stop = new AbortController();
+    // Unlike "playing", "canplay" also fires if the video is paused or the browser forbids autoplay.
+    for (const [type, isReady] of Object.entries({ emptied: false, waiting: false, canplay: true, playing: true }))
+      element.addEventListener(type, () => setHasFrames(isReady), { signal: stop.signal });
     void playUntilFailure(element, url, stop.signal)
       .then((failedUrl) => explain(failedUrl, stop.signal))
       .catch(errorMessageOf)
@@ -43,7 +48,7 @@ export function useConvertedVideo(
       });
     return () => stop.abort();
   }, [video, url]);
-  return failure;
+  return { failure, isPreparing: url !== undefined && failure === undefined && !hasFrames };
 }
 
 /** Resolves with the URL that could not be played. */

@@ -9,6 +9,7 @@ import { TimeMarks } from "../../../comments/time-marks.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import styles from "../media-view.module.css";
 import { NotDecoded } from "../not-decoded.tsx";
+import { Preparing } from "../preparing.tsx";
 import { useSource } from "../use-source.ts";
 import { useConvertedVideo } from "./use-converted-video.ts";
 import { useSubtitles, type Track } from "./use-subtitles.ts";
@@ -49,7 +50,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const lacksVideo = !hasPicture && !isOnlySound;
   const lacksAudio = audioCodec !== undefined && (isSilent || !mayPlay(audioCodec));
   const needsConversion = isRefused || lacksVideo || lacksAudio;
-  const failure = useConvertedVideo(video, needsConversion ? readingUrl(entry, "video") : undefined);
+  const { failure, isPreparing } = useConvertedVideo(video, needsConversion ? readingUrl(entry, "video") : undefined);
   const isConverted = needsConversion && failure === undefined;
   const isUnplayable = isRefused && !isConverted;
   useSource(video, isConverted ? undefined : contentUrl(entry, true));
@@ -79,6 +80,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
           <track key={url} kind="subtitles" src={url} label={label} srcLang={language} />
         ))}
       </video>
+      {isPreparing && <Preparing text={t("Preparing this video…")} />}
       <TimeMarks />
       <div className={styles.below}>
         <p role="status">{failure !== undefined && notes.join(" ")}</p>
