@@ -36,7 +36,7 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
         ),
       );
     await store(
-      ...["pair.jpg", "pair.nef"].map((name) => file(name, "2024-05-01T23:30Z", { camera: "X" })),
+      ...["pair.jpg", "pair.nef"].map((name) => file(name, "2024-05-01T23:30Z", { camera: "X", name })),
       file("clip.mp4", "2024-04-01T03:00Z", { isTakenAtUtc: true }),
     );
     const tileCount = async () => (await api().listPhotos({ folderId, limit: 500 })).photos.length;
@@ -83,7 +83,7 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await context.close();
   });
 
-  test("in Tokyo, a photo keeps its time, a pair is deleted together, and a jump keeps few tiles", async () => {
+  test("in Tokyo, a photo keeps its time, a pair is renamed and deleted together, and a jump keeps few tiles and its place", async () => {
     const { page, problems, leave } = await shown.enter({ timezoneId: "Asia/Tokyo" });
     await page.getByRole("link", { name: "Photos", exact: true }).click();
     await page.getByRole("button", { name: "2024", exact: true }).click();
@@ -93,9 +93,14 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await page.getByRole("button", { name: "Show details" }).click();
     await page.getByRole("complementary").getByText("1 May 2024, 23:30").waitFor();
     await page.getByRole("button", { name: "Hide details" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Rename" }).click();
+    await page.getByRole("textbox", { name: "File name" }).fill("both.jpg");
+    await page.keyboard.press("Enter");
+    await page.getByRole("dialog", { name: "both.jpg + both.nef" }).waitFor();
+    await expect.poll(() => shown.find("/Family/both.nef")).toBeDefined();
     await page.getByRole("dialog").getByRole("button", { name: "Move to trash (with paired files)" }).click();
     await page.getByText("Moved 2 items to the trash").waitFor();
-    expect(await shown.find("/Family/pair.nef")).toBeUndefined();
+    expect(await shown.find("/Family/both.nef")).toBeUndefined();
     await page.getByRole("button", { name: "Back to the list" }).click();
     await page.getByRole("button", { name: "2011", exact: true }).click();
     await tile(page, "2012-44.gif").waitFor();
@@ -103,6 +108,15 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await expect.poll(() => page.getByRole("gridcell").count()).toBeLessThan(80);
     await store(file("new.gif", "2011-06-28T12:58:30Z"));
     await tile(page, "new.gif").waitFor();
+    for (const comeBack of [
+      () => page.goBack(),
+      () => page.getByRole("link", { name: "Photos", exact: true }).click(),
+    ]) {
+      await page.getByRole("link", { name: "Starred" }).click();
+      await page.getByRole("heading", { name: "Starred", exact: true }).waitFor();
+      await comeBack();
+      await tile(page, "new.gif").waitFor();
+    }
     expect(problems).toEqual([]);
     await leave();
   });

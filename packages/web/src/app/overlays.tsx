@@ -94,7 +94,7 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
     case "newFile":
       return <NewFileDialog dialog={dialog} />;
     case "rename":
-      return <RenameDialog entryId={dialog.entryId} />;
+      return <RenameDialog dialog={dialog} />;
     case "move":
       return <MoveDialog ids={dialog.ids} fromId={dialog.fromId} toId={dialog.toId} rootId={rootId} />;
     case "copy":

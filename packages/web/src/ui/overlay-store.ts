@@ -41,7 +41,7 @@ export type OpenDialog =
   | { readonly kind: "newFile"; readonly parentId: number; readonly extension: "txt" | "md" | "docx" | "xlsx" | "pptx" }
   | { readonly kind: "editor"; readonly entryId: number; readonly encoding: Encoding }
   | { readonly kind: "wordEditor" | "officeEditor"; readonly entryId: number }
-  | { readonly kind: "rename"; readonly entryId: number }
+  | { readonly kind: "rename"; readonly entryId: number; readonly pairedId?: number | undefined }
   | {
       readonly kind: "move";
       readonly ids: readonly number[];

@@ -62,6 +62,7 @@ const open = {
 
 const share = {
   shortcut: "Ctrl+S",
+  isForOneHalf: true,
   startsGroup: true,
   run: ([entryId]) => openDialog({ kind: "share", entryId }),
 } satisfies Partial<EntryAction>;
@@ -159,11 +160,19 @@ export const entryActions: readonly EntryAction[] = [
     appliesTo: (single) => single?.kind === "folder",
     run: ([id], list) => list.openHistory(id),
   },
-  { label: t("Version history"), startsGroup: true, icon: History, appliesTo: isOneFile, run: showVersions },
+  {
+    label: t("Version history"),
+    isForOneHalf: true,
+    startsGroup: true,
+    icon: History,
+    appliesTo: isOneFile,
+    run: showVersions,
+  },
   details(t("Show details"), false),
   details(t("Hide details"), true),
   {
     label: t("Open in a new tab"),
+    isForOneHalf: true,
     isRare: true,
     icon: ExternalLink,
     isForVisitors: true,
@@ -180,6 +189,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Copy link"),
+    isForOneHalf: true,
     isRare: true,
     icon: Link2,
     appliesTo: isOneEntry,
@@ -205,6 +215,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Star"),
+    isForPairs: true,
     isRare: true,
     icon: Star,
     barWord: t("Star"),
@@ -215,6 +226,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Remove star"),
+    isForPairs: true,
     isRare: true,
     icon: StarOff,
     barWord: t("Remove star"),
@@ -232,7 +244,16 @@ export const entryActions: readonly EntryAction[] = [
     run: ([id]) => paste(id),
   },
   {
+    label: t("Hide from Photos"),
+    isRare: true,
+    icon: EyeOff,
+    needs: "add",
+    appliesTo: (single) => single?.kind === "folder",
+    run: async ([id]) => (await import("../photos/hidden-folders.ts")).hideFromPhotos(id),
+  },
+  {
     label: t("Comments"),
+    isForOneHalf: true,
     isRare: true,
     icon: MessageSquare,
     needs: "comment",
@@ -244,6 +265,7 @@ export const entryActions: readonly EntryAction[] = [
   {
     label: t("Upload a new version…"),
     mayBeBlocked: true,
+    isForOneHalf: true,
     isRare: true,
     icon: FileUp,
     needs: "edit",
@@ -252,6 +274,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Lock file"),
+    isForOneHalf: true,
     isRare: true,
     icon: Lock,
     needs: "edit",
@@ -260,6 +283,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Unlock"),
+    isForOneHalf: true,
     isRare: true,
     icon: Lock,
     needs: "edit",

@@ -19,7 +19,7 @@ import { Breadcrumbs } from "./navigation/breadcrumbs.tsx";
 const ShareButton = lazy(() =>
   import("../sharing/access-summary.tsx").then((module) => ({ default: module.ShareButton })),
 );
-const Timeline = lazy(() => import("../photos/photos-page.tsx").then((module) => ({ default: module.Timeline })));
+const Timeline = lazy(() => import("../photos/timeline.tsx").then((module) => ({ default: module.Timeline })));
 
 const firstScreenRows = 60;
 

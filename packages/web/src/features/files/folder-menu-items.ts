@@ -1,6 +1,7 @@
 import {
   ClipboardPaste,
   Download,
+  EyeOff,
   FilePlus2,
   FileText,
   FolderInput,
@@ -22,6 +23,7 @@ import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { chooseFiles } from "../../lib/upload-port.ts";
 import { openDialog, openMenu, type MenuItem, type OpenMenu } from "../../ui/overlay-store.ts";
+import { hideFromPhotos } from "../photos/hidden-folders.ts";
 import { copyItemLink } from "../sharing/copy-link.tsx";
 import { paste, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
@@ -85,7 +87,7 @@ function showFolderDetails(): void {
   if (!useSelection.getState().isDetailsOpen) toggleDetails();
 }
 
-/** Returns the menu items that share, rename, move or star a folder. The root folder has none of them. */
+/** Returns the menu items that share, rename, move, star or hide a folder. The root folder has none of them. */
 function changeItems(entryId: number): readonly MenuItem[] {
   const ids = [entryId];
   const fromId = entriesOf(ids)[0]?.parentId ?? noParentId;
@@ -100,6 +102,12 @@ function changeItems(entryId: number): readonly MenuItem[] {
       onSelect: () => openDialog({ kind: "move", ids, fromId }),
     },
   ];
+  const hide = {
+    label: t("Hide from Photos"),
+    icon: EyeOff,
+    isRare: true,
+    onSelect: () => void hideFromPhotos(entryId),
+  };
   return [
     {
       label: may("link", entryId) ? t("Share…") : t("Who has access"),
@@ -114,5 +122,6 @@ function changeItems(entryId: number): readonly MenuItem[] {
       isRare: true,
       onSelect: () => void import("./stars.ts").then(({ setStars }) => setStars(ids, !isStarred)),
     },
+    ...(may("add", entryId) ? [hide] : []),
   ];
 }

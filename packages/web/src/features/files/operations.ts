@@ -4,6 +4,7 @@ import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
+import { stemLength } from "../../lib/stem-length.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { applyEntry, applyGone, unconfirmedIndex } from "./apply-change.ts";
 import { runBulkAction } from "./bulk-action.ts";
@@ -25,25 +26,29 @@ export async function createFolder(parentId: number, name: string): Promise<numb
 
 /**
  * Renames an entry and shows the new name immediately. If the server rejects it, the old name is restored and the
- * reason is shown. If the new name changes what is public, the user must confirm it first.
+ * reason is shown. If the new name changes what is public, the user must confirm it first. The `paired`
+ * file of a photo gets the same name with its own extension.
  */
-export async function renameEntry(
-  entry: DriveEntry,
-  name: string,
-  consent: AccessConsent = AccessConsent.NONE,
-): Promise<void> {
+export async function renameEntry(entry: DriveEntry, name: string, paired?: DriveEntry): Promise<void> {
   if (name === "" || name === entry.name) return;
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
-  await runBulkAction([entry], {
-    done: () =>
-      hasNewExtension
-        ? t("Renamed to {name}. The file extension has changed.", { name })
-        : t("Renamed to {name}", { name }),
-    refused: (subject) => t("{name} could not be renamed", subject),
-    act: () => move(entry, { parentId: entry.parentId, name }, consent),
-    retry: (_held, given) => renameEntry(entry, name, given),
-    undo: putBack,
-  });
+  const newNameOf = (oldName: string) =>
+    oldName === entry.name ? name : name.slice(0, stemLength(name)) + oldName.slice(stemLength(oldName));
+  const rename = (entries: readonly DriveEntry[], consent: AccessConsent): Promise<void> =>
+    runBulkAction(entries, {
+      done: (subject) => {
+        const names = subject.count === 1 ? [subject.name] : entries.map((one) => one.name);
+        const values = { name: names.map(newNameOf).join(" + ") };
+        return hasNewExtension
+          ? t("Renamed to {name}. The file extension has changed.", values)
+          : t("Renamed to {name}", values);
+      },
+      refused: (subject) => t("{name} could not be renamed", subject),
+      act: (one) => move(one, { parentId: one.parentId, name: newNameOf(one.name) }, consent),
+      retry: rename,
+      undo: putBack,
+    });
+  await rename(paired === undefined ? [entry] : [entry, paired], AccessConsent.NONE);
 }
 
 /** Moves entries to the trash and offers to undo it. */

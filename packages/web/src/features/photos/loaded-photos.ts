@@ -1,7 +1,8 @@
 /** The part of a timeline that has been loaded. It grows in both directions, and only visible photos are reloaded. */
 
-/** A place in the server's order. See `holdfast.drive.v1.Photo`. */
-interface Position {
+/** A place in a timeline, in which the undated photos follow all others. See `holdfast.drive.v1.Photo`. */
+export interface Position {
+  readonly isUndated?: boolean;
   readonly timeMs: number;
   readonly id: number;
 }
@@ -38,8 +39,13 @@ export interface PhotoPage extends Pick<LoadedPhotos, "photos" | "generation"> {
   readonly hasMore: boolean;
 }
 
+/** Compares places so that the dated photos come first. */
+export function datedFirst(one: Position, other: Position): number {
+  return Number(one.isUndated === true) - Number(other.isUndated === true);
+}
+
 function newestFirst(one: Position, other: Position): number {
-  return other.timeMs - one.timeMs || other.id - one.id;
+  return datedFirst(one, other) || other.timeMs - one.timeMs || other.id - one.id;
 }
 
 /** Replaces the photos in the range that a page covers. `loaded` is undefined for the first page. */

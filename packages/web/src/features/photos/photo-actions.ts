@@ -8,27 +8,33 @@ function pairedIdsOf(ids: readonly number[], { infoOf }: RowSource): number[] {
   return ids.flatMap((id) => infoOf?.(id)?.pairedId ?? []);
 }
 
-/** Returns an action that includes the other halves of pairs, and a second form of it whose label says so. */
-function withPairs(action: EntryAction): EntryAction[] {
+/** Returns two forms of an action. The one with `label` is offered if the selection contains a pair. */
+function withLabelForPairs(action: EntryAction, label: string): EntryAction[] {
   return [false, true].map((hasPairs) => ({
     ...action,
-    label: hasPairs ? t("{action} (with paired files)", { action: action.label }) : action.label,
-    // The viewer has its own button for downloads.
-    isListOnly: action.isListOnly ?? action === downloadAction,
+    label: hasPairs ? label : action.label,
     appliesTo: (single, source, ids) =>
       pairedIdsOf(ids, source).length > 0 === hasPairs && (action.appliesTo?.(single, source, ids) ?? true),
-    run: (ids, list) => action.run([...ids, ...pairedIdsOf(ids, list.source)], list),
   }));
 }
 
-/** A tile has no room for a name field. */
-const rename = (entryId: number) => openDialog({ kind: "rename", entryId });
+/** Returns the forms of an action that a timeline offers. */
+function forTimeline(action: EntryAction): EntryAction[] {
+  const values = { action: action.label };
+  const run: EntryAction["run"] = (ids, list) => {
+    const pairedIds = pairedIdsOf(ids, list.source);
+    // A tile has no room for a name field.
+    const rename = (entryId: number) => openDialog({ kind: "rename", entryId, pairedId: pairedIds[0] });
+    return action.run(action.isForPairs === true ? [...ids, ...pairedIds] : ids, { ...list, rename });
+  };
+  // The viewer has its own button for downloads.
+  const adapted = { ...action, run, isListOnly: action.isListOnly ?? action === downloadAction };
+  if (action.isForPairs === true) return withLabelForPairs(adapted, t("{action} (with paired files)", values));
+  if (action.isForOneHalf === true) return withLabelForPairs(adapted, t("{action} (without the paired file)", values));
+  return [adapted];
+}
 
 /** The actions for the tiles of a timeline. */
 export const photoActions = entryActions
   .filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage)
-  .flatMap((action): EntryAction[] =>
-    action.isForPairs === true
-      ? withPairs(action)
-      : [{ ...action, run: (ids, list) => action.run(ids, { ...list, rename }) }],
-  );
+  .flatMap(forTimeline);

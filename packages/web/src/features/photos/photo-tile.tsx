@@ -14,6 +14,7 @@ import type { Photo } from "./loaded-photos.ts";
 import styles from "./photos.module.css";
 import { headingPx, type Tile } from "./timeline-layout.ts";
 
+const shortDayFormat = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", year: "numeric" });
 const dayFormat = new Intl.DateTimeFormat(locale, {
   weekday: "short",
   day: "numeric",
@@ -72,7 +73,9 @@ export function DayHeading({ day, leftPx }: { readonly day: readonly Photo[]; re
     );
   return (
     <div role="rowheader" className={styles.day} style={{ left: leftPx, height: headingPx }}>
-      <h2>{title}</h2>
+      <h2>
+        {day[0]?.isUndated === true ? t("Modified {day}", { day: shortDayFormat.format(day[0].shownMs) }) : title}
+      </h2>
       <button
         type="button"
         className={styles.check}

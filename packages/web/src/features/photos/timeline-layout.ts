@@ -1,5 +1,6 @@
 import { sumOf } from "@holdfast/base";
 import type { Photo } from "./loaded-photos.ts";
+import { periodOf } from "./timeline-date.ts";
 
 /** The place of a photo in its line. `row` is the photo's position in the list. */
 export interface Tile {
@@ -34,7 +35,7 @@ function metricsOf(widthPx: number) {
   return { heightPx, aspectOf: () => 1, dayGapPx: gapPx, dayWidthMinPx: 2 * heightPx + gapPx };
 }
 
-/** Arranges photos, which are sorted by `shownMs`, in lines that fill the width. Short days share a line. */
+/** Arranges photos, which are sorted by period and `shownMs`, in lines that fill the width. Short days share a line. */
 export function layOut(photos: readonly Photo[], widthPx: number): readonly Line[] {
   const { heightPx, aspectOf, dayGapPx, dayWidthMinPx } = metricsOf(widthPx);
   const widthOf = (run: readonly Photo[]) => sumOf(run, (photo) => aspectOf(photo) * heightPx + gapPx) - gapPx;
@@ -50,11 +51,11 @@ export function layOut(photos: readonly Photo[], widthPx: number): readonly Line
   };
   /** Where another day could begin in the last line. */
   let freeAtPx = Infinity;
-  for (const day of Map.groupBy(photos, ({ shownMs }) => new Date(shownMs).setHours(12, 0, 0, 0)).values()) {
+  for (const day of Map.groupBy(photos, dayKeyOf).values()) {
     const dayWidthPx = Math.max(widthOf(day), dayWidthMinPx);
-    // Each year begins a new line, which is where a jump leads.
-    const isSameYear = yearOf(day[0]) === yearOf(photos[row - 1]);
-    const shared = isSameYear && freeAtPx + dayWidthPx < widthPx + 1 ? lines.at(-1) : undefined;
+    // Each period begins a new line, which is where a jump leads.
+    const isSamePeriod = periodOf(day[0]) === periodOf(photos[row - 1]);
+    const shared = isSamePeriod && freeAtPx + dayWidthPx < widthPx + 1 ? lines.at(-1) : undefined;
     if (shared !== undefined) place(day, day, shared, freeAtPx);
     else
       for (const run of runsOf(day, (some) => widthOf(some) > widthPx - 1)) {
@@ -71,9 +72,8 @@ export function layOut(photos: readonly Photo[], widthPx: number): readonly Line
   return lines;
 }
 
-/** Returns the year under which a photo is shown. */
-export function yearOf(photo: Photo | undefined): number | undefined {
-  return photo && new Date(photo.shownMs).getFullYear();
+function dayKeyOf(photo: Photo): string {
+  return `${periodOf(photo)} ${new Date(photo.shownMs).setHours(12, 0, 0, 0)}`;
 }
 
 function* runsOf(photos: readonly Photo[], isFull: (run: readonly Photo[]) => boolean): Generator<readonly Photo[]> {

@@ -1,6 +1,7 @@
 import { dayMs } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { nextRequest, withPage, type LoadedPhotos, type PageRequest, type Photo } from "./loaded-photos.ts";
+import { dateOf, positionAt } from "./timeline-date.ts";
 import { bottomOf, layOut, rowBeside } from "./timeline-layout.ts";
 
 const photo = (id: number, shownMs = 0): Photo => ({
@@ -38,6 +39,18 @@ test("after a change, only the photos near the screen are reloaded", () => {
   const loaded = { photos: [9, 8, 7, 6].map((id) => photo(id)), hasNewer: true, hasOlder: true, generation: 0 };
   expect(nextRequest(loaded, new Set([7]), 0)).toBeUndefined();
   expect(nextRequest(loaded, new Set([7]), 1)).toEqual({ after: photo(8) });
+});
+
+test("undated photos stay behind older photos that have a date", () => {
+  const photos = [photo(1), { ...photo(9), isUndated: true }];
+  expect(withPage(undefined, {}, { photos, hasMore: false, generation: 0 }).photos).toEqual(photos);
+});
+
+test("the date in a URL leads to its photo, or to the end of its year or day", () => {
+  for (const isUndated of [false, true])
+    expect(positionAt(dateOf({ isUndated, timeMs: -1500, id: 7 }))).toEqual({ isUndated, timeMs: -1000, id: 0 });
+  const timesMs = ["2008", "2008-06-28", "undated", "June"].map((date) => positionAt(date)?.timeMs);
+  expect(timesMs).toEqual([Date.UTC(2009, 0), Date.UTC(2008, 5, 29), Date.UTC(10_000, 0), undefined]);
 });
 
 test.each([390, 1100])("at %d px, short days share a line, and a long day fills its lines", (widthPx) => {

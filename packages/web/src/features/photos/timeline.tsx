@@ -4,9 +4,7 @@ import { useCallback, useEffect, useMemo, useState, type ReactNode } from "react
 import { isLinkPage } from "../../lib/base-path.ts";
 import { formatFolderPath } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
-import { pageTitle } from "../../ui/brand.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
-import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { entriesOf, useDrive } from "../files/drive-store.ts";
 import { FileList } from "../files/list/file-list.tsx";
 import type { RowInfo, RowSource } from "../files/list/row-source.ts";
@@ -15,11 +13,12 @@ import { idsInRange, rowsOfIds } from "../files/model/rows.ts";
 import { startSlideshow } from "../files/preview/media/slideshow.tsx";
 import { useSelection } from "../files/selection-store.ts";
 import { usePreviewAddress } from "../files/use-preview-address.ts";
-import type { Photo } from "./loaded-photos.ts";
+import { datedFirst, type Photo } from "./loaded-photos.ts";
 import { photoActions } from "./photo-actions.ts";
 import { PhotoGrid } from "./photo-grid.tsx";
 import styles from "./photos.module.css";
-import { yearOf } from "./timeline-layout.ts";
+import { dateOf, periodOf, type Period } from "./timeline-date.ts";
+import { useDateAddress, useParameter } from "./use-date-address.ts";
 import { loadPage, usePhotos } from "./use-photos.ts";
 
 /** This many photos before and after the visible ones are kept loaded. */
@@ -30,22 +29,23 @@ const indexGaps: Partial<Record<IndexState, string>> = {
   [IndexState.FULL]: t("The search index is full"),
 };
 
-/** The page at `/photos`. It shows the user's own photos and videos, and those that are shared with the user. */
-export function PhotosPage(): ReactNode {
-  return (
-    <Sheet title={pageTitle(t("Photos"))} lead={<SheetTitle>{t("Photos")}</SheetTitle>}>
-      <Timeline />
-    </Sheet>
-  );
+interface TimelineProps {
+  readonly folderId?: number | undefined;
+  /** Shown before the other controls. */
+  readonly filter?: ReactNode;
 }
 
 /** Shows the photos and videos below a folder, or all of them, by date. Pass the folder's id as the `key`. */
-export function Timeline({ folderId }: { readonly folderId?: number }): ReactNode {
-  const { loaded, indexState = IndexState.UNSPECIFIED, years, failure, load, retry, jumpTo } = usePhotos(folderId);
+export function Timeline({ folderId, filter }: TimelineProps): ReactNode {
+  const timeline = usePhotos(folderId, useParameter("date"));
+  const { loaded, indexState = IndexState.UNSPECIFIED, periods, failure, load, retry, jumpTo } = timeline;
   const tick = useDrive((state) => state.tick);
   // The server does not know the viewer's time zone, so its order can differ slightly.
   const photos = useMemo(
-    () => loaded?.photos.filter(({ id }) => exists(id)).sort((one, other) => other.shownMs - one.shownMs) ?? [],
+    () =>
+      loaded?.photos
+        .filter(({ id }) => exists(id))
+        .sort((one, other) => datedFirst(one, other) || other.shownMs - one.shownMs) ?? [],
     [loaded, tick],
   );
   const rows = useMemo(() => rowsOfIds(photos.map(({ id }) => id)), [photos]);
@@ -54,13 +54,16 @@ export function Timeline({ folderId }: { readonly folderId?: number }): ReactNod
   // Selected photos that have no row, after a jump or "Select all".
   const [offscreen] = useState(() => new Map<number, Photo>());
   const photoOf = (id: number) => photos[rows.rowOf(id) ?? -1] ?? offscreen.get(id);
-  const onJump = (year: number) => {
+  const first = photos[firstRow];
+  const isAtTop = firstRow === 0 && loaded?.hasNewer !== true;
+  const setDate = useDateAddress(first && !isAtTop ? dateOf(first) : undefined, loaded === undefined);
+  const onJump = (date: string) => {
     const { ids } = useSelection.getState().selection;
     for (const photo of photos) if (ids.has(photo.id)) offscreen.set(photo.id, photo);
-    jumpTo(year);
+    jumpTo(date);
+    setDate(date);
   };
-  const first = photos[firstRow];
-  const jump = { years, year: yearOf(first), onJump };
+  const jump = { periods, period: periodOf(first), onJump };
   const isPartial = loaded !== undefined && (loaded.hasNewer || loaded.hasOlder);
   const source: RowSource = {
     viewKey: "photos",
@@ -74,7 +77,7 @@ export function Timeline({ folderId }: { readonly folderId?: number }): ReactNod
     sortBy: () => undefined,
     actions: photoActions,
     infoOf: (id) => infoOf(photoOf(id)),
-    filters: <Controls {...jump} firstId={first?.id} />,
+    filters: <Controls {...jump} firstId={first?.id} filter={filter} />,
     summary: <span role="status">{indexGaps[indexState]}</span>,
     empty: loaded !== undefined && !isPartial && <NoPhotos indexState={indexState} />,
     failure,
@@ -120,14 +123,18 @@ async function loadAll(folderId: number | undefined, all: Map<number, Photo>): P
 }
 
 interface JumpProps {
-  readonly years: readonly number[];
-  /** The year at the top of the screen. */
-  readonly year: number | undefined;
-  readonly onJump: (year: number) => void;
+  readonly periods: readonly Period[];
+  /** The period at the top of the screen. */
+  readonly period: Period | undefined;
+  readonly onJump: (date: string) => void;
 }
 
+const labelOf = (period: Period) => (period === "undated" ? t("No date") : period);
+
+type ControlsProps = JumpProps & Pick<TimelineProps, "filter"> & { readonly firstId: number | undefined };
+
 /** The slideshow begins with `firstId`. On a phone, a list of years replaces the rail. */
-function Controls({ years, year, onJump, firstId }: JumpProps & { readonly firstId: number | undefined }): ReactNode {
+function Controls({ periods, period, onJump, firstId, filter }: ControlsProps): ReactNode {
   const { openPreview } = usePreviewAddress();
   const play = (id: number) => {
     startSlideshow();
@@ -135,14 +142,18 @@ function Controls({ years, year, onJump, firstId }: JumpProps & { readonly first
   };
   return (
     <div className={styles.controls}>
-      {years.length > 1 && (
+      {filter}
+      {periods.length > 1 && (
         <select
+          className={styles.years}
           aria-label={t("Go to a year")}
-          value={year ?? ""}
-          onChange={({ target }) => onJump(Number(target.value))}
+          value={period ?? ""}
+          onChange={({ target }) => onJump(target.value)}
         >
-          {years.map((one) => (
-            <option key={one}>{one}</option>
+          {periods.map((one) => (
+            <option key={one} value={one}>
+              {labelOf(one)}
+            </option>
           ))}
         </select>
       )}
@@ -156,12 +167,12 @@ function Controls({ years, year, onJump, firstId }: JumpProps & { readonly first
   );
 }
 
-function YearRail({ years, year, onJump }: JumpProps): ReactNode {
+function YearRail({ periods, period, onJump }: JumpProps): ReactNode {
   return (
     <div className={styles.rail} role="group" aria-label={t("Go to a year")}>
-      {years.map((one) => (
-        <button key={one} type="button" aria-current={one === year} onClick={() => onJump(one)}>
-          {one}
+      {periods.map((one) => (
+        <button key={one} type="button" aria-current={one === period} onClick={() => onJump(String(one))}>
+          {labelOf(one)}
         </button>
       ))}
     </div>

@@ -10,26 +10,56 @@ import { storeEntries, useDrive } from "../files/drive-store.ts";
 import { entryFromWire } from "../files/model/entry.ts";
 import { nextRequest, withPage, type LoadedPhotos, type PageRequest, type Photo } from "./loaded-photos.ts";
 import { photoClient } from "./photo-client.ts";
+import { positionAt, type Period } from "./timeline-date.ts";
 
 const reloadEveryMs = { photos: 500, years: 3000 };
 /** The change feed does not report the progress of the index, and the visitors of a link have no feed. */
 const pollEveryMs = { incomplete: 1500, link: 20_000 };
 
-/** Loads a page, and puts its entries into the drive store. The server's errors are passed on. */
-export async function loadPage(
-  folderId: number | undefined,
-  { after, isAscending = false }: PageRequest,
-  generation = 0,
-) {
+/** Lists the dated or the undated photos, and continues with the other kind if these come next. */
+async function listPhotos(folderId: number | undefined, { after, isAscending = false }: PageRequest) {
+  const isUndated = after?.isUndated === true;
+  const request = { folderId: BigInt(folderId ?? 0), isAscending };
   const position = after && { afterTimeMs: BigInt(after.timeMs), afterId: BigInt(after.id) };
-  const page = await photoClient.listPhotos({ folderId: BigInt(folderId ?? 0), isAscending, ...position });
+  const page = await photoClient.listPhotos({ ...request, ...position, isUndated });
+  if (page.hasMore || isUndated !== isAscending) return page;
+  const rest = await photoClient.listPhotos({ ...request, isUndated: !isUndated });
+  // Version 0.2.0 ignores `isUndated`, and has already listed all photos.
+  if (rest.photos[0]?.isUndated === undefined) return page;
+  return { ...page, photos: [...page.photos, ...rest.photos], hasMore: rest.hasMore };
+}
+
+/** Returns the years of the dated photos, and then "undated" if there are others. */
+async function listPeriods(folderId: number | undefined, signal: AbortSignal): Promise<readonly Period[]> {
+  const request = { folderId: BigInt(folderId ?? 0) };
+  const [{ years }, { photos }] = await Promise.all([
+    photoClient.listPhotoYears({ ...request, isUndated: false }, { signal }),
+    photoClient.listPhotos({ ...request, isUndated: true, limit: 1 }, { signal }),
+  ]);
+  return photos[0]?.isUndated === true ? [...years, "undated"] : years;
+}
+
+/** Loads a page, and puts its entries into the drive store. The server's errors are passed on. */
+export async function loadPage(folderId: number | undefined, request: PageRequest, generation = 0) {
+  const page = await listPhotos(folderId, request);
   storeEntries(
     page.photos.flatMap(({ entry, pairedEntry }) => [entry ?? [], pairedEntry ?? []].flat().map(entryFromWire)),
   );
   const photos = page.photos.map(
-    ({ entry, pairedEntry, timeMs, isUtc, widthPx = 3, heightPx = 2, durationMs, folderPath }): Photo => ({
+    ({
+      entry,
+      pairedEntry,
+      timeMs,
+      isUtc,
+      isUndated = false,
+      widthPx = 3,
+      heightPx = 2,
+      durationMs,
+      folderPath,
+    }): Photo => ({
       id: Number(must(entry, "a photo has its entry").entryId),
       pairedId: pairedEntry && Number(pairedEntry.entryId),
+      isUndated,
       timeMs: Number(timeMs),
       shownMs: shownPhotoTimeMs(Number(timeMs), isUtc),
       aspect: widthPx / heightPx,
@@ -52,11 +82,14 @@ interface State {
 }
 
 /**
- * Loads the timeline of a folder, or of all files if `folderId` is undefined, and follows changes. Call `load` in an
- * effect after each render, with the ids of the photos on or near the screen.
+ * Loads the timeline of a folder, or of all files if `folderId` is undefined, and follows changes. It begins at
+ * `firstDate` (see `positionAt`). Call `load` in an effect after each render, with the ids of the photos on or near the
+ * screen.
  */
-export function usePhotos(folderId: number | undefined) {
-  const [{ start, loaded, indexState, isLoading = false, failed }, setState] = useState<State>({ start: {} });
+export function usePhotos(folderId: number | undefined, firstDate: string | undefined) {
+  const [{ start, loaded, indexState, isLoading = false, failed }, setState] = useState<State>({
+    start: { after: positionAt(firstDate) },
+  });
   const [pollCount, setPollCount] = useState(0);
   const poll = () => setPollCount((count) => count + 1);
   const changeCount = useDrive((state) => state.changeCount);
@@ -71,11 +104,11 @@ export function usePhotos(folderId: number | undefined) {
       poll();
     };
   }, [isIncomplete]);
-  const years = useQuery({
+  const periods = useQuery({
     queryKey: ["photoYears", folderId],
-    queryFn: ({ signal }) => photoClient.listPhotoYears({ folderId: BigInt(folderId ?? 0) }, { signal }),
+    queryFn: ({ signal }) => listPeriods(folderId, signal),
   });
-  useRefetchOnChange(years, useThrottled(generation, reloadEveryMs.years));
+  useRefetchOnChange(periods, useThrottled(generation, reloadEveryMs.years));
 
   const load = async (nearIds: ReadonlySet<number>): Promise<void> => {
     const request = loaded === undefined ? start : nextRequest(loaded, nearIds, generation);
@@ -93,10 +126,10 @@ export function usePhotos(folderId: number | undefined) {
   return {
     loaded,
     indexState,
-    years: failed === undefined ? (years.data?.years ?? []) : [],
+    periods: failed === undefined ? (periods.data ?? []) : [],
     failure: failed && explainFailure(failed.thrown),
     load,
     retry: async () => poll(),
-    jumpTo: (year: number) => setState({ start: { after: { timeMs: new Date(0).setUTCFullYear(year + 1), id: 0 } } }),
+    jumpTo: (date: string) => setState({ start: { after: positionAt(date) } }),
   };
 }

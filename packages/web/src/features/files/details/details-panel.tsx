@@ -31,7 +31,7 @@ import { noThreadId } from "../use-preview-address.ts";
 import { VersionTimeline } from "../versions/version-timeline.tsx";
 import { Checksum } from "./checksum.tsx";
 import styles from "./details-panel.module.css";
-import { FolderSettings } from "./folder-settings.tsx";
+import { FolderSettings, PhotosSetting } from "./folder-settings.tsx";
 import { LifecycleNote } from "./lifecycle-note.tsx";
 import { ReplicaStatus } from "./replica-status.tsx";
 import { sectionsOf, type Sections } from "./sections.ts";
@@ -55,6 +55,7 @@ export function DetailsPanel({ source, onOpen, isFloating = false }: DetailsPane
   const shownId = count === 0 ? folderId : onlySelectedId;
   const entry = useLoadedEntry(shownId, atMs);
   const info = entry && source.infoOf?.(entry.id);
+  const paired = useLoadedEntry(info?.pairedId, atMs);
   if (isFloating && count === 0) return null;
   return (
     <aside className={`${styles.panel} ${isFloating ? styles.floating : ""}`} aria-label={t("Details")}>
@@ -69,7 +70,7 @@ export function DetailsPanel({ source, onOpen, isFloating = false }: DetailsPane
       {entry === undefined ? (
         <ManySelected count={count} atMs={atMs} />
       ) : (
-        <EntryDetails key={entry.id} entry={entry} place={info?.place ?? info?.note} onOpen={onOpen} />
+        <EntryDetails key={entry.id} entry={entry} place={info?.place ?? info?.note} paired={paired} onOpen={onOpen} />
       )}
     </aside>
   );
@@ -93,9 +94,16 @@ interface EntryDetailsProps {
   readonly entry: DriveEntry;
   /** The entry's location as the listing describes it. */
   readonly place: string | undefined;
+  /** The other half of a photo. */
+  readonly paired: DriveEntry | undefined;
 }
 
-function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<DetailsPanelProps, "onOpen">): ReactNode {
+function EntryDetails({
+  entry,
+  place,
+  paired,
+  onOpen,
+}: EntryDetailsProps & Pick<DetailsPanelProps, "onOpen">): ReactNode {
   const tags = useTags(entry);
   const isFile = entry.kind === "file";
   const sections = sectionsOf(entry);
@@ -111,9 +119,10 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
           {isFile ? <Picture entry={entry} /> : <FolderPicture entry={entry} />}
         </div>
         {sections.lifecycle && <LifecycleNote entry={entry} />}
-        <EntryButtons entry={entry} sections={sections} onOpen={onOpen} />
+        <EntryButtons entry={entry} paired={paired} sections={sections} onOpen={onOpen} />
         {sections.access && <AccessSummary entry={entry} />}
-        <Facts entry={entry} place={place} tags={tags} />
+        <Facts entry={entry} place={place} paired={paired} tags={tags} />
+        {sections.folderButtons && entry.parentId !== noParentId && <PhotosSetting folderId={entry.id} />}
         <div className={styles.storage}>
           <h3>{t("Storage")}</h3>
           {sections.replicas && <ReplicaStatus entry={entry} shows="normal" />}
@@ -163,15 +172,20 @@ interface EntryButtonsProps extends Pick<DetailsPanelProps, "onOpen"> {
   readonly sections: Sections;
 }
 
-function EntryButtons({ entry, sections, onOpen }: EntryButtonsProps): ReactNode {
+function EntryButtons({
+  entry,
+  paired,
+  sections,
+  onOpen,
+}: EntryButtonsProps & Pick<EntryDetailsProps, "paired">): ReactNode {
   const hasComments = useMayAlter("comment", entry) && entry.kind === "file" && !isTrashed(entry);
   const count = entry.openThreadCount ?? 0;
   return (
     <div className={styles.buttons}>
       {sections.download && (
-        <Button onClick={() => void downloadEntries([entry.id], entry.past?.atMs)}>
+        <Button onClick={() => void downloadEntries(paired ? [entry.id, paired.id] : [entry.id], entry.past?.atMs)}>
           <Download size={18} strokeWidth={1.75} />
-          {t("Download")}
+          {paired ? t("Download both files") : t("Download")}
         </Button>
       )}
       {hasComments && (
@@ -220,12 +234,13 @@ function folderSummary(folder: DriveEntry): string[] {
   ].filter(Boolean);
 }
 
-function Facts({ entry, place, tags }: EntryDetailsProps & { readonly tags: Tags }): ReactNode {
+function Facts({ entry, place, paired, tags }: EntryDetailsProps & { readonly tags: Tags }): ReactNode {
   const nowMs = useNow();
   const takenAtMs = shownTakenAtMs(tags);
   const when = (atMs: number) => <span title={formatMoment(atMs)}>{formatDayAndTime(atMs, nowMs)}</span>;
   const facts: readonly (readonly [term: string, detail: ReactNode])[] = [
     [t("Location"), place ?? (entry.parentId !== noParentId && folderName(entry.parentId, entry.past?.atMs))],
+    [t("Paired file"), paired !== undefined && `${paired.name} (${formatEntrySize(paired)})`],
     [t("Deleted"), isTrashed(entry) && when(entry.trashedAtMs)],
     [t("Taken"), takenAtMs !== undefined && when(takenAtMs)],
     [t("Camera"), tags.camera ?? false],

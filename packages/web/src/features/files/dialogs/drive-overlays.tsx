@@ -33,15 +33,18 @@ export function NewFolderDialog({ parentId }: { readonly parentId: number }): Re
   );
 }
 
-/** Renames an entry that has no row on screen: the open folder, or the file in the viewer. */
-export function RenameDialog({ entryId }: { readonly entryId: number }): ReactNode {
-  const [entry] = useState(() => entriesOf([entryId])[0]);
+/** Renames an entry that has no row on screen: the open folder, the file in the viewer, or a photo. */
+export function RenameDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "rename" }> }): ReactNode {
+  const [[entry, paired]] = useState(() => entriesOf([dialog.entryId, dialog.pairedId ?? 0]));
   if (entry === undefined) return null;
   const save = (name: string) => {
     closeDialog();
-    return renameEntry(entry, name);
+    return renameEntry(entry, name, paired);
   };
-  return <NameDialog title={t("Rename")} text={entry.name} verb={t("Rename")} entry={entry} save={save} />;
+  const text = paired
+    ? t("{name} and {pairedName} are renamed together.", { name: entry.name, pairedName: paired.name })
+    : entry.name;
+  return <NameDialog title={t("Rename")} text={text} verb={t("Rename")} entry={entry} save={save} />;
 }
 
 interface NameDialogProps {

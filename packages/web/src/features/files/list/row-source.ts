@@ -140,6 +140,8 @@ export interface EntryAction {
   readonly isForVisitors?: boolean;
   /** Whether a timeline applies the action to both files of a pair. */
   readonly isForPairs?: boolean;
+  /** Whether a timeline says that the action skips the second file of a pair. */
+  readonly isForOneHalf?: boolean;
   /** Whether the action is hidden in the file viewer. */
   readonly isListOnly?: boolean;
   /** Returns the accessible name of a button in each row. If this is set, the button replaces the row's menu button. */
