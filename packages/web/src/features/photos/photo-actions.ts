@@ -30,7 +30,7 @@ function forTimeline(action: EntryAction): EntryAction[] {
   // The viewer has its own button for downloads.
   const adapted = { ...action, run, isListOnly: action.isListOnly ?? action === downloadAction };
   if (action.isForPairs === true) return withLabelForPairs(adapted, t("{action} (with paired files)", values));
-  if (action.isForOneHalf === true) return withLabelForPairs(adapted, t("{action} (without the paired file)", values));
+  if (action.isForOneHalf === true) return withLabelForPairs(adapted, t("{action} (image only)", values));
   return [adapted];
 }
 

@@ -35,7 +35,8 @@ export function PhotoGrid({ list, isViewing, photos, hasNewer }: PhotoGridProps)
   const { topPx, onScroll } = useScrollPosition(grid, lines, rows, hasNewer);
   const isShown = (line: Line, marginPx: number) =>
     bottomOf(line) > topPx - marginPx && line.topPx < topPx + innerHeight + marginPx;
-  const visible = lines.flatMap((line) => (isShown(line, -2) ? line.tiles : []));
+  // A jump leaves room for a heading. A line that shows only there does not count, or each return would move up.
+  const visible = lines.flatMap((line) => (isShown(line, -headingPx) ? line.tiles : []));
   const firstRow = visible[0]?.row ?? 0;
   useLayoutEffect(() => onVisible(firstRow, firstRow + visible.length), [onVisible, firstRow, visible.length]);
   const focusRow = selection.focusId === undefined ? undefined : rows.rowOf(selection.focusId);

@@ -158,9 +158,9 @@ function Controls({ periods, period, onJump, firstId, filter }: ControlsProps): 
         </select>
       )}
       {firstId !== undefined && (
-        <button type="button" onClick={() => play(firstId)}>
+        <button type="button" aria-label={t("Slideshow")} onClick={() => play(firstId)}>
           <Play size={14} aria-hidden />
-          {t("Slideshow")}
+          <span>{t("Slideshow")}</span>
         </button>
       )}
     </div>

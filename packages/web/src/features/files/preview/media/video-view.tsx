@@ -42,6 +42,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   // Camcorders and television use transport streams, which a browser may wait for instead of refusing them.
   const [isRefused, setRefused] = useState(/\.(m|m2)?ts$/i.test(entry.name));
   const [hasPicture, setHasPicture] = useState(true);
+  const [hasShownFrame, setHasShownFrame] = useState(false);
   const [isSilent, setSilent] = useState(false);
   const poster = useThumbnail(entry);
   const tracks = useSubtitles(entry);
@@ -67,12 +68,15 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
       <video
         ref={video}
         poster={poster}
-        controls
+        // Without a frame, a browser shows the controls of a stopped audio file.
+        controls={hasShownFrame || !isPreparing}
         autoPlay
         playsInline
         aria-label={entry.name}
         // Browsers skip a track that they cannot decode, without reporting an error.
-        onLoadedData={({ currentTarget }) => currentTarget.videoWidth === 0 && setHasPicture(false)}
+        onLoadedData={({ currentTarget }) =>
+          currentTarget.videoWidth === 0 ? setHasPicture(false) : setHasShownFrame(true)
+        }
         onTimeUpdate={({ currentTarget }) => hasPlayedNoSound(currentTarget) && setSilent(true)}
         onError={({ target, currentTarget }) => target === currentTarget && !isConverted && setRefused(true)}
       >
