@@ -35,8 +35,9 @@ export function useConvertedVideo(
     const element = video.current;
     if (url === undefined || element === null) return undefined;
     const stop = new AbortController();
-    // Unlike "playing", "canplay" also fires if the video is paused or the browser forbids autoplay.
-    for (const [type, isReady] of Object.entries({ emptied: false, waiting: false, canplay: true, playing: true }))
+    // The metadata arrives with the first segment. An iPhone that forbids autoplay reports nothing after that.
+    const events = { emptied: false, waiting: false, loadedmetadata: true, canplay: true, playing: true };
+    for (const [type, isReady] of Object.entries(events))
       element.addEventListener(type, () => setHasFrames(isReady), { signal: stop.signal });
     void playUntilFailure(element, url, stop.signal)
       .then((failedUrl) => explain(failedUrl, stop.signal))

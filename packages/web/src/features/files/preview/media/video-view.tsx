@@ -42,7 +42,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   // Camcorders and television use transport streams, which a browser may wait for instead of refusing them.
   const [isRefused, setRefused] = useState(/\.(m|m2)?ts$/i.test(entry.name));
   const [hasPicture, setHasPicture] = useState(true);
-  const [hasShownFrame, setHasShownFrame] = useState(false);
+  const [hasFrames, setHasFrames] = useState(false);
   const [isSilent, setSilent] = useState(false);
   const poster = useThumbnail(entry);
   const tracks = useSubtitles(entry);
@@ -69,14 +69,13 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
         ref={video}
         poster={poster}
         // Without a frame, a browser shows the controls of a stopped audio file.
-        controls={hasShownFrame || !isPreparing}
+        controls={hasFrames || !isPreparing}
         autoPlay
         playsInline
         aria-label={entry.name}
+        onLoadedMetadata={({ currentTarget }) => setHasFrames(currentTarget.videoWidth > 0)}
         // Browsers skip a track that they cannot decode, without reporting an error.
-        onLoadedData={({ currentTarget }) =>
-          currentTarget.videoWidth === 0 ? setHasPicture(false) : setHasShownFrame(true)
-        }
+        onLoadedData={({ currentTarget }) => currentTarget.videoWidth === 0 && setHasPicture(false)}
         onTimeUpdate={({ currentTarget }) => hasPlayedNoSound(currentTarget) && setSilent(true)}
         onError={({ target, currentTarget }) => target === currentTarget && !isConverted && setRefused(true)}
       >
