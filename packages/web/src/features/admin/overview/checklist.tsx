@@ -127,7 +127,7 @@ function UploadStep(): ReactNode {
     <li className={styles.first}>
       <Circle aria-hidden />
       <h3>Upload your files</h3>
-      <p>Holdfast then shows you where their replicas are stored, and how to test a failure.</p>
+      <p>You then see where they are stored, and can test a failure.</p>
       <Button
         look="primary"
         data-main-action

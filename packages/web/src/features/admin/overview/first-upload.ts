@@ -1,6 +1,7 @@
 import { describeReplicas, handledElsewhere, listWords, secondMs } from "@holdfast/base";
 import { drive } from "../../../lib/rpc.ts";
 import { after, nowMs } from "../../../lib/time.ts";
+import { closeToast } from "../../../ui/toast-store.ts";
 import { useSession } from "../../auth/session.ts";
 import { useDrive } from "../../files/drive-store.ts";
 import type { DriveEntry } from "../../files/model/entry.ts";
@@ -40,9 +41,15 @@ async function showPlacement(onTest: (nodeName: string | undefined) => void): Pr
   const names = replicas.nodes.map(({ name }) => name);
   const isInline = describeReplicas(replicas, nowMs()).state === "inline";
   const where = isInline ? "is so small that every master stores it" : `is stored on ${listWords(names)}`;
-  showAdminToast(`“${file.name}” ${where}`, {
-    detail: "The details of every file show its replicas. To watch Holdfast recover, make a node fail for a minute.",
+  const toastId = showAdminToast(`“${file.name}” ${where}`, {
+    detail: "Make a node fail for a minute, and watch Holdfast recover.",
     isLasting: true,
-    action: { label: "Test a failure…", onSelect: () => onTest(names[0]) },
+    action: {
+      label: "Test a failure…",
+      onSelect: () => {
+        closeToast(toastId);
+        onTest(names[0]);
+      },
+    },
   });
 }

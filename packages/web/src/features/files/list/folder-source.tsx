@@ -1,10 +1,11 @@
+import { handledElsewhere } from "@holdfast/base";
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { lazy, Suspense, useCallback, useEffect, useLayoutEffect, useMemo } from "react";
+import { create } from "zustand";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { t } from "../../../lib/i18n.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { useThrottled } from "../../../ui/hooks/use-throttled.ts";
-import { entryActions } from "../actions.ts";
 import { entriesOf, folderName, useDrive } from "../drive-store.ts";
 import { ensureRows, loadAllRows, loadIds, retryFolder } from "../load-folder.ts";
 import { comparisonOf, isServerOrder, type EntryOrder } from "../model/entry-order.ts";
@@ -15,7 +16,7 @@ import { formatItemCount } from "../model/item-text.ts";
 import { idsInRange, rowsOfIds, rowsOfPages, type Rows } from "../model/rows.ts";
 import { changeView, noteContents, useView } from "../view-store.ts";
 import { FilterChips } from "./filter-chips.tsx";
-import type { RowSource } from "./row-source.ts";
+import type { EntryAction, RowSource } from "./row-source.ts";
 
 const EmptyFolder = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.EmptyFolder })));
 const NothingMatches = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.NothingMatches })));
@@ -25,7 +26,16 @@ const PeopleFilter = lazy(() => import("./authors.tsx").then((module) => ({ defa
 const largeRows = 2000;
 const largeEveryMs = 400;
 
-const actions = entryActions.filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage);
+// The first view shows no actions, so they are loaded while the app waits for the session and the first rows.
+const useActions = create<readonly EntryAction[]>(() => []);
+import("../actions.ts").then(
+  ({ entryActions }) =>
+    useActions.setState(
+      entryActions.filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage),
+      true,
+    ),
+  handledElsewhere,
+);
 
 /**
  * Returns the row source for a folder, with the filters from the URL applied. The calling component must have the
@@ -37,6 +47,7 @@ export function useFolderSource(folderId: number): RowSource {
   const failure = useDrive((state) => state.failures.get(folderId));
   const connection = useDrive((state) => state.connection);
   const label = useDrive(() => folderName(folderId));
+  const actions = useActions();
   const navigate = useNavigate();
   const chosen: ChosenFilters = useSearch({ strict: false });
   const choose = (change: ChosenFilters) =>
