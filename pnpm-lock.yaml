@@ -1353,6 +1353,9 @@ importers:
       selenium-webdriver:
         specifier: 'catalog:'
         version: 4.54.0
+      sharp:
+        specifier: 'catalog:'
+        version: 0.35.6(@types/node@26.6.6)
 
   tests/harness:
     dependencies:

@@ -2,7 +2,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import { signIn, testUser } from "@holdfast/tests-harness";
 import type { Browser } from "playwright-core";
-import { addColleagues, capture, openSignedIn, type Cluster } from "./capture.ts";
+import { addColleagues, capture, openSignedIn, record, type Cluster } from "./capture.ts";
 
 /** Captures the forms that invite a user, create a team folder, and add an off-site target or a machine. */
 export async function captureAdminTasks(browser: Browser, cluster: Cluster): Promise<void> {
@@ -40,11 +40,11 @@ export async function captureAdminTasks(browser: Browser, cluster: Cluster): Pro
 /** These flags run each role in its own process and turn off restarts, so that a killed node stays offline. */
 export const clusterFlags = ["--name", "office", "--processes", "--no-restart", "--chunk-size-bytes", "1048576"];
 
-/** Captures the overview of a healthy cluster, the prediction for a drain, and a repair in progress. */
+/** Captures the overview of a healthy cluster, the prediction for a removal, and a failure with its repair. */
 export async function captureCluster(browser: Browser, cluster: Cluster): Promise<void> {
   const api = await signIn(cluster.origin);
   for (let number = 1; number <= 24; number++) await api.put(`Video ${number}.mp4`, randomBytes(3_000_000));
-  // Slow the repair down, so that the screenshot shows it in progress.
+  // Slow the repair down, so that it takes about ten seconds.
   const command = { command: { case: "setTuning" as const, value: { repairBytesPerSecond: 600_000n } } };
   await api.admin.changeFleet({ requestId: randomUUID(), command });
   const page = await openSignedIn(browser, cluster);
@@ -53,23 +53,24 @@ export async function captureCluster(browser: Browser, cluster: Cluster): Promis
   await page.setViewportSize({ width: 1366, height: 800 });
   await page.goto("/admin");
   await page.getByRole("heading", { name: "All 24 files have 3 replicas." }).waitFor();
-  // Let the chart fill its five minutes.
-  await page.waitForTimeout(300_000);
+  // Let the chart fill its first minute.
+  await page.waitForTimeout(65_000);
   await capture(page, "admin-overview");
 
   await page.getByRole("button", { name: "Actions on node-2" }).click();
-  await page.getByRole("menuitem", { name: "Drain…" }).click();
+  await page.getByRole("menuitem", { name: "Remove…" }).click();
   await page
     .getByRole("dialog")
     .getByText(/^To copy/)
     .waitFor();
   await capture(page, "admin-drain");
 
-  await page.reload();
-  await cluster.killRole("node-2");
-  await page
-    .getByRole("region", { name: "Repair" })
-    .getByText(/^[1-3]\d MB of/)
-    .waitFor();
-  await capture(page, "admin-repair");
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Dismiss" }).click();
+  await record(page, "admin-repair", async () => {
+    await page.waitForTimeout(2000);
+    await cluster.killRole("node-2");
+    await page.getByText(/^Repaired /).waitFor();
+    await page.waitForTimeout(2000);
+  });
 }

@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { type signIn, type startLocalCluster, testUser } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
+import sharp from "sharp";
 import { openVisitor, signInByCookie } from "../browser.ts";
 
 export type Cluster = Awaited<ReturnType<typeof startLocalCluster>>;
@@ -11,6 +12,7 @@ export type Api = Awaited<ReturnType<typeof signIn>>;
 const imageFolder = path.resolve(import.meta.dirname, "../../../../docs/images");
 /** How long fonts, transitions and live figures get to settle before a screenshot. */
 const settleMs = 1_000;
+const frameMs = 500;
 
 const captured = new Map<string, Buffer>();
 
@@ -24,6 +26,20 @@ export async function capture(page: Page, name: string): Promise<void> {
   await session.detach();
   captured.set(`${name}.webp`, Buffer.from(data, "base64"));
   process.stdout.write(`Captured ${name}\n`);
+}
+
+/** Records the visible page in real time while `action` runs, as an animated image that pauses at its end. */
+export async function record(page: Page, name: string, action: () => Promise<void>): Promise<void> {
+  await page.mouse.move(0, 0);
+  const frames: Buffer[] = [];
+  const state = { isRunning: true };
+  const running = action().finally(() => (state.isRunning = false));
+  while (state.isRunning) frames.push((await Promise.all([page.screenshot(), page.waitForTimeout(frameMs)]))[0]);
+  await running;
+  const delay = frames.map((_frame, position) => (position === frames.length - 1 ? 8 * frameMs : frameMs));
+  const image = sharp(frames, { join: { animated: true } }).webp({ delay, quality: 70, minSize: true });
+  captured.set(`${name}.webp`, await image.toBuffer());
+  process.stdout.write(`Recorded ${name}\n`);
 }
 
 /** Writes the screenshots to docs/images. Call it last: a change in docs makes the next cluster rebuild the web app. */
