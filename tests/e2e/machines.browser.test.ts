@@ -71,13 +71,13 @@ test.skipIf(mustSkipBrowser("machines"))(
     await goWithin(page, "/admin");
     await says("Everything depends on one machine, cellar.");
     await page.getByText("Save your backup key").waitFor();
-    await page.getByRole("link", { name: "Save the backup key" }).click();
+    await page.getByRole("button", { name: "Save the backup key" }).click();
     await page.getByText("a restore can go back to").waitFor();
     await page.getByRole("button", { name: "Download the key", disabled: true }).waitFor();
     // The server must also refuse, even if the browser takes the connection for secure.
     await page.evaluate(() => Reflect.defineProperty(globalThis, "isSecureContext", { value: true }));
     await goWithin(page, "/admin");
-    await page.getByRole("link", { name: "Save the backup key" }).click();
+    await page.getByRole("button", { name: "Save the backup key" }).click();
     await page.getByRole("button", { name: "Download the key" }).click();
     await page.getByRole("alert").getByText("This connection is not encrypted.").waitFor();
     const keyFile = path.join(cellar.dataPath, "backup.key");

@@ -54,7 +54,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     const repeat = page.getByLabel(/repeat|again|confirm/i);
     if ((await repeat.count()) > 0) await repeat.fill(account.password);
     await page.getByRole("button", { name: /create|make|set up/i }).click();
-    await page.getByRole("link", { name: "Save the backup key" }).click();
+    await page.getByRole("button", { name: "Save the backup key" }).click();
     const [key] = await Promise.all([
       page.waitForEvent("download"),
       page.getByRole("button", { name: "Download the key" }).click(),
@@ -90,6 +90,10 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     for (const name of files.keys()) await rowOf(page, name).waitFor({ timeout: 60_000 });
     await page.getByText("5 files uploaded").waitFor({ timeout: 60_000 });
     for (const [name, bytes] of files) expect([name, sha256(await downloaded(name))]).toEqual([name, sha256(bytes)]);
+    // The checklist has been waiting for the first upload.
+    const placement = page.getByRole("status").filter({ hasText: / is stored on node-\d/ });
+    await placement.getByRole("button", { name: "Test a failure…" }).waitFor();
+    await placement.getByRole("button", { name: "Hide this message" }).click();
   });
 
   describe("the Admin overview", () => {

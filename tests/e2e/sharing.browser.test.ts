@@ -133,11 +133,15 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     const mark = row.getByRole("img", { name: /^Locked by / });
     await mark.waitFor();
 
+    const reason = "You have opened or locked “budget.txt” in another app.";
     await page.keyboard.press("F2");
-    await untilFocused(page.getByRole("textbox"));
-    await page.keyboard.insertText("other");
-    await page.keyboard.press("Enter");
-    await page.getByText('"budget.txt" was locked by you on "Office laptop"').waitFor();
+    await page.getByRole("status").getByText(reason).waitFor();
+    await row.click({ button: "right" });
+    await page.getByRole("menu").getByText(reason).waitFor();
+    const disabled = page.getByRole("menuitem", { disabled: true });
+    expect((await disabled.allInnerTexts()).join()).toMatch(/^Rename[^,]*,Move to…,Move to trash[^,]*$/);
+    expect(await axeFindings(page, "[role=menu]")).toEqual([]);
+    await page.keyboard.press("Escape");
 
     await dropFiles(page, [{ name: "budget.txt", text: "second" }]);
     const taken = page.getByRole("region", { name: "Name conflicts" });

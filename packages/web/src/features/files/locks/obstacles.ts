@@ -6,7 +6,7 @@ import { useDrive } from "../drive-store.ts";
 import { noParentId, type DriveEntry } from "../model/entry.ts";
 import { may } from "../permissions.ts";
 import { isEditingLock } from "./describe-lock.ts";
-import { isOwnManual } from "./own-locks.ts";
+import { isOwn, isOwnManual } from "./own-locks.ts";
 
 /** Returns the locks that protect an entry: its own locks, followed by the deep locks of its loaded ancestors. */
 export function locksOf(entryId: number): readonly Lock[] {
@@ -27,6 +27,7 @@ export function obstacleOf({ id, name, parentId, containsRestricted }: DriveEntr
     return t("“{name}” is or contains a restricted folder. Ask a manager to rename, move or delete it.", { name });
   const lock = locksOf(id).find((one) => !isOwnManual(one));
   if (lock === undefined) return undefined;
+  if (isOwn(lock)) return t("You have opened or locked “{name}” in another app. Close it there first.", { name });
   const values = { name, person: lock.holderName };
   return isEditingLock(lock)
     ? t("{person} is editing “{name}”. Try again when they have closed it.", values)
