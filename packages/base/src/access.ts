@@ -14,7 +14,17 @@ export interface LinkPrincipal {
   readonly passwordRevision: number;
   readonly senderName: string;
   readonly allowsComments?: boolean | undefined;
+  /** Whether a viewer may also add files and folders. */
+  readonly allowsUploads?: boolean | undefined;
   readonly commentAuthorId?: number;
+}
+
+/** Whether visitors can add files through a link, with or without seeing its folder. */
+export function acceptsUploads(link: {
+  readonly isUploadOnly: boolean;
+  readonly allowsUploads?: boolean | undefined;
+}): boolean {
+  return link.isUploadOnly || link.allowsUploads === true;
 }
 
 /** The message for a public link that is unknown or no longer works. It deliberately does not reveal the reason. */
@@ -230,11 +240,14 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
         if (target.isPublic !== true) return "absent";
         return action === "read" ? "allowed" : "denied";
       }
-      if (principal.role === "viewer")
-        return action === "read" || (action === "comment" && principal.allowsComments === true) ? "allowed" : "denied";
+      if (principal.role === "viewer") return mayViewer(principal, action) ? "allowed" : "denied";
       if (target.entryId === principal.entryId) return action === "add" ? "allowed" : "denied";
       return action === "add" && target.visitorId === principal.visitorId ? "allowed" : "absent";
   }
+}
+
+function mayViewer({ allowsComments = false, allowsUploads = false }: LinkPrincipal, action: Action): boolean {
+  return action === "read" || (action === "comment" && allowsComments) || (action === "add" && allowsUploads);
 }
 
 function judgeAccount(account: AccountPrincipal, action: Action, target: AccessTarget): AccessVerdict {

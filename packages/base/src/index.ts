@@ -1,4 +1,5 @@
 export {
+  acceptsUploads,
   asAccount,
   judgeAccess,
   linkGoneMessage,

@@ -38,8 +38,8 @@ export interface Notice {
 }
 
 /**
- * A kind of notification. Only `sentence`, `quote`, `roleMin` and `target` may ever change, because the other fields affect
- * stored rows.
+ * A kind of notification. Only `sentence`, `quote`, `facts`, `roleMin` and `target` may ever change, because the other
+ * fields affect stored rows.
  */
 export interface NotificationKind {
   /** The API reports it as `Notification.kind`. */
@@ -48,6 +48,10 @@ export interface NotificationKind {
   readonly sentence: (notice: ShownNotice, tables: TableReader) => Phrase | undefined;
   /** Returns the text that an e-mail quotes below the sentence, if there is any. */
   readonly quote?: (tables: TableReader, notification: PlainOf<Notification>) => string | undefined;
+  /** Returns additional fields of the notification. Unlike the result of `quote`, they are not only for e-mails. */
+  readonly facts?: (notice: AddressedNotice, tables: TableReader) => NoticeFacts;
+  /** Notices with the same `detail` become one notification, which counts their entries and refers to the last one. */
+  readonly spansEntries?: true;
   /** The role that the reader must still have on the entry. By default, read access is sufficient. */
   readonly roleMin?: number;
   /**
@@ -67,6 +71,9 @@ export interface NotificationKind {
   /** The same notification is not sent again within this time. */
   readonly quietForMs?: number;
 }
+
+/** See `holdfast.master.v1.Notification`. */
+export type NoticeFacts = Pick<PlainOf<Notification>, "quote" | "expiresAtMs">;
 
 /** A stored notification and the person who reads it. */
 export interface AddressedNotice {

@@ -80,6 +80,7 @@ describe("every Connect method", () => {
         "ListSharedWithMe",
         "ListSharedByMe",
         "PreviewMove",
+        "CopyToFolder",
       ],
       "PreviewInvitation",
       ...["RequestAccess", "ListAccessRequests", "GrantAccessRequest", "DeclineAccessRequest"],

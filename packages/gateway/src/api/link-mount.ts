@@ -1,5 +1,8 @@
-/** Serves everything below a link's URL, `/s/TOKEN`. Sessions and app passwords are ignored here (ADR 47). */
-import { HoldfastError, must, phrase } from "@holdfast/base";
+/**
+ * Serves everything below a link's URL, `/s/TOKEN`. Sessions and app passwords give no access here (ADR 47). A session
+ * only tells which account a copy is saved in.
+ */
+import { acceptsUploads, HoldfastError, must, phrase } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { PhotoService } from "@holdfast/proto/drive/v1/photos";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
@@ -16,6 +19,7 @@ import {
   getDownload,
   getLinkPage,
   getPreview,
+  postSave,
   postVisit,
   requireCaller,
   visitorRequestOf,
@@ -134,6 +138,12 @@ function ownRoutes(gateway: Gateway, config: HttpConfig, { clock }: HttpDeps, vi
       serve: (exchange, { token }) => postVisit(gateway, exchange, token),
     },
     {
+      name: "Save",
+      methods: ["POST"],
+      pattern: /^\/save(\/[0-9]{1,15})?$/,
+      serve: async (exchange, { rest }) => postSave(gateway, exchange, await visitOf(exchange), rest.split("/")[2]),
+    },
+    {
       name: "Download",
       methods: reads,
       pattern: /^\/download$/,
@@ -153,7 +163,8 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
   const admit = async (exchange: Exchange, name: string): Promise<Caller> => {
     const visit = await visitOf(exchange);
     const caller = requireCaller(visit);
-    const use = allowed[visit.link.isUploadOnly ? "uploader" : "viewer"][name];
+    const asViewer = visit.link.isUploadOnly ? undefined : allowed.viewer[name];
+    const use = asViewer ?? (acceptsUploads(visit.link) ? allowed.uploader[name] : undefined);
     if (use === undefined)
       throw new HoldfastError("denied", phrase("This link does not allow that action. Nothing was changed."));
     if (use === "transfer" && exchange.request.method !== "HEAD") await visit.record({ isTransfer: true });

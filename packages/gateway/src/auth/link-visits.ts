@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import {
+  acceptsUploads,
   anonymousClient,
   ByteReader,
   dayMs,
@@ -186,7 +187,7 @@ export class LinkVisits {
       resumingOriginId: who.priorPass === undefined && intent === "resume" ? who.knownOriginId : 0n,
     });
     const link = await masters.queries.resolveLink(request, scope);
-    const needsOwnId = link.visitorId === BigInt(who.originId) && (link.hasVisitorLimit || link.isUploadOnly);
+    const needsOwnId = link.visitorId === BigInt(who.originId) && (link.hasVisitorLimit || acceptsUploads(link));
     return { link, visitorId: needsOwnId ? newId() : Number(link.visitorId) };
   }
 
@@ -232,7 +233,7 @@ function idOf(bytes: Uint8Array): number {
 
 /** The facts about a link that determine what its visitors may do. */
 type VisitedLink = Readonly<Record<"linkId" | "entryId" | "sharerId", bigint>> &
-  Partial<Pick<ResolveLinkResponse, "isUploadOnly" | "uploadBytesLeft" | "allowsComments">> & {
+  Partial<Pick<ResolveLinkResponse, "isUploadOnly" | "uploadBytesLeft" | "allowsComments" | "allowsUploads">> & {
     readonly isAnonymous?: true;
   };
 
@@ -242,13 +243,15 @@ function callerOf(
   ip: string | undefined,
 ): Caller {
   const { linkId, entryId, isAnonymous, isUploadOnly = false, uploadBytesLeft = 0n, allowsComments = false } = link;
+  const { allowsUploads } = link;
+  const isReadOnly = !acceptsUploads({ isUploadOnly, allowsUploads });
   const client = linkClient(link.sharerId, linkId, ip);
   return {
     userId: linkId,
     email: "",
     isAdmin: false,
     rootEntryId: entryId,
-    access: { isApp: true, isReadOnly: !isUploadOnly, mayDeletePermanently: false, folderId: entryId },
+    access: { isApp: true, isReadOnly, mayDeletePermanently: false, folderId: entryId },
     visitor: {
       linkId,
       visitorId: BigInt(visitorId),
@@ -259,6 +262,7 @@ function callerOf(
       isAnonymous,
       uploadBytesLeft,
       allowsComments,
+      allowsUploads,
       commentAuthorId: BigInt(commentAuthorId),
     },
     confirmedAtMs: 0,

@@ -55,6 +55,8 @@ export class Sharing {
     const token = await this.#secrets.newToken(this.#requester.scope.signal);
     const { outcome } = await this.#requester.execute("createLink", {
       ...settings,
+      // The field is omitted if it is false, so that the request has the same fingerprint on a leader of version 0.2.0.
+      allowsUploads: settings.allowsUploads || undefined,
       ...token,
       ...this.#credential(),
       passwordHash,

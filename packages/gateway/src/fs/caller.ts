@@ -35,6 +35,7 @@ interface Visitor {
   /** Set for an unsigned S3 request to a public bucket. */
   readonly isAnonymous?: true | undefined;
   readonly allowsComments: boolean;
+  readonly allowsUploads?: boolean | undefined;
   readonly commentAuthorId: bigint;
   /** The number of bytes that could still be uploaded through the link when the request began. */
   readonly uploadBytesLeft: bigint;

@@ -4,11 +4,21 @@
  */
 import { phrase } from "@holdfast/base";
 import type { Language } from "@holdfast/i18n";
-import { email, type Wording } from "./wording.ts";
+import { email, expiryLines, type Wording } from "./wording.ts";
 
 /** Returns the e-mail that invites a guest. `invitedBy` is the e-mail address of the user who shared the item. */
 export function guestInvitationMessage(
-  { invitedBy, isFolder, link }: { readonly invitedBy: string; readonly isFolder: boolean; readonly link: string },
+  {
+    invitedBy,
+    isFolder,
+    link,
+    ...share
+  }: {
+    readonly invitedBy: string;
+    readonly isFolder: boolean;
+    readonly link: string;
+    readonly expiresAtMs?: bigint | undefined;
+  },
   language: Language,
 ): Wording {
   const subject = isFolder
@@ -19,6 +29,7 @@ export function guestInvitationMessage(
       invitedBy,
     }),
     { label: phrase("Accept the invitation"), url: link },
+    ...expiryLines(share, language),
     phrase(
       "You do not need a password. When you open the link, you can request a sign-in code for this e-mail address. If you were not expecting this invitation, you can ignore this e-mail.",
     ),

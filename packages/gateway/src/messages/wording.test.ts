@@ -23,6 +23,11 @@ it("an e-mail quotes a reply, but its copy for the outbox does not", () => {
   expect(outboxText).toContain("Bob replied:\nhttps://");
 });
 
+it("an e-mail names the expiry date of a share", () => {
+  const share = create(NotificationSchema, { who: "Bob", text: "shared", expiresAtMs: BigInt(Date.UTC(2027, 1, 1)) });
+  expect(notificationMessage([share], "", "en").text).toContain("Your access expires on 31 January 2027 at 23:59 UTC.");
+});
+
 it("finds the token in an invitation in every language, but not in a name that looks like a link", () => {
   const linkWith = (letter: string) => `https://example.org/invite#${letter.repeat(43)}`;
   for (const language of languages) {

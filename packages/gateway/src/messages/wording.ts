@@ -142,7 +142,9 @@ export function notificationMessage(
   const url = `${pageUrl}/`;
   const compose = (quoteOf: typeof quotedLines) =>
     email("Notification", language, subject, [
-      ...listed.map((one) => [`${sentenceOf(one)}:`, ...quoteOf(one), pageUrl + pathOf(one)].join("\n")),
+      ...listed.map((one) =>
+        [`${sentenceOf(one)}:`, ...quoteOf(one), ...expiryLines(one, language), pageUrl + pathOf(one)].join("\n"),
+      ),
       ...(warnings.length > 0 ? [massChangeAdvice] : []),
       ...(listed.length < notifications.length ? [phrase("You can see all your notifications at {url}", { url })] : []),
       phrase("To turn off these e-mails, go to {url} and click the bell icon at the top of the page.", { url }),
@@ -162,7 +164,15 @@ function authorOf(notifications: readonly Notification[]): Pick<Wording, "author
   return names.size === 1 && name !== "" ? { author: { name: authorNameOf(name) } } : {};
 }
 
-/** Marks every line of a comment as a quotation, so that it cannot pass for Holdfast's own text. */
+/** Returns the sentence that names the expiry date of a share, if it has one. The reader's time zone is unknown. */
+export function expiryLines({ expiresAtMs = 0n }: Pick<Notification, "expiresAtMs">, language: Language): string[] {
+  if (expiresAtMs === 0n) return [];
+  const style = { dateStyle: "long", timeStyle: "short", timeZone: "UTC" } as const;
+  const date = new Date(Number(expiresAtMs) - 1).toLocaleString(language === "en" ? "en-GB" : language, style);
+  return [translatePhrase(phrase("Your access expires on {date} UTC.", { date }), language)];
+}
+
+/** Marks every line of a comment or message as a quotation, so that it cannot pass for Holdfast's own text. */
 function quotedLines({ quote }: Notification): string[] {
   return quote?.split(/[\r\n]+/).map((line) => `> ${asOneLine(line)}`) ?? [];
 }

@@ -123,7 +123,8 @@ function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRe
     link.allowsComments === true
       ? phrase("Allows viewing, downloading and commenting.")
       : phrase("Allows viewing and downloading.");
-  const ordinary = link.isUploadOnly ? phrase("Allows uploads only.") : reading;
+  const viewing = link.allowsUploads === true ? joinSentences(reading, phrase("Also allows uploads.")) : reading;
+  const ordinary = link.isUploadOnly ? phrase("Allows uploads only.") : viewing;
   const purpose = link.bucket === undefined ? ordinary : phrase("Makes files in this S3 bucket public.");
   const access = link.passwordHash === "" ? purpose : joinSentences(purpose, phrase("Requires a password."));
   if (link.userId === account.userId) return access;

@@ -141,7 +141,7 @@ export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): S
   for (const userId of firstIds(tables, dueEmailsSet, claimedAtOnceMax)) {
     const notifications = yield* mapInSlices(yield* unsentFor(tables, kinds, userId), (one) => ({
       ...one,
-      quote: kinds.get(one.kind)?.quote?.(tables, one),
+      quote: one.quote ?? kinds.get(one.kind)?.quote?.(tables, one),
     }));
     emails.push({
       userId,

@@ -6,7 +6,13 @@ import type { PlainOf } from "@holdfast/proto/plain";
 import { quoted } from "../../kernel/activity.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { isGuestId } from "../../kernel/guests.ts";
-import type { AddressedNotice, NoticeTarget, NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
+import type {
+  AddressedNotice,
+  NoticeFacts,
+  NoticeTarget,
+  NotificationKind,
+  NotificationKinds,
+} from "../../kernel/notifications.ts";
 import { profileOf } from "../../kernel/profiles.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -36,6 +42,7 @@ interface Worded extends Header {
   readonly sentence: Phrase;
   /** The file or folder that the notification links to, if any. */
   readonly place?: NoticeTarget["place"];
+  readonly facts?: NoticeFacts | undefined;
 }
 
 /** Returns the sequence number of the newest notification that a person has received, or 0 if there is none. */
@@ -136,7 +143,8 @@ function putIntoWords(tables: TableReader, received: Received): Worded | undefin
     kind.target === undefined ? readableTarget(tables, received, kind.roleMin) : kind.target(tables, received);
   if (target === undefined) return undefined;
   const sentence = kind.sentence({ ...received, ...target }, tables);
-  return sentence && { ...received, kindName: kind.name, sentence, place: target.place };
+  const facts = kind.facts?.(received, tables);
+  return sentence && { ...received, kindName: kind.name, sentence, place: target.place, facts };
 }
 
 function toMessage(tables: TableReader, worded: Worded, readerId: number): PlainOf<Notification> {
@@ -150,6 +158,7 @@ function toMessage(tables: TableReader, worded: Worded, readerId: number): Plain
     isUnread: number > recipientOf(tables, readerId).readThroughNumber,
     threadId: worded.threadId,
     ...place,
+    ...worded.facts,
   };
 }
 

@@ -111,3 +111,33 @@ it("a person who has not accepted their invitation gets no e-mail about a share,
   share("Plans", userId);
   expect([send(), told(userId).length]).toEqual([[], 1]);
 });
+
+it("the shares of a selection cause one notification and one e-mail, with the message and the expiry date", () => {
+  const { world, ann, bob, listDue, send, told } = setUp();
+  const terms = { role: roles.viewer, selectionId: 7, message: " Enjoy! ", expiresAtMs: world.atMs + 10 ** 9 };
+  for (const name of ["A", "B", "C"]) {
+    const entryId = world.folder(ann.userId, ann.rootId, name);
+    world.must({ kind: "setShares", userId: ann.userId, entryId, granteeIds: [bob], granteeNames: [], ...terms });
+    expect(send()).toEqual([]);
+  }
+  expect(told()).toEqual(["*shared “C” and 2 other items with you as viewer"]);
+  world.atMs += 30_000;
+  listDue();
+  const [email] = world.ask({ kind: "cluster" }, "listDueEmails", {}).emails;
+  expect(email?.notifications).toMatchObject([{ quote: "Enjoy!", expiresAtMs: BigInt(terms.expiresAtMs) }]);
+});
+
+it("a message notifies a person who already has the share, and is never shown under another sender's name", () => {
+  const { world, ann, bob, share } = setUp();
+  const [entryId, cy] = [share("Plans"), world.user("cy@example.org").userId];
+  const request = { kind: "setShares", entryId, granteeNames: [] } as const;
+  world.must({ ...request, userId: ann.userId, granteeIds: [cy], role: roles.manager });
+  const fromCy = { ...request, userId: cy, granteeIds: [bob], role: roles.viewer };
+  expect(world.run({ ...fromCy, message: "x".repeat(501) })).toBe("invalidArgument");
+  world.must({ ...fromCy, message: "Hello" });
+  const { notifications } = world.ask(asAccount(bob), "listNotifications", {});
+  expect(notifications.map(({ actor, quote }) => [Number(actor?.id), quote])).toEqual([
+    [cy, "Hello"],
+    [ann.userId, undefined],
+  ]);
+});

@@ -40,17 +40,21 @@ function deliver(
   context: EvolveContext,
 ): void {
   const { actorId, entryId, sender = String(notice.detail ?? ""), role = 0, threadId = 0 } = notice;
-  const { name: kind, quietForMs, emailDelayMs = 0 } = notice.kind;
+  const { name: kind, quietForMs, emailDelayMs = 0, spansEntries = false } = notice.kind;
   const { atMs } = context;
   const before = tables.get(inboxTable, [recipientId])?.notifications ?? [];
   const same = before.find(
-    (one) => one.kind === kind && one.actorId === actorId && one.entryId === entryId && one.sender === sender,
+    (one) =>
+      one.kind === kind &&
+      one.actorId === actorId &&
+      (spansEntries || one.entryId === entryId) &&
+      one.sender === sender,
   );
   if (same !== undefined && quietForMs !== undefined && atMs - same.atMs < quietForMs) return;
   const isUnread = same !== undefined && same.number > recipientOf(tables, recipientId).readThroughNumber;
   addToCounter(tables, notificationCounter, 1);
   const number = readCounter(tables, notificationCounter);
-  const count = isUnread ? same.count + 1 : 1;
+  const count = isUnread || spansEntries ? (same?.count ?? 0) + 1 : 1;
   const fresh = { number, kind, atMs, datedAtMs: dateOf(context), actorId, sender, entryId, role, count, threadId };
   const all = [fresh, ...before.filter((one) => one !== same)];
   const dropped = all.length > inboxMax ? oldestOfBusiestActor(all) : undefined;

@@ -11,6 +11,7 @@ import {
   nested,
   optionalBlob,
   optionalFlag,
+  optionalOf,
   optionalUint,
   record,
   text,
@@ -30,6 +31,9 @@ export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind"> & {
 
 /** See `holdfast.events.v1.CopyCursor`. */
 export type CopyCursor = RunningCopy["cursors"][number];
+
+/** See `holdfast.model.v1.LinkVisitor`. */
+export type LinkVisitor = NonNullable<RunningCopy["visitor"]>;
 
 interface FolderCopyRecord extends Omit<RunningCopy, "entryId"> {
   readonly stepCount: number;
@@ -52,6 +56,7 @@ export const folderCopyTable = defineTable({
     deviceId: later(optionalUint),
     actionId: later(optionalUint),
     credentialSha256: later(optionalBlob),
+    visitor: later(optionalOf(nested<LinkVisitor>({ linkId: uint, visitorId: uint, passwordRevision: uint }))),
   }),
 });
 

@@ -178,6 +178,15 @@ export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs
   return matchesPrincipal && worksFor(tables, link, principal.visitorId, nowMs) ? ok(link) : linkGone;
 }
 
+/** Returns the principal with which a visitor reads a link's files. An upload-only link does not work for it. */
+export function asViewer(
+  tables: TableReader,
+  visitor: Pick<LinkPrincipal, "linkId" | "visitorId" | "passwordRevision">,
+): LinkPrincipal {
+  const entryId = readLink(tables, visitor.linkId)?.entryId ?? 0;
+  return { ...visitor, kind: "link", role: "viewer", entryId, senderName: "" };
+}
+
 /** A visitor with their link. */
 export interface Visitor extends Pick<LinkPrincipal, "visitorId" | "senderName"> {
   readonly link: FoundLink;

@@ -1,5 +1,6 @@
-/** The decisions that create, change, hide and remove shares. */
+/** The decisions that create, change and remove shares. */
 import {
+  featureLevels,
   granteesAtOnceMax,
   includesRole,
   isGrantableRole,
@@ -8,6 +9,7 @@ import {
   phrase,
   roleOf,
   roles,
+  shareMessageLengthMax,
   type AccountPrincipal,
   type Result,
 } from "@holdfast/base";
@@ -16,16 +18,17 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { checkExpiryDate } from "../../kernel/expiry.ts";
+import { checkFeatureLevel, hasLevel } from "../../kernel/feature-level.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { groupIdsByName } from "../../kernel/groups.ts";
 import { isGuestId, isLockedOutGuest } from "../../kernel/guests.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
-import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { accountByEmail, usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, type EntryRef } from "../../tree/access/access.ts";
-import { hiddenFor, isShareSuspended, mayShare, shareReaching } from "../../tree/access/held-shares.ts";
+import { isShareSuspended, mayShare, shareReaching } from "../../tree/access/held-shares.ts";
 import { aliasFor } from "../../tree/access/share-names.ts";
 import {
   goneEntriesSet,
@@ -164,14 +167,14 @@ function checkGrantee(
   return invalid(phrase("A manager’s access can’t expire. Choose a lower role, or remove the expiry date."));
 }
 
-/** Whether a request only repeats a share that needs no confirmation. */
+/** Whether a request has no message, and only repeats a share that needs no confirmation. */
 function isUnchanged(
   tables: TableReader,
   found: LocatedEntry,
   share: ShareRecord | undefined,
-  { role, expiresAtMs, isByEditor }: ShareRequest,
+  { role, expiresAtMs, isByEditor, message }: ShareRequest,
 ): boolean {
-  if (share?.role !== role || share.isByEditor !== isByEditor) return false;
+  if (message !== undefined || share?.role !== role || share.isByEditor !== isByEditor) return false;
   if (expiresAtMs !== undefined && expiresAtMs !== (share.expiresAtMs ?? 0)) return false;
   return isByEditor ? !isShareSuspended(tables, found.entryId, share) : !needsConfirmation(tables, found, share);
 }
@@ -179,7 +182,7 @@ function isUnchanged(
 function shareEvent(
   tables: TableReader,
   granteeId: number,
-  { role, expiresAtMs, isByEditor }: ShareRequest,
+  { role, expiresAtMs, isByEditor, message, selectionId }: ShareRequest,
   { account: { userId }, found: { entryId, entry } }: Sharing,
 ): EventOf<"shareSet"> {
   const present = tables.get(shareTable, [entryId, granteeId]);
@@ -193,6 +196,8 @@ function shareEvent(
     formerRole: present?.role ?? Role.UNSPECIFIED,
     ...(expiresAtMs !== undefined && expiresAtMs !== (present?.expiresAtMs ?? 0) && { expiresAtMs }),
     ...(isByEditor && { isByEditor }),
+    ...(message !== undefined && { message }),
+    ...(selectionId !== undefined && hasLevel(tables, featureLevels.second) && { selectionId }),
   };
 }
 
@@ -206,7 +211,10 @@ export function guestsAreOff(email: string): Refused {
   );
 }
 
-interface ShareRequest extends Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role" | "expiresAtMs"> {
+interface ShareRequest extends Pick<
+  CommandOf<"setShares">,
+  "granteeIds" | "granteeNames" | "role" | "expiresAtMs" | "message" | "selectionId"
+> {
   /** Set if the user may only invite guests. `checkGuestLimits` keeps an editor from making a guest a manager. */
   readonly isByEditor?: true;
 }
@@ -288,15 +296,23 @@ export function decideShareWithOthers(
   command: CommandOf<"setShares">,
   sharing: Sharing & Pick<DecideContext, "atMs">,
 ): DecideResult {
+  const message = command.message?.trim() || undefined;
   const decision =
     checkExpiryDate(command.expiresAtMs ?? 0, sharing.atMs) ??
-    decideSetShares(tables, { ...command, ...(isEditor(sharing) && { isByEditor: true }) }, sharing);
+    checkMessage(tables, message) ??
+    decideSetShares(tables, { ...command, message, ...(isEditor(sharing) && { isByEditor: true }) }, sharing);
   const isOwnGain = (event: DomainEvent) =>
     event.kind === "shareSet" &&
     event.granteeId === event.userId &&
     (includesRole(event.role, event.formerRole) || event.expiresAtMs !== undefined);
   if (!decision.ok || !decision.value.events.some(isOwnGain)) return decision;
   return refuse("denied", phrase("You can't share with yourself. Ask the owner or another manager."));
+}
+
+function checkMessage(tables: TableReader, message: string | undefined): Refused | undefined {
+  if (message === undefined) return undefined;
+  if (message.length <= shareMessageLengthMax) return checkFeatureLevel(tables, featureLevels.second);
+  return invalid(phrase("A message can have at most {limit} characters.", { limit: shareMessageLengthMax }));
 }
 
 /** Returns whether a command grants nothing new, because every grantee already has this role or a stronger one. */
@@ -356,24 +372,6 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
       name: idOrName.slice(0, granteeNameLengthMax),
     }),
   );
-}
-
-/** Hides a received share from one person's "Shared with me", or shows it again. */
-export function decideSetShareHidden(
-  tables: TableReader,
-  isHidden: boolean,
-  { account, found }: Sharing,
-): DecideResult {
-  const { userId } = account;
-  const { entryId, entry, shares } = found;
-  if (shares?.[0]?.entryId !== entryId)
-    return invalid(
-      phrase('"{name}" is not shared with you directly, so it can only be hidden with the folder that contains it.', {
-        name: entry.name,
-      }),
-    );
-  if (hiddenFor(tables, userId)(entryId) === isHidden) return unchanged;
-  return decided({ kind: "shareHidden", userId, entryId, isHidden });
 }
 
 /** Decides the controller's next step in removing the shares of deleted entries and removed grantees. */

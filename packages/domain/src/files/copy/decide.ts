@@ -1,4 +1,5 @@
-import { asAccount, includesRole, must, ok, phrase, refused, roleOf, roles, type Result } from "@holdfast/base";
+import { includesRole, must, ok, phrase, refused, roleOf, roles, type Result } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { checkDepth } from "../../changes/checks/depth.ts";
 import { checkEtag } from "../../changes/checks/etag-conditions.ts";
 import { judgeMetadata } from "../../changes/checks/judge-metadata.ts";
@@ -10,6 +11,7 @@ import { starHandedOver } from "../../changes/entries/stars.ts";
 import { checkMovable } from "../../changes/moving/move.ts";
 import { decideContent, type Content, type ContentContext } from "../../changes/saving/commit.ts";
 import type { SaveContext } from "../../changes/saving/save-space.ts";
+import { asViewer, linkGone, needsPlace, workingLink } from "../../changes/sharing/link-access.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
@@ -19,7 +21,7 @@ import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { hasCredentialEnded } from "../../kernel/sessions.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { findFor } from "../../tree/access/access.ts";
+import { aliveEntry, type Destination } from "../../tree/access/access.ts";
 import { containsRestricted } from "../../tree/access/restrictions.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
 import { heightOf } from "../../tree/entries/heights.ts";
@@ -28,7 +30,7 @@ import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
 import { visibleSumsOf } from "../../tree/usage/sums.ts";
 import { copyEnded, type CopyFailure } from "./failures.ts";
 import { checkHistoryKept, trashingOriginal } from "./lost-history.ts";
-import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, predates, sourceIdOf } from "./step.ts";
+import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, mayRead, predates, sourceIdOf } from "./step.ts";
 
 /** The most folder copies that one account may have running at the same time. */
 const runningCopiesMax = 16;
@@ -38,13 +40,15 @@ interface Copy {
   readonly parent: LocatedEntry;
   /** Set for a move: the source folder goes to the trash when the copy is complete. */
   readonly trashesSource?: true;
+  /** Set if the source is read through a link. */
+  readonly visitor?: RunningCopy["visitor"];
 }
 
 /** Copies a file or a small folder immediately. `decideContinueCopy` copies the rest of a large folder in steps. */
 export function decideCopyEntry(
   tables: TableReader,
   command: CommandOf<"copyEntry" | "moveEntry">,
-  { source, parent, trashesSource }: Copy,
+  { source, parent, trashesSource, visitor }: Copy,
   context: ContentContext & MayDraft,
 ): DecideResult {
   const { targetName, conflict, ifTag, ifVersionId, clientId, credentialSha256 } = command;
@@ -59,13 +63,35 @@ export function decideCopyEntry(
     checkEtag(tables, source, ifTag) ??
     checkNotLost(tables, entry) ??
     checkRestrictedCopy(tables, { source, parent }, context.writer.userId) ??
-    decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, storeFile);
+    decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId, visitor }, storeFile);
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid(phrase("A file can't be copied onto itself."));
   if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(top.value, entry)) : top;
   if (isShallow) return top;
   const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
-  return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource, credentialSha256 }, top.value, context);
+  const running = { sourceId: entryId, trashesSource, credentialSha256, visitor };
+  return unmet ?? decideFirstStep(tables, running, top.value, context);
+}
+
+/**
+ * Copies an item that a visitor can see through a link into the visitor's own account. This counts as a download, so
+ * the visitor must already have a slot if the link has a visitor limit.
+ */
+export function decideCopyFromLink(
+  tables: TableReader,
+  { visitor, entryId, credentialSha256 }: CommandOf<"copyFromLink">,
+  context: ContentContext & MayDraft & { readonly target: Destination },
+): DecideResult {
+  if (visitor === undefined) return linkGone;
+  const viewer = asViewer(tables, visitor);
+  const link = workingLink(tables, viewer, context.atMs);
+  if (!link.ok || needsPlace(link.value, visitor.visitorId, context.atMs)) return linkGone;
+  const source = aliveEntry("read", entryId)(tables, viewer);
+  if (!source.ok) return source;
+  const parent = context.target.folder;
+  const place = { targetParentId: parent.entryId, targetName: "", conflict: ConflictPolicy.KEEP_BOTH };
+  const command = { kind: "copyEntry", userId: context.writer.userId, entryId, credentialSha256, ...place } as const;
+  return decideCopyEntry(tables, command, { source: source.value, parent, visitor }, context);
 }
 
 /**
@@ -129,7 +155,10 @@ function checkFolder(tables: TableReader, { source, parent }: Copy, userId: numb
 
 function decideFirstStep(
   tables: TableReader,
-  { sourceId, ...options }: { readonly sourceId: number } & Pick<RunningCopy, "trashesSource" | "credentialSha256">,
+  {
+    sourceId,
+    ...options
+  }: { readonly sourceId: number } & Pick<RunningCopy, "trashesSource" | "credentialSha256" | "visitor">,
   top: Decision,
   context: SaveContext & MayDraft,
 ): DecideResult {
@@ -158,7 +187,9 @@ export function decideContinueCopy(tables: TableReader, context: ControllerConte
   if (context.isDiskLow) return stopped("diskFull");
   if (!isEnabledPerson(tables, copy.userId)) return stopped("accountDisabled");
   if (hasCredentialEnded(tables, copy.credentialSha256, context.atMs)) return stopped("signedOut");
-  if (findFor(tables, asAccount(copy.userId), "read", sourceIdOf(copy)) === undefined) return stopped("sourceUnshared");
+  const isLinkGone =
+    copy.visitor !== undefined && !workingLink(tables, asViewer(tables, copy.visitor), context.atMs).ok;
+  if (isLinkGone || !mayRead(tables, copy, sourceIdOf(copy))) return stopped("sourceUnshared");
   if (!mayFill(tables, copy, copy.entryId)) return stopped("copyDeleted");
   const draft = createDraft(tables, context);
   const refusal = copyStep(draft, copy);

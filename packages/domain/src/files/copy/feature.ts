@@ -8,14 +8,15 @@ import { identifyMoveOrCopy } from "../../changes/objects/request-identity.ts";
 import type { Action } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { wholeAccount } from "../../kernel/resources.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { accessToMoveOrCopy, anyEntry, idOrPath } from "../../tree/access/access.ts";
+import { accessToMoveOrCopy, anyEntry, destination, idOrPath } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { visibleSumsOf } from "../../tree/usage/sums.ts";
-import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
+import { decideContinueCopy, decideCopyEntry, decideCopyFromLink } from "./decide.ts";
 import { explainFailure } from "./failures.ts";
 import { leftHistoryNotification, moveRequestNotification } from "./lost-history.ts";
 
@@ -38,10 +39,18 @@ export const copyFeature = [
         decideCopyEntry(now, rest, { source: context.source, parent }, context),
       ),
   }),
+  defineCommand("copyFromLink", {
+    since: "second",
+    onFullDisk: "refuse",
+    identify: ({ visitor, entryId }) => [visitor?.linkId, entryId],
+    access: () => ({ writer: wholeAccount, target: destination({ path: "/" }) }),
+    decide: decideCopyFromLink,
+  }),
 
   defineEvent("copyAdvanced", {
     ...unannounced,
-    evolve: (tables, { entryId, userId, deviceId, cursors, trashesSource, credentialSha256 }, { index, changer }) => {
+    evolve: (tables, event, { index, changer }) => {
+      const { entryId, userId, deviceId, cursors, trashesSource, credentialSha256, visitor } = event;
       const before = tables.get(folderCopyTable, [entryId]);
       const stepCount = (before?.stepCount ?? 0) + 1;
       const startIndex = trashesSource === true ? (before?.startIndex ?? index) : undefined;
@@ -55,6 +64,7 @@ export const copyFeature = [
         deviceId,
         actionId: changer?.actionId,
         credentialSha256,
+        visitor,
       });
       orderedInsert(tables, runningSet, idKey(entryId));
     },

@@ -132,3 +132,21 @@ test("does not copy a folder that is still being filled, wherever it was moved",
   expect(world.run({ ...copy, entryId })).toBe("precondition");
   finish();
 });
+
+test("a copy that is saved from a link skips restricted folders in every step, and stops when the link ends", () => {
+  const owner = { userId };
+  const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+  const token = { tokenSha256: world.token(), encryptedToken: Uint8Array.of(1) };
+  const { linkId = 0 } = world.must({ kind: "createLink", ...owner, entryId: aboveId, ...settings, ...token });
+  world.must({ kind: "setRestriction", ...owner, entryId: world.folder(userId, aboveId, "zebra"), isOn: true });
+  const visitor = { linkId, visitorId: 1, passwordRevision: 0 };
+  const saving = { kind: "copyFromLink", visitor, entryId: aboveId, credentialSha256: new Uint8Array(0) } as const;
+  // Even the owner saves only what the link shows.
+  const { entryId: completeId } = world.must({ ...saving, ...owner });
+  finish();
+  expect([failureOf(completeId), world.tables.get(entryTable, [completeId])?.childCount]).toEqual([undefined, 1]);
+  const { entryId } = world.must({ ...saving, ...world.user("bob@example.org") });
+  world.must({ kind: "updateLink", ...owner, linkId, passwordHash: "new" });
+  finish();
+  expect(failureOf(entryId)).toBe("the original is no longer shared with you");
+});

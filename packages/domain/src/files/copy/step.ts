@@ -1,4 +1,4 @@
-import { asAccount, must } from "@holdfast/base";
+import { asAccount, must, type Principal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { asRestrictedFolder, checkRestrictedTarget } from "../../changes/checks/restricted-target.ts";
 import { contentOf } from "../../changes/content/version-content.ts";
@@ -6,13 +6,14 @@ import { chooseName, decideCreateFolder } from "../../changes/entries/new-entrie
 import type { CopyCursor, RunningCopy } from "../../changes/entries/running-copies.ts";
 import { withAttributesOf } from "../../changes/entries/set-attributes.ts";
 import { decideFileOfFolderCopy, type Content } from "../../changes/saving/commit.ts";
+import { asViewer } from "../../changes/sharing/link-access.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { findFor, isClosed } from "../../tree/access/access.ts";
+import { anyEntry, findFor } from "../../tree/access/access.ts";
 import { hasLocksWithin } from "../../tree/access/locks.ts";
 import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
@@ -31,15 +32,21 @@ const stepRowsMax = 800;
 
 /**
  * Copies a file by calling `storeFile`, or copies a folder without its children. The same rules apply as for an upload.
+ * A link's visitor does not get the dead properties and the S3 metadata, because a link does not show them.
  */
 export function decideCopyOne(
   tables: TableReader,
-  source: NumberedEntry,
-  target: Pick<Content, "parent" | "name" | "conflict" | "ifVersionId" | "clientId">,
+  original: NumberedEntry,
+  {
+    visitor,
+    ...target
+  }: Pick<Content, "parent" | "name" | "conflict" | "ifVersionId" | "clientId"> & Pick<RunningCopy, "visitor">,
   storeFile: (file: Content) => DecideResult,
 ): DecideResult {
+  const source = visitor === undefined ? original : { ...original, hasProperties: undefined };
   if (source.kind === entryKind.file) {
-    const version = currentVersionOf(tables, source);
+    const stored = currentVersionOf(tables, source);
+    const version = visitor === undefined ? stored : { ...stored, objectMetadata: undefined };
     const content = { ...contentOf(version), modifiedAtMs: modificationTimeOf(version), sourceId: source.entryId };
     return withAttributesOf(tables, storeFile({ ...target, ...content }), source);
   }
@@ -77,6 +84,16 @@ export function predates(entryId: number, copy: RunningCopy): boolean {
   return entryId < copy.entryId;
 }
 
+/** Returns the principal with whose rights a copy reads its original. */
+function readerOf(tables: TableReader, { userId, visitor }: RunningCopy): Principal {
+  return visitor === undefined ? asAccount(userId) : asViewer(tables, visitor);
+}
+
+/** Returns whether a copy may still read one of its original folders. */
+export function mayRead(tables: TableReader, copy: RunningCopy, folderId: number): boolean {
+  return anyEntry("read", folderId)(tables, readerOf(tables, copy)).ok;
+}
+
 /** Returns whether the user who started a copy may still add to one of its new folders. */
 export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: number): boolean {
   return findFor(tables, asAccount(userId), "add", folderId)?.isInTrash === false;
@@ -88,11 +105,10 @@ export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: 
  */
 export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
-  const { entryId, userId, deviceId, trashesSource, credentialSha256 } = copy;
+  const { entryId, userId, deviceId, trashesSource, credentialSha256, visitor } = copy;
   // Nothing more is copied into a new folder that has been deleted, or from a folder that has been restricted.
   const cursors = copy.cursors.filter(
-    ({ sourceId, targetId }) =>
-      mayFill(tables, copy, targetId) && findFor(tables, asAccount(userId), "read", sourceId) !== undefined,
+    ({ sourceId, targetId }) => mayFill(tables, copy, targetId) && mayRead(tables, copy, sourceId),
   );
   const storeFile = (file: Content) => decideFileOfFolderCopy(tables, file, asAccount(userId));
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {
@@ -109,8 +125,9 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
       parent: locateFolder(tables, cursor.targetId),
       name: child.name,
       conflict: ConflictPolicy.KEEP_BOTH,
+      visitor,
     };
-    if (child.isRestricted === true && !mayCopyRestricted(tables, userId, childId, target.parent)) continue;
+    if (child.isRestricted === true && !mayCopyRestricted(tables, copy, childId, target.parent)) continue;
     const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, storeFile);
     if (!copied.ok) return copied.error;
     const { events } = trashesSource === true ? keepingEtag(copied.value, child) : copied.value;
@@ -120,14 +137,14 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   }
   draft.add(
     cursors.length > 0
-      ? [{ kind: "copyAdvanced", entryId, userId, deviceId, cursors, trashesSource, credentialSha256 }]
+      ? [{ kind: "copyAdvanced", entryId, userId, deviceId, cursors, trashesSource, credentialSha256, visitor }]
       : ending(tables, copy),
   );
   return undefined;
 }
 
-function mayCopyRestricted(tables: TableReader, userId: number, folderId: number, parent: LocatedEntry): boolean {
-  return !isClosed(tables, asAccount(userId), folderId) && checkRestrictedTarget(tables, userId, parent) === undefined;
+function mayCopyRestricted(tables: TableReader, copy: RunningCopy, folderId: number, parent: LocatedEntry): boolean {
+  return mayRead(tables, copy, folderId) && checkRestrictedTarget(tables, copy.userId, parent) === undefined;
 }
 
 /** Returns the id of the folder that is being copied. */

@@ -1,5 +1,13 @@
 /** The decisions that create, change and revoke public links. */
-import { linkLifetimeDaysMax, ok, phrase, toHex, type AccountPrincipal } from "@holdfast/base";
+import {
+  acceptsUploads,
+  featureLevels,
+  linkLifetimeDaysMax,
+  ok,
+  phrase,
+  toHex,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import { sha256Bytes } from "../../changes/content/checksums.ts";
 import {
   byEditor,
@@ -17,6 +25,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkExpiryDate } from "../../kernel/expiry.ts";
+import { checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
@@ -50,6 +59,7 @@ export function decideCreateLink(
   const problem =
     checkShareable(tables, found) ??
     checkSharedEntryLimit(tables, found) ??
+    checkAllowsUploads(tables, command) ??
     checkSettings(tables, command, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;
   if (tokenSha256.length !== sha256Bytes || linkByToken(tables, tokenSha256) !== undefined)
@@ -57,7 +67,7 @@ export function decideCreateLink(
   const tooMany = checkLinkLimit(found);
   if (tooMany !== undefined) return tooMany;
   const linkId = nextId(tables, "user");
-  const uploadBytesMax = isUploadOnly ? command.uploadBytesMax || defaultUploadBytesMax : 0;
+  const uploadBytesMax = acceptsUploads(command) ? command.uploadBytesMax || defaultUploadBytesMax : 0;
   const allowsComments = command.allowsComments || undefined;
   const created = {
     ...command,
@@ -66,6 +76,7 @@ export function decideCreateLink(
     userId,
     uploadBytesMax,
     allowsComments,
+    allowsUploads: command.allowsUploads || undefined,
     ...byEditor(tables, userId, found.entryId),
   } as const;
   return checkAppPassword(tables, command, userId) ?? ok({ events: [created], outcome: { linkId } });
@@ -109,11 +120,29 @@ export function decideUpdateLink(
       "This link belongs to a public bucket, so it has no settings. Change it with an S3 client, or revoke it",
     );
   if (becomesUploadOnly === true && !isUploadOnly) return replaceByUploadOnly(tables, command, { link, userId, atMs });
-  const problem = checkSettings(tables, command, { isUploadOnly, atMs });
+  const after = { entryId, isUploadOnly, allowsUploads: command.allowsUploads ?? link.allowsUploads };
+  const problem =
+    checkAllowsUploads(tables, after) ?? checkSettings(tables, { ...command, ...after }, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;
-  const isDefault = isUploadOnly && command.uploadBytesMax === 0;
+  const isDefault = acceptsUploads(after) && (command.uploadBytesMax ?? link.uploadBytesMax) === 0;
   const size = isDefault ? { uploadBytesMax: defaultUploadBytesMax } : {};
-  return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size });
+  // The field is written only if it changes, because masters of version 0.2.0 do not know it.
+  const allowsUploads = acceptsUploads(after) === acceptsUploads(link) ? undefined : after.allowsUploads;
+  const updated = { ...command, kind: "linkUpdated", entryId, userId, allowsUploads, ...size } as const;
+  const cancelled = allowsUploads === false ? givingUpUploads(tables, link.linkId) : [];
+  return ok({ events: [updated, ...cancelled], outcome: {} });
+}
+
+/** Returns a refusal if a link cannot let its visitors both view and add files. */
+function checkAllowsUploads(
+  tables: TableReader,
+  link: Pick<CommandOf<"createLink">, "entryId" | "isUploadOnly" | "allowsUploads">,
+): Refused | undefined {
+  if (link.allowsUploads !== true) return undefined;
+  if (link.isUploadOnly) return invalid("An upload-only link cannot also let visitors see the folder");
+  if (tables.get(entryTable, [link.entryId])?.kind !== entryKind.folder)
+    return invalid(phrase("Only a link to a folder can allow uploads."));
+  return checkFeatureLevel(tables, featureLevels.second);
 }
 
 /**
@@ -156,13 +185,14 @@ function replaceByUploadOnly(
 
 function checkSettings(
   tables: TableReader,
-  { passwordHash, expiresAtMs, visitorsMax = 0, uploadBytesMax = 0, allowsComments }: Settings,
+  { passwordHash, expiresAtMs, visitorsMax = 0, uploadBytesMax = 0, allowsComments, allowsUploads }: Settings,
   { isUploadOnly, atMs }: Clock & { readonly isUploadOnly: boolean },
 ): Refused | undefined {
   const policy = readLinkPolicy(tables);
   if (visitorsMax > highestVisitorLimit)
     return invalid(phrase("The visitor limit can be at most {limit}.", { limit: highestVisitorLimit }));
-  if (uploadBytesMax !== 0 && !isUploadOnly) return invalid("Only an upload-only link can have a size limit");
+  if (uploadBytesMax !== 0 && !acceptsUploads({ isUploadOnly, allowsUploads }))
+    return invalid("Only a link that accepts uploads can have a size limit");
   if (allowsComments === true && isUploadOnly) return invalid(phrase("An upload-only link cannot allow comments."));
   if (passwordHash === "" && policy.requiresPassword)
     return invalid(phrase("Your administrator requires a password for public links."));

@@ -57,7 +57,7 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
 
 /** Changes a link's settings. A new password ends all visits, and removing the visitor limit resets the count. */
 export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">, { atMs }: EvolveContext): void {
-  const { linkId, passwordHash, expiresAtMs, visitorsMax, uploadBytesMax, allowsComments } = event;
+  const { linkId, passwordHash, expiresAtMs, visitorsMax, uploadBytesMax, allowsComments, allowsUploads } = event;
   changeLink(tables, linkId, ({ passwordRevision }) => ({
     ...(passwordHash === undefined ? {} : { passwordHash, passwordRevision: passwordRevision + 1 }),
     ...(expiresAtMs === undefined ? {} : { expiresAtMs, expirySetAtMs: atMs }),
@@ -65,6 +65,7 @@ export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">,
     ...(visitorsMax === 0 ? { visitorCount: 0, places: [] } : {}),
     ...(uploadBytesMax === undefined ? {} : { uploadBytesMax }),
     ...(allowsComments === undefined ? {} : { allowsComments }),
+    ...(allowsUploads === undefined ? {} : { allowsUploads }),
   }));
 }
 

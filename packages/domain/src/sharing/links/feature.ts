@@ -235,7 +235,8 @@ export const linksFeature = [
 ];
 
 function limitsOf(link: Omit<CommandOf<"updateLink">, "kind" | "linkId">): readonly unknown[] {
-  return [link.expiresAtMs, link.visitorsMax, link.uploadBytesMax];
+  const uploads = link.allowsUploads === undefined ? [] : ["allowsUploads", link.allowsUploads];
+  return [link.expiresAtMs, link.visitorsMax, link.uploadBytesMax, ...uploads];
 }
 
 function describePolicy({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {

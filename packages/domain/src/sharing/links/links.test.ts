@@ -1,11 +1,12 @@
-import { asAccount, must, roles, type LinkPrincipal } from "@holdfast/base";
+import { asAccount, featureLevels, must, roles, type LinkPrincipal } from "@holdfast/base";
 import { expect, test } from "vitest";
+import { asViewer } from "../../changes/sharing/link-access.ts";
 import { decide } from "../../features.ts";
 import { decideExpireUploads } from "../../files/uploads/discard.ts";
 import { archivesMax, linkArchivesMax } from "../../files/zip/feature.ts";
 import { archivesSet } from "../../files/zip/state.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
-import { nextId } from "../../kernel/state.ts";
+import { nextId, setCounter } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
@@ -221,3 +222,42 @@ test.each(["purgeEntry", "endAccountShares"] as const)(
     expect(world.tables.get(unfinishedTable, [userId])).toBeUndefined();
   },
 );
+
+test("while version 0.2.0 is still running, no link allows uploads and no event has a field that it cannot read", () => {
+  const { world, userId, entryId, linkId, another } = linked();
+  const granteeIds = [world.user("bob@example.org").userId];
+  setCounter(world.tables, "featureLevel", featureLevels.first);
+  const eventsOf = (command: DomainCommand) => {
+    const result = decide(world.tables, command, asAccount(userId), world.context);
+    return result.ok ? JSON.stringify(result.value.events) : result.error.kind;
+  };
+  const share = { kind: "setShares", userId, entryId, granteeIds, granteeNames: [], role: roles.viewer } as const;
+  for (const command of [another(), { kind: "updateLink", linkId } as const]) {
+    expect(eventsOf({ ...command, allowsUploads: true })).toBe("precondition");
+    expect(eventsOf({ ...command, allowsUploads: false })).not.toMatch(/allowsUploads|precondition/);
+  }
+  expect(eventsOf({ ...share, message: "Hello" })).toBe("precondition");
+  expect(eventsOf({ ...share, message: "", selectionId: 7 })).not.toMatch(/message|selectionId|precondition/);
+});
+
+test("the masters accept an upload only if both the link and the gateway's principal allow it", () => {
+  const { world, userId, entryId, linkId, asVisitor } = linked({ allowsUploads: true });
+  const folder = {
+    kind: "createFolder",
+    userId,
+    parentId: entryId,
+    name: "New",
+    keepExisting: false,
+    modifiedAtMs: 0,
+  } as const;
+  // A gateway of version 0.2.0 does not know the setting, so its visitors can only view.
+  expect(asVisitor(1, folder)).toBe("denied");
+  const viewer = { ...asViewer(world.tables, { linkId, visitorId: 1, passwordRevision: 0 }), allowsUploads: true };
+  const isAccepted = (command: DomainCommand) => decide(world.tables, command, viewer, world.context).ok;
+  const childId = world.folder(userId, entryId, "Old");
+  const trashing = { kind: "trashEntry", userId, entryId: childId, onlyIfEmpty: false } as const;
+  expect([isAccepted(folder), isAccepted(trashing)]).toEqual([true, false]);
+  const turningOff = { kind: "updateLink", userId, linkId, allowsUploads: false } as const;
+  world.must(turningOff);
+  expect(isAccepted(folder)).toBe(false);
+});

@@ -2,9 +2,9 @@
  * Defines which requests the visitors of a link may send, and how their uploads differ from those of an account. Every
  * request from a visitor passes through this file, which adds its checks to the decisions that accounts also use.
  */
-import { checkName, formatBytes, must, ok, phrase, type LinkPrincipal } from "@holdfast/base";
+import { acceptsUploads, checkName, formatBytes, must, ok, phrase, type LinkPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import { workingLink, type FoundLink } from "../../changes/sharing/link-access.ts";
+import { readLink, workingLink, type FoundLink } from "../../changes/sharing/link-access.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -62,20 +62,26 @@ const linkIsFull = refuseVerbatim(
  */
 const entriesMax = 100_000;
 
+/** A viewer may also send the requests of an uploader, as long as the link itself allows uploads. */
+function isAllowed(tables: TableReader, { role, linkId }: LinkPrincipal, request: string): boolean {
+  if (allowedRequests[role].has(request)) return true;
+  return role === "viewer" && allowedRequests.uploader.has(request) && readLink(tables, linkId)?.allowsUploads === true;
+}
+
 /** Returns a refusal if a visitor may not run this query now. */
 export function checkVisitorQuery(
   tables: TableReader,
   method: string,
   { principal, nowMs }: { readonly principal: LinkPrincipal; readonly nowMs: number },
 ): Refused | undefined {
-  if (!allowedRequests[principal.role].has(method)) return notAllowed;
+  if (!isAllowed(tables, principal, method)) return notAllowed;
   const link = workingLink(tables, principal, nowMs);
   return link.ok ? undefined : link;
 }
 
 /**
  * Decides a visitor's command by calling `decideUsually`. It also enforces the link's limits, and prevents the visitor
- * from learning which names exist in the folder.
+ * from replacing anything. The visitor of an upload-only link does not learn which names exist in the folder.
  */
 export function decideForVisitor(
   tables: TableReader,
@@ -84,17 +90,17 @@ export function decideForVisitor(
   decideUsually: (command: DomainCommand) => DecideResult,
 ): DecideResult {
   const hasPath = "parentPath" in command && command.parentPath !== undefined;
-  if (!allowedRequests[principal.role].has(command.kind) || hasPath) return notAllowed;
+  if (!isAllowed(tables, principal, command.kind) || hasPath) return notAllowed;
   const link = workingLink(tables, principal, atMs);
   if (!link.ok) return link;
   const result = decideUsually(withoutConflicts(tables, command, principal.visitorId));
-  if (!result.ok || principal.role !== "uploader") return result;
+  if (!result.ok || !acceptsUploads(link.value)) return result;
   const tooMuch = result.value.events.map((event) => checkLimits(tables, link.value, event)).find(Boolean);
   if (tooMuch !== undefined) return tooMuch;
   return withRoomForUpload(tables, asUploaded(result.value, principal, nameAsSent(tables, command)), link.value, atMs);
 }
 
-/** A name conflict would reveal what is in the folder, so a visitor's files and folders get an unused name instead. */
+/** A visitor's files and folders get an unused name, so that they neither replace nor reveal what is in the folder. */
 function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId: number): DomainCommand {
   if (command.kind === "createFolder")
     return { ...command, name: folderNameFor(tables, command, visitorId), keepExisting: true };
@@ -123,8 +129,8 @@ function nameAsSent(tables: TableReader, command: DomainCommand): string {
 }
 
 /**
- * Adds the events that record who sent each new file or folder. The outcome reports the name that the visitor sent,
- * because a different stored name would reveal that the name was taken.
+ * Adds the events that record who sent each new file or folder. For an upload-only link, the outcome reports the
+ * name that the visitor sent, because a different stored name would reveal that the name was taken.
  */
 function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, name: string): Decision {
   const { linkId, visitorId, senderName } = principal;
@@ -139,7 +145,8 @@ function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, nam
       { ...uploaded, entryId, isFolder: false, sizeBytes },
     ];
   });
-  return { events: noted, outcome: outcome.name === undefined ? outcome : { ...outcome, name } };
+  const hidesName = principal.role === "uploader" && outcome.name !== undefined;
+  return { events: noted, outcome: hidesName ? { ...outcome, name } : outcome };
 }
 
 /** Returns a refusal if an event would take a link beyond its limits. */

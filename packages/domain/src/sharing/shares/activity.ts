@@ -1,12 +1,13 @@
 /** The activity and notifications of shares. */
-import { phrase, roles, type Phrase } from "@holdfast/base";
+import { phrase, roles, secondMs, sharedWithMeId, sharedWithMeName, type Phrase } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { actionOn } from "../../activity/log/actions.ts";
+import { readableTarget } from "../../activity/notifications/inbox.ts";
 import { representativesOf } from "../../activity/notifications/recipients.ts";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { groupTable } from "../../kernel/groups.ts";
-import type { NotificationRule } from "../../kernel/notifications.ts";
+import type { Notice, NotificationKind, NotificationRule } from "../../kernel/notifications.ts";
 import { profileName } from "../../kernel/profiles.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayShare } from "../../tree/access/held-shares.ts";
@@ -87,25 +88,52 @@ export function remindedIds(
   return mayExtend ? [share.grantedById] : representativesOf(tables, found.ownerId);
 }
 
-/** Notifies the grantee of a new share. A change of role causes no notification. */
-export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
-  kind: {
-    name: "shared",
-    sentence({ item, role, ownerId, readerId, recipientId }, tables) {
-      // If the entry was shared with a group that its owner belongs to, the owner is not notified.
-      if (ownerId === readerId) return undefined;
-      const group = tables.get(groupTable, [recipientId]);
-      const values = { item, role: roleWord(role) };
-      return group === undefined
-        ? phrase("shared {item} with you as {role}", values)
-        : phrase("shared {item} with your group {group} as {role}", { ...values, group: group.name });
-    },
+const shared: NotificationKind = {
+  name: "shared",
+  sentence({ item, role, ownerId, readerId, recipientId }, tables) {
+    // If the entry was shared with a group that its owner belongs to, the owner is not notified.
+    if (ownerId === readerId) return undefined;
+    const group = tables.get(groupTable, [recipientId]);
+    const values = { item, role: roleWord(role) };
+    return group === undefined
+      ? phrase("shared {item} with you as {role}", values)
+      : phrase("shared {item} with your group {group} as {role}", { ...values, group: group.name });
   },
-  notice: ({ entryId, granteeId, userId, role, formerRole }) =>
-    formerRole === 0 && granteeId !== userId
-      ? { recipientIds: [granteeId], actorId: userId, entryId, role }
-      : undefined,
+  facts({ entryId, recipientId, actorId }, tables) {
+    const { message, expiresAtMs } = tables.get(shareTable, [entryId, recipientId]) ?? {};
+    return { quote: message?.senderId === actorId ? message.text : undefined, expiresAtMs };
+  },
 };
+
+/** One notification for all shares of a selection. Its e-mail waits for the remaining requests of the selection. */
+const sharedSeveral: NotificationKind = {
+  ...shared,
+  name: "sharedSeveral",
+  spansEntries: true,
+  emailDelayMs: 30 * secondMs,
+  target(tables, notice) {
+    const last = readableTarget(tables, notice);
+    if (last === undefined || notice.count === 1) return last;
+    const values = { item: last.item, count: notice.count - 1 };
+    return {
+      ...last,
+      item: phrase("{item} and {count, plural, one {# other item} other {# other items}}", values),
+      place: { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` },
+    };
+  },
+};
+
+/** Notify the grantee of a new share or of a message. A change of role alone causes no notification. */
+export const shareNotifications: readonly NotificationRule<EventOf<"shareSet">>[] = [
+  { kind: shared, notice: (event) => (event.selectionId === undefined ? shareNotice(event) : undefined) },
+  { kind: sharedSeveral, notice: (event) => (event.selectionId === undefined ? undefined : shareNotice(event)) },
+];
+
+function shareNotice(event: EventOf<"shareSet">): Notice | undefined {
+  const { entryId, granteeId, userId, role, formerRole, message, selectionId } = event;
+  if (granteeId === userId || (formerRole !== 0 && message === undefined)) return undefined;
+  return { recipientIds: [granteeId], actorId: userId, entryId, role, detail: selectionId };
+}
 
 /** Returns the translatable name of a role that a share can give. */
 export function roleWord(role: Role | undefined): Phrase {

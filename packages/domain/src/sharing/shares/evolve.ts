@@ -24,7 +24,7 @@ import { expiryFields, storeShare } from "./ending-shares.ts";
 
 /** Adds or changes a share. If the grantee had hidden the entry, a new share makes it visible again. */
 export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {
-  const { entryId, granteeId, role, userId, alias, expiresAtMs, isByEditor } = event;
+  const { entryId, granteeId, role, userId, alias, expiresAtMs, isByEditor, message } = event;
   const present = tables.get(shareTable, [entryId, granteeId]);
   const aliasedName = alias === "" ? "" : entryOf(tables, entryId).name;
   // A user who confirms or raises the role becomes the grantor of the share. Lowering the role keeps the grantor.
@@ -38,6 +38,7 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
     role,
     isByEditor,
     ...(expiresAtMs !== undefined && expiryFields(expiresAtMs, context.atMs)),
+    ...(message !== undefined && { message: { senderId: userId, text: message } }),
     // A manager takes over an editor's guest share with any change, so that the editor cannot reverse that change.
     ...(present?.isByEditor === true && { grantedById: userId }),
     ...(isGranted && { grantedById: userId, accessEpoch: currentEpoch(tables) }),

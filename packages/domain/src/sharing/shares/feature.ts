@@ -15,10 +15,10 @@ import {
   evolveCarriedReviewAdvanced,
   scheduleCarriedReview,
 } from "../../changes/sharing/carried-shares.ts";
+import { decideSetShareHidden } from "../../changes/sharing/hiding.ts";
 import {
   decideRemoveOrphans,
   decideRemoveShare,
-  decideSetShareHidden,
   decideShareWithOthers,
   entryToShare,
   isLowering,
@@ -53,7 +53,7 @@ import {
   expiryReminder,
   remindedIds,
   shareActivity,
-  shareNotification,
+  shareNotifications,
   unshareActivity,
 } from "./activity.ts";
 import {
@@ -74,13 +74,15 @@ const movedAtOnceMax = 1000;
 /** Shares with people and groups (ADR 46). */
 export const sharesFeature = [
   defineCommand("setShares", {
-    onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
-    identify: ({ entryId, granteeIds, granteeNames, role, expiresAtMs }) => [
+    onFullDisk: (command, tables) =>
+      command.message === undefined && isLowering(tables, command) ? "allow" : "refuse",
+    identify: ({ entryId, granteeIds, granteeNames, role, expiresAtMs, message }) => [
       entryId,
       granteeIds,
       granteeNames,
       role,
       ...(expiresAtMs === undefined ? [] : [expiresAtMs]),
+      ...(message === undefined ? [] : [message]),
     ],
     access: ({ entryId }) => ({ account: wholeAccount, found: entryToShare(entryId) }),
     decide: decideShareWithOthers,
@@ -106,7 +108,7 @@ export const sharesFeature = [
       `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleName(role)}`,
     changes: changesOfShare,
     activity: [shareActivity],
-    notifications: [shareNotification],
+    notifications: shareNotifications,
     addsMetadata: true,
     changesAccess: ({ entryId, role, formerRole }, tables) =>
       role === roles.manager ||

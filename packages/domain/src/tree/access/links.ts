@@ -78,6 +78,8 @@ export interface LinkRecord extends Credential {
   /** Set if the link makes part of a bucket public. Such a link has no token, password, expiry date or limits. */
   readonly bucket?: PublicBucket | undefined;
   readonly denials?: PlainOf<PolicyDenials> | undefined;
+  /** Whether the visitors of a view link can also add files. */
+  readonly allowsUploads?: boolean | undefined;
 }
 
 /**
@@ -125,6 +127,7 @@ export const linkTable = defineTable({
       ),
     ),
     denials: later(optionalOf(nested<PlainOf<PolicyDenials>>({ readPatterns: listOf(text), deniesListing: flag }))),
+    allowsUploads: later(optionalFlag),
   }),
 });
 

@@ -10,6 +10,7 @@ import {
   listOf,
   nested,
   optionalFlag,
+  optionalOf,
   optionalUint,
   record,
   text,
@@ -36,6 +37,8 @@ export interface ShareRecord extends Credential {
   readonly remindAtMs?: number | undefined;
   /** Set if `grantedById` invited a guest as an editor. Unlike other shares, it ends when they lose that right. */
   readonly isByEditor?: boolean | undefined;
+  /** The latest message that was sent with the share. */
+  readonly message?: { readonly senderId: number; readonly text: string } | undefined;
 }
 
 /**
@@ -56,6 +59,7 @@ export const shareTable = defineTable({
     expiresAtMs: later(optionalUint),
     remindAtMs: later(optionalUint),
     isByEditor: later(optionalFlag),
+    message: later(optionalOf(nested({ senderId: uint, text }))),
   }),
 });
 

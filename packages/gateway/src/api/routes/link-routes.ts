@@ -4,6 +4,7 @@ import {
   escapeHtml,
   formatBytes,
   HoldfastError,
+  ignoreHoldfastError,
   isHoldfastError,
   must,
   phrase,
@@ -12,10 +13,13 @@ import {
 } from "@holdfast/base";
 import { translatePhrase, type Language } from "@holdfast/i18n";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
+import { LinkVisitorSchema } from "@holdfast/proto/model/v1/link";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
 import type { Visit, VisitorRequest } from "../../auth/link-visits.ts";
 import type { Caller } from "../../fs/caller.ts";
+import { entryAfter } from "../../fs/entry-after.ts";
+import { Requester } from "../../fs/requester.ts";
 import type { Gateway } from "../../gateway.ts";
 import { sendArchive } from "../../http/answer-archive.ts";
 import { sendJson } from "../../http/error-response.ts";
@@ -62,10 +66,15 @@ export async function postVisit(gateway: Gateway, exchange: Exchange, token: str
   }
   const { isUploadOnly, entry, sharerName, expiresAtMs, needsPlace, placesLeft, uploadBytesLeft } = link;
   const facts = { isUploadOnly, entry, sharerName, expiresAtMs, needsPlace, placesLeft, uploadBytesLeft };
+  const { allowsComments, allowsUploads } = link;
+  const maySaveCopy =
+    !isUploadOnly &&
+    info.token !== undefined &&
+    (await accountOf(gateway, exchange).catch(ignoreHoldfastError)) !== undefined;
   const answer =
     caller?.visitor === undefined
       ? { needsPassword: true }
-      : { ...facts, allowsComments: link.allowsComments, senderName: caller.visitor.senderName };
+      : { ...facts, allowsComments, allowsUploads, maySaveCopy, senderName: caller.visitor.senderName };
   const message = withEarlyTimes(VisitResponseSchema, create(VisitResponseSchema, answer));
   sendJson(response, 200, toJson(VisitResponseSchema, message) as Record<string, unknown>);
 }
@@ -111,8 +120,7 @@ export async function getDownload(gateway: Gateway, exchange: Exchange, opening:
   });
   const visit = await opening;
   const { link } = visit;
-  if (link.isUploadOnly)
-    throw new HoldfastError("denied", phrase("This link is for uploading files only. You cannot download from it."));
+  refuseUploadOnly(link);
   const { entryId, kind } = entryOf(link);
   const recordTransfer = async (): Promise<void> => {
     if (request.method === "HEAD") return;
@@ -128,6 +136,36 @@ export async function getDownload(gateway: Gateway, exchange: Exchange, opening:
     await recordTransfer();
     return archive;
   });
+}
+
+function refuseUploadOnly({ isUploadOnly }: ResolveLinkResponse): void {
+  if (isUploadOnly)
+    throw new HoldfastError("denied", phrase("This link is for uploading files only. You cannot download from it."));
+}
+
+/**
+ * `POST /s/<token>/save[/<id>]`: copies the shared item, or an item inside it, into the files of the account that the
+ * visitor is signed in to. It responds when the copy is complete.
+ */
+export async function postSave(gateway: Gateway, exchange: Exchange, visit: Visit, id?: string): Promise<void> {
+  const { response, info, scope } = exchange;
+  const visitor = create(LinkVisitorSchema, must(requireCaller(visit).visitor, "the caller of a link is a visitor"));
+  refuseUploadOnly(visit.link);
+  const account = await accountOf(gateway, exchange);
+  await visit.record({ isTransfer: true });
+  if (visit.link.hasVisitorLimit) response.setHeader("Set-Cookie", info.visitCookie(await visit.cookie()));
+  const fields = { visitor, entryId: BigInt(id ?? entryOf(visit.link).entryId), credentialSha256: account.tokenSha256 };
+  const done = await new Requester(gateway.masters, account, scope).execute("copyFromLink", fields);
+  const entry = entryAfter(done);
+  await gateway
+    .files(account, scope)
+    .untilCopied({ entry, isReplaced: false, isCopying: done.outcome?.isCopying === true });
+  sendJson(response, 201, { entryId: String(entry.entryId), name: entry.name });
+}
+
+/** Returns the account that a visitor is signed in to, if it can store files. Errors: unauthenticated, denied. */
+function accountOf({ sessions }: Gateway, { info: { token, ip }, scope }: Exchange): Promise<Caller> {
+  return sessions.authorise({ token, ip, permission: "writeAll" }, scope);
 }
 
 /** `GET|HEAD /s/<token>/preview`: returns the preview image for chat apps. The request does not count as a visit. */

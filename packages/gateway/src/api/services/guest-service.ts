@@ -62,11 +62,15 @@ export async function inviteGuests(request: SetSharesRequest, { gateway, caller,
   const { outcome } = await requester.withNewId(gateway.random).execute("inviteGuests", request);
   const invitedEmails = outcome?.invitedEmails ?? [];
   const isFolder = entry?.kind === EntryKind.FOLDER;
-  const next = isFolder ? `/f/${request.entryId}` : `/shared?preview=${request.entryId}`;
+  const itemPath = isFolder ? `/f/${request.entryId}` : `/shared?preview=${request.entryId}`;
+  const next = request.selectionId === undefined ? itemPath : "/shared";
   for (const to of invitedEmails) {
     // The address is in the fragment, so that it does not appear in the logs of proxies.
     const link = `${gateway.config.pageUrl}/guest?next=${encodeURIComponent(next)}#${encodeURIComponent(to)}`;
-    const wording = guestInvitationMessage({ invitedBy: caller.email, isFolder, link }, language);
+    const wording = guestInvitationMessage(
+      { invitedBy: caller.email, isFolder, link, expiresAtMs: request.expiresAtMs },
+      language,
+    );
     const expiresAtMs = gateway.clock.wallMs() + invitationKeptMs;
     gateway.messages.send({ ...wording, to, expiresAtMs }, accountClient(caller.userId));
   }

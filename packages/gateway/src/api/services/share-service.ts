@@ -1,5 +1,6 @@
 import type { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import type { Handlers } from "../call.ts";
+import { copyToFolder } from "../copy-to-folder.ts";
 import { inviteGuests } from "./guest-service.ts";
 
 /**
@@ -22,4 +23,8 @@ export const shareHandlers: Handlers<typeof ShareService> = {
   listSharedByMe: { requires: "readAll", handle: (request, { query }) => query("listSharedByMe", request) },
   findGrantees: { requires: "person", handle: (request, { query }) => query("findGrantees", request) },
   previewMove: { requires: "readAll", handle: (request, { query }) => query("previewMove", request) },
+  copyToFolder: {
+    requires: "writeAll",
+    handle: copyToFolder,
+  },
 };

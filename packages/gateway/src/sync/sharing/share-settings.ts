@@ -32,8 +32,8 @@ function editBitsOf(isFolder: boolean): number {
 }
 
 /** Returns the permission bits with which the apps represent a link. */
-export function permissionsOfLink({ isUploadOnly }: Link): number {
-  return isUploadOnly ? bits.create : bits.read;
+export function permissionsOfLink({ isUploadOnly, allowsUploads }: Link): number {
+  return isUploadOnly ? bits.create : bits.read | (allowsUploads ? bits.create : 0);
 }
 
 /**
@@ -62,11 +62,17 @@ export function roleAsked(parameters: Parameters, isFolder: boolean): Role | und
 export function linkSettingsAsked(
   parameters: Parameters,
   present?: Link,
-): Readonly<{ isUploadOnly: boolean | undefined; password: string | undefined; expiresAtMs: bigint | undefined }> {
+): Readonly<{
+  isUploadOnly: boolean | undefined;
+  allowsUploads: false | undefined;
+  password: string | undefined;
+  expiresAtMs: bigint | undefined;
+}> {
   refuseLimitOnDownloads(parameters);
   const asked = permissionsIn(parameters) ?? (isTrue(parameters.get("publicUpload")) ? bits.create : undefined);
   const access = asked === undefined ? undefined : asked & ~bits.share;
-  if (access !== undefined && access !== bits.read && access !== bits.create)
+  const isUnchanged = access === undefined || (present !== undefined && access === permissionsOfLink(present));
+  if (!isUnchanged && access !== bits.read && access !== bits.create)
     throw refusal(
       "A public link allows either viewing only or uploading only. To let someone edit, share the item with their account.",
     );
@@ -75,6 +81,7 @@ export function linkSettingsAsked(
   const password = parameters.get("password");
   return {
     isUploadOnly: access === undefined ? undefined : access === bits.create,
+    allowsUploads: access === bits.read && present?.allowsUploads === true ? false : undefined,
     password: password === hiddenPassword ? undefined : password,
     expiresAtMs: expiryAsked(parameters, present),
   };

@@ -10,7 +10,7 @@ import type { Principal } from "./principal_pb.ts";
 import { file_holdfast_master_v1_principal } from "./principal_pb.ts";
 import type { Share } from "./shares_pb.ts";
 import { file_holdfast_master_v1_shares } from "./shares_pb.ts";
-import type { Link, LinkPolicy, LinkVisit } from "../../model/v1/link_pb.ts";
+import type { Link, LinkPolicy, LinkVisit, LinkVisitor } from "../../model/v1/link_pb.ts";
 import { file_holdfast_model_v1_link } from "../../model/v1/link_pb.ts";
 import type { Entry } from "../../model/v1/model_pb.ts";
 import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/links.proto.
  */
 export const file_holdfast_master_v1_links: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbGlua3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKwAgoKQ3JlYXRlTGluaxIQCghlbnRyeV9pZBgBIAEoBBIWCg5pc191cGxvYWRfb25seRgCIAEoCBIUCgx0b2tlbl9zaGEyNTYYAyABKAwSFwoPZW5jcnlwdGVkX3Rva2VuGAQgASgMEhUKDXBhc3N3b3JkX2hhc2gYBSABKAkSFQoNZXhwaXJlc19hdF9tcxgGIAEoBBIUCgx2aXNpdG9yc19tYXgYByABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgIIAEoBBIgChNhcHBfcGFzc3dvcmRfc2hhMjU2GHggASgMSACIAQESHQoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCEgBiAEBQhYKFF9hcHBfcGFzc3dvcmRfc2hhMjU2QhIKEF9hbGxvd3NfY29tbWVudHMixwIKClVwZGF0ZUxpbmsSDwoHbGlua19pZBgBIAEoBBIaCg1wYXNzd29yZF9oYXNoGAIgASgJSACIAQESGgoNZXhwaXJlc19hdF9tcxgDIAEoBEgBiAEBEhkKDHZpc2l0b3JzX21heBgEIAEoDUgCiAEBEh0KEHVwbG9hZF9ieXRlc19tYXgYBSABKARIA4gBARIhChNiZWNvbWVzX3VwbG9hZF9vbmx5GLAEIAEoCEgEiAEBEh0KD2FsbG93c19jb21tZW50cxikDSABKAhIBYgBAUIQCg5fcGFzc3dvcmRfaGFzaEIQCg5fZXhwaXJlc19hdF9tc0IPCg1fdmlzaXRvcnNfbWF4QhMKEV91cGxvYWRfYnl0ZXNfbWF4QhYKFF9iZWNvbWVzX3VwbG9hZF9vbmx5QhIKEF9hbGxvd3NfY29tbWVudHMiHQoKUmVtb3ZlTGluaxIPCgdsaW5rX2lkGAEgASgEIlkKDFRha2VPdmVyTGluaxIPCgdsaW5rX2lkGAEgASgEEiAKE2FwcF9wYXNzd29yZF9zaGEyNTYYAiABKAxIAIgBAUIWChRfYXBwX3Bhc3N3b3JkX3NoYTI1NiJLCg1SZW1vdmVBbnlMaW5rEg8KB2xpbmtfaWQYASABKAQSGQoLYnVja2V0X25hbWUYpBIgASgJSACIAQFCDgoMX2J1Y2tldF9uYW1lIj4KDVNldExpbmtQb2xpY3kSLQoGcG9saWN5GAEgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuTGlua1BvbGljeSJVCg9SZWNvcmRMaW5rVmlzaXQSEwoLaXNfdHJhbnNmZXIYASABKAgSCgoCaXAYAiABKAkSDgoGY2xpZW50GAMgASgJEhEKCW9yaWdpbl9pZBgEIAEoBCI2CgpSZXNlYWxMaW5rEg8KB2xpbmtfaWQYASABKAQSFwoPZW5jcnlwdGVkX3Rva2VuGAIgASgMIngKClNlYWxlZExpbmsSJQoEbGluaxgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmsSFwoPZW5jcnlwdGVkX3Rva2VuGAIgASgMEhUKDHNoYXJlX251bWJlchiwBCABKA0SEwoKb2JqZWN0X2tleRikEiABKAkiWgoSUmVzb2x2ZUxpbmtSZXF1ZXN0EhQKDHRva2VuX3NoYTI1NhgBIAEoDBISCgp2aXNpdG9yX2lkGAIgASgEEhoKEnJlc3VtaW5nX29yaWdpbl9pZBgDIAEoBCKfAwoTUmVzb2x2ZUxpbmtSZXNwb25zZRIPCgdsaW5rX2lkGAEgASgEEhIKCnZpc2l0b3JfaWQYAiABKAQSFQoNcGFzc3dvcmRfaGFzaBgDIAEoCRIZChFwYXNzd29yZF9yZXZpc2lvbhgEIAEoDRIZChFoYXNfdmlzaXRvcl9saW1pdBgFIAEoCBIZChFpc192aXNpdF9yZWNvcmRlZBgGIAEoCBIcChRpc190cmFuc2Zlcl9yZWNvcmRlZBgHIAEoCBIWCg5pc191cGxvYWRfb25seRgIIAEoCBInCgVlbnRyeRgJIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhMKC3NoYXJlcl9uYW1lGAogASgJEhUKDWV4cGlyZXNfYXRfbXMYCyABKAQSEwoLbmVlZHNfcGxhY2UYDCABKAgSEwoLcGxhY2VzX2xlZnQYDSABKA0SGQoRdXBsb2FkX2J5dGVzX2xlZnQYDiABKAQSEQoJc2hhcmVyX2lkGGkgASgEEhgKD2FsbG93c19jb21tZW50cxikDSABKAgiUwoOR2V0TGlua1JlcXVlc3QSMAoJcHJpbmNpcGFsGAEgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIPCgdsaW5rX2lkGAIgASgEIm0KD0dldExpbmtSZXNwb25zZRIsCgRsaW5rGAEgASgLMh4uaG9sZGZhc3QubWFzdGVyLnYxLlNlYWxlZExpbmsSLAoGdmlzaXRzGAIgAygLMhwuaG9sZGZhc3QubW9kZWwudjEuTGlua1Zpc2l0IlYKEExpc3RMaW5rc1JlcXVlc3QSMAoJcHJpbmNpcGFsGAEgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIQCghlbnRyeV9pZBgCIAEoBCKqAQoRTGlzdExpbmtzUmVzcG9uc2USLQoFbGlua3MYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhbGVkTGluaxI3Cg9pbmhlcml0ZWRfbGlua3MYAiADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhbGVkTGluaxItCgZwb2xpY3kYAyABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IoMBChNSZXZpZXdBY2Nlc3NSZXF1ZXN0EjAKCXByaW5jaXBhbBgBIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwSEAoIZW50cnlfaWQYAiABKAQSEgoKZ3JhbnRlZV9pZBgDIAEoBBIUCgxncmFudGVlX25hbWUYBCABKAkitgEKFFJldmlld0FjY2Vzc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIvCgxhZGRlZF9zaGFyZXMYAiADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSMwoQcmVtYWluaW5nX3NoYXJlcxgDIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRIQCghoYXNfbW9yZRgEIAEoCCKnAQoTTGlzdEFsbExpbmtzUmVxdWVzdBIwCglwcmluY2lwYWwYASABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEg0KBWxpbWl0GAIgASgNEg4KBmN1cnNvchgDIAEoDBIUCgx0b2tlbl9zaGEyNTYYBCABKAwSGQoLYnVja2V0X25hbWUYpBIgASgJSACIAQFCDgoMX2J1Y2tldF9uYW1lIpkBChRMaXN0QWxsTGlua3NSZXNwb25zZRItCgVsaW5rcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5TZWFsZWRMaW5rEg4KBmN1cnNvchgCIAEoDBITCgt0b3RhbF9jb3VudBgDIAEoDRItCgZwb2xpY3kYBCABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5InIKEEZpbmRTaGFyZVJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSFAoMc2hhcmVfbnVtYmVyGAIgASgNEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiSgoRRmluZFNoYXJlUmVzcG9uc2USEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBBIPCgdsaW5rX2lkGAMgASgEYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_master_v1_shares, file_holdfast_model_v1_link, file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvbGlua3MucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSLhAgoKQ3JlYXRlTGluaxIQCghlbnRyeV9pZBgBIAEoBBIWCg5pc191cGxvYWRfb25seRgCIAEoCBIUCgx0b2tlbl9zaGEyNTYYAyABKAwSFwoPZW5jcnlwdGVkX3Rva2VuGAQgASgMEhUKDXBhc3N3b3JkX2hhc2gYBSABKAkSFQoNZXhwaXJlc19hdF9tcxgGIAEoBBIUCgx2aXNpdG9yc19tYXgYByABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgIIAEoBBIgChNhcHBfcGFzc3dvcmRfc2hhMjU2GHggASgMSACIAQESHQoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCEgBiAEBEhwKDmFsbG93c191cGxvYWRzGMAbIAEoCEgCiAEBQhYKFF9hcHBfcGFzc3dvcmRfc2hhMjU2QhIKEF9hbGxvd3NfY29tbWVudHNCEQoPX2FsbG93c191cGxvYWRzIvgCCgpVcGRhdGVMaW5rEg8KB2xpbmtfaWQYASABKAQSGgoNcGFzc3dvcmRfaGFzaBgCIAEoCUgAiAEBEhoKDWV4cGlyZXNfYXRfbXMYAyABKARIAYgBARIZCgx2aXNpdG9yc19tYXgYBCABKA1IAogBARIdChB1cGxvYWRfYnl0ZXNfbWF4GAUgASgESAOIAQESIQoTYmVjb21lc191cGxvYWRfb25seRiwBCABKAhIBIgBARIdCg9hbGxvd3NfY29tbWVudHMYpA0gASgISAWIAQESHAoOYWxsb3dzX3VwbG9hZHMYwBsgASgISAaIAQFCEAoOX3Bhc3N3b3JkX2hhc2hCEAoOX2V4cGlyZXNfYXRfbXNCDwoNX3Zpc2l0b3JzX21heEITChFfdXBsb2FkX2J5dGVzX21heEIWChRfYmVjb21lc191cGxvYWRfb25seUISChBfYWxsb3dzX2NvbW1lbnRzQhEKD19hbGxvd3NfdXBsb2FkcyIdCgpSZW1vdmVMaW5rEg8KB2xpbmtfaWQYASABKAQiWQoMVGFrZU92ZXJMaW5rEg8KB2xpbmtfaWQYASABKAQSIAoTYXBwX3Bhc3N3b3JkX3NoYTI1NhgCIAEoDEgAiAEBQhYKFF9hcHBfcGFzc3dvcmRfc2hhMjU2IksKDVJlbW92ZUFueUxpbmsSDwoHbGlua19pZBgBIAEoBBIZCgtidWNrZXRfbmFtZRikEiABKAlIAIgBAUIOCgxfYnVja2V0X25hbWUiPgoNU2V0TGlua1BvbGljeRItCgZwb2xpY3kYASABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IlUKD1JlY29yZExpbmtWaXNpdBITCgtpc190cmFuc2ZlchgBIAEoCBIKCgJpcBgCIAEoCRIOCgZjbGllbnQYAyABKAkSEQoJb3JpZ2luX2lkGAQgASgEImwKDENvcHlGcm9tTGluaxIvCgd2aXNpdG9yGAEgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuTGlua1Zpc2l0b3ISEAoIZW50cnlfaWQYAiABKAQSGQoRY3JlZGVudGlhbF9zaGEyNTYYAyABKAwiNgoKUmVzZWFsTGluaxIPCgdsaW5rX2lkGAEgASgEEhcKD2VuY3J5cHRlZF90b2tlbhgCIAEoDCJ4CgpTZWFsZWRMaW5rEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEhcKD2VuY3J5cHRlZF90b2tlbhgCIAEoDBIVCgxzaGFyZV9udW1iZXIYsAQgASgNEhMKCm9iamVjdF9rZXkYpBIgASgJIloKElJlc29sdmVMaW5rUmVxdWVzdBIUCgx0b2tlbl9zaGEyNTYYASABKAwSEgoKdmlzaXRvcl9pZBgCIAEoBBIaChJyZXN1bWluZ19vcmlnaW5faWQYAyABKAQiuAMKE1Jlc29sdmVMaW5rUmVzcG9uc2USDwoHbGlua19pZBgBIAEoBBISCgp2aXNpdG9yX2lkGAIgASgEEhUKDXBhc3N3b3JkX2hhc2gYAyABKAkSGQoRcGFzc3dvcmRfcmV2aXNpb24YBCABKA0SGQoRaGFzX3Zpc2l0b3JfbGltaXQYBSABKAgSGQoRaXNfdmlzaXRfcmVjb3JkZWQYBiABKAgSHAoUaXNfdHJhbnNmZXJfcmVjb3JkZWQYByABKAgSFgoOaXNfdXBsb2FkX29ubHkYCCABKAgSJwoFZW50cnkYCSABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRITCgtzaGFyZXJfbmFtZRgKIAEoCRIVCg1leHBpcmVzX2F0X21zGAsgASgEEhMKC25lZWRzX3BsYWNlGAwgASgIEhMKC3BsYWNlc19sZWZ0GA0gASgNEhkKEXVwbG9hZF9ieXRlc19sZWZ0GA4gASgEEhEKCXNoYXJlcl9pZBhpIAEoBBIYCg9hbGxvd3NfY29tbWVudHMYpA0gASgIEhcKDmFsbG93c191cGxvYWRzGMAbIAEoCCJTCg5HZXRMaW5rUmVxdWVzdBIwCglwcmluY2lwYWwYASABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEg8KB2xpbmtfaWQYAiABKAQibQoPR2V0TGlua1Jlc3BvbnNlEiwKBGxpbmsYASABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhbGVkTGluaxIsCgZ2aXNpdHMYAiADKAsyHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rVmlzaXQiVgoQTGlzdExpbmtzUmVxdWVzdBIwCglwcmluY2lwYWwYASABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEhAKCGVudHJ5X2lkGAIgASgEIqoBChFMaXN0TGlua3NSZXNwb25zZRItCgVsaW5rcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5TZWFsZWRMaW5rEjcKD2luaGVyaXRlZF9saW5rcxgCIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5TZWFsZWRMaW5rEi0KBnBvbGljeRgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmtQb2xpY3kigwEKE1Jldmlld0FjY2Vzc1JlcXVlc3QSMAoJcHJpbmNpcGFsGAEgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbBIQCghlbnRyeV9pZBgCIAEoBBISCgpncmFudGVlX2lkGAMgASgEEhQKDGdyYW50ZWVfbmFtZRgEIAEoCSK2AQoUUmV2aWV3QWNjZXNzUmVzcG9uc2USJgoFbGlua3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEi8KDGFkZGVkX3NoYXJlcxgCIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRIzChByZW1haW5pbmdfc2hhcmVzGAMgAygLMhkuaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlEhAKCGhhc19tb3JlGAQgASgIIqcBChNMaXN0QWxsTGlua3NSZXF1ZXN0EjAKCXByaW5jaXBhbBgBIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwSDQoFbGltaXQYAiABKA0SDgoGY3Vyc29yGAMgASgMEhQKDHRva2VuX3NoYTI1NhgEIAEoDBIZCgtidWNrZXRfbmFtZRikEiABKAlIAIgBAUIOCgxfYnVja2V0X25hbWUimQEKFExpc3RBbGxMaW5rc1Jlc3BvbnNlEi0KBWxpbmtzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLlNlYWxlZExpbmsSDgoGY3Vyc29yGAIgASgMEhMKC3RvdGFsX2NvdW50GAMgASgNEi0KBnBvbGljeRgEIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmtQb2xpY3kicgoQRmluZFNoYXJlUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIUCgxzaGFyZV9udW1iZXIYAiABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJKChFGaW5kU2hhcmVSZXNwb25zZRIQCghlbnRyeV9pZBgBIAEoBBISCgpncmFudGVlX2lkGAIgASgEEg8KB2xpbmtfaWQYAyABKARiBnByb3RvMw", [file_holdfast_master_v1_principal, file_holdfast_master_v1_shares, file_holdfast_model_v1_link, file_holdfast_model_v1_model]);
 
 /**
  * See holdfast.sharing.v1.CreateLinkRequest. Outcome: link_id.
@@ -84,6 +84,11 @@ export type CreateLink = Message<"holdfast.master.v1.CreateLink"> & {
    * @generated from field: optional bool allows_comments = 1700;
    */
   allowsComments?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool allows_uploads = 3520;
+   */
+  allowsUploads?: boolean | undefined;
 };
 
 /**
@@ -135,6 +140,11 @@ export type UpdateLink = Message<"holdfast.master.v1.UpdateLink"> & {
    * @generated from field: optional bool allows_comments = 1700;
    */
   allowsComments?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool allows_uploads = 3520;
+   */
+  allowsUploads?: boolean | undefined;
 };
 
 /**
@@ -275,6 +285,38 @@ export const RecordLinkVisitSchema: GenMessage<RecordLinkVisit> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 6);
 
 /**
+ * Copies a file or folder that a visitor can see through a link into the root folder of the account that sends the
+ * command. From feature level 12. Errors: notFound, denied, and those of CopyEntry. Outcome: as for CopyEntry.
+ *
+ * @generated from message holdfast.master.v1.CopyFromLink
+ */
+export type CopyFromLink = Message<"holdfast.master.v1.CopyFromLink"> & {
+  /**
+   * @generated from field: holdfast.model.v1.LinkVisitor visitor = 1;
+   */
+  visitor?: LinkVisitor | undefined;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * See CopyEntry.
+   *
+   * @generated from field: bytes credential_sha256 = 3;
+   */
+  credentialSha256: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.master.v1.CopyFromLink.
+ * Use `create(CopyFromLinkSchema)` to create a new message.
+ */
+export const CopyFromLinkSchema: GenMessage<CopyFromLink> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_links, 7);
+
+/**
  * Stores a link's token after it has been re-encrypted with the newest key. Does nothing if the link no longer exists.
  *
  * @generated from message holdfast.master.v1.ResealLink
@@ -296,7 +338,7 @@ export type ResealLink = Message<"holdfast.master.v1.ResealLink"> & {
  * Use `create(ResealLinkSchema)` to create a new message.
  */
 export const ResealLinkSchema: GenMessage<ResealLink> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 7);
+  messageDesc(file_holdfast_master_v1_links, 8);
 
 /**
  * A link without its URL, together with the encrypted token from which a gateway builds the URL.
@@ -334,7 +376,7 @@ export type SealedLink = Message<"holdfast.master.v1.SealedLink"> & {
  * Use `create(SealedLinkSchema)` to create a new message.
  */
 export const SealedLinkSchema: GenMessage<SealedLink> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 8);
+  messageDesc(file_holdfast_master_v1_links, 9);
 
 /**
  * @generated from message holdfast.master.v1.ResolveLinkRequest
@@ -364,7 +406,7 @@ export type ResolveLinkRequest = Message<"holdfast.master.v1.ResolveLinkRequest"
  * Use `create(ResolveLinkRequestSchema)` to create a new message.
  */
 export const ResolveLinkRequestSchema: GenMessage<ResolveLinkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 9);
+  messageDesc(file_holdfast_master_v1_links, 10);
 
 /**
  * @generated from message holdfast.master.v1.ResolveLinkResponse
@@ -464,6 +506,11 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
    * @generated from field: bool allows_comments = 1700;
    */
   allowsComments: boolean;
+
+  /**
+   * @generated from field: bool allows_uploads = 3520;
+   */
+  allowsUploads: boolean;
 };
 
 /**
@@ -471,7 +518,7 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
  * Use `create(ResolveLinkResponseSchema)` to create a new message.
  */
 export const ResolveLinkResponseSchema: GenMessage<ResolveLinkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 10);
+  messageDesc(file_holdfast_master_v1_links, 11);
 
 /**
  * @generated from message holdfast.master.v1.GetLinkRequest
@@ -493,7 +540,7 @@ export type GetLinkRequest = Message<"holdfast.master.v1.GetLinkRequest"> & {
  * Use `create(GetLinkRequestSchema)` to create a new message.
  */
 export const GetLinkRequestSchema: GenMessage<GetLinkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 11);
+  messageDesc(file_holdfast_master_v1_links, 12);
 
 /**
  * @generated from message holdfast.master.v1.GetLinkResponse
@@ -517,7 +564,7 @@ export type GetLinkResponse = Message<"holdfast.master.v1.GetLinkResponse"> & {
  * Use `create(GetLinkResponseSchema)` to create a new message.
  */
 export const GetLinkResponseSchema: GenMessage<GetLinkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 12);
+  messageDesc(file_holdfast_master_v1_links, 13);
 
 /**
  * @generated from message holdfast.master.v1.ListLinksRequest
@@ -539,7 +586,7 @@ export type ListLinksRequest = Message<"holdfast.master.v1.ListLinksRequest"> & 
  * Use `create(ListLinksRequestSchema)` to create a new message.
  */
 export const ListLinksRequestSchema: GenMessage<ListLinksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 13);
+  messageDesc(file_holdfast_master_v1_links, 14);
 
 /**
  * @generated from message holdfast.master.v1.ListLinksResponse
@@ -566,7 +613,7 @@ export type ListLinksResponse = Message<"holdfast.master.v1.ListLinksResponse"> 
  * Use `create(ListLinksResponseSchema)` to create a new message.
  */
 export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 14);
+  messageDesc(file_holdfast_master_v1_links, 15);
 
 /**
  * @generated from message holdfast.master.v1.ReviewAccessRequest
@@ -602,7 +649,7 @@ export type ReviewAccessRequest = Message<"holdfast.master.v1.ReviewAccessReques
  * Use `create(ReviewAccessRequestSchema)` to create a new message.
  */
 export const ReviewAccessRequestSchema: GenMessage<ReviewAccessRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 15);
+  messageDesc(file_holdfast_master_v1_links, 16);
 
 /**
  * The links and shares that former managers created on an entry and its contents, and that still exist. Each list has
@@ -646,7 +693,7 @@ export type ReviewAccessResponse = Message<"holdfast.master.v1.ReviewAccessRespo
  * Use `create(ReviewAccessResponseSchema)` to create a new message.
  */
 export const ReviewAccessResponseSchema: GenMessage<ReviewAccessResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 16);
+  messageDesc(file_holdfast_master_v1_links, 17);
 
 /**
  * @generated from message holdfast.master.v1.ListAllLinksRequest
@@ -687,7 +734,7 @@ export type ListAllLinksRequest = Message<"holdfast.master.v1.ListAllLinksReques
  * Use `create(ListAllLinksRequestSchema)` to create a new message.
  */
 export const ListAllLinksRequestSchema: GenMessage<ListAllLinksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 17);
+  messageDesc(file_holdfast_master_v1_links, 18);
 
 /**
  * @generated from message holdfast.master.v1.ListAllLinksResponse
@@ -719,7 +766,7 @@ export type ListAllLinksResponse = Message<"holdfast.master.v1.ListAllLinksRespo
  * Use `create(ListAllLinksResponseSchema)` to create a new message.
  */
 export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 18);
+  messageDesc(file_holdfast_master_v1_links, 19);
 
 /**
  * @generated from message holdfast.master.v1.FindShareRequest
@@ -753,7 +800,7 @@ export type FindShareRequest = Message<"holdfast.master.v1.FindShareRequest"> & 
  * Use `create(FindShareRequestSchema)` to create a new message.
  */
 export const FindShareRequestSchema: GenMessage<FindShareRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 19);
+  messageDesc(file_holdfast_master_v1_links, 20);
 
 /**
  * @generated from message holdfast.master.v1.FindShareResponse
@@ -782,5 +829,5 @@ export type FindShareResponse = Message<"holdfast.master.v1.FindShareResponse"> 
  * Use `create(FindShareResponseSchema)` to create a new message.
  */
 export const FindShareResponseSchema: GenMessage<FindShareResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_links, 20);
+  messageDesc(file_holdfast_master_v1_links, 21);
 

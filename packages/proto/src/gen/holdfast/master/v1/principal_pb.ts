@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/principal.proto.
  */
 export const file_holdfast_master_v1_principal: GenFile = /*@__PURE__*/
-  fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQitgMKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSIQoUcmVzdHJpY3RlZF93cml0ZXJfaWQYAyABKARIAIgBARIUCgtsb2NrX3Rva2VucxiIBCADKAkSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgBiAEBEh8KEXNlZXNfdGVhbV9mb2xkZXJzGOANIAEoCEgCiAEBEhsKDWludml0ZWRfYnlfaWQYzQ0gASgESAOIAQESFwoJZGV2aWNlX2lkGOwOIAEoBEgEiAEBEhMKBWF0X21zGO0OIAEoBEgFiAEBEhcKCWlzX3Bpbm5lZBiADyABKAhIBogBARIXCglhY3Rpb25faWQYsg8gASgESAeIAQFCFwoVX3Jlc3RyaWN0ZWRfd3JpdGVyX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzQhQKEl9zZWVzX3RlYW1fZm9sZGVyc0IQCg5faW52aXRlZF9ieV9pZEIMCgpfZGV2aWNlX2lkQggKBl9hdF9tc0IMCgpfaXNfcGlubmVkQgwKCl9hY3Rpb25faWQigQIKDUxpbmtQcmluY2lwYWwSEAoIZW50cnlfaWQYASABKAQSFgoOaXNfdXBsb2FkX29ubHkYAiABKAgSDwoHbGlua19pZBgDIAEoBBISCgp2aXNpdG9yX2lkGAQgASgEEhkKEXBhc3N3b3JkX3JldmlzaW9uGAUgASgNEhMKC3NlbmRlcl9uYW1lGAYgASgJEg4KBmNsaWVudBhuIAEoCRIYCg9hbGxvd3NfY29tbWVudHMYpA0gASgIEhoKEWNvbW1lbnRfYXV0aG9yX2lkGKUNIAEoBBIaCgxpc19hbm9ueW1vdXMYpBIgASgISACIAQFCDwoNX2lzX2Fub255bW91c2IGcHJvdG8z");
+  fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQitgMKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSIQoUcmVzdHJpY3RlZF93cml0ZXJfaWQYAyABKARIAIgBARIUCgtsb2NrX3Rva2VucxiIBCADKAkSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgBiAEBEh8KEXNlZXNfdGVhbV9mb2xkZXJzGOANIAEoCEgCiAEBEhsKDWludml0ZWRfYnlfaWQYzQ0gASgESAOIAQESFwoJZGV2aWNlX2lkGOwOIAEoBEgEiAEBEhMKBWF0X21zGO0OIAEoBEgFiAEBEhcKCWlzX3Bpbm5lZBiADyABKAhIBogBARIXCglhY3Rpb25faWQYsg8gASgESAeIAQFCFwoVX3Jlc3RyaWN0ZWRfd3JpdGVyX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzQhQKEl9zZWVzX3RlYW1fZm9sZGVyc0IQCg5faW52aXRlZF9ieV9pZEIMCgpfZGV2aWNlX2lkQggKBl9hdF9tc0IMCgpfaXNfcGlubmVkQgwKCl9hY3Rpb25faWQisgIKDUxpbmtQcmluY2lwYWwSEAoIZW50cnlfaWQYASABKAQSFgoOaXNfdXBsb2FkX29ubHkYAiABKAgSDwoHbGlua19pZBgDIAEoBBISCgp2aXNpdG9yX2lkGAQgASgEEhkKEXBhc3N3b3JkX3JldmlzaW9uGAUgASgNEhMKC3NlbmRlcl9uYW1lGAYgASgJEg4KBmNsaWVudBhuIAEoCRIYCg9hbGxvd3NfY29tbWVudHMYpA0gASgIEhoKEWNvbW1lbnRfYXV0aG9yX2lkGKUNIAEoBBIaCgxpc19hbm9ueW1vdXMYpBIgASgISACIAQESHAoOYWxsb3dzX3VwbG9hZHMYwBsgASgISAGIAQFCDwoNX2lzX2Fub255bW91c0IRCg9fYWxsb3dzX3VwbG9hZHNiBnByb3RvMw");
 
 /**
  * The sender of a request. The gateway has authenticated the sender, and the masters decide what the sender may do.
@@ -156,7 +156,7 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   entryId: bigint;
 
   /**
-   * If true, the visitor may only add files to the folder. Otherwise the visitor may only read.
+   * If true, the visitor may only add files to the folder. Otherwise the visitor may read.
    *
    * @generated from field: bool is_upload_only = 2;
    */
@@ -219,6 +219,13 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
    * @generated from field: optional bool is_anonymous = 2340;
    */
   isAnonymous?: boolean | undefined;
+
+  /**
+   * Whether a visitor who may read may also add files. The masters also check the link itself before every upload.
+   *
+   * @generated from field: optional bool allows_uploads = 3520;
+   */
+  allowsUploads?: boolean | undefined;
 };
 
 /**

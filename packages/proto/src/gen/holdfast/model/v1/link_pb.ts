@@ -14,7 +14,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/link.proto.
  */
 export const file_holdfast_model_v1_link: GenFile = /*@__PURE__*/
-  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLtBAoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0EjIKB2RlbmlhbHMYkBcgASgLMiAuaG9sZGZhc3QubW9kZWwudjEuUG9saWN5RGVuaWFscyKLAQoMUHVibGljQnVja2V0EgwKBG5hbWUYASABKAkSLwoGc291cmNlGAIgASgOMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljU291cmNlEg4KBnBvbGljeRgDIAEoCRIVCg1yZWFkX3BhdHRlcm5zGAQgAygJEhUKDWxpc3RfcHJlZml4ZXMYBSADKAkiPgoNUG9saWN5RGVuaWFscxIVCg1yZWFkX3BhdHRlcm5zGAEgAygJEhYKDmRlbmllc19saXN0aW5nGAIgASgIIpgBCglMaW5rVmlzaXQSDQoFYXRfbXMYASABKAQSCgoCaXAYAiABKAkSDgoGY2xpZW50GAMgASgJEhMKC3NlbmRlcl9uYW1lGAQgASgJEhYKDmhhc19kb3dubG9hZGVkGAUgASgIEhsKE3VwbG9hZGVkX2ZpbGVfY291bnQYBiABKA0SFgoOdXBsb2FkZWRfYnl0ZXMYByABKAQibwoKTGlua1BvbGljeRIUCgxpc19mb3JiaWRkZW4YASABKAgSGQoRcmVxdWlyZXNfcGFzc3dvcmQYAiABKAgSFwoPcmVxdWlyZXNfZXhwaXJ5GAMgASgIEhcKD2V4cGlyeV9kYXlzX21heBgEIAEoDSqEAQoMUHVibGljU291cmNlEh0KGVBVQkxJQ19TT1VSQ0VfVU5TUEVDSUZJRUQQABIYChRQVUJMSUNfU09VUkNFX1BPTElDWRABEhwKGFBVQkxJQ19TT1VSQ0VfQlVDS0VUX0FDTBACEh0KGVBVQkxJQ19TT1VSQ0VfT0JKRUNUX0FDTFMQAyqWAwoJTGlua1N0YXRlEhoKFkxJTktfU1RBVEVfVU5TUEVDSUZJRUQQABIVChFMSU5LX1NUQVRFX0FDVElWRRABEhYKEkxJTktfU1RBVEVfRVhQSVJFRBACEhYKEkxJTktfU1RBVEVfVVNFRF9VUBADEhcKE0xJTktfU1RBVEVfSU5fVFJBU0gQBBIdChlMSU5LX1NUQVRFX09XTkVSX0RJU0FCTEVEEAUSGAoUTElOS19TVEFURV9GT1JCSURERU4QBhIdChlMSU5LX1NUQVRFX05FRURTX1BBU1NXT1JEEAcSGwoXTElOS19TVEFURV9ORUVEU19FWFBJUlkQCBIiCh5MSU5LX1NUQVRFX0NSRUFUT1JfTE9TVF9BQ0NFU1MQCRIjCh9MSU5LX1NUQVRFX0FQUF9QQVNTV09SRF9SRVZPS0VEEAoSGAoUTElOS19TVEFURV9TVVNQRU5ERUQQCxIdChlMSU5LX1NUQVRFX0JVQ0tFVF9SRU5BTUVEEAwSFgoSTElOS19TVEFURV9CTE9DS0VEEA1iBnByb3RvMw", [file_holdfast_model_v1_model]);
+  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSKGBQoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0EjIKB2RlbmlhbHMYkBcgASgLMiAuaG9sZGZhc3QubW9kZWwudjEuUG9saWN5RGVuaWFscxIXCg5hbGxvd3NfdXBsb2FkcxjAGyABKAgiiwEKDFB1YmxpY0J1Y2tldBIMCgRuYW1lGAEgASgJEi8KBnNvdXJjZRgCIAEoDjIfLmhvbGRmYXN0Lm1vZGVsLnYxLlB1YmxpY1NvdXJjZRIOCgZwb2xpY3kYAyABKAkSFQoNcmVhZF9wYXR0ZXJucxgEIAMoCRIVCg1saXN0X3ByZWZpeGVzGAUgAygJIj4KDVBvbGljeURlbmlhbHMSFQoNcmVhZF9wYXR0ZXJucxgBIAMoCRIWCg5kZW5pZXNfbGlzdGluZxgCIAEoCCJNCgtMaW5rVmlzaXRvchIPCgdsaW5rX2lkGAEgASgEEhIKCnZpc2l0b3JfaWQYAiABKAQSGQoRcGFzc3dvcmRfcmV2aXNpb24YAyABKA0imAEKCUxpbmtWaXNpdBINCgVhdF9tcxgBIAEoBBIKCgJpcBgCIAEoCRIOCgZjbGllbnQYAyABKAkSEwoLc2VuZGVyX25hbWUYBCABKAkSFgoOaGFzX2Rvd25sb2FkZWQYBSABKAgSGwoTdXBsb2FkZWRfZmlsZV9jb3VudBgGIAEoDRIWCg51cGxvYWRlZF9ieXRlcxgHIAEoBCJvCgpMaW5rUG9saWN5EhQKDGlzX2ZvcmJpZGRlbhgBIAEoCBIZChFyZXF1aXJlc19wYXNzd29yZBgCIAEoCBIXCg9yZXF1aXJlc19leHBpcnkYAyABKAgSFwoPZXhwaXJ5X2RheXNfbWF4GAQgASgNKoQBCgxQdWJsaWNTb3VyY2USHQoZUFVCTElDX1NPVVJDRV9VTlNQRUNJRklFRBAAEhgKFFBVQkxJQ19TT1VSQ0VfUE9MSUNZEAESHAoYUFVCTElDX1NPVVJDRV9CVUNLRVRfQUNMEAISHQoZUFVCTElDX1NPVVJDRV9PQkpFQ1RfQUNMUxADKpYDCglMaW5rU3RhdGUSGgoWTElOS19TVEFURV9VTlNQRUNJRklFRBAAEhUKEUxJTktfU1RBVEVfQUNUSVZFEAESFgoSTElOS19TVEFURV9FWFBJUkVEEAISFgoSTElOS19TVEFURV9VU0VEX1VQEAMSFwoTTElOS19TVEFURV9JTl9UUkFTSBAEEh0KGUxJTktfU1RBVEVfT1dORVJfRElTQUJMRUQQBRIYChRMSU5LX1NUQVRFX0ZPUkJJRERFThAGEh0KGUxJTktfU1RBVEVfTkVFRFNfUEFTU1dPUkQQBxIbChdMSU5LX1NUQVRFX05FRURTX0VYUElSWRAIEiIKHkxJTktfU1RBVEVfQ1JFQVRPUl9MT1NUX0FDQ0VTUxAJEiMKH0xJTktfU1RBVEVfQVBQX1BBU1NXT1JEX1JFVk9LRUQQChIYChRMSU5LX1NUQVRFX1NVU1BFTkRFRBALEh0KGUxJTktfU1RBVEVfQlVDS0VUX1JFTkFNRUQQDBIWChJMSU5LX1NUQVRFX0JMT0NLRUQQDWIGcHJvdG8z", [file_holdfast_model_v1_model]);
 
 /**
  * A public link, as its managers see it. Times are in ms since 1970.
@@ -51,7 +51,7 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   address: string;
 
   /**
-   * If true, visitors can only add files to the folder. Otherwise they can only view and download. An upload-only link
+   * If true, visitors can only add files to the folder. Otherwise they can view and download. An upload-only link
    * cannot be changed into a view link.
    *
    * @generated from field: bool is_upload_only = 6;
@@ -90,7 +90,7 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   visitorCount: number;
 
   /**
-   * For an upload-only link, the total size that it accepts. The next two fields count the bytes and the files that it
+   * For a link that accepts uploads, their maximum total size. The next two fields count the bytes and the files that it
    * has received so far.
    *
    * @generated from field: uint64 upload_bytes_max = 12;
@@ -159,6 +159,13 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
    * @generated from field: holdfast.model.v1.PolicyDenials denials = 2960;
    */
   denials?: PolicyDenials | undefined;
+
+  /**
+   * Whether the visitors of a view link can also add files to the folder. It is never set for an upload-only link.
+   *
+   * @generated from field: bool allows_uploads = 3520;
+   */
+  allowsUploads: boolean;
 };
 
 /**
@@ -243,6 +250,35 @@ export const PolicyDenialsSchema: GenMessage<PolicyDenials> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 2);
 
 /**
+ * A visitor whom a gateway has admitted to a link. See holdfast.master.v1.LinkPrincipal for the fields.
+ *
+ * @generated from message holdfast.model.v1.LinkVisitor
+ */
+export type LinkVisitor = Message<"holdfast.model.v1.LinkVisitor"> & {
+  /**
+   * @generated from field: uint64 link_id = 1;
+   */
+  linkId: bigint;
+
+  /**
+   * @generated from field: uint64 visitor_id = 2;
+   */
+  visitorId: bigint;
+
+  /**
+   * @generated from field: uint32 password_revision = 3;
+   */
+  passwordRevision: number;
+};
+
+/**
+ * Describes the message holdfast.model.v1.LinkVisitor.
+ * Use `create(LinkVisitorSchema)` to create a new message.
+ */
+export const LinkVisitorSchema: GenMessage<LinkVisitor> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_link, 3);
+
+/**
  * One visitor's use of a link.
  *
  * @generated from message holdfast.model.v1.LinkVisit
@@ -299,7 +335,7 @@ export type LinkVisit = Message<"holdfast.model.v1.LinkVisit"> & {
  * Use `create(LinkVisitSchema)` to create a new message.
  */
 export const LinkVisitSchema: GenMessage<LinkVisit> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_link, 3);
+  messageDesc(file_holdfast_model_v1_link, 4);
 
 /**
  * The requirements that administrators set for all links. An existing link that does not comply is not deleted, but
@@ -336,7 +372,7 @@ export type LinkPolicy = Message<"holdfast.model.v1.LinkPolicy"> & {
  * Use `create(LinkPolicySchema)` to create a new message.
  */
 export const LinkPolicySchema: GenMessage<LinkPolicy> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_link, 4);
+  messageDesc(file_holdfast_model_v1_link, 5);
 
 /**
  * The S3 setting that a link stands for.

@@ -8,7 +8,7 @@ import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegen
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { MoveEffect, ReceivedShare, Share, SharedEntry } from "../../master/v1/shares_pb.ts";
 import { file_holdfast_master_v1_shares } from "../../master/v1/shares_pb.ts";
-import type { Profile, Role } from "../../model/v1/model_pb.ts";
+import type { AccessConsent, Entry, Profile, Role } from "../../model/v1/model_pb.ts";
 import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/sharing/v1/sharing.proto.
  */
 export const file_holdfast_sharing_v1_sharing: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9zaGFyaW5nL3YxL3NoYXJpbmcucHJvdG8SE2hvbGRmYXN0LnNoYXJpbmcudjEi0AEKEFNldFNoYXJlc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBITCgtncmFudGVlX2lkcxgDIAMoBBIVCg1ncmFudGVlX25hbWVzGAQgAygJEiUKBHJvbGUYBSABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlEhUKDGd1ZXN0X2VtYWlscxjMDSADKAkSGgoNZXhwaXJlc19hdF9tcxgLIAEoBEgAiAEBQhAKDl9leHBpcmVzX2F0X21zIkgKEVNldFNoYXJlc1Jlc3BvbnNlEhcKDmludml0ZWRfZW1haWxzGMwNIAMoCRIaChFpc19rZXB0X2luX291dGJveBjNDSABKAgiZAoSUmVtb3ZlU2hhcmVSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSEgoKZ3JhbnRlZV9pZBgDIAEoBBIUCgxncmFudGVlX25hbWUYBCABKAkiFQoTUmVtb3ZlU2hhcmVSZXNwb25zZSJMChVTZXRSZXN0cmljdGlvblJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBINCgVpc19vbhgDIAEoCCIYChZTZXRSZXN0cmljdGlvblJlc3BvbnNlIlAKFVNldFNoYXJlSGlkZGVuUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhEKCWlzX2hpZGRlbhgDIAEoCCIYChZTZXRTaGFyZUhpZGRlblJlc3BvbnNlIiUKEUxpc3RTaGFyZXNSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEIvIBChJMaXN0U2hhcmVzUmVzcG9uc2USKQoFb3duZXIYASABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEikKBnNoYXJlcxgCIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRIlCgRyb2xlGAMgASgOMhcuaG9sZGZhc3QubW9kZWwudjEuUm9sZRIeChFoYXNfY2FycmllZF9saW5rcxgEIAEoCEgAiAEBEhEKCG1heV9saW5rGOANIAEoCBIWCg1pc19yZXN0cmljdGVkGMQYIAEoCEIUChJfaGFzX2NhcnJpZWRfbGlua3MiGQoXTGlzdFNoYXJlZFdpdGhNZVJlcXVlc3QiTQoYTGlzdFNoYXJlZFdpdGhNZVJlc3BvbnNlEjEKBnNoYXJlcxgBIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWNlaXZlZFNoYXJlIjYKFUxpc3RTaGFyZWRCeU1lUmVxdWVzdBINCgVsaW1pdBgBIAEoDRIOCgZjdXJzb3IYAiABKAwiWgoWTGlzdFNoYXJlZEJ5TWVSZXNwb25zZRIwCgdlbnRyaWVzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlZEVudHJ5Eg4KBmN1cnNvchgCIAEoDCIjChNGaW5kR3JhbnRlZXNSZXF1ZXN0EgwKBHRleHQYASABKAkiRAoURmluZEdyYW50ZWVzUmVzcG9uc2USLAoIZ3JhbnRlZXMYASADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlIlcKElByZXZpZXdNb3ZlUmVxdWVzdBIRCgllbnRyeV9pZHMYASADKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgCIAEoBBIUCgt0YXJnZXRfbmFtZRjxFSABKAkiRQoTUHJldmlld01vdmVSZXNwb25zZRIuCgZlZmZlY3QYASABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuTW92ZUVmZmVjdDKkBwoMU2hhcmVTZXJ2aWNlEloKCVNldFNoYXJlcxIlLmhvbGRmYXN0LnNoYXJpbmcudjEuU2V0U2hhcmVzUmVxdWVzdBomLmhvbGRmYXN0LnNoYXJpbmcudjEuU2V0U2hhcmVzUmVzcG9uc2USYAoLUmVtb3ZlU2hhcmUSJy5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZVNoYXJlUmVxdWVzdBooLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlU2hhcmVSZXNwb25zZRJpCg5TZXRSZXN0cmljdGlvbhIqLmhvbGRmYXN0LnNoYXJpbmcudjEuU2V0UmVzdHJpY3Rpb25SZXF1ZXN0GisuaG9sZGZhc3Quc2hhcmluZy52MS5TZXRSZXN0cmljdGlvblJlc3BvbnNlEmkKDlNldFNoYXJlSGlkZGVuEiouaG9sZGZhc3Quc2hhcmluZy52MS5TZXRTaGFyZUhpZGRlblJlcXVlc3QaKy5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldFNoYXJlSGlkZGVuUmVzcG9uc2USXQoKTGlzdFNoYXJlcxImLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdFNoYXJlc1JlcXVlc3QaJy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RTaGFyZXNSZXNwb25zZRJvChBMaXN0U2hhcmVkV2l0aE1lEiwuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0U2hhcmVkV2l0aE1lUmVxdWVzdBotLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdFNoYXJlZFdpdGhNZVJlc3BvbnNlEmkKDkxpc3RTaGFyZWRCeU1lEiouaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0U2hhcmVkQnlNZVJlcXVlc3QaKy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RTaGFyZWRCeU1lUmVzcG9uc2USYwoMRmluZEdyYW50ZWVzEiguaG9sZGZhc3Quc2hhcmluZy52MS5GaW5kR3JhbnRlZXNSZXF1ZXN0GikuaG9sZGZhc3Quc2hhcmluZy52MS5GaW5kR3JhbnRlZXNSZXNwb25zZRJgCgtQcmV2aWV3TW92ZRInLmhvbGRmYXN0LnNoYXJpbmcudjEuUHJldmlld01vdmVSZXF1ZXN0GiguaG9sZGZhc3Quc2hhcmluZy52MS5QcmV2aWV3TW92ZVJlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_shares, file_holdfast_model_v1_model]);
+  fileDesc("CiFob2xkZmFzdC9zaGFyaW5nL3YxL3NoYXJpbmcucHJvdG8SE2hvbGRmYXN0LnNoYXJpbmcudjEioAIKEFNldFNoYXJlc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBITCgtncmFudGVlX2lkcxgDIAMoBBIVCg1ncmFudGVlX25hbWVzGAQgAygJEiUKBHJvbGUYBSABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlEhUKDGd1ZXN0X2VtYWlscxjMDSADKAkSGgoNZXhwaXJlc19hdF9tcxgLIAEoBEgAiAEBEhUKB21lc3NhZ2UYwBsgASgJSAGIAQESGgoMc2VsZWN0aW9uX2lkGMEbIAEoBEgCiAEBQhAKDl9leHBpcmVzX2F0X21zQgoKCF9tZXNzYWdlQg8KDV9zZWxlY3Rpb25faWQiSAoRU2V0U2hhcmVzUmVzcG9uc2USFwoOaW52aXRlZF9lbWFpbHMYzA0gAygJEhoKEWlzX2tlcHRfaW5fb3V0Ym94GM0NIAEoCCJkChJSZW1vdmVTaGFyZVJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBISCgpncmFudGVlX2lkGAMgASgEEhQKDGdyYW50ZWVfbmFtZRgEIAEoCSIVChNSZW1vdmVTaGFyZVJlc3BvbnNlIkwKFVNldFJlc3RyaWN0aW9uUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEg0KBWlzX29uGAMgASgIIhgKFlNldFJlc3RyaWN0aW9uUmVzcG9uc2UiUAoVU2V0U2hhcmVIaWRkZW5SZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSEQoJaXNfaGlkZGVuGAMgASgIIhgKFlNldFNoYXJlSGlkZGVuUmVzcG9uc2UiJQoRTGlzdFNoYXJlc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQi8gEKEkxpc3RTaGFyZXNSZXNwb25zZRIpCgVvd25lchgBIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSKQoGc2hhcmVzGAIgAygLMhkuaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlEiUKBHJvbGUYAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlEh4KEWhhc19jYXJyaWVkX2xpbmtzGAQgASgISACIAQESEQoIbWF5X2xpbmsY4A0gASgIEhYKDWlzX3Jlc3RyaWN0ZWQYxBggASgIQhQKEl9oYXNfY2FycmllZF9saW5rcyIZChdMaXN0U2hhcmVkV2l0aE1lUmVxdWVzdCJNChhMaXN0U2hhcmVkV2l0aE1lUmVzcG9uc2USMQoGc2hhcmVzGAEgAygLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlJlY2VpdmVkU2hhcmUiNgoVTGlzdFNoYXJlZEJ5TWVSZXF1ZXN0Eg0KBWxpbWl0GAEgASgNEg4KBmN1cnNvchgCIAEoDCJaChZMaXN0U2hhcmVkQnlNZVJlc3BvbnNlEjAKB2VudHJpZXMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmVkRW50cnkSDgoGY3Vyc29yGAIgASgMIiMKE0ZpbmRHcmFudGVlc1JlcXVlc3QSDAoEdGV4dBgBIAEoCSJEChRGaW5kR3JhbnRlZXNSZXNwb25zZRIsCghncmFudGVlcxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUiVwoSUHJldmlld01vdmVSZXF1ZXN0EhEKCWVudHJ5X2lkcxgBIAMoBBIYChB0YXJnZXRfcGFyZW50X2lkGAIgASgEEhQKC3RhcmdldF9uYW1lGPEVIAEoCSJFChNQcmV2aWV3TW92ZVJlc3BvbnNlEi4KBmVmZmVjdBgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Nb3ZlRWZmZWN0IpUBChNDb3B5VG9Gb2xkZXJSZXF1ZXN0EhEKCWVudHJ5X2lkcxgBIAMoBBITCgtwYXJlbnRfcGF0aBgCIAEoCRIMCgRuYW1lGAMgASgJEhUKDWtlZXBfZXhpc3RpbmcYBCABKAgSMQoHY29uc2VudBgFIAEoDjIgLmhvbGRmYXN0Lm1vZGVsLnYxLkFjY2Vzc0NvbnNlbnQiVgoUQ29weVRvRm9sZGVyUmVzcG9uc2USKAoGZm9sZGVyGAEgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSFAoMY29waWVkX2NvdW50GAIgASgNMokICgxTaGFyZVNlcnZpY2USWgoJU2V0U2hhcmVzEiUuaG9sZGZhc3Quc2hhcmluZy52MS5TZXRTaGFyZXNSZXF1ZXN0GiYuaG9sZGZhc3Quc2hhcmluZy52MS5TZXRTaGFyZXNSZXNwb25zZRJgCgtSZW1vdmVTaGFyZRInLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlU2hhcmVSZXF1ZXN0GiguaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVTaGFyZVJlc3BvbnNlEmkKDlNldFJlc3RyaWN0aW9uEiouaG9sZGZhc3Quc2hhcmluZy52MS5TZXRSZXN0cmljdGlvblJlcXVlc3QaKy5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldFJlc3RyaWN0aW9uUmVzcG9uc2USaQoOU2V0U2hhcmVIaWRkZW4SKi5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldFNoYXJlSGlkZGVuUmVxdWVzdBorLmhvbGRmYXN0LnNoYXJpbmcudjEuU2V0U2hhcmVIaWRkZW5SZXNwb25zZRJdCgpMaXN0U2hhcmVzEiYuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0U2hhcmVzUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdFNoYXJlc1Jlc3BvbnNlEm8KEExpc3RTaGFyZWRXaXRoTWUSLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RTaGFyZWRXaXRoTWVSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0U2hhcmVkV2l0aE1lUmVzcG9uc2USaQoOTGlzdFNoYXJlZEJ5TWUSKi5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RTaGFyZWRCeU1lUmVxdWVzdBorLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdFNoYXJlZEJ5TWVSZXNwb25zZRJjCgxGaW5kR3JhbnRlZXMSKC5ob2xkZmFzdC5zaGFyaW5nLnYxLkZpbmRHcmFudGVlc1JlcXVlc3QaKS5ob2xkZmFzdC5zaGFyaW5nLnYxLkZpbmRHcmFudGVlc1Jlc3BvbnNlEmAKC1ByZXZpZXdNb3ZlEicuaG9sZGZhc3Quc2hhcmluZy52MS5QcmV2aWV3TW92ZVJlcXVlc3QaKC5ob2xkZmFzdC5zaGFyaW5nLnYxLlByZXZpZXdNb3ZlUmVzcG9uc2USYwoMQ29weVRvRm9sZGVyEiguaG9sZGZhc3Quc2hhcmluZy52MS5Db3B5VG9Gb2xkZXJSZXF1ZXN0GikuaG9sZGZhc3Quc2hhcmluZy52MS5Db3B5VG9Gb2xkZXJSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_shares, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.sharing.v1.SetSharesRequest
@@ -70,6 +70,22 @@ export type SetSharesRequest = Message<"holdfast.sharing.v1.SetSharesRequest"> &
    * @generated from field: optional uint64 expires_at_ms = 11;
    */
   expiresAtMs?: bigint | undefined;
+
+  /**
+   * A message of at most 500 characters, which the grantees see in their notification and its e-mail. With a message,
+   * grantees who already have the share are notified too. The invitation of a new guest never contains it.
+   *
+   * @generated from field: optional string message = 3520;
+   */
+  message?: string | undefined;
+
+  /**
+   * To share several entries, send one request for each, all with the same random number from 1 to 2^48 in this field.
+   * Each grantee then gets one notification for all of them.
+   *
+   * @generated from field: optional uint64 selection_id = 3521;
+   */
+  selectionId?: bigint | undefined;
 };
 
 /**
@@ -486,6 +502,78 @@ export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__P
   messageDesc(file_holdfast_sharing_v1_sharing, 17);
 
 /**
+ * @generated from message holdfast.sharing.v1.CopyToFolderRequest
+ */
+export type CopyToFolderRequest = Message<"holdfast.sharing.v1.CopyToFolderRequest"> & {
+  /**
+   * From 1 to 10,000 files and folders.
+   *
+   * @generated from field: repeated uint64 entry_ids = 1;
+   */
+  entryIds: bigint[];
+
+  /**
+   * The path of the folder's parent, which is created if necessary; empty = the caller's root folder.
+   *
+   * @generated from field: string parent_path = 2;
+   */
+  parentPath: string;
+
+  /**
+   * The name of the folder; empty = a name that is derived from the entries.
+   *
+   * @generated from field: string name = 3;
+   */
+  name: string;
+
+  /**
+   * If set, an existing folder with this name is used, and files that it already contains are skipped. Otherwise the
+   * folder is always new, and gets a number if its name is in use.
+   *
+   * @generated from field: bool keep_existing = 4;
+   */
+  keepExisting: boolean;
+
+  /**
+   * See holdfast.drive.v1.CopyEntryRequest.
+   *
+   * @generated from field: holdfast.model.v1.AccessConsent consent = 5;
+   */
+  consent: AccessConsent;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.CopyToFolderRequest.
+ * Use `create(CopyToFolderRequestSchema)` to create a new message.
+ */
+export const CopyToFolderRequestSchema: GenMessage<CopyToFolderRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_sharing, 18);
+
+/**
+ * @generated from message holdfast.sharing.v1.CopyToFolderResponse
+ */
+export type CopyToFolderResponse = Message<"holdfast.sharing.v1.CopyToFolderResponse"> & {
+  /**
+   * @generated from field: holdfast.model.v1.Entry folder = 1;
+   */
+  folder?: Entry | undefined;
+
+  /**
+   * The number of entries that were copied rather than skipped.
+   *
+   * @generated from field: uint32 copied_count = 2;
+   */
+  copiedCount: number;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.CopyToFolderResponse.
+ * Use `create(CopyToFolderResponseSchema)` to create a new message.
+ */
+export const CopyToFolderResponseSchema: GenMessage<CopyToFolderResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_sharing, 19);
+
+/**
  * Manages shares. A share gives a person or a group a role on a file, or on a folder and all its contents.
  *
  * @generated from service holdfast.sharing.v1.ShareService
@@ -584,6 +672,19 @@ export const ShareService: GenService<{
     methodKind: "unary";
     input: typeof PreviewMoveRequestSchema;
     output: typeof PreviewMoveResponseSchema;
+  },
+  /**
+   * Copies entries into one ordinary folder, such as an album or the folder of a link to several entries. The copies
+   * share the bytes of their originals. The call returns when all copies are complete. If it fails, a new folder is
+   * moved to the trash. Repeating the call creates another folder, unless `keep_existing` is set. Errors:
+   * invalidArgument, nameTaken, and those of holdfast.drive.v1.DriveService.CopyEntry.
+   *
+   * @generated from rpc holdfast.sharing.v1.ShareService.CopyToFolder
+   */
+  copyToFolder: {
+    methodKind: "unary";
+    input: typeof CopyToFolderRequestSchema;
+    output: typeof CopyToFolderResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_sharing_v1_sharing, 0);
