@@ -114,7 +114,7 @@ describe("a command line", () => {
     ["--json admin --json offsite change a", { command: "backup set", name: "a" }],
     ["admin replication --yes 1", { command: "storage-class replicas", count: 1 }],
     ["rewind cancel --yes 7", { command: "jobs cancel", kind: "rewind", id: ["7"] }],
-    ["share link ls", { command: "link create", path: "/ls" }],
+    ["share link ls", { command: "link create", path: ["/ls"] }],
   ])("%s is understood", (line, expected) => {
     expect(read(line)).toMatchObject(expected);
   });

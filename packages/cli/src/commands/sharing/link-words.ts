@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { acceptsUploads, formatBytes } from "@holdfast/base";
 import { LinkState, PublicSource, type Link, type PublicBucket } from "@holdfast/proto/model/v1/link";
 import { formatTable, formatTime, isoTimeIfSet } from "../../output.ts";
 import type { Session } from "../../session.ts";
@@ -41,6 +41,7 @@ export function settingsLabel(link: Link): string {
   const [received, sizeMax] = [link.uploadedBytes, link.uploadBytesMax].map((bytes) => formatBytes(Number(bytes)));
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
+    link.allowsUploads && `upload, ${received} of ${sizeMax}`,
     link.allowsComments && "comments",
     link.hasPassword && "password",
     // A link that expires at midnight would appear to last until the next day. To avoid that, show the last minute in
@@ -82,11 +83,12 @@ export function linkDocument(link: Link): Record<string, unknown> {
     state: stateWords.get(link.state)?.[0] ?? "unknown",
     isUploadOnly,
     allowsComments: link.allowsComments,
+    allowsUploads: link.allowsUploads,
     hasPassword,
     expiresAt: time(link.expiresAtMs),
     visitorsMax: link.visitorsMax || null,
     visitorCount,
-    ...(isUploadOnly && { uploadBytesMax, uploadedBytes, uploadedFileCount }),
+    ...(acceptsUploads(link) && { uploadBytesMax, uploadedBytes, uploadedFileCount }),
     ...(link.bucket && { bucket: bucketDocument(link.bucket, link) }),
     visitCount,
     lastVisitAt: time(link.lastVisitAtMs),

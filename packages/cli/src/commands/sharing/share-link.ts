@@ -1,6 +1,14 @@
-import { counted, formatBytes, HoldfastError, includesRole, isLoopbackUrl, must } from "@holdfast/base";
+import {
+  counted,
+  formatBytes,
+  HoldfastError,
+  ignoreHoldfastError,
+  includesRole,
+  isLoopbackUrl,
+  must,
+} from "@holdfast/base";
 import { PublicSource, type Link, type LinkVisit } from "@holdfast/proto/model/v1/link";
-import { Role } from "@holdfast/proto/model/v1/model";
+import { Role, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../../output.ts";
@@ -37,8 +45,11 @@ const settingOptions = {
   passwordStdin: { help: "require a password, and read it from standard input" },
   expires: expiresOption,
   count: { value: orZero("any", wholeNumber(1000)), help: "the maximum number of visitors who can download or upload" },
-  maxSize: { value: size, help: "the total size that an upload-only link accepts (10GB for a new link)" },
+  maxSize: { value: size, help: "the total size of the uploads that the link accepts (10GB for a new link)" },
   allowComments: { help: "let visitors who give a name comment; they see only the threads that visitors started" },
+  allowUploads: {
+    help: "let visitors add files to the folder as well as see it; they cannot replace or delete anything",
+  },
 } as const;
 
 /** The argument of every command that acts on a single link. */
@@ -53,9 +64,10 @@ export const linkCreate = defineCommand({
   name: "link create",
   summary: "create a public link and print its URL",
   details:
-    "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link.",
-  arguments: { path: { value: remoteEntry, help: "a file or a folder" } },
+    "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link. If you name several items, they are copied into a new folder, and the link opens that folder. The copies use no additional disk space, but count towards your storage quota, and do not follow later changes to the originals.",
+  arguments: { path: { value: remoteEntry, isRepeated: true, help: "files or folders" } },
   options: {
+    name: { value: anyText("NAME"), help: "copy the items into a new folder with this name, and link that folder" },
     uploadOnly: { help: "let visitors upload files to the folder without seeing its contents" },
     ...settingOptions,
   },
@@ -63,25 +75,43 @@ export const linkCreate = defineCommand({
     "holdfast link create /Trips --expires 7d",
     "holdfast link create /Contract.pdf --count 1 --password-stdin < password.txt",
     "holdfast link create /Inbox --upload-only --max-size 2GB",
+    "holdfast link create /Party --allow-uploads",
+    "holdfast link create /Trips/beach.jpg /Trips/harbour.jpg --name Holiday",
   ],
   async run(
-    { path, uploadOnly, allowComments, passwordStdin, expires = 0, count = 0, maxSize = 0 },
+    { path: paths, name, uploadOnly, allowUploads, allowComments, passwordStdin, expires = 0, count = 0, maxSize = 0 },
     { output, terminal, signal },
   ) {
+    const isCopied = paths.length > 1 || name !== undefined;
+    if (uploadOnly && allowUploads) throw new UsageError("--upload-only cannot be combined with --allow-uploads.");
+    if (uploadOnly && isCopied) throw new UsageError("An upload-only link needs one existing folder.");
     const session = await openSession();
     const request = {
-      entryId: (await entryAt(session, path)).entryId,
       isUploadOnly: uploadOnly,
+      allowsUploads: allowUploads,
       allowsComments: allowComments,
       password: passwordStdin ? await readPassword(terminal) : "",
       expiresAtMs: BigInt(expires),
       visitorsMax: count,
       uploadBytesMax: BigInt(maxSize),
     };
-    const answer = await sendChange(session.links.createLink, request, signal);
+    const typed = must(paths[0], "the command has a path");
+    const { entryId, name: linkedName } = await (isCopied
+      ? folderOfCopies(session, paths, name)
+      : entryAt(session, typed));
+    const path = isCopied ? `/${linkedName}` : typed;
+    const answer = await sendChange(session.links.createLink, { ...request, entryId }, signal).catch(
+      async (thrown: unknown) => {
+        if (isCopied) await sendChange(session.drive.trashEntry, { entryId }).catch(ignoreHoldfastError);
+        throw thrown;
+      },
+    );
     const link = withServerPath(session, must(answer.link, "a new link is in the answer"));
     output.document({ path, ...linkDocument(link) });
     output.line(link.address);
+    if (isCopied) output.note(`The link opens the new folder ${path}. Its copies use no additional disk space.`);
+    if (allowUploads && !link.allowsUploads)
+      output.note("This server is too old for --allow-uploads. Visitors can only view.");
     if (!terminal.isInteractive || output.isJson) return;
     output.note(`Link ${link.linkId}: ${settingsLabel(link)}.`);
     if (isLoopbackUrl(link.address))
@@ -90,6 +120,18 @@ export const linkCreate = defineCommand({
       );
   },
 });
+
+/** Copies items into a new folder in the root folder. Throws `denied` if the caller may not link one of them. */
+async function folderOfCopies(session: Session, paths: readonly string[], name = ""): Promise<Entry> {
+  const entryIds = [];
+  for (const path of paths) {
+    const { entryId } = await entryAt(session, path);
+    await linksReaching(session, entryId);
+    entryIds.push(entryId);
+  }
+  const { folder } = await session.shares.copyToFolder({ entryIds, name }, { timeoutMs: 0 });
+  return must(folder, "the answer names the folder");
+}
 
 export const linkLs = defineCommand({
   name: "link ls",
@@ -106,6 +148,12 @@ export const linkLs = defineCommand({
   },
 });
 
+/** Reads a pair of options such as `--allow-comments` and `--no-comments`. Returns undefined if neither is given. */
+function switchOf(feature: string, isOn: boolean, isOff: boolean): boolean | undefined {
+  if (isOn && isOff) throw new UsageError(`--allow-${feature} cannot be combined with --no-${feature}.`);
+  return isOn || isOff ? isOn : undefined;
+}
+
 export const linkSet = defineCommand({
   name: "link set",
   summary: "change a public link's settings without changing its URL",
@@ -116,16 +164,17 @@ export const linkSet = defineCommand({
     ...settingOptions,
     noPassword: { help: "remove the password" },
     noComments: { help: "stop visitors from reading and writing comments" },
+    noUploads: { help: "stop visitors from adding files to a folder that they can see" },
   },
   examples: ["holdfast link set 12 --expires 30d", "holdfast link set 12 --no-password --count any"],
   async run(given, { output, terminal, signal }) {
     const { link: typed, passwordStdin, noPassword, allowComments, noComments, expires, count, maxSize } = given;
-    if (allowComments && noComments) throw new UsageError("--allow-comments cannot be combined with --no-comments.");
-    const allowsComments = allowComments || noComments ? allowComments : undefined;
+    const allowsComments = switchOf("comments", allowComments, noComments);
+    const allowsUploads = switchOf("uploads", given.allowUploads, given.noUploads);
     if (passwordStdin && noPassword) throw new UsageError("--password-stdin cannot be combined with --no-password.");
-    if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize ?? allowsComments) === undefined)
+    if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize ?? allowsComments ?? allowsUploads) === undefined)
       throw new UsageError(
-        "Specify a setting to change: --expires, --count, --max-size, --allow-comments, --no-comments, --password-stdin or --no-password.",
+        "Specify a setting to change: --expires, --count, --max-size, --allow-comments, --no-comments, --allow-uploads, --no-uploads, --password-stdin or --no-password.",
       );
     const session = await openSession();
     const request = {
@@ -136,6 +185,7 @@ export const linkSet = defineCommand({
       visitorsMax: count,
       uploadBytesMax: optionalBigInt(maxSize),
       allowsComments,
+      allowsUploads,
     };
     const answer = await sendChange(session.links.updateLink, request, signal);
     const link = withServerPath(session, must(answer.link, "a changed link is in the answer"));

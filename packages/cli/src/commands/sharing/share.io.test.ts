@@ -176,6 +176,16 @@ test("a link is created, listed, changed and revoked; a date means the end of th
   expect((await fetch(`${address}/download`)).status).toBe(404);
 });
 
+test("a link to several items opens a new folder with copies, and can allow uploads", async () => {
+  const made = await json("ada", "link", "create", "/plan.txt", "/Trips", "--name", "Pack", "--allow-uploads");
+  expect(made).toMatchObject({ path: "/Pack", allowsUploads: true });
+  expect(await lines("ada", "ls", "/Pack")).toEqual(["Trips/", "plan.txt"]);
+  expect(await exitCode("bob", "link", "create", `${shared}/Trips`, "/Mine")).toBe(5);
+  const { linkId } = made as { linkId: string };
+  expect(await json("ada", "link", "set", linkId, "--no-uploads")).toMatchObject({ allowsUploads: false });
+  await run("ada", "link", "revoke", linkId);
+});
+
 test("administrators set the policy, and revoke a link by its URL", async () => {
   const [address = ""] = await lines("bob", "share", "link", "/Mine", "--upload-only", "--max-size", "1MB");
   expect(await json("ada", "admin", "links", "policy", "--max-days", "7")).toMatchObject({ requiresExpiry: true });

@@ -40,20 +40,21 @@ export const shareAdd = defineCommand({
     role: { value: oneOf("viewer", "commenter", "editor", "manager"), default: "viewer", help: "the role to grant" },
     guest: { help: "invite e-mail addresses that have no account as guests" },
     expires: expiresOption,
+    message: { value: anyText("TEXT"), help: "a message for the notification and its e-mail" },
   },
   examples: [
     "holdfast share add /Trips jonna@example.org --role editor",
-    "holdfast share add /Minutes.odt Board",
+    "holdfast share add /Minutes.odt Board --message 'Please read this.'",
     "holdfast share add /Drafts client@example.com --guest --expires 7d",
   ],
-  async run({ path, who, role, guest, expires }, { output, terminal, signal }) {
+  async run({ path, who, role, guest, expires, message }, { output, terminal, signal }) {
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     const guestEmails = await confirmGuests({ session, terminal }, { entryId, path, who, isConfirmed: guest });
     await withReview({ session, output }, { entryId, path, who: role === "manager" ? [] : who }, async () => {
       const granteeNames = who.filter((name) => !guestEmails.includes(name));
       const expiresAtMs = expires === undefined ? undefined : BigInt(expires);
-      const request = { entryId, granteeNames, guestEmails, role: roles[role], expiresAtMs };
+      const request = { entryId, granteeNames, guestEmails, role: roles[role], expiresAtMs, message };
       const { invitedEmails, isKeptInOutbox } = await sendChange(session.shares.setShares, request, signal);
       const invitations = guestEmails.length > 0 && { guests: guestEmails, invited: invitedEmails, isKeptInOutbox };
       const expiry = expiresAtMs !== undefined && { expiresAt: isoTimeIfSet(expiresAtMs) ?? null };
