@@ -41,6 +41,14 @@ const ShareDialog = lazy(() =>
   import("../features/sharing/share-dialog.tsx").then((module) => ({ default: module.ShareDialog })),
 );
 
+const SelectionDialog = lazy(() =>
+  import("../features/sharing/selection-dialog.tsx").then((module) => ({ default: module.SelectionDialog })),
+);
+
+const AlbumDialog = lazy(() =>
+  import("../features/photos/album-dialog.tsx").then((module) => ({ default: module.AlbumDialog })),
+);
+
 const TransferDialog = lazy(() =>
   import("../features/sharing/transfer-dialog.tsx").then((module) => ({ default: module.TransferDialog })),
 );
@@ -107,6 +115,10 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
       return <OfficeEditor key={dialog.entryId} entryId={dialog.entryId} />;
     case "share":
       return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />;
+    case "shareSeveral":
+      return <SelectionDialog ids={dialog.ids} />;
+    case "album":
+      return <AlbumDialog ids={dialog.ids} />;
     case "transfer":
       return <TransferDialog entryId={dialog.entryId} />;
     case "extract":

@@ -48,7 +48,7 @@ export type OpenDialog =
       readonly fromId: number;
       readonly toId?: number | undefined;
     }
-  | { readonly kind: "copy" | "extract"; readonly ids: readonly number[] }
+  | { readonly kind: "copy" | "extract" | "shareSeveral" | "album"; readonly ids: readonly number[] }
   | { readonly kind: "extraction"; readonly extractionId: number }
   | { readonly kind: "share" | "transfer"; readonly entryId: number }
   | { readonly kind: "version"; readonly entryId: number; readonly versionId: bigint }

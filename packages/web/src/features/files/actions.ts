@@ -64,7 +64,7 @@ const share = {
   shortcut: "Ctrl+S",
   isForOneHalf: true,
   startsGroup: true,
-  run: ([entryId]) => openDialog({ kind: "share", entryId }),
+  run: (ids) => openDialog(ids.length === 1 ? { kind: "share", entryId: ids[0] } : { kind: "shareSeveral", ids }),
 } satisfies Partial<EntryAction>;
 
 function details(label: string, isOpen: boolean): EntryAction {
@@ -122,7 +122,15 @@ export const entryActions: readonly EntryAction[] = [
     appliesTo: (_single, { folderId }, ids) => mayExtract(ids) && folderId !== undefined && may("add", folderId),
     run: async (ids) => (await import("./extract/start-extraction.ts")).extractHere(ids),
   },
-  { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "link", appliesTo: isOneEntry },
+  {
+    ...share,
+    label: t("Share…"),
+    isForPairs: true,
+    icon: UserPlus,
+    barWord: t("Share"),
+    // After "Select all", the folder is checked instead. The dialog names any items that the user may not share.
+    appliesTo: (_single, { folderId = 0 }, ids) => (ids.length > 0 ? ids : [folderId]).some((id) => may("link", id)),
+  },
   {
     ...share,
     label: t("Who has access"),

@@ -1,5 +1,5 @@
 import { Download } from "lucide-react";
-import type { ReactNode } from "react";
+import { lazy, Suspense, type ReactNode } from "react";
 import { formatLastMinute, formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { initialsOf } from "../../lib/initials.ts";
@@ -8,6 +8,8 @@ import { Button } from "../../ui/button.tsx";
 import { downloadEntries } from "../files/download.ts";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";
+
+const SaveCopyButton = lazy(() => import("./save-copy.tsx").then((module) => ({ default: module.SaveCopyButton })));
 
 interface LinkHeadingProps {
   readonly link: OpenLink;
@@ -44,14 +46,27 @@ export function sizeWords({ isFolder, fileCount, sizeBytes }: Pick<OpenLink, "is
   return isFolder ? t("{count, plural, one {# file} other {# files}} · {size}", { count: fileCount, size }) : size;
 }
 
-/** The main button of the public link page. On a phone, it is shown at the bottom of the screen. */
-export function DownloadButton({ id, label }: { readonly id: number; readonly label: string }): ReactNode {
+interface LinkButtonsProps {
+  readonly link: OpenLink;
+  /** The item to download or save, and the label of its download button. It is absent for an empty folder. */
+  readonly download: { readonly id: number; readonly label: string } | undefined;
+  readonly children?: ReactNode;
+}
+
+/** The main buttons of the public link page. On a phone, they are shown at the bottom of the screen. */
+export function LinkButtons({ link, download, children }: LinkButtonsProps): ReactNode {
   return (
     <div className={styles.download}>
-      <Button look="primary" size="large" onClick={() => void downloadEntries([id])}>
-        <Download size={20} strokeWidth={1.75} aria-hidden />
-        {label}
-      </Button>
+      <Suspense>
+        {children}
+        {download !== undefined && link.maySaveCopy && <SaveCopyButton id={download.id} />}
+      </Suspense>
+      {download !== undefined && (
+        <Button look="primary" size="large" onClick={() => void downloadEntries([download.id])}>
+          <Download size={20} strokeWidth={1.75} aria-hidden />
+          {download.label}
+        </Button>
+      )}
     </div>
   );
 }

@@ -22,13 +22,18 @@ import { LinkHeading } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import { checkLink, sendVisit, useVisit, type OpenLink } from "./visit.ts";
 
+/** Returns the settings with which the visitor of a link uploads. */
+export function uploaderOf({ entryId }: OpenLink) {
+  return { account: `link to ${entryId}`, partSizeBytes: defaultPartSizeBytes };
+}
+
 /**
  * The page for an upload-only link. The visitor can upload files to a folder and see its name, but cannot see its
  * contents.
  */
 export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   const { entryId, name } = link;
-  const uploader = { account: `link to ${entryId}`, partSizeBytes: defaultPartSizeBytes };
+  const uploader = uploaderOf(link);
   const nameInput = useRef<HTMLInputElement>(null);
   const [initialName] = useState(link.senderName);
   const isEmpty = useUploads((view) => view.summary.total === 0 && view.preparing === undefined);
@@ -126,7 +131,7 @@ function DropArea({ link }: { readonly link: OpenLink }): ReactNode {
  * Checks the link and its remaining space whenever uploads stop or fail. If the link no longer works, the page
  * unmounts. This hook then cancels the uploads and reports how many files were uploaded.
  */
-function useLinkChecks(): void {
+export function useLinkChecks(): void {
   const isIdle = useUploads(({ summary }) => summary.total > 0 && summary.moving === 0);
   const hasFailed = useUploads(({ summary }) => summary.failed > 0);
   useEffect(() => void ((isIdle || hasFailed) && checkLink()), [isIdle, hasFailed]);

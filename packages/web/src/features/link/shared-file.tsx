@@ -10,7 +10,7 @@ import { ListFailure } from "../files/list/list-states.tsx";
 import { Content } from "../files/preview/preview.tsx";
 import { useEntry } from "../files/preview/use-entry.ts";
 import { isMedia, viewerOf } from "../files/preview/viewer.ts";
-import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
+import { LinkButtons, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";
 
@@ -34,7 +34,7 @@ export function SharedFile({ link }: { readonly link: OpenLink }): ReactNode {
           )}
         </div>
       )}
-      {entry !== undefined && <DownloadButton id={entry.id} label={t("Download")} />}
+      {entry !== undefined && <LinkButtons link={link} download={{ id: entry.id, label: t("Download") }} />}
       <div className={styles.stage} data-theme={isDark ? "dark" : undefined}>
         <CommentedFile entry={entry} renderContent={(shown) => <Content entry={shown} />}>
           {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}

@@ -1,14 +1,16 @@
 import { parseId } from "@holdfast/base";
 import { useParams } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { FolderList, useShownFolder } from "../files/drive-page.tsx";
 import { useDrive } from "../files/drive-store.ts";
 import { ViewButtons } from "../files/list/file-list.tsx";
 import { Breadcrumbs } from "../files/navigation/breadcrumbs.tsx";
-import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
+import { LinkButtons, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";
+
+const AddFiles = lazy(() => import("./add-files.tsx").then((module) => ({ default: module.AddFiles })));
 
 /** Shows a public link's folder or one of its subfolders, using the same file list that signed-in users see. */
 export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
@@ -17,6 +19,8 @@ export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
   const folderId = useShownFolder(parseId(params.folderId ?? "") ?? rootId);
   const folder = useDrive((state) => state.entries.get(folderId));
   const size = folder?.below && sizeWords({ ...folder.below, isFolder: true, sizeBytes: folder.sizeBytes });
+  const hasItems = folder !== undefined && folder.childCount > 0;
+  const label = folderId === rootId ? t("Download all") : t("Download this folder");
   return (
     <main className={styles.shown}>
       <LinkHeading link={link} facts={size ?? ""}>
@@ -25,8 +29,10 @@ export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
       <div className={styles.view}>
         <ViewButtons viewKey={folderId} hasTimeline />
       </div>
-      {folder !== undefined && folder.childCount > 0 && (
-        <DownloadButton id={folderId} label={folderId === rootId ? t("Download all") : t("Download this folder")} />
+      {(hasItems || link.allowsUploads) && (
+        <LinkButtons link={link} download={hasItems ? { id: folderId, label } : undefined}>
+          {link.allowsUploads && <AddFiles link={link} folderId={folderId} />}
+        </LinkButtons>
       )}
       <div className={styles.sheet}>
         <FolderList key={folderId} folderId={folderId} rootId={rootId} />

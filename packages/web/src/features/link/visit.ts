@@ -32,6 +32,10 @@ export interface OpenLink {
   readonly uploadBytesLeft: number;
   readonly senderName: string;
   readonly allowsComments: boolean;
+  /** Whether the visitor can add files to a folder that they can see. */
+  readonly allowsUploads: boolean;
+  /** Whether the visitor is signed in to an account that can store a copy. */
+  readonly maySaveCopy: boolean;
 }
 
 /**
@@ -58,6 +62,8 @@ interface VisitAnswer {
   readonly uploadBytesLeft?: string;
   readonly senderName?: string;
   readonly allowsComments?: boolean;
+  readonly allowsUploads?: boolean;
+  readonly maySaveCopy?: boolean;
 }
 
 const checkEveryMs = 30_000;
@@ -145,5 +151,7 @@ function linkOf({ entry = {}, ...answer }: VisitAnswer): OpenLink {
     uploadBytesLeft: Number(answer.uploadBytesLeft ?? 0),
     senderName: answer.senderName ?? "",
     allowsComments: answer.allowsComments === true,
+    allowsUploads: answer.allowsUploads === true,
+    maySaveCopy: answer.maySaveCopy === true,
   };
 }

@@ -166,6 +166,7 @@ function Item({ notification, isNew, onFollow }: ItemProps): ReactNode {
           <bdi>{who}</bdi>
         </b>{" "}
         {text}
+        {notification.quote !== undefined && <q dir="auto">{notification.quote}</q>}
         <small title={formatMoment(atMs)}>{formatWhen(atMs, nowMs)}</small>
       </span>
       {isNew && <i role="img" aria-label={t("New")} />}

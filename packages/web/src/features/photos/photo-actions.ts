@@ -1,6 +1,8 @@
+import { Images } from "lucide-react";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
+import { isGuest } from "../auth/session.ts";
 import { downloadAction, entryActions } from "../files/actions.ts";
 import type { EntryAction, RowSource } from "../files/list/row-source.ts";
 
@@ -34,7 +36,18 @@ function forTimeline(action: EntryAction): EntryAction[] {
   return [adapted];
 }
 
+const addToAlbum: EntryAction = {
+  label: t("Add to album…"),
+  isForPairs: true,
+  isRare: true,
+  icon: Images,
+  barWord: t("Add to album"),
+  appliesTo: () => !isGuest(),
+  run: (ids) => openDialog({ kind: "album", ids }),
+};
+
 /** The actions for the tiles of a timeline. */
 export const photoActions = entryActions
+  .flatMap((action) => (action === downloadAction ? [action, addToAlbum] : action))
   .filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage)
   .flatMap(forTimeline);

@@ -12,7 +12,7 @@ import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { Modal } from "../../ui/modal.tsx";
 import { formatShortList } from "../files/model/item-text.ts";
-import { reloadPublicMarks } from "../sharing/link-client.ts";
+import { reloadAllFolders } from "../files/reload-folders.ts";
 import { NewAppPasswordDialog, type AppPasswordKind } from "./new-app-password-dialog.tsx";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
@@ -107,7 +107,7 @@ function RevokeDialog({ info, onRevoked, onClose }: RevokeDialogProps): ReactNod
   const folders = formatShortList(info.ruleFolderPaths, info.ruleFolderCount);
   const revoke = (pausesRules: boolean) => () => {
     onClose();
-    const revoking = security.endAppPassword({ appPasswordId, pausesRules }).then(onRevoked).then(reloadPublicMarks);
+    const revoking = security.endAppPassword({ appPasswordId, pausesRules }).then(onRevoked).then(reloadAllFolders);
     followChange(revoking, t("“{name}” was revoked", { name }));
   };
   return (

@@ -1,4 +1,4 @@
-import { granteesAtOnceMax, isHoldfastError, must, roles } from "@holdfast/base";
+import { granteesAtOnceMax, isHoldfastError, must, roles, shareMessageLengthMax } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import type { SetSharesRequest } from "@holdfast/proto/sharing/v1/sharing";
 import { X } from "lucide-react";
@@ -10,6 +10,8 @@ import { problemOf, useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
+import { runBulkAction } from "../files/bulk-action.ts";
+import { entriesOf } from "../files/drive-store.ts";
 import { expiryInput, suggestedEndMs } from "./expiry-form.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
 import { GuestQuestion, type Outsiders } from "./guest-question.tsx";
@@ -20,6 +22,8 @@ import styles from "./share-dialog.module.css";
 import { reloadAccess } from "./use-access.ts";
 
 const namesShownMax = 3;
+
+type Terms = Pick<SetSharesRequest, "role" | "expiresAtMs" | "message" | "selectionId">;
 
 /** Returns the text by which the server finds a grantee that may be outside the organisation, or else undefined. */
 function addressOf(grantee: Grantee): string | undefined {
@@ -35,7 +39,7 @@ function addressOf(grantee: Grantee): string | undefined {
 export async function setShares(
   entryId: number,
   grantees: readonly Grantee[],
-  terms: Pick<SetSharesRequest, "role" | "expiresAtMs">,
+  terms: Terms,
   guestEmails: readonly string[] = [],
 ): Promise<boolean> {
   const isInvited = (grantee: Grantee) => guestEmails.includes(addressOf(grantee) ?? "");
@@ -56,6 +60,26 @@ export async function setShares(
   return isAnyKept;
 }
 
+/**
+ * Shares every item of a selection, like `setShares`. The first item is shared on its own, because that request checks
+ * the grantees and invites the guests. Failures of the other items are reported in a toast.
+ */
+async function shareAll(
+  [firstId, ...otherIds]: AddFormProps["entryIds"],
+  grantees: readonly Grantee[],
+  given: Terms,
+  guestEmails?: readonly string[],
+): Promise<boolean> {
+  const terms = otherIds.length === 0 ? given : { ...given, selectionId: BigInt(`0x${randomHex().slice(0, 11)}`) + 1n };
+  const isKeptInOutbox = await setShares(firstId, grantees, terms, guestEmails);
+  await runBulkAction(entriesOf(otherIds), {
+    act: ({ id }) => setShares(id, grantees, terms),
+    refused: (subject) =>
+      t("{count, plural, one {{name} could not be shared} other {# items could not be shared}}", subject),
+  });
+  return isKeptInOutbox;
+}
+
 /** Returns the grantees that are outside the organisation, or undefined if there are none. */
 async function findOutsiders(entryId: number, grantees: readonly Grantee[]): Promise<Outsiders | undefined> {
   const granteeNames = grantees.flatMap((one) => addressOf(one) ?? []);
@@ -73,7 +97,7 @@ function describeOutcome(grantees: readonly Grantee[], isKeptInOutbox: boolean):
 }
 
 interface AddFormProps {
-  readonly entryId: number;
+  readonly entryIds: readonly [number, ...number[]];
   /** Whether the user is an editor, who may only invite guests. */
   readonly isForGuests: boolean;
   readonly input: RefObject<HTMLInputElement | null>;
@@ -83,7 +107,9 @@ interface AddFormProps {
 }
 
 /** The form for sharing with more people. It asks for confirmation before it shares with anybody outside. */
-export function AddForm({ entryId, isForGuests, input, onPublicLink, onShared }: AddFormProps): ReactNode {
+export function AddForm({ entryIds, isForGuests, input, onPublicLink, onShared }: AddFormProps): ReactNode {
+  const [entryId] = entryIds;
+  const [message, setMessage] = useState("");
   const [chosen, setChosen] = useState<Chosen>({ grantees: [], text: "" });
   const [role, setRole] = useState<Role>(roles.viewer);
   /** The last day of access, as the date field has it. It is undefined while that field is hidden. */
@@ -96,9 +122,11 @@ export function AddForm({ entryId, isForGuests, input, onPublicLink, onShared }:
       if (unconfirmed !== undefined) return;
       const expiresAtMs =
         lastDay === undefined ? undefined : BigInt(must(endOfDayMs(lastDay), "the form requires a valid day"));
-      const isKeptInOutbox = await setShares(entryId, grantees, { role, expiresAtMs }, confirmed?.outsideEmails);
+      const terms = { role, expiresAtMs, message: message || undefined };
+      const isKeptInOutbox = await shareAll(entryIds, grantees, terms, confirmed?.outsideEmails);
       setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
       setLastDay(undefined);
+      setMessage("");
       onShared(describeOutcome(grantees, isKeptInOutbox));
     },
     onSettled: () => void reloadAccess(),
@@ -148,6 +176,22 @@ export function AddForm({ entryId, isForGuests, input, onPublicLink, onShared }:
           </Button>
         </div>
       </GranteeField>
+      {(chosen.grantees.length > 0 || chosen.text !== "" || message !== "") && (
+        <textarea
+          className={styles.message}
+          aria-label={t("Message (optional)")}
+          placeholder={t("Message (optional)")}
+          rows={2}
+          maxLength={shareMessageLengthMax}
+          value={message}
+          onChange={({ target }) => setMessage(target.value)}
+        />
+      )}
+      {outsiders !== undefined && message !== "" && (
+        <p className={styles.status}>
+          {t("New guests see your message after they sign in. It is not in the invitation.")}
+        </p>
+      )}
       {lastDay !== undefined && (
         <div className={styles.expiry}>
           <label>

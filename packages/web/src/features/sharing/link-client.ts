@@ -3,8 +3,6 @@ import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { queryClient, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { translated, transport } from "../../lib/rpc.ts";
-import { noteChange, useDrive } from "../files/drive-store.ts";
-import { withAllStale } from "../files/model/folder-pages.ts";
 
 export const links = translated(createClient(LinkService, transport));
 
@@ -22,10 +20,4 @@ export function useLinks(entryId: number) {
     queryKey: ["links", entryId],
     queryFn: ({ signal }) => links.listLinks({ entryId: BigInt(entryId) }, { signal }),
   });
-}
-
-/** Reloads all lists after a bucket has become private. The change feed does not report the items inside it. */
-export function reloadPublicMarks(): void {
-  useDrive.setState(({ folders }) => ({ folders: new Map([...folders].map(([id, one]) => [id, withAllStale(one)])) }));
-  noteChange();
 }

@@ -127,7 +127,9 @@ function titleOf(link: Link): string {
   return link.hasPassword ? t("{access} (password required)", { access: accessOf(link) }) : accessOf(link);
 }
 
-function accessOf({ isUploadOnly, allowsComments }: Link): string {
+function accessOf({ isUploadOnly, allowsComments, allowsUploads }: Link): string {
+  if (allowsUploads && allowsComments) return t("Anyone with the link can view, download, upload and comment");
+  if (allowsUploads) return t("Anyone with the link can view, download and upload");
   if (allowsComments) return t("Anyone with the link can view, download and comment");
   return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
 }

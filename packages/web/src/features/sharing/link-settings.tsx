@@ -1,8 +1,17 @@
 /** The settings of a public link. Each setting is a button that opens a small form. */
-import { linkPasswordCharacters } from "@holdfast/base";
+import { acceptsUploads, linkPasswordCharacters } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
-import { CalendarDays, Check, HardDrive, LockKeyhole, MessageSquare, Users } from "lucide-react";
+import {
+  CalendarDays,
+  Check,
+  HardDrive,
+  LockKeyhole,
+  MessageSquare,
+  Upload,
+  Users,
+  type LucideIcon,
+} from "lucide-react";
 import { useRef, useState, type ReactNode, type Ref } from "react";
 import { formatAmount, parseAmount } from "../../lib/amount.ts";
 import { formatDay, formatSize } from "../../lib/format.ts";
@@ -50,37 +59,49 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
     { label: t("Expiry date"), value: describeExpiry(link), icon: CalendarDays, Form: ExpirySetting },
     { label: t("Password"), value: password, icon: LockKeyhole, Form: PasswordSetting },
     { label: t("Visitor limit"), value: placesOf(link), icon: Users, Form: VisitorsSetting },
-    ...(link.isUploadOnly ? [{ label: t("Size limit"), value: size, icon: HardDrive, Form: SizeSetting }] : []),
   ];
-  const OpenForm = settings.find(({ label }) => label === openLabel)?.Form;
+  const sizeLimit = { label: t("Size limit"), value: size, icon: HardDrive, Form: SizeSetting };
+  const OpenForm = [...settings, sizeLimit].find(({ label }) => label === openLabel)?.Form;
   const close = () => {
     setOpenLabel(undefined);
     opener.current?.focus();
   };
+  const chipOf = ({ label, value, icon: Icon }: typeof sizeLimit) => (
+    <button
+      key={label}
+      type="button"
+      data-on={value !== ""}
+      aria-expanded={label === openLabel}
+      onClick={({ currentTarget }) => {
+        const open = () => {
+          opener.current = currentTarget;
+          setOpenLabel(label === openLabel ? undefined : label);
+        };
+        if (leave.current === null) open();
+        else leave.current(open);
+      }}
+    >
+      <Icon size={16} aria-hidden />
+      {value || label}
+    </button>
+  );
   return (
     <>
       <div className={styles.chips}>
-        {settings.map(({ label, value, icon: Icon }) => (
-          <button
-            key={label}
-            type="button"
-            data-on={value !== ""}
-            aria-expanded={label === openLabel}
-            onClick={({ currentTarget }) => {
-              const open = () => {
-                opener.current = currentTarget;
-                setOpenLabel(label === openLabel ? undefined : label);
-              };
-              if (leave.current === null) open();
-              else leave.current(open);
-            }}
-          >
-            <Icon size={16} aria-hidden />
-            {value || label}
-          </button>
-        ))}
-        {!link.isUploadOnly && <CommentsSetting link={link} />}
+        {settings.map(chipOf)}
+        {!link.isUploadOnly && (
+          <SwitchSetting link={link} field="allowsComments" icon={MessageSquare} label={t("Allow comments")} />
+        )}
+        {!link.isUploadOnly && link.isFolder && (
+          <SwitchSetting link={link} field="allowsUploads" icon={Upload} label={t("Allow uploads")} />
+        )}
+        {acceptsUploads(link) && chipOf(sizeLimit)}
       </div>
+      {link.allowsUploads && (
+        <p className={styles.note}>
+          {t("Visitors can add files, which other visitors can see. They can’t replace, rename or delete anything.")}
+        </p>
+      )}
       {link.allowsComments && (
         <p className={styles.note}>
           {t(
@@ -95,17 +116,25 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
   );
 }
 
-function CommentsSetting({ link: { linkId, allowsComments } }: Pick<SettingProps, "link">): ReactNode {
-  const update = useLinkChange((requestId) => links.updateLink({ requestId, linkId, allowsComments: !allowsComments }));
+interface SwitchProps extends Pick<SettingProps, "link"> {
+  readonly field: "allowsComments" | "allowsUploads";
+  readonly icon: LucideIcon;
+  readonly label: string;
+}
+
+function SwitchSetting({ link, field, icon, label }: SwitchProps): ReactNode {
+  const isOn = link[field];
+  const update = useLinkChange((requestId) => links.updateLink({ requestId, linkId: link.linkId, [field]: !isOn }));
+  const Icon = isOn ? Check : icon;
   return (
     <button
       type="button"
-      data-on={allowsComments}
-      aria-pressed={allowsComments}
+      data-on={isOn}
+      aria-pressed={isOn}
       onClick={() => update.isPending || update.mutate(undefined, { onError: showFailure })}
     >
-      {allowsComments ? <Check size={16} aria-hidden /> : <MessageSquare size={16} aria-hidden />}
-      {t("Allow comments")}
+      <Icon size={16} aria-hidden />
+      {label}
     </button>
   );
 }

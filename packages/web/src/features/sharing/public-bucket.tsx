@@ -9,8 +9,9 @@ import { problemOf } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import type { DriveEntry } from "../files/model/entry.ts";
+import { reloadAllFolders } from "../files/reload-folders.ts";
 import { LinkAddress } from "./link-address.tsx";
-import { links, reloadPublicMarks, useLinkChange, useLinks } from "./link-client.ts";
+import { links, useLinkChange, useLinks } from "./link-client.ts";
 import { Problem, TakeOver, Usage } from "./link-parts.tsx";
 import styles from "./link-section.module.css";
 import { LinkVisits } from "./link-visits.tsx";
@@ -83,7 +84,7 @@ function MakePrivate({ entryId, link, bucket }: PublicAccessProps): ReactNode {
   const change = useLinkChange(async (requestId) => {
     const section = opener.current?.closest("section");
     if (isOneFile) await links.makeFilePrivate({ requestId, entryId: BigInt(entryId) });
-    else await links.removeLink({ requestId, linkId: link.linkId }).then(reloadPublicMarks);
+    else await links.removeLink({ requestId, linkId: link.linkId }).then(reloadAllFolders);
     // This card is about to disappear, so the focus must go somewhere else.
     section?.querySelector<HTMLElement>("[data-link-access]")?.focus();
   });

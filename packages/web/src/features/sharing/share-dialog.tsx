@@ -50,7 +50,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           <div className={styles.body} aria-busy={isLoading}>
             {mayLink && (
               <AddForm
-                entryId={entryId}
+                entryIds={[entryId]}
                 isForGuests={!mayShare}
                 input={input}
                 onPublicLink={() => makePublic.current?.()}

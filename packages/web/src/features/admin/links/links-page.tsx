@@ -96,7 +96,7 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
     link.expiresAtMs > 0n && `Expires ${formatLastMinute(Number(link.expiresAtMs))}`,
     placesOf(link),
     link.bucket && scopes[link.bucket.source],
-    link.isUploadOnly && `Up to ${formatBytes(Number(link.uploadBytesMax))}`,
+    (link.isUploadOnly || link.allowsUploads) && `Up to ${formatBytes(Number(link.uploadBytesMax))}`,
   ].filter(Boolean);
   return (
     <tr>
@@ -133,9 +133,10 @@ const scopes: Partial<Record<PublicSource, string>> = {
   [PublicSource.OBJECT_ACLS]: "Files with the ACL public-read",
 };
 
-function kindOf({ bucket, isUploadOnly, isFolder }: Link): string {
+function kindOf({ bucket, isUploadOnly, allowsUploads, isFolder }: Link): string {
   if (bucket !== undefined) return `Public S3 bucket “${bucket.name}”`;
   if (isUploadOnly) return "Upload-only folder";
+  if (allowsUploads) return "Folder with uploads";
   return isFolder ? "Folder" : "File";
 }
 

@@ -2,6 +2,7 @@
 
 import { Ellipsis } from "lucide-react";
 import type { ReactNode } from "react";
+import { isLinkPage } from "../../../lib/base-path.ts";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { useIsCut } from "../clipboard.ts";
@@ -33,7 +34,7 @@ export function useItemState(item: GridItem) {
   const id = item.atMs === undefined ? item.id : undefined;
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
   const isCut = useIsCut(id);
-  const mayMove = useMay("change", id);
+  const mayMove = useMay("change", id) && !isLinkPage;
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
   const isOutsideTrash = entry !== undefined && !isTrashed(entry);
   const drop = useDropTarget(isOutsideTrash && entry.kind === "folder" ? id : undefined);

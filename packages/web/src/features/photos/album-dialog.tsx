@@ -1,0 +1,112 @@
+import { ignoringKinds } from "@holdfast/base";
+import { AccessConsent, EntryKind } from "@holdfast/proto/model/v1/model";
+import { useNavigate } from "@tanstack/react-router";
+import { useRef, useState, type ReactNode } from "react";
+import { explainFailure, failureText, needsConsent } from "../../lib/failure.ts";
+import { submitHandler } from "../../lib/form-text.ts";
+import { t } from "../../lib/i18n.ts";
+import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
+import { drive } from "../../lib/rpc.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
+import { FormButtons, Modal } from "../../ui/modal.tsx";
+import { closeDialog } from "../../ui/overlay-store.ts";
+import { showToast } from "../../ui/toast-store.ts";
+import { askConsent } from "../files/ask-consent.ts";
+import { copyToFolder } from "../files/copy-to-folder.ts";
+import styles from "../files/dialogs/drive-overlays.module.css";
+import { nameProblem, normalizeName } from "../files/model/entry-name.ts";
+
+const albumsPath = "/Albums";
+const listedAlbumsMax = 1000;
+
+async function listAlbumNames(): Promise<readonly string[]> {
+  const folderId = (await drive.getEntry({ path: albumsPath }).catch(ignoringKinds("notFound")))?.entry?.entryId;
+  if (folderId === undefined) return [];
+  const { entries } = await drive.listFolder({ folderId, limit: listedAlbumsMax });
+  return entries.filter(({ kind }) => kind === EntryKind.FOLDER).map(({ name }) => name);
+}
+
+/** Returns a function that copies photos into the album with a name, and reports the result in a toast. */
+function useAddToAlbum(ids: readonly number[]) {
+  const navigate = useNavigate();
+  return async (name: string, consent: AccessConsent) => {
+    const { folder, copiedCount } = await copyToFolder(ids, {
+      parentPath: albumsPath,
+      name,
+      keepExisting: true,
+      consent,
+    });
+    void queryClient.invalidateQueries({ queryKey: ["albums"] });
+    const search: object = { view: "photos" };
+    const onSelect = () => void navigate({ to: "/f/$folderId", params: { folderId: String(folder.id) }, search });
+    const text =
+      copiedCount === 0
+        ? t("The album “{name}” already contains these files", { name })
+        : t("Added {count, plural, one {# file} other {# files}} to the album “{name}”", { count: copiedCount, name });
+    showToast(text, { action: { label: t("Open"), onSelect } });
+  };
+}
+
+/** Adds copies of photos to an existing or a new album, which is an ordinary folder. */
+export function AlbumDialog({ ids }: { readonly ids: readonly number[] }): ReactNode {
+  const { data: albums = [], error } = useQuery({ queryKey: ["albums", "names"], queryFn: listAlbumNames });
+  const [typed, setTyped] = useState("");
+  const [problem, setProblem] = useState<string>();
+  const input = useRef<HTMLInputElement>(null);
+  const add = useAddToAlbum(ids);
+  const { mutate, isPending } = useMutation({
+    mutationFn: (name: string) => add(name, AccessConsent.NONE),
+    onSuccess: closeDialog,
+    onError: (thrown, name) => {
+      if (needsConsent(thrown)) askConsent([thrown], (consent) => add(name, consent).catch(showFailure));
+      else setProblem(failureText(explainFailure(thrown)));
+    },
+  });
+  const name = normalizeName(typed);
+  const submit = submitHandler(() => {
+    setProblem(nameProblem(name));
+    if (nameProblem(name) === undefined) mutate(name);
+  });
+  const verb = albums.includes(name) ? t("Add to album") : t("Create album");
+  return (
+    <Modal
+      title={t("Add to album")}
+      text={t(
+        "An album is a folder in “Albums” in My files, with copies of your photos. The copies use no additional disk space, but they count towards your storage quota.",
+      )}
+      onClose={closeDialog}
+      initialFocus={input}
+      footer={<FormButtons formId="album-form" verb={verb} isDisabled={isPending} onCancel={closeDialog} />}
+    >
+      <form id="album-form" onSubmit={submit}>
+        <input
+          ref={input}
+          className={styles.input}
+          aria-label={t("Album name")}
+          placeholder={t("Album name")}
+          aria-invalid={problem !== undefined}
+          value={typed}
+          onChange={({ target }) => setTyped(target.value)}
+        />
+        <p role="alert" className={styles.problem}>
+          {problem ?? problemOf(error)}
+        </p>
+        {albums.length > 0 && (
+          <div role="group" aria-label={t("Your albums")} className={`${styles.folders} ${styles.albums}`}>
+            {albums.map((album) => (
+              <button
+                key={album}
+                type="button"
+                className={styles.hit}
+                aria-pressed={album === name}
+                onClick={() => setTyped(album)}
+              >
+                {album}
+              </button>
+            ))}
+          </div>
+        )}
+      </form>
+    </Modal>
+  );
+}
