@@ -62,7 +62,6 @@ const open = {
 
 const share = {
   shortcut: "Ctrl+S",
-  isForOneHalf: true,
   startsGroup: true,
   run: (ids) => openDialog(ids.length === 1 ? { kind: "share", entryId: ids[0] } : { kind: "shareSeveral", ids }),
 } satisfies Partial<EntryAction>;
@@ -134,6 +133,7 @@ export const entryActions: readonly EntryAction[] = [
   {
     ...share,
     label: t("Who has access"),
+    isForOneHalf: true,
     icon: Users,
     appliesTo: (single) => single !== undefined && !may("link", single.id),
   },

@@ -1,12 +1,10 @@
-import { ignoringKinds } from "@holdfast/base";
-import { AccessConsent, EntryKind } from "@holdfast/proto/model/v1/model";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { useNavigate } from "@tanstack/react-router";
 import { useRef, useState, type ReactNode } from "react";
 import { explainFailure, failureText, needsConsent } from "../../lib/failure.ts";
 import { submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
-import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
-import { drive } from "../../lib/rpc.ts";
+import { problemOf, queryClient, useMutation } from "../../lib/query.ts";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
@@ -15,16 +13,7 @@ import { askConsent } from "../files/ask-consent.ts";
 import { copyToFolder } from "../files/copy-to-folder.ts";
 import styles from "../files/dialogs/drive-overlays.module.css";
 import { nameProblem, normalizeName } from "../files/model/entry-name.ts";
-
-const albumsPath = "/Albums";
-const listedAlbumsMax = 1000;
-
-async function listAlbumNames(): Promise<readonly string[]> {
-  const folderId = (await drive.getEntry({ path: albumsPath }).catch(ignoringKinds("notFound")))?.entry?.entryId;
-  if (folderId === undefined) return [];
-  const { entries } = await drive.listFolder({ folderId, limit: listedAlbumsMax });
-  return entries.filter(({ kind }) => kind === EntryKind.FOLDER).map(({ name }) => name);
-}
+import { albumsPath, useAlbums } from "./list-albums.ts";
 
 /** Returns a function that copies photos into the album with a name, and reports the result in a toast. */
 function useAddToAlbum(ids: readonly number[]) {
@@ -37,8 +26,8 @@ function useAddToAlbum(ids: readonly number[]) {
       consent,
     });
     void queryClient.invalidateQueries({ queryKey: ["albums"] });
-    const search: object = { view: "photos" };
-    const onSelect = () => void navigate({ to: "/f/$folderId", params: { folderId: String(folder.id) }, search });
+    const search: object = { album: folder.id };
+    const onSelect = () => void navigate({ to: "/photos", search });
     const text =
       copiedCount === 0
         ? t("The album “{name}” already contains these files", { name })
@@ -49,7 +38,8 @@ function useAddToAlbum(ids: readonly number[]) {
 
 /** Adds copies of photos to an existing or a new album, which is an ordinary folder. */
 export function AlbumDialog({ ids }: { readonly ids: readonly number[] }): ReactNode {
-  const { data: albums = [], error } = useQuery({ queryKey: ["albums", "names"], queryFn: listAlbumNames });
+  const { data, error } = useAlbums();
+  const albums = data?.map((album) => album.name) ?? [];
   const [typed, setTyped] = useState("");
   const [problem, setProblem] = useState<string>();
   const input = useRef<HTMLInputElement>(null);

@@ -1,5 +1,3 @@
-/** An album is a folder in `/Albums`. */
-import { ignoringKinds } from "@holdfast/base";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
 import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, FolderOpen, Images } from "lucide-react";
@@ -8,7 +6,6 @@ import { thumbnailUrl } from "../../lib/addresses.ts";
 import { explainFailure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
-import { drive } from "../../lib/rpc.ts";
 import { pageTitle } from "../../ui/brand.tsx";
 import { IconButton } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
@@ -21,29 +18,15 @@ import { entryFromWire, type DriveEntry } from "../files/model/entry.ts";
 import { useEntry } from "../files/preview/use-entry.ts";
 import { ShareButton } from "../sharing/access-summary.tsx";
 import styles from "./albums.module.css";
+import { useAlbums } from "./list-albums.ts";
 import { photoClient } from "./photo-client.ts";
 import { Timeline } from "./timeline.tsx";
 
 const reloadEveryMs = 1500;
 
-async function listAlbums(signal: AbortSignal): Promise<readonly DriveEntry[]> {
-  const found = await drive.getEntry({ path: "/Albums" }, { signal }).catch(ignoringKinds("notFound"));
-  const parent = found?.entry && entryFromWire(found.entry);
-  if (parent?.kind !== "folder") return [];
-  const albums: DriveEntry[] = [];
-  for (let cursor: Uint8Array = new Uint8Array(); ;) {
-    const page = await drive.listFolder({ folderId: BigInt(parent.id), cursor }, { signal });
-    const folders = page.entries.map(entryFromWire).filter(({ kind }) => kind === "folder");
-    albums.push(...folders);
-    ({ cursor } = page);
-    // A listing begins with the folders.
-    if (cursor.length === 0 || folders.length < page.entries.length) return albums;
-  }
-}
-
 /** Shows the user's albums by name. */
 export function Albums(): ReactNode {
-  const query = useQuery({ queryKey: ["albums"], queryFn: ({ signal }) => listAlbums(signal) });
+  const query = useAlbums();
   const changeCount = useDrive((state) => state.changeCount);
   useRefetchOnChange(query, useThrottled(changeCount, reloadEveryMs));
   const { data: albums, error, refetch } = query;
