@@ -11,7 +11,6 @@ import { runBulkAction } from "./bulk-action.ts";
 import { entriesOf, folderPages, noteChange, setFolderPages, useDrive } from "./drive-store.ts";
 import { entryFromWire, noParentId, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
-import type { Subject } from "./model/item-text.ts";
 import { subjectOf, type Subject } from "./model/item-text.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
