@@ -85,20 +85,20 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
 
     const entryId = BigInt(await put("plan.md", "theirs\n"));
     await type("mine\n");
-    await told("someone else has saved");
+    await told("saved in another tab or app");
     expect(await axeFindings(page)).toEqual([]);
     await stored("plan.md").toBe("theirs\n");
     await press("Compare");
-    await page.locator("del", { hasText: "theirs" }).waitFor();
-    await page.getByRole("dialog", { name: "Compare versions" }).getByRole("button", { name: "Overwrite" }).click();
-    await stored("plan.md").toBe("mine\n");
+    await press("Keep both");
+    await press("Merge and save");
+    await stored("plan.md").toBe("theirs\nmine\n");
     await saved();
 
     // Someone else saves after the editor has checked the version, but before its upload arrives.
     const puts = /\/api\/v1\/files\?/;
     await page.route(puts, (route) => put("plan.md", "faster\n").then(() => route.continue()), { times: 1 });
     await type("slower\n");
-    await told("someone else has saved");
+    await told("saved in another tab or app");
     await stored("plan.md").toBe("faster\n");
 
     await page.route(puts, (route) => route.fetch().then(() => route.abort()), { times: 1 });

@@ -6,7 +6,9 @@ import { t } from "../../../lib/i18n.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { sha256Of } from "../../../lib/sha256.ts";
+import { useChrome } from "../../../ui/chrome-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
+import { authorName } from "../list/authors.tsx";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
 import { readBytes } from "../preview/read-bytes.ts";
 import { ownRootId, putFile, type StoredFile } from "./put-file.ts";
@@ -98,6 +100,11 @@ export async function saveCopy(file: EditedFile, body: Blob): Promise<SaveOutcom
   const { name, parentId } = stored;
   showToast(parentId === file.parentId ? t("Saved as {name}", { name }) : t("Saved as {name} in My files", { name }));
   return saved(file, stored);
+}
+
+/** Names the person who saved a version. Returns undefined if it was the user, or if the file is not shared. */
+export function otherAuthorOf({ changedBy }: DriveEntry): string | undefined {
+  return changedBy === undefined || changedBy.email === useChrome.getState().email ? undefined : authorName(changedBy);
 }
 
 function saved({ editSession }: EditedFile, stored: StoredFile): SaveOutcome {

@@ -11,7 +11,7 @@ import { closeDialog } from "../../../ui/overlay-store.ts";
 import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import { focusTarget } from "../grid/use-list-focus.ts";
 import frameStyles from "../preview/preview.module.css";
-import type { SaveProblem } from "./edited-file.ts";
+import { otherAuthorOf, type SaveProblem } from "./edited-file.ts";
 import styles from "./editor.module.css";
 
 interface EditorWindowProps {
@@ -97,10 +97,17 @@ export function ProblemBanner({ text, children }: { readonly text: string; reado
 /** Explains why the user's changes were not saved. */
 export function explainSaveProblem(problem: SaveProblem): string {
   switch (problem.kind) {
-    case "conflict":
-      return t(
-        "Your changes were not saved, because someone else has saved this file since you opened it. If you overwrite it, their version stays in the version history.",
-      );
+    case "conflict": {
+      const name = otherAuthorOf(problem.theirs);
+      return name === undefined
+        ? t(
+            "Your changes were not saved, because this file was saved in another tab or app since you opened it. If you overwrite it, that version stays in the version history.",
+          )
+        : t(
+            "Your changes were not saved, because {name} has saved this file since you opened it. If you overwrite it, their version stays in the version history.",
+            { name },
+          );
+    }
     case "gone":
       return t(
         "Your changes were not saved, because the file was deleted or you no longer have access to it. You can save your text as a copy or download it.",

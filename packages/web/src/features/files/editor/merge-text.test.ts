@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { mergeText } from "./merge-text.ts";
+import { findConflicts, mergeText } from "./merge-text.ts";
 
 test.each([
   ["different lines", "A\n\t b \nc", "a\n\t b \nC\n", "A\n\t b \nC\n"],
@@ -34,4 +34,22 @@ test("a last line without a line end is not joined with an added line", () => {
 test("texts with very many equal lines are not merged", () => {
   const base = "0\n1\n".repeat(2000);
   expect(mergeText(base, `mine\n${base}`, `${base}theirs`)).toBeUndefined();
+});
+
+test.each([
+  ["lines added at the end", "a\n", "a\nmine\n", "a\ntheirs\n", "a\ntheirs\nmine\n"],
+  ["lines added after a line without a line end", "a", "a\nmine", "a\ntheirs", "a\ntheirs\nmine"],
+  ["lines added to an empty file", "", "mine", "theirs", "theirs\nmine"],
+  ["changes to the same line", "a\nb\n", "mine\nb\n", "theirs\nb\n", "theirs\nmine\nb\n"],
+  ["changes to neighbouring lines", "a\nb\n", "A\nb\n", "a\nB\n", "A\nB\n"],
+  ["a deletion and a change", "a\nb\n", "b\n", "A\nb\n", "A\nb\n"],
+])("keeping both of two %s", (_, base, mine, theirs, expected) => {
+  expect(mergeText(base, mine, theirs, ["both"])?.text).toBe(expected);
+});
+
+test("each conflict needs its own resolution", () => {
+  const texts = ["a\n-\nb\n", "a1\n-\nb1\n", "a2\n-\nb2\n"] as const;
+  expect(findConflicts(...texts).map(({ theirs }) => theirs)).toEqual([["a2\n"], ["b2\n"]]);
+  expect(mergeText(...texts, ["mine"])).toBeUndefined();
+  expect(mergeText(...texts, ["mine", "theirs"])?.text).toBe("a1\n-\nb2\n");
 });

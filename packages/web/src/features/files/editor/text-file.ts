@@ -34,14 +34,18 @@ export async function openDraft(entryId: number, encoding: Encoding): Promise<Dr
   return { ...file, ...parsed };
 }
 
+/** The two versions with which a draft is merged, and the format of the newer one. */
+export interface MergeInputs {
+  readonly baseText: string;
+  readonly theirText: string;
+  readonly format: TextFormat;
+}
+
 /**
  * Reads the version on which a draft is based, and the version that somebody else has saved since. Returns undefined if
  * one of them cannot be read in the draft's encoding. Errors: unavailable.
  */
-export async function readMergeInputs(
-  draft: Draft,
-  theirEntry: DriveEntry,
-): Promise<{ baseText: string; theirText: string; format: TextFormat } | undefined> {
+export async function readMergeInputs(draft: Draft, theirEntry: DriveEntry): Promise<MergeInputs | undefined> {
   if (theirEntry.sizeBytes > editedBytesMax) return undefined;
   const read = async (versionId: number) => {
     const answer = await fetchFromGateway(versionUrl({ ...theirEntry, versionId }), {});

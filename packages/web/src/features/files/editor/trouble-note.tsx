@@ -55,7 +55,12 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
       <Button onClick={() => download(draft)}>{t("Download your work")}</Button>
       {isComparing && trouble.kind === "conflict" && (
         <Suspense>
-          <Comparison draft={draft} theirs={trouble.theirs} onClose={() => setComparing(false)}>
+          <Comparison
+            draft={draft}
+            unmerged={trouble}
+            onResolve={(resolutions) => choose({ resolutions })()}
+            onClose={() => setComparing(false)}
+          >
             {copy}
             {overwrite}
           </Comparison>

@@ -5,15 +5,22 @@ import { closeDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { keepDraft, type Draft } from "./draft.ts";
-import { saveCopy, saveVersion, type SaveChoice, type SaveProblem } from "./edited-file.ts";
-import { mergeText, type TextEdit } from "./merge-text.ts";
-import { readMergeInputs } from "./text-file.ts";
+import { otherAuthorOf, saveCopy, saveVersion, type SaveChoice, type SaveProblem } from "./edited-file.ts";
+import { mergeText, type Resolution, type TextEdit } from "./merge-text.ts";
+import { readMergeInputs, type MergeInputs } from "./text-file.ts";
 import { formatText } from "./text-format.ts";
 
 /** Matches the editor's text field, which is either a `<textarea>` or a CodeMirror view. */
 export const textFieldSelector = "textarea, .cm-content";
 
-type Trouble = SaveProblem | { readonly kind: "encoding" };
+/** A conflict with a version that has not been merged. It has no `inputs` if that version cannot be merged at all. */
+export interface Unmerged {
+  readonly kind: "conflict";
+  readonly theirs: DriveEntry;
+  readonly inputs: MergeInputs | undefined;
+}
+
+type Trouble = Exclude<SaveProblem, { readonly kind: "conflict" }> | Unmerged | { readonly kind: "encoding" };
 
 /** Changes the text in the editor's field, and keeps the caret in its place. */
 export type ApplyEdits = (edits: readonly TextEdit[]) => void;
@@ -22,6 +29,8 @@ interface SaveOptions extends SaveChoice {
   /** Whether to convert the file to UTF-8. */
   readonly isUtf8?: boolean;
   readonly closes?: boolean;
+  /** How to resolve each conflict that has prevented the last save. */
+  readonly resolutions?: readonly Resolution[];
 }
 
 /** The state and the commands of the editor. */
@@ -62,14 +71,13 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
   };
   const adopt = (next: Draft) => setDraft({ ...next, text: typed.current });
   /** Adds somebody else's changes to the text, including what the user has typed during the save. */
-  const merge = async (mine: Draft, theirs: DriveEntry): Promise<Draft | undefined> => {
-    const inputs = await readMergeInputs(mine, theirs);
-    const merged = inputs && mergeText(inputs.baseText, typed.current, inputs.theirText);
+  const merge = (mine: Draft, { theirs, inputs }: Unmerged, resolutions?: readonly Resolution[]): Draft | undefined => {
+    const merged = inputs && mergeText(inputs.baseText, typed.current, inputs.theirText, resolutions);
     if (inputs === undefined || merged === undefined || field.current === null) return undefined;
     field.current(merged.edits);
     typed.current = merged.text;
     setSavedText(inputs.theirText);
-    showToast(t("Someone else also changed this file. Their changes were merged with yours."));
+    if (resolutions === undefined) showToast(describeMerge(theirs));
     return { ...mine, text: merged.text, format: inputs.format, versionId: theirs.versionId, sentSha256: undefined };
   };
   const store = async (wanted: Draft, { isCopy = false, closes = false }: SaveOptions): Promise<void> => {
@@ -81,8 +89,11 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
     const outcome = await (isCopy
       ? saveCopy(wanted, body)
       : saveVersion(wanted, body, (file) => adopt({ ...wanted, ...file })));
-    const merged = outcome.kind === "conflict" ? await merge(wanted, outcome.theirs) : undefined;
-    if (merged !== undefined) return store(merged, { closes });
+    if (outcome.kind === "conflict") {
+      const unmerged = { ...outcome, inputs: await readMergeInputs(wanted, outcome.theirs) };
+      const merged = merge(wanted, unmerged);
+      return merged === undefined ? setTrouble(unmerged) : store(merged, { closes });
+    }
     if (outcome.kind !== "saved") return setTrouble(outcome);
     if (closes && typed.current === text) return discard();
     adopt({ ...outcome.file, text, format: { ...format, hasMixedLineEnds: false } });
@@ -93,9 +104,18 @@ export function useEditing(account: string, opened: Draft, isResumed: boolean): 
     setSaving(true);
     setTrouble(undefined);
     const format = options.isUtf8 === true ? { ...draft.format, encoding: "utf-8" as const } : draft.format;
-    void store({ ...draft, format, versionId: options.overVersionId ?? draft.versionId }, options)
+    const resolved =
+      options.resolutions && trouble?.kind === "conflict" ? merge(draft, trouble, options.resolutions) : undefined;
+    void store(resolved ?? { ...draft, format, versionId: options.overVersionId ?? draft.versionId }, options)
       .catch((thrown: unknown) => setTrouble({ kind: "failure", failure: explainFailure(thrown) }))
       .finally(() => setSaving(false));
   };
   return { draft, isChanged, isSaving, trouble, field, setText, save, discard };
+}
+
+function describeMerge(theirs: DriveEntry): string {
+  const name = otherAuthorOf(theirs);
+  return name === undefined
+    ? t("This file was also changed in another tab or app. Those changes were merged with yours.")
+    : t("{name} also changed this file. Their changes were merged with yours.", { name });
 }

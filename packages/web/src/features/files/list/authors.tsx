@@ -17,7 +17,8 @@ import { idsOf, withAllStale } from "../model/folder-pages.ts";
 import styles from "./authors.module.css";
 import chips from "./filter-chips.module.css";
 
-function authorName(author: Author): string {
+/** Names the person who stored a version. */
+export function authorName(author: Author): string {
   if (author.isVisitor) return t("Link visitor");
   if (author.email === useChrome.getState().email) return t("You");
   return nameOf(author.userId === 0n ? undefined : author);
