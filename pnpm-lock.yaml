@@ -1191,6 +1191,9 @@ importers:
       hls.js:
         specifier: 'catalog:'
         version: 1.7.5
+      htmlparser2:
+        specifier: 'catalog:'
+        version: 12.0.0
       idb-keyval:
         specifier: 'catalog:'
         version: 6.3.0

@@ -9,7 +9,15 @@ import { Requester } from "../../packages/gateway/src/fs/requester.ts";
 import { quadrants } from "../../packages/previews/src/testing/quadrants.ts";
 import { mustSkipBrowser } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
-import { focusedPages, typeAndSave, untilStatus, wordDocument, wordText } from "./src/word-documents.ts";
+import {
+  focusedPages,
+  lossesOf,
+  typeAndSave,
+  untilStatus,
+  variedDocuments,
+  wordDocument,
+  wordText,
+} from "./src/word-documents.ts";
 
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const told = (page: Page, words: string) => page.getByRole("alert").getByText(words).waitFor();
@@ -92,11 +100,16 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     await leave();
   });
 
-  test("a slow start shows progress, and typing continues after formatted text that was pasted", async () => {
-    await edge.put("Paste.docx", wordDocument(""));
+  test("a slow start shows progress, and pasting and replacing text keep the tracked changes and comments", async () => {
+    const deletion = '<w:p><w:del w:id="2" w:author="Ben"><w:r><w:delText>Old</w:delText></w:r></w:del></w:p>';
+    const [commented, parts] = variedDocuments["comment"] ?? [];
+    const original = wordDocument(deletion + commented, parts);
+    await edge.put("Paste.docx", original);
     const { page, leave } = await site.enter({ path: `/?preview=${(await entryAt("/Paste.docx")).entryId}` });
     const lock = Promise.withResolvers<void>();
     await page.route(/LockFile$/, (route) => lock.promise.then(() => route.continue()));
+    const note = page.getByText("This document has tracked changes and 1 comment.");
+    await note.waitFor();
     await press(page, "Edit");
     await page.getByRole("progressbar", { name: "Loading…" }).waitFor();
     lock.resolve();
@@ -110,6 +123,20 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     });
     await typeAndSave(page, "!");
     await stored("/Paste.docx").toMatch(/\(one\s*two\s*!\)/);
+
+    const frame = page.frameLocator("iframe");
+    await page.keyboard.press("Control+h");
+    await frame.getByPlaceholder("Search document").fill("two");
+    await frame.getByLabel("Replace with").fill("three");
+    await frame.getByRole("button", { name: "Replace all" }).click();
+    await untilStatus(page, "Saving…");
+    await page.keyboard.press("Control+s");
+    await stored("/Paste.docx").toContain("(onethree!)");
+    expect(lossesOf(original, must(await site.read("/Paste.docx"), "the file exists"), "(onethree!)")).toEqual([]);
+    await note.waitFor();
+    await press(page, "Show");
+    await page.getByRole("listitem").getByText("Ada").waitFor();
+    await page.frameLocator("iframe:not([inert])").getByText("Old").waitFor();
     await leave();
   });
 
@@ -159,7 +186,7 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     await requester().execute("breakLocks", { entryId });
     expect((await edge.put("Terms.docx", wordDocument(), { conflict: "replace" })).status).toBe(201);
     await typeAndSave(page, "A");
-    await told(page, "someone else has saved");
+    await told(page, `${seedAccount.email} has saved`);
     await edge.admin.changeUser({ userId, quotaBytes: 1n });
     await press(page, "Overwrite");
     await told(page, "There is not enough space");

@@ -30,7 +30,7 @@ export async function reviewWithClient(shown: ClusterPage, { width, input }: Way
 
   await invite(manager, email, input);
   await openComments(manager, input);
-  await commentsOf(manager).getByText("There are no comments on this file yet.").waitFor();
+  await commentsOf(manager).getByText("Nobody has commented on this file in Holdfast yet.").waitFor();
 
   await signInAsGuest(client, (pattern) => readOutbox(shown, email, pattern));
   await openComments(client, input);

@@ -15,7 +15,7 @@ import { useWatchedExtractions } from "../features/files/extract/watched-extract
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
 import { MenuHost } from "../ui/menu-host.tsx";
-import { openDialog, useOverlays, type OpenDialog } from "../ui/overlay-store.ts";
+import { closeDialog, openDialog, useOverlays, type OpenDialog } from "../ui/overlay-store.ts";
 import { usePasswordQuestion } from "../ui/password-question.ts";
 import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
@@ -114,7 +114,7 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
     case "officeEditor":
       return <OfficeEditor key={dialog.entryId} entryId={dialog.entryId} />;
     case "share":
-      return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />;
+      return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} onClose={closeDialog} />;
     case "shareSeveral":
       return <SelectionDialog ids={dialog.ids} />;
     case "album":

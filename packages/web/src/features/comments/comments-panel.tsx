@@ -7,6 +7,8 @@ import { IconButton } from "../../ui/button.tsx";
 import { isComposing } from "../../ui/hooks/use-window-event.ts";
 import { Switch } from "../../ui/switch.tsx";
 import type { DriveEntry } from "../files/model/entry.ts";
+import { DocumentComments } from "../files/preview/documents/hidden-content.tsx";
+import type { HiddenItem } from "../files/preview/documents/messages.ts";
 import { noThreadId } from "../files/use-preview-address.ts";
 import styles from "./comments-panel.module.css";
 import { useDraftSlots, type Slot } from "./drafts.ts";
@@ -59,6 +61,7 @@ function FileComments({ entry, address, onClose }: PanelProps & { readonly onClo
   const { threads, failure } = useThreads(entry);
   const [filter, setFilter] = useState<"open" | "resolved">("open");
   const draftSlots = useDraftSlots(entry.id);
+  const documentComments = useStage((state) => state.documentComments) ?? [];
   const all = threads ?? [];
   // A thread does not disappear while the user is reading it or writing in it, even if somebody resolves it.
   const listed = all.filter(
@@ -86,7 +89,10 @@ function FileComments({ entry, address, onClose }: PanelProps & { readonly onClo
           label={t("Filter comments")}
           value={filter}
           options={[
-            { value: "open", label: t("Open ({count, number})", { count: all.length - resolvedCount }) },
+            {
+              value: "open",
+              label: t("Open ({count, number})", { count: all.length - resolvedCount + documentComments.length }),
+            },
             { value: "resolved", label: t("Resolved ({count, number})", { count: resolvedCount }) },
           ]}
           onChange={changeFilter}
@@ -111,8 +117,8 @@ function FileComments({ entry, address, onClose }: PanelProps & { readonly onClo
             (slot) =>
               !usableSlots.has(slot) && <UnsentText key={slot} entryId={entry.id} slot={slot} canWrite={canWrite} />,
           )}
-        {threads !== undefined && listed.length === 0 && (
-          <p className={styles.empty}>{emptyText(filter, all.length)}</p>
+        {threads !== undefined && (
+          <BeforeThreads {...{ filter, documentComments }} threadCount={all.length} isEmpty={listed.length === 0} />
         )}
         {listed.map((thread) => (
           <ThreadCard
@@ -138,9 +144,24 @@ function FileComments({ entry, address, onClose }: PanelProps & { readonly onClo
   );
 }
 
+/** Lists the comments that are inside the file. If there is nothing at all to list, it says so. */
+function BeforeThreads(props: {
+  readonly filter: "open" | "resolved";
+  readonly documentComments: readonly HiddenItem[];
+  readonly threadCount: number;
+  readonly isEmpty: boolean;
+}): ReactNode {
+  const { filter, documentComments: comments, threadCount, isEmpty } = props;
+  if (filter === "open" && comments.length > 0) return <DocumentComments comments={comments} />;
+  return isEmpty && <p className={styles.empty}>{emptyText(filter, threadCount)}</p>;
+}
+
 function emptyText(filter: "open" | "resolved", threadCount: number): string {
   if (filter === "resolved") return t("No comments have been resolved yet.");
-  return threadCount === 0 ? t("There are no comments on this file yet.") : t("All comments have been resolved.");
+  // A PDF or an older Office file may still have comments of its own.
+  return threadCount === 0
+    ? t("Nobody has commented on this file in Holdfast yet.")
+    : t("All comments have been resolved.");
 }
 
 function slotsOf({ threadId, comments }: Thread): Slot[] {

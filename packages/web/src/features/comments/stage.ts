@@ -5,6 +5,7 @@
 import { createContext, use, useEffect, useEffectEvent, type RefObject } from "react";
 import { createStore, useStore, type StoreApi } from "zustand";
 import type { DriveEntry } from "../files/model/entry.ts";
+import type { HiddenItem } from "../files/preview/documents/messages.ts";
 import type { Pin, PointPin } from "./model/pins.ts";
 
 /** A thread's pin, as a viewer draws it. */
@@ -24,6 +25,8 @@ interface StageState {
   readonly place?: Exclude<Pin, PointPin> | undefined;
   /** The centre of the visible part of an image or a PDF, where a new pin starts. */
   readonly centre?: PointPin | undefined;
+  /** The comments that Word, Excel or PowerPoint has stored inside the file. */
+  readonly documentComments?: readonly HiddenItem[] | undefined;
   /** The element that plays a video or an audio file. */
   readonly player?: HTMLMediaElement | undefined;
   /** The place that the viewer should go to as soon as it is ready. */
@@ -47,12 +50,12 @@ export function useStage<Part>(select: (state: StageState) => Part): Part {
   return useStore(use(StageContext), select);
 }
 
-/** Reports a viewer's place or centre, which is undefined until the viewer is ready. */
-export function useReport<Key extends "place" | "centre">(key: Key, pin: StageState[Key]): void {
+/** Reports a viewer's place, centre or document comments, which are undefined until the viewer is ready. */
+export function useReport<Key extends "place" | "centre" | "documentComments">(key: Key, value: StageState[Key]): void {
   const stage = use(StageContext);
-  const report = useEffectEvent(() => stage.setState({ [key]: pin }));
-  const pinKey = JSON.stringify(pin);
-  useEffect(() => report(), [pinKey]);
+  const report = useEffectEvent(() => stage.setState({ [key]: value }));
+  const valueKey = JSON.stringify(value);
+  useEffect(() => report(), [valueKey]);
   useEffect(() => () => stage.setState({ [key]: undefined }), [stage, key]);
 }
 

@@ -11,7 +11,6 @@ import { drive } from "../../lib/rpc.ts";
 import { shares } from "../../lib/share-client.ts";
 import { IconButton } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
-import { closeDialog } from "../../ui/overlay-store.ts";
 import overlay from "../../ui/overlay.module.css";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { isGuest } from "../auth/session.ts";
@@ -30,23 +29,29 @@ import { Ownership } from "./team-folders.tsx";
 import { reloadAccess, useAccess, type EntryAccess } from "./use-access.ts";
 
 /** Shows who has access to a file or folder. The owner and managers can also change that access here. */
-export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
+export function ShareDialog({
+  entryId,
+  onClose,
+}: {
+  readonly entryId: number;
+  readonly onClose: () => void;
+}): ReactNode {
   const { entry, access, mayShare, mayLink, isLoading, problem } = useSharedEntry(entryId);
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
   const makePublic = useRef<() => void>(null);
   const { change, outcome, showOutcome, formerManager } = useShareChange(entryId);
   return (
-    <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
+    <Dialog.Root open onOpenChange={(isOpen) => !isOpen && onClose()}>
       <Dialog.Portal>
-        <Dialog.Backdrop className={overlay.backdrop ?? ""} />
+        <Dialog.Backdrop forceRender className={overlay.backdrop ?? ""} />
         <Dialog.Popup
           ref={popup}
           className={`${overlay.dialog} ${styles.dialog}`}
           // On a touch screen, the field is not focused, because the on-screen keyboard would cover the list.
           initialFocus={() => (matchMedia("(hover: none)").matches ? null : input.current) ?? popup.current}
         >
-          <Head entry={entry} mayShare={mayLink} />
+          <Head entry={entry} mayShare={mayLink} onClose={onClose} />
           <div className={styles.body} aria-busy={isLoading}>
             {mayLink && (
               <AddForm
@@ -142,7 +147,15 @@ function titleOf(entry: DriveEntry | undefined, mayShare: boolean): string {
   return mayShare ? t("Share “{name}”", { name: entry.name }) : t("Access to “{name}”", { name: entry.name });
 }
 
-function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; readonly mayShare: boolean }): ReactNode {
+function Head({
+  entry,
+  mayShare,
+  onClose,
+}: {
+  readonly entry: DriveEntry | undefined;
+  readonly mayShare: boolean;
+  readonly onClose: () => void;
+}): ReactNode {
   const fileCount = entry?.below?.fileCount ?? 0;
   return (
     <div className={styles.head}>
@@ -155,7 +168,7 @@ function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; rea
         </small>
       </div>
       <HelpLink page="how-to/share-files">{t("Help")}</HelpLink>
-      <IconButton label={t("Close")} onClick={closeDialog}>
+      <IconButton label={t("Close")} onClick={onClose}>
         <X size={18} />
       </IconButton>
     </div>

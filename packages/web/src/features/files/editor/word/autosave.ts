@@ -70,6 +70,16 @@ export class Autosave {
     if (this.#isSaveRequested && !isContentStale) this.save();
   }
 
+  /** Calls `use` as soon as the content includes all of the user's changes. */
+  withLatestContent(use: (content: Blob) => void): void {
+    const { content, isContentStale } = this.store.getState();
+    if (!isContentStale) return use(content);
+    const stop = this.store.subscribe(() => {
+      stop();
+      this.withLatestContent(use);
+    });
+  }
+
   /** Saves any changes as soon as the running save has finished. */
   save(choice: SaveChoice = {}): void {
     this.#isSaveRequested = this.store.getState().isContentStale;

@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type ReactNode } from "react";
+import { useEffect, useImperativeHandle, useRef, useState, type ReactNode, type Ref } from "react";
 import { useStore } from "zustand";
 import { explainFailure, failureText } from "../../../../lib/failure.ts";
 import { t } from "../../../../lib/i18n.ts";
@@ -9,7 +9,8 @@ import { closeDialog } from "../../../../ui/overlay-store.ts";
 import { saveFile } from "../../../../ui/saving/save-file.ts";
 import { LinkQuestion, Opening } from "../../preview/documents/document-controls.tsx";
 import { frameUrl } from "../../preview/documents/frame-connection.ts";
-import type { EditWarning } from "../../preview/documents/messages.ts";
+import { HiddenContentNote, WithHiddenContent } from "../../preview/documents/hidden-content.tsx";
+import type { EditWarning, Problem } from "../../preview/documents/messages.ts";
 import { useFrame } from "../../preview/documents/use-frame.ts";
 import { openFile, type SaveChoice, type SaveProblem } from "../edited-file.ts";
 import { EditorWindow, explainSaveProblem, NotOpened, ProblemBanner } from "../editor-window.tsx";
@@ -17,6 +18,8 @@ import styles from "../editor.module.css";
 import { Autosave, isSaved } from "./autosave.ts";
 import { fetchBlankDocument } from "./blank-document.ts";
 import { lockForEditing, useEditingLock } from "./editing-lock.ts";
+import { FileActions } from "./file-actions.tsx";
+import { useRenderedCopies } from "./rendered-copy.tsx";
 import { findWordDraft } from "./word-draft.ts";
 
 /** Every save uploads the whole document, so larger documents are better edited in a desktop app. */
@@ -27,6 +30,14 @@ const warningTexts: Readonly<Record<EditWarning, string>> = {
   signed: t("This document is digitally signed. Editing it makes the signature invalid."),
   protected: t("The author has restricted editing, so you may be unable to change some or all of this document."),
   altered: t("Saving this document here also changes parts that you do not edit, such as placeholders or fields."),
+};
+
+const refusalTexts: Readonly<Record<Problem, string>> = {
+  locked: t("This document is protected with a password, or is in an older Word format. Edit it in another app."),
+  damaged: t("This file is incomplete or damaged, or is not a Word document."),
+  tooLarge: t("This document is too large or too complex for the editor. Download it and edit it in another app."),
+  tookTooLong: t("This document took too long to open. Download it and edit it in another app."),
+  unknown: t("This document contains something that the editor cannot read. Download it and edit it in another app."),
 };
 
 /** A full-window editor for a Word document (ADR 144). If the file has an unsaved draft, the editor opens that draft. */
@@ -44,14 +55,19 @@ export function WordEditor({ account, entryId }: { readonly account: string; rea
     },
     staleTime: Infinity,
   });
-  return autosave === undefined ? <NotOpened reason={failureOf(error)?.title} /> : <OpenEditor autosave={autosave} />;
+  const [refusal, setRefusal] = useState<string>();
+  if (autosave === undefined || refusal !== undefined) return <NotOpened reason={refusal ?? failureOf(error)?.title} />;
+  return <OpenEditor autosave={autosave} onRefused={setRefusal} />;
 }
 
-function OpenEditor({ autosave }: { readonly autosave: Autosave }): ReactNode {
+function OpenEditor(props: { readonly autosave: Autosave; readonly onRefused: (reason: string) => void }): ReactNode {
+  const { autosave } = props;
   const state = useStore(autosave.store);
   const { file, content, problem } = state;
   const [editorProblem, setEditorProblem] = useState<string>();
   const [isLeaving, setLeaving] = useState(false);
+  const [isOpen, setOpen] = useState(false);
+  const frame = useRef<{ print: () => void }>(null);
   useEffect(() => autosave.start(), [autosave]);
   useEditingLock(file, autosave);
   const canClose = isLeaving && isSaved(state);
@@ -65,7 +81,8 @@ function OpenEditor({ autosave }: { readonly autosave: Autosave }): ReactNode {
     closeDialog();
   };
   const problemText = problem === undefined ? editorProblem : explainSaveProblem(problem);
-  const unsavedStatus = problemText === undefined ? t("Saving…") : t("Not saved");
+  // Unsaved work stays on the screen, so that it can still be saved or downloaded.
+  const onFailed = isSaved(state) ? props.onRefused : setEditorProblem;
   const isResumed = !autosave.store.getInitialState().isStored;
   const download = (
     <Button onClick={() => saveFile(file.name, content)}>
@@ -75,7 +92,8 @@ function OpenEditor({ autosave }: { readonly autosave: Autosave }): ReactNode {
   return (
     <EditorWindow
       name={file.name}
-      status={isSaved(state) ? t("Saved") : unsavedStatus}
+      status={statusOf({ isOpen, isSaved: isSaved(state), hasProblem: problemText !== undefined })}
+      buttons={isOpen && <FileActions autosave={autosave} onPrint={() => frame.current?.print()} />}
       fieldSelector="iframe"
       onSave={() => autosave.save()}
       onLeave={leave}
@@ -88,7 +106,12 @@ function OpenEditor({ autosave }: { readonly autosave: Autosave }): ReactNode {
           {download}
         </ProblemBanner>
       )}
-      <DocumentFrame autosave={autosave} onProblem={setEditorProblem} />
+      <DocumentFrame
+        ref={frame}
+        {...{ autosave, onFailed }}
+        onOpen={() => setOpen(true)}
+        onProblem={setEditorProblem}
+      />
       {isLeaving && !canClose && (
         <Modal
           title={problemText === undefined ? t("Saving…") : t("Close without saving?")}
@@ -105,6 +128,11 @@ function OpenEditor({ autosave }: { readonly autosave: Autosave }): ReactNode {
       )}
     </EditorWindow>
   );
+}
+
+function statusOf(state: Readonly<Record<"isOpen" | "isSaved" | "hasProblem", boolean>>): string {
+  if (state.isSaved) return state.isOpen ? t("Saved") : "";
+  return state.hasProblem ? t("Not saved") : t("Saving…");
 }
 
 function SaveButtons({ problem, autosave }: { readonly problem: SaveProblem; readonly autosave: Autosave }): ReactNode {
@@ -125,25 +153,34 @@ function SaveButtons({ problem, autosave }: { readonly problem: SaveProblem; rea
 }
 
 interface DocumentFrameProps {
+  readonly ref: Ref<{ print: () => void }>;
   readonly autosave: Autosave;
-  /** Reports why the editor cannot open the document or return its content, and undefined once it can again. */
+  readonly onOpen: () => void;
+  /** Reports why the editor cannot open the document. */
+  readonly onFailed: (reason: string) => void;
+  /** Reports why the editor cannot return the document's content, and undefined once it can again. */
   readonly onProblem: (text: string | undefined) => void;
 }
 
-function DocumentFrame({ autosave, onProblem }: DocumentFrameProps): ReactNode {
+function DocumentFrame({ ref, autosave, onOpen, onFailed, onProblem }: DocumentFrameProps): ReactNode {
   const frame = useRef<HTMLIFrameElement>(null);
   const { file, content, isStored } = autosave.store.getInitialState();
   const [warnings, setWarnings] = useState<readonly EditWarning[]>();
   const [hasFailed, setFailed] = useState(false);
   const [link, setLink] = useState<string>();
-  const isEditable = warnings?.length === 0;
+  const { hidden, setHidden, isRevealed, reveal, print, copies, isCovered } = useRenderedCopies(autosave);
+  useImperativeHandle(ref, () => ({ print }));
+  const isEditable = warnings?.length === 0 && !isCovered;
   const fail = (text: string) => {
     setFailed(true);
-    onProblem(text);
+    onFailed(text);
   };
   useFrame(frame, { format: "docx-editor", source: content }, (event) => {
     switch (event.kind) {
+      case "hiddenContent":
+        return setHidden(event);
       case "editable":
+        onOpen();
         // The user has already seen the warnings about a draft.
         return setWarnings(isStored ? event.warnings : []);
       case "changed":
@@ -158,13 +195,14 @@ function DocumentFrame({ autosave, onProblem }: DocumentFrameProps): ReactNode {
       case "save":
         return autosave.save();
       case "key":
+        if (event.key === "Print") return print();
         return event.key === "F6"
           ? document.querySelector<HTMLElement>("[role=dialog] header button")?.focus()
           : undefined;
       case "link":
         return setLink((shown) => shown ?? event.url);
       case "failed":
-        return fail(t("The editor cannot open this document. Download it and edit it in another app."));
+        return fail(refusalTexts[event.problem]);
       case "error":
         return fail(failureText(explainFailure(event.thrown)));
       default:
@@ -175,9 +213,16 @@ function DocumentFrame({ autosave, onProblem }: DocumentFrameProps): ReactNode {
   if (hasFailed) return null;
   return (
     <div className={styles.document} aria-busy={warnings === undefined}>
-      <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={file.name} inert={!isEditable} />
+      <HiddenContentNote content={hidden} isShown={isRevealed} onChange={reveal} />
+      {isCovered && <p className={styles.paused}>{t("Hide the tracked changes to continue editing.")}</p>}
+      <WithHiddenContent content={isRevealed ? hidden : undefined}>
+        <div className={styles.pages}>
+          <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={file.name} inert={!isEditable} />
+          {copies}
+        </div>
+      </WithHiddenContent>
       {warnings === undefined && <Opening entry={{ kind: "file", name: file.name }} />}
-      {warnings !== undefined && !isEditable && (
+      {warnings !== undefined && warnings.length > 0 && (
         <Warnings warnings={warnings} frame={frame.current} onAccept={() => setWarnings([])} />
       )}
       {link !== undefined && <LinkQuestion url={link} onClose={() => setLink(undefined)} />}

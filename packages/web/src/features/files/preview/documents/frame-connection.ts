@@ -7,7 +7,14 @@ import frameFolder from "virtual:frame-folder";
 import { locale, t } from "../../../../lib/i18n.ts";
 import { every } from "../../../../lib/time.ts";
 import { fetchFromGateway } from "./fetch-from-gateway.ts";
-import { isFrameMessage, type Format, type FrameMessage, type PageMessage, type Start } from "./messages.ts";
+import {
+  isFrameMessage,
+  type EditorLabels,
+  type Format,
+  type FrameMessage,
+  type PageMessage,
+  type Start,
+} from "./messages.ts";
 
 const folderUrl = new URL(frameFolder, import.meta.url).href;
 export const frameUrl = `${folderUrl}frame.html`;
@@ -21,6 +28,17 @@ const wholePdfBytesMax = 4_000_000;
  * neither is the time in a hidden tab, where browsers draw nothing.
  */
 const drawTimeoutMs = 45_000;
+
+const labels: EditorLabels = {
+  edit: t("Edit"),
+  print: t("Print"),
+  findAndReplace: t("Find and replace"),
+  replaceWith: t("Replace with"),
+  replace: t("Replace"),
+  replaceAll: t("Replace all"),
+  notReplaced: t("Some matches were not replaced, because they are protected, deleted or part of a field."),
+  paste: t("To paste, hold Shift and right-click"),
+};
 
 /** The document to show: either a URL that supports range requests, or a file that is already in memory. */
 export type DocumentSource = { readonly url: string; readonly sizeBytes: number } | Blob;
@@ -91,7 +109,9 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
     // placeholders intact.
     const cellTemplate = t("{text}, row {row}, column {column}", { text: "{text}", row: "{row}", column: "{column}" });
     // The target must be "*", because the frame has an opaque origin, which cannot be named.
-    frame.contentWindow?.postMessage({ script, sizeBytes, cellTemplate, locale } satisfies Start, "*", [framePort]);
+    frame.contentWindow?.postMessage({ script, sizeBytes, cellTemplate, locale, labels } satisfies Start, "*", [
+      framePort,
+    ]);
     restartTimer();
   };
   start().catch(onError);

@@ -2,17 +2,20 @@ import { useRef, useState, type ReactNode, type RefObject } from "react";
 import { explainFailure, type Failure } from "../../../../lib/failure.ts";
 import { fields, isWithin, useCapturedKeys } from "../../../../ui/hooks/use-window-event.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
+import { useReport } from "../../../comments/stage.ts";
 import { ListFailure } from "../../list/list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
 import styles from "./documents.module.css";
 import { FindBar } from "./find-bar.tsx";
 import { frameUrl, type DocumentSource } from "./frame-connection.ts";
+import { HiddenContentNote, WithHiddenContent } from "./hidden-content.tsx";
 import {
   commandKeyOf,
   zoomKeys,
   type Format,
   type Found,
+  type HiddenContent,
   type PageMessage,
   type Position,
   type Problem,
@@ -53,6 +56,9 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const [password, setPassword] = useState({ isAsked: false, tryCount: 0 });
   const [link, setLink] = useState<string>();
   const [omission, setOmission] = useState<"incomplete" | "simplified">();
+  const [hidden, setHidden] = useState<HiddenContent>();
+  const [isRevealed, setRevealed] = useState(false);
+  useReport("documentComments", hidden?.comments);
   const find = useFind(frame, props.sought);
   const send = useFrame(frame, props, (event): void => {
     switch (event.kind) {
@@ -60,6 +66,8 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
         return setFraction(event.fraction < 1 ? event.fraction : undefined);
       case "shown":
         return setPosition(event);
+      case "hiddenContent":
+        return setHidden(event);
       case "found":
         return find.onFound(event);
       case "needsPassword":
@@ -90,15 +98,22 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
     setPassword(({ tryCount }) => ({ isAsked: false, tryCount: tryCount + 1 }));
     send({ kind: "password", password: typed });
   };
+  const reveal = (isShown: boolean) => {
+    setRevealed(isShown);
+    send({ kind: "reveal", isRevealed: isShown });
+  };
   const isOpen = position !== undefined;
   return (
     <div className={styles.view} data-format={format} aria-busy={!isOpen && !password.isAsked}>
       {isOpen && omission !== undefined && <OmissionNote omission={omission} format={format} onPages={props.onPages} />}
+      <HiddenContentNote content={hidden} isShown={isRevealed} onChange={reveal} />
       {isOpen && find.bar !== undefined && <FindBar {...find.bar} pageCount={position.pageCount} send={send} />}
-      <div className={styles.frame}>
-        <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
-        {pages.overlay}
-      </div>
+      <WithHiddenContent className={styles.content} content={isRevealed ? hidden : undefined}>
+        <div className={styles.frame}>
+          <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
+          {pages.overlay}
+        </div>
+      </WithHiddenContent>
       {isOpen && <Controls {...{ position, format, send, onText }} onFind={find.open} onPrint={printing.start} />}
       {printing.progress}
       {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} onText={onText} />}

@@ -22,6 +22,33 @@ export interface Start {
   readonly cellTemplate: string;
   /** The user's language tag, such as "de-AT". */
   readonly locale: string;
+  readonly labels: EditorLabels;
+}
+
+/** The translated labels of the controls that we add to the Word editor. */
+export type EditorLabels = Readonly<
+  Record<
+    "edit" | "print" | "findAndReplace" | "replaceWith" | "replace" | "replaceAll" | "notReplaced" | "paste",
+    string
+  >
+>;
+
+/** A comment or another text that is stored in an Office file, but is not on its pages. */
+export interface HiddenItem {
+  readonly text: string;
+  readonly author?: string;
+  /** The text or the cell to which a comment refers. */
+  readonly place?: string;
+  readonly slide?: number;
+}
+
+/** The content of an Office file that its pages do not show. Each list has at most `listLengthMax` items. */
+export interface HiddenContent {
+  readonly hasTrackedChanges: boolean;
+  readonly comments: readonly HiddenItem[];
+  readonly hiddenTexts: readonly HiddenItem[];
+  readonly speakerNotes: readonly HiddenItem[];
+  readonly hiddenSheets: readonly HiddenItem[];
 }
 
 export type ZoomStep = "in" | "out" | "fit";
@@ -83,6 +110,7 @@ export type PageMessage =
   | { readonly kind: "zoom"; readonly step: ZoomStep }
   | { readonly kind: "goTo"; readonly page: number; readonly point?: PagePoint }
   | { readonly kind: "rotate" }
+  | { readonly kind: "reveal"; readonly isRevealed: boolean }
   | { readonly kind: "print"; readonly page: number }
   | { readonly kind: "scroll"; readonly key: string };
 
@@ -103,6 +131,7 @@ export type FrameMessage =
   | ({ readonly kind: "layout" } & PageLayout)
   | ({ readonly kind: "clicked"; readonly page: number; readonly isMouse: boolean } & PagePoint)
   | ({ readonly kind: "printed" } & PrintedPage)
+  | ({ readonly kind: "hiddenContent" } & HiddenContent)
   | { readonly kind: "editable"; readonly warnings: readonly EditWarning[] }
   | { readonly kind: "content"; readonly bytes: ArrayBuffer; readonly isStale: boolean }
   | { readonly kind: "changed" | "save" | "unsavable" | "unprintable" }
@@ -145,6 +174,9 @@ const validators: Readonly<Record<FrameMessage["kind"], (fields: Fields) => bool
   clicked: ({ page, x, y, isMouse }) => isCount(page) && [x, y].every(Number.isFinite) && typeof isMouse === "boolean",
   printed: ({ page, pageCount, widthPt, heightPt, bytes }) =>
     [page, pageCount].every(isCount) && [widthPt, heightPt].every(Number.isFinite) && bytes instanceof ArrayBuffer,
+  hiddenContent: ({ hasTrackedChanges, comments, hiddenTexts, speakerNotes, hiddenSheets }) =>
+    typeof hasTrackedChanges === "boolean" &&
+    [comments, hiddenTexts, speakerNotes, hiddenSheets].every((items) => isListOf(items, isHiddenItem)),
   editable: ({ warnings }) => isListOf(warnings, (warning) => editWarnings.some((known) => known === warning)),
   content: ({ bytes, isStale }) => bytes instanceof ArrayBuffer && typeof isStale === "boolean",
   failed: ({ problem }) => problems.some((known) => known === problem),
@@ -165,7 +197,8 @@ export function isFrameMessage(data: unknown): data is FrameMessage {
   return Object.entries(validators).some(([kind, isValid]) => kind === fields["kind"] && isValid(fields));
 }
 
-const listLengthMax = 1000;
+/** The web app ignores a message with a longer list. */
+export const listLengthMax = 1000;
 
 function isListOf(value: unknown, isItem: (item: unknown) => boolean): boolean {
   return Array.isArray(value) && value.length <= listLengthMax && Array.from(value).every(isItem);
@@ -174,6 +207,11 @@ function isListOf(value: unknown, isItem: (item: unknown) => boolean): boolean {
 function isPageBox(box: unknown): boolean {
   const { page, left, top, width, height, isDrawn } = Object(box) as Fields;
   return isCount(page) && [left, top, width, height].every(Number.isFinite) && typeof isDrawn === "boolean";
+}
+
+function isHiddenItem(item: unknown): boolean {
+  const { text, author = "", place = "", slide = 0 } = Object(item) as Fields;
+  return [text, author, place].every((field) => typeof field === "string") && isCount(slide);
 }
 
 function isCount(value: unknown): value is number {

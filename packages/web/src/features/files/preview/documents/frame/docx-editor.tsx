@@ -1,15 +1,22 @@
-/** The frame's script for editing Word files. No other module of the web app uses the editor library (ADR 144). */
+/** The frame's script for editing Word files. Only this script contains the editor library (ADR 144). */
 import type { Editor } from "@docx-editor.dev/core";
 import type { DocxEditorInstance } from "@docx-editor.dev/core/editor";
 import { paragraphTextOf } from "@docx-editor.dev/core/store";
 import editorStyles from "@docx-editor.dev/core/styles/editor.css?raw";
 import { de, es } from "@docx-editor.dev/i18n";
-import { DocxEditor } from "@docx-editor.dev/react";
+import { DocxEditor, LocaleProvider, type DocxEditorPopups } from "@docx-editor.dev/react";
+import { must } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { createRoot } from "react-dom/client";
 import { delay } from "../../../../../lib/time.ts";
 import type { Theme } from "../../../../../ui/theme.ts";
+import type { Problem } from "../messages.ts";
+import { formatWhileTyping } from "./auto-format.ts";
 import { findEditWarnings } from "./edit-warnings.ts";
+import { editorProblemOf, toEditableFile } from "./editable-file.ts";
+import layoutStyles from "./editor-layout.css?raw";
+import { EditorLayout } from "./editor-layout.tsx";
+import { findHiddenContent } from "./hidden-content.ts";
 import { addStyles, onStart, type Page } from "./page-connection.ts";
 import { insertPhotosUpright } from "./upright-photos.ts";
 
@@ -17,20 +24,31 @@ import { insertPhotosUpright } from "./upright-photos.ts";
 const contentDelayMs = 500;
 const bytesPerMsMax = 5000;
 const translations = new Map(Object.entries({ de, es }));
-const { Menu, ContextMenu } = DocxEditor;
+/** The library cannot wrap lines to the window, so on a phone the page keeps a readable size and scrolls sideways. */
+const zoomMin = 0.85;
+const caretGapPx = 16;
+const { ContextMenu } = DocxEditor;
 
-// On a phone, the button of the outline would cover the first letters of the document.
-addStyles(`${editorStyles} @media (max-width: 639px) { .docx-nav__toggle { display: none !important } }`);
+addStyles(editorStyles + layoutStyles);
 insertPhotosUpright();
 
+let problem: Problem = "unknown";
 onStart(
   async (page, container) => {
-    const file = await page.read(0, page.sizeBytes);
+    const file = toEditableFile(await page.read(0, page.sizeBytes));
     const editor = await new Promise<Editor>((resolve, reject) =>
       createRoot(container, { onUncaughtError: reject }).render(editorOf(page, file.slice(0), resolve)),
     );
     // This also waits for the document to open, and throws if it cannot be opened.
-    const warnings = findEditWarnings(file, await editor.save());
+    const saved = await editor.save().catch((thrown: unknown) => {
+      problem = editorProblemOf(file, editor.snapshot().openFailure?.code);
+      throw thrown;
+    });
+    const warnings = findEditWarnings(file, saved);
+    page.send({ kind: "hiddenContent", ...findHiddenContent(file) });
+    allowBrowserTools(editor as DocxEditorInstance);
+    followCaretSideways(editor);
+    formatWhileTyping(editor as DocxEditorInstance);
     sendChanges(editor, page);
     addEventListener("paste", () => moveCaretAfterPaste(editor as DocxEditorInstance), { capture: true });
     moveCaretAfterImages(editor as DocxEditorInstance);
@@ -45,42 +63,85 @@ onStart(
     page.send({ kind: "editable", warnings });
     return {};
   },
-  () => "unknown",
+  () => problem,
 );
 
-/** Leaves out the commands that need the library's commercial package, or that the sandbox does not allow. */
 function editorOf(page: Page, file: ArrayBuffer, onReady: (editor: Editor) => void): ReactNode {
-  const menu = (
-    <>
-      <Menu.File preset={false}>
-        <Menu.Save />
-        <Menu.PageSetup />
-      </Menu.File>
-      <Menu.Format />
-      <Menu.Insert />
-    </>
-  );
-  const hiddenRows = [
-    <ContextMenu.Paste key="paste" hidden />,
-    <ContextMenu.PasteWithoutFormatting key="plain" hidden />,
-  ];
+  const theme = document.documentElement.dataset["theme"] as Theme;
+  const isDark = theme === "system" ? matchMedia("(prefers-color-scheme: dark)").matches : theme === "dark";
+  // This row takes the place of the library's Paste, which the sandbox does not allow to read the clipboard.
+  const PasteHint = Object.assign(() => <ContextMenu.Item label={page.labels.paste} disabled />, {
+    docxRow: ContextMenu.Paste.docxRow,
+  });
+  const popups: DocxEditorPopups = {
+    hyperlink: (props) => <DocxEditor.HyperLink {...props} />,
+    contentControl: (props) => <DocxEditor.ContentControl {...props} />,
+    equation: () => <DocxEditor.Equation />,
+    contextMenu: (props) => (
+      <ContextMenu {...props}>
+        <PasteHint />
+        <ContextMenu.PasteWithoutFormatting hidden />
+      </ContextMenu>
+    ),
+  };
   return (
-    <DocxEditor
-      document={new Uint8Array(file)}
-      title=""
-      locale={page.locale}
-      i18n={translations.get(page.locale.slice(0, 2)) ?? {}}
-      colorMode={document.documentElement.dataset["theme"] as Theme}
-      rulers={innerWidth >= 900}
-      menu={{ preset: false, children: menu }}
-      contextMenu={{ children: hiddenRows }}
-      openFailure={false}
-      onReady={onReady}
-      onSave={() => page.send({ kind: "save" })}
-      // By default, Ctrl+O would replace the document with a local file.
-      onOpen={() => undefined}
-    />
+    <LocaleProvider i18n={translations.get(page.locale.slice(0, 2)) ?? {}}>
+      <DocxEditor.Root
+        document={new Uint8Array(file)}
+        mode="edit"
+        locale={page.locale}
+        colorMode={theme}
+        zoomMode={{ type: "fit", fit: "pageWidth", minZoom: zoomMin, maxZoom: 1 }}
+        popups={popups}
+        onReady={onReady}
+      >
+        <EditorLayout page={page} isDark={isDark} />
+      </DocxEditor.Root>
+    </LocaleProvider>
   );
+}
+
+/**
+ * Turns on the browser's spelling check, and leaves the context menu of ordinary text to the browser. Only that menu
+ * can suggest spellings, and can paste without giving the frame access to the clipboard.
+ */
+function allowBrowserTools(editor: DocxEditorInstance): void {
+  const pages = document.querySelector<HTMLElement>(".docx-pages");
+  pages?.setAttribute("spellcheck", "true");
+  addEventListener("beforeinput", (event) => selectMisspeltWord(editor, event), { capture: true });
+  const chooseMenu = (event: MouseEvent) => {
+    const { table, image, tocContext } = editor.snapshot();
+    // The library dispatches its own event for Shift+F10, which cannot open the browser's menu.
+    if (event.isTrusted && (event.shiftKey || (table ?? image ?? tocContext) === null)) event.stopPropagation();
+  };
+  // The library opens its menu when the event reaches an element further out.
+  pages?.addEventListener("contextmenu", chooseMenu);
+}
+
+/** Selects the word that a spelling suggestion replaces. The library finds it only if the caret is at its end. */
+function selectMisspeltWord({ surface }: DocxEditorInstance, event: InputEvent): void {
+  const [range] = event.inputType === "insertReplacementText" ? event.getTargetRanges() : [];
+  if (range === undefined) return;
+  const positionOf = (node: Node, offset: number) => {
+    const { paragraphId, start } = node.parentElement?.closest<HTMLElement>("[data-start]")?.dataset ?? {};
+    return paragraphId === undefined ? undefined : { paragraphId, offset: Number(start) + offset };
+  };
+  const anchor = positionOf(range.startContainer, range.startOffset);
+  const head = positionOf(range.endContainer, range.endOffset);
+  if (anchor !== undefined && head !== undefined) surface?.setSelection({ anchor, head });
+}
+
+/** Starts at the left margin of a page that is wider than the window. The library follows the caret only vertically. */
+function followCaretSideways(editor: Editor): void {
+  const scroller = must(document.querySelector(".docx-editor__scroll-container"), "the layout has a viewport");
+  const leftOf = (selector: string) => document.querySelector(selector)?.getBoundingClientRect().left ?? caretGapPx;
+  const follow = () => {
+    const left = leftOf(".docx-editor-one-surface__caret");
+    const box = scroller.getBoundingClientRect();
+    scroller.scrollLeft += left - Math.max(box.left + caretGapPx, Math.min(left, box.right - caretGapPx));
+  };
+  scroller.scrollLeft += leftOf(".docx-page-content") - caretGapPx;
+  editor.on("selectionChange", () => requestAnimationFrame(follow));
 }
 
 /** Reports each of the user's changes immediately, and sends the document's content shortly afterwards. */

@@ -18,6 +18,8 @@ onStart(async (page, container) => {
       ...options,
       ...pageLayout,
       progressiveLayout: true,
+      // An encrypted file gets no note about tracked changes, so they are always shown.
+      showTrackedChanges: options.password !== undefined,
       onVisiblePageChange: () => report(),
       onScaleChange: () => report(),
       onError: () => page.send({ kind: "incomplete" }),
@@ -40,19 +42,26 @@ onStart(async (page, container) => {
   };
   report();
   let printed: DocxDocument | undefined;
+  let showTrackedChanges = loadOptions.password !== undefined;
   return {
     scroller: scrollerIn(container),
     finder: finderOf(viewer, page),
     zoom: zoomOf(viewer, fit),
     goTo: (to) => viewer.scrollToPage(to - 1),
+    reveal(isRevealed) {
+      showTrackedChanges = isRevealed;
+      printed?.destroy();
+      printed = undefined;
+      void viewer.setShowTrackedChanges(isRevealed).then(report);
+    },
     async printablePage(number) {
       // The viewer does not expose its document, so the file is loaded a second time.
-      const loaded = (printed ??= await DocxDocument.load(
-        withoutTrailingBytes(await page.read(0, page.sizeBytes)),
-        loadOptions,
-      ));
+      const loaded = (printed ??= await DocxDocument.load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), {
+        ...loadOptions,
+        showTrackedChanges,
+      }));
       const draw = (canvas: HTMLCanvasElement) =>
-        loaded.renderPage(canvas, number - 1, { width: canvas.width, dpr: 1 });
+        loaded.renderPage(canvas, number - 1, { width: canvas.width, dpr: 1, showTrackedChanges });
       return { ...loaded.pageSize(number - 1), pageCount: loaded.pageCount, draw };
     },
   };

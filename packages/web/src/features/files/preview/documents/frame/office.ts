@@ -7,11 +7,12 @@ import { math } from "@silurus/ooxml/math";
 import { threeD } from "@silurus/ooxml/three-d";
 import { tiff } from "@silurus/ooxml/tiff";
 import type { Format, Problem, ZoomStep } from "../messages.ts";
+import { reportHiddenContent } from "./hidden-content.ts";
 import { reportOmissions } from "./omissions.ts";
 import { runScript, scriptUrl, type Finder, type Page } from "./page-connection.ts";
 import { withoutTrailingBytes } from "./zip-end.ts";
 
-type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string };
+type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string; readonly comments?: true };
 
 /**
  * Reads the whole file and passes it to `load`. If the file is encrypted, this asks for the password and tries again
@@ -27,11 +28,13 @@ export async function loadOffice<Loaded>(
     try {
       const loaded = await load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), options);
       void reportOmissions(page);
+      void reportHiddenContent(page);
       return loaded;
     } catch (thrown) {
       // Browsers offer no decryption over plain HTTP, so asking for a password would not help.
       if (!["encrypted", "invalid-password"].includes(codeOf(thrown)) || !isSecureContext) throw thrown;
-      options = { ...options, password: await page.askPassword() };
+      // Only the library can read an encrypted file, so it must show the comments itself.
+      options = { ...options, password: await page.askPassword(), comments: true };
     }
   }
 }

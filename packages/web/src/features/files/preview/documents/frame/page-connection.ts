@@ -24,6 +24,7 @@ export interface Page {
   readonly sizeBytes: number;
   readonly cellTemplate: Start["cellTemplate"];
   readonly locale: Start["locale"];
+  readonly labels: Start["labels"];
   send(message: FrameMessage): void;
   /** Reads a range of the document. `endByte` is exclusive. */
   read(startByte: number, endByte: number): Promise<ArrayBuffer>;
@@ -47,6 +48,8 @@ export interface Drawn {
   /** Scrolls to a page, or just far enough to show a point on it. */
   goTo?(page: number, point?: PagePoint): void;
   rotate?(): void;
+  /** Shows or hides tracked changes and hidden sheets. */
+  reveal?(isRevealed: boolean): void;
   printablePage?(page: number): Promise<PrintablePage>;
 }
 
@@ -91,7 +94,7 @@ export async function scriptUrl(page: Page, name: string): Promise<string> {
   return URL.createObjectURL(new Blob([await page.asset(name)], { type: "text/javascript" }));
 }
 
-function connect(port: MessagePort, { sizeBytes, cellTemplate, locale }: Start, drawn: Promise<Drawn>): Page {
+function connect(port: MessagePort, { sizeBytes, cellTemplate, locale, labels }: Start, drawn: Promise<Drawn>): Page {
   const waiting = new Map<number, (bytes: ArrayBuffer) => void>();
   let lastId = 0;
   let onPassword: ((password: string) => void) | undefined;
@@ -117,6 +120,8 @@ function connect(port: MessagePort, { sizeBytes, cellTemplate, locale }: Start, 
         return void drawn.then((ready) => ready.goTo?.(data.page, data.point));
       case "rotate":
         return void drawn.then((ready) => ready.rotate?.());
+      case "reveal":
+        return void drawn.then((ready) => ready.reveal?.(data.isRevealed));
       case "print":
         return void drawn.then((ready) => sendPrintedPage(send, data.page, ready.printablePage?.(data.page)));
       case "scroll":
@@ -132,6 +137,7 @@ function connect(port: MessagePort, { sizeBytes, cellTemplate, locale }: Start, 
     sizeBytes,
     cellTemplate,
     locale,
+    labels,
     send,
     read: (startByte, endByte) => ask((id) => ({ kind: "read", id, startByte, endByte })),
     asset: (name) => ask((id) => ({ kind: "asset", id, name })),

@@ -30,6 +30,7 @@ onStart(async (page, container) => {
     scroller: scrollerIn(container),
     finder: finderOf(viewer, page),
     zoom: zoomOf(viewer, () => viewer.setScale(1)),
+    reveal: (isRevealed) => void viewer.setHiddenSheetMode(isRevealed ? "dim" : "skip"),
   };
 }, officeProblemOf);
 
