@@ -126,7 +126,7 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
 
     const frame = page.frameLocator("iframe");
     await page.keyboard.press("Control+h");
-    await frame.getByPlaceholder("Search document").fill("two");
+    await frame.getByRole("searchbox", { name: "Search document" }).fill("two");
     await frame.getByLabel("Replace with").fill("three");
     await frame.getByRole("button", { name: "Replace all" }).click();
     await untilStatus(page, "Saving…");

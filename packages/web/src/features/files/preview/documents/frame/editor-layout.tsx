@@ -18,7 +18,10 @@ export function EditorLayout({ page, isDark }: { readonly page: Page; readonly i
   const openFind = () => {
     setPaneOpen(true);
     setTab("find");
-    requestAnimationFrame(() => document.querySelector<HTMLElement>(".docx-nav__search-input")?.focus());
+    // Each tab has a field, and only the visible one accepts the focus.
+    requestAnimationFrame(() =>
+      document.querySelectorAll<HTMLElement>(".docx-nav__search-input").forEach((field) => field.focus()),
+    );
   };
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
