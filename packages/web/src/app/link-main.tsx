@@ -4,7 +4,8 @@
  */
 import "../ui/base.css";
 import "../ui/tokens.css";
-import "../ui/typeface.css";
+import "./fallback-font.css";
+import "@fontsource-variable/inter/wght.css";
 import { must } from "@holdfast/base";
 import { createRootRoute, createRoute, createRouter, RouterProvider } from "@tanstack/react-router";
 import { StrictMode } from "react";

@@ -1,6 +1,7 @@
 import "../ui/base.css";
 import "../ui/tokens.css";
-import "../ui/typeface.css";
+import "./fallback-font.css";
+import "@fontsource-variable/inter/wght.css";
 import { handledElsewhere, must } from "@holdfast/base";
 import { RouterProvider } from "@tanstack/react-router";
 import { StrictMode } from "react";

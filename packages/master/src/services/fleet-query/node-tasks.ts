@@ -32,6 +32,8 @@ const kinds = new Map<number, TaskKind>([
   [nodeIntent.failed, "failed"],
 ]);
 
+const noDetails = { reason: "", sinceMs: 0, endsAtMs: 0, copiesTotal: 0, removalScope: undefined };
+
 /**
  * Returns one task for each node that is being drained, is in maintenance or has failed. The cost depends on the number
  * of copy sets, but not on the number of chunks.
@@ -47,21 +49,21 @@ export function nodeTasks(tables: TableReader, progress: FleetProgress): readonl
 function taskOf(tables: TableReader, row: NodeRow, state: TaskState): NodeTask {
   const { nodeId } = row;
   const { kind, standings, drain } = state;
-  const details = tables.get(intentDetailsTable, [nodeId]);
+  const details = tables.get(intentDetailsTable, [nodeId]) ?? noDetails;
   const losses = countLosses(tables, nodeId, standings.stays);
   const isDrain = kind === "drain";
   const replacedByNodeId = tables.get(replacementTable, [nodeId])?.byNodeId ?? 0;
-  const isRemovalScheduled = details?.removalScope !== undefined;
+  const isRemovalScheduled = details.removalScope !== undefined;
   // An offline node cannot be drained, so the progress of its removal is measured by the replicas that are missing.
   const isLeavingWhileOffline = (replacedByNodeId !== 0 || isRemovalScheduled) && !standings.counts(nodeId);
   const replicasLeft = isLeavingWhileOffline ? losses.shortCount : losses.replicasCount;
   return create(NodeTaskSchema, {
     nodeId,
     kind,
-    reason: details?.reason ?? "",
-    startedAtMs: BigInt(details?.sinceMs ?? 0),
-    endsAtMs: BigInt(details?.endsAtMs ?? 0),
-    copiesTotal: BigInt(details?.copiesTotal ?? 0),
+    reason: details.reason,
+    startedAtMs: BigInt(details.sinceMs),
+    endsAtMs: BigInt(details.endsAtMs),
+    copiesTotal: BigInt(details.copiesTotal),
     copiesLeft: BigInt(isDrain ? replicasLeft : 0),
     bytesLeft: BigInt(isDrain && replicasLeft > 0 ? heldBytes(tables, nodeId) : 0),
     remainingMs: BigInt(drain?.remainingMs ?? 0),
