@@ -31,6 +31,10 @@ test("an invitation comes from its sender, and has one button and a plain-text p
   expect(email.text).toMatch(/\n-- \nStudio\n$/);
 });
 
+test("a character that XML forbids does not cost the recipient the e-mail", () => {
+  expect(compose(notificationMessage([shared(7n, "Mal\uffff")], pageUrl, "en")).html).toContain("Mal\ufffd");
+});
+
 test("one notification is opened by the button, and several are listed as links", () => {
   const one = compose(notificationMessage([shared(7n)], pageUrl, "en"));
   expect([one.author?.name, one.links[0]]).toEqual(["Maria Lopez", `Open in Holdfast: ${pageUrl}/f/7`]);
@@ -47,7 +51,7 @@ test("the HTML part escapes everything, and links only to the web app", () => {
   const text = `</mj-text><b>Eve</b> & https://other.example/\n> ]]> <i>\n\nSee ${pageUrl}/f/1?a="b"\n`;
   const { html, links } = compose({ channel: "email", subject: "</mj-title><b>", text });
   expect(html).not.toMatch(/<b>Eve|<i>|<\/mj-/);
-  expect(links).toEqual([`${pageUrl}/f/1?a=&#34;b&#34;: ${pageUrl}/f/1?a=&#34;b&#34;`]);
+  expect(links).toEqual([`${pageUrl}/f/1?a=&quot;b&quot;: ${pageUrl}/f/1?a=&quot;b&quot;`]);
 });
 
 test("an SMS is never changed", () => {

@@ -1,5 +1,5 @@
 /** Lays out the HTML part of e-mails in MJML (https://mjml.io), with the organisation's name and logo. */
-import { escapeHtml } from "@holdfast/base";
+import { escapeXml } from "../http/xml-text.ts";
 import type { Branding, Message } from "./messages.ts";
 
 /** The Content-ID by which the HTML part refers to the embedded logo. */
@@ -21,7 +21,7 @@ export function withBranding(message: Message, branding: Branding, pageUrl: stri
   if (message.channel !== "email") return message;
   const mjml = `<mjml>
     <mj-head>
-      <mj-title>${escapeHtml(message.subject)}</mj-title>
+      <mj-title>${escapeXml(message.subject)}</mj-title>
       <mj-attributes>
         <mj-all font-family="-apple-system, 'Segoe UI', Helvetica, Arial, sans-serif" />
         <mj-text font-size="15px" line-height="23px" color="${colours.text}" padding="8px 28px" />
@@ -46,7 +46,7 @@ export function withBranding(message: Message, branding: Branding, pageUrl: stri
 }
 
 function headerMjml({ name, logoPng }: Branding): string {
-  const title = `<mj-text font-size="17px"><b>${escapeHtml(name || "Holdfast")}</b></mj-text>`;
+  const title = `<mj-text font-size="17px"><b>${escapeXml(name || "Holdfast")}</b></mj-text>`;
   if (logoPng.length < pngOffsets.height + 4) return title;
   const png = new DataView(logoPng.buffer, logoPng.byteOffset);
   const [width, height] = [png.getUint32(pngOffsets.width), png.getUint32(pngOffsets.height)];
@@ -78,18 +78,18 @@ function bodyMjml({ text, button }: Message, pageUrl: string): string {
 
 function buttonMjml({ label, url }: NonNullable<Message["button"]>): string {
   const look = `align="left" background-color="${colours.accent}" border-radius="8px" font-size="15px" font-weight="600"`;
-  return `<mj-button href="${escapeHtml(url)}" ${look} padding="12px 28px">${escapeHtml(label)}</mj-button>`;
+  return `<mj-button href="${escapeXml(url)}" ${look} padding="12px 28px">${escapeXml(label)}</mj-button>`;
 }
 
 /** If a paragraph ends with a URL on a line of its own, its first line becomes the link instead. */
 function paragraphHtml(lines: readonly string[], pageUrl: string): string {
   const isOwnUrl = (word: string): boolean => word.startsWith(`${pageUrl}/`) && !/\s/.test(word);
   const link = (url: string, text: string): string =>
-    `<a href="${escapeHtml(url)}" style="color:${colours.accent}">${escapeHtml(text)}</a>`;
+    `<a href="${escapeXml(url)}" style="color:${colours.accent}">${escapeXml(text)}</a>`;
   const lineHtml = (line: string): string => {
     const style = `margin-top:4px;padding-left:12px;border-left:3px solid ${colours.line}`;
-    if (line.startsWith("> ")) return `<div style="${style}">${escapeHtml(line.slice(2))}</div>`;
-    const words = line.split(/(\s)/).map((word) => (isOwnUrl(word) ? link(word, word) : escapeHtml(word)));
+    if (line.startsWith("> ")) return `<div style="${style}">${escapeXml(line.slice(2))}</div>`;
+    const words = line.split(/(\s)/).map((word) => (isOwnUrl(word) ? link(word, word) : escapeXml(word)));
     return `<div>${words.join("")}</div>`;
   };
   const [first = "", ...rest] = lines;
