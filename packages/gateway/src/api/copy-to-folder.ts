@@ -23,16 +23,20 @@ const entriesMax = 10_000;
 const concurrencyMax = 4;
 /** The highest number that is added to the name of a new folder. */
 const folderNumberMax = 1000;
+/** A file whose SHA-256 takes longer is copied, even if the folder may already contain it. */
+const sha256WaitMsMax = 10_000;
 
 /** Implements `ShareService.CopyToFolder`. */
-export async function copyToFolder(request: CopyToFolderRequest, { files, scope: { signal }, language }: Call) {
+export async function copyToFolder(request: CopyToFolderRequest, call: Call) {
+  const { files, language } = call;
+  const { signal } = call.scope;
   const { keepExisting, consent } = request;
   const entryIds = [...new Set(request.entryIds)];
   if (entryIds.length === 0 || entryIds.length > entriesMax)
     throw new HoldfastError("invalidArgument", phrase("Choose between 1 and {limit} items.", { limit: entriesMax }));
   const sources: Entry[] = [];
   await forEachConcurrently(entryIds.entries(), { concurrencyMax, signal }, async ([position, id]) => {
-    sources[position] = (await files.stat({ id })).entry;
+    sources[position] = { ...(await files.stat({ id })).entry };
   });
   const parent = { path: request.parentPath || "/" };
   const name = request.name || defaultName(sources, language);
@@ -42,7 +46,9 @@ export async function copyToFolder(request: CopyToFolderRequest, { files, scope:
   const folder = { id: (existing?.entry ?? (await createFolder(files, parent, name))).entryId };
   try {
     const present: Entry[] = [];
-    for await (const { entries } of files.list(folder)) present.push(...entries);
+    for await (const { entries } of files.list(folder)) present.push(...entries.map((entry) => ({ ...entry })));
+    const unhashed = [...unhashedMatches(sources, present), ...unhashedMatches(present, sources)];
+    await call.gateway.hasher.fill(call.caller, unhashed, { algorithm: "sha256", waitMsMax: sha256WaitMsMax });
     const copies = planCopies(sources, present);
     await forEachConcurrently(copies, { concurrencyMax, signal }, async ({ entryId: id, name: copyName }) => {
       const rules = { onConflict: ConflictPolicy.KEEP_BOTH, consent };
@@ -98,9 +104,15 @@ function numbered(entry: Entry, number: number): Entry {
   return number === 1 ? entry : { ...entry, name: labelledName(entry.name, number, { isFolder }) };
 }
 
-/** A large file may have no SHA-256 yet. It is then recognised by its size and its modification time. */
-function contentKeyOf({ kind, entryId, sizeBytes, sha256, modifiedAtMs }: Entry): string {
-  return kind === EntryKind.FOLDER ? String(entryId) : `${sizeBytes} ${toHex(sha256) || modifiedAtMs}`;
+/** Returns the large files that have no SHA-256 yet, and have the same size as one of the others. */
+function unhashedMatches(entries: readonly Entry[], others: readonly Entry[]): Entry[] {
+  const sizes = new Set(others.map(({ sizeBytes }) => sizeBytes));
+  return entries.filter((one) => one.kind === EntryKind.FILE && one.sha256.length === 0 && sizes.has(one.sizeBytes));
+}
+
+/** A folder, or a file without a SHA-256, equals only itself. */
+function contentKeyOf({ entryId, sha256 }: Entry): string {
+  return toHex(sha256) || String(entryId);
 }
 
 function stemOf({ kind, name }: Entry): string {
