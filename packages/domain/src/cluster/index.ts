@@ -87,7 +87,7 @@ export {
   type MachineEncryptionRow,
 } from "./encryption/state.ts";
 export { backupKeyDutyOf, findLostHolder } from "./machines/backup-key.ts";
-export { decideAssignment, type MasterAssignment } from "./machines/decide-commands.ts";
+export { decideAssignment, explainWaitingRemoval, type MasterAssignment } from "./machines/decide-commands.ts";
 export { decideInvitation } from "./machines/decide-invitation.ts";
 export { decideReport, findMachineBySecret, machinesWanted } from "./machines/decide-report.ts";
 export {

@@ -118,9 +118,15 @@ async function untilDone(
   const { output, signal } = context;
   output.note("The change has started. It will continue even if you press Ctrl+C.");
   const untilMs = performance.now() + timeoutMs;
+  let notedNames = "";
   while (performance.now() < untilMs) {
     const overview = await readOverview(session, signal);
     if (isDone(overview.machines)) return show(overview, context);
+    const away = overview.machines.filter(({ liveness, wantsMaster }) => wantsMaster && liveness === "away");
+    const names = away.map(({ name }) => name).join(", ");
+    if (names !== "" && names !== notedNames)
+      output.note(`The change may have to wait until these machines are online again: ${names}`);
+    notedNames = names;
     await delay(pollMs, undefined, { signal });
   }
   throw new ExitSignal(

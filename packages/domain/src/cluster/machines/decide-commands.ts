@@ -53,8 +53,7 @@ export function decideRemoveMachine(
  * time, because each removal changes which machines the roles depend on.
  */
 export function decideRetireMachine(tables: TableReader): Decision {
-  const isReady = (node: NodeRow): boolean =>
-    tables.get(intentDetailsTable, [node.nodeId])?.removalScope === removalScope.machine && isSuperfluous(tables, node);
+  const isReady = (node: NodeRow): boolean => leavesWithMachine(tables, node.nodeId) && isSuperfluous(tables, node);
   for (const row of listMachines(tables)) {
     const nodes = remainingNodesOf(tables, row);
     if (nodes.length === 0 || !nodes.every(isReady)) continue;
@@ -62,6 +61,18 @@ export function decideRetireMachine(tables: TableReader): Decision {
     if (removal.ok) return removal.value;
   }
   return { events: [], outcome: {} };
+}
+
+/** Says why the scheduled removal of a node's machine has to wait for another machine, if it does. */
+export function explainWaitingRemoval(tables: TableReader, nodeId: number): string | undefined {
+  if (!leavesWithMachine(tables, nodeId)) return undefined;
+  const machineId = listMachines(tables).find(({ nodeIds }) => nodeIds.includes(nodeId))?.machineId ?? 0;
+  const changed = withRoles(tables, { machineId, master: false, gateway: false });
+  return changed.ok ? undefined : changed.error.message;
+}
+
+function leavesWithMachine(tables: TableReader, nodeId: number): boolean {
+  return tables.get(intentDetailsTable, [nodeId])?.removalScope === removalScope.machine;
 }
 
 function removeImmediately(tables: TableReader, row: MachineRow, isForced: boolean): DecideResult {
@@ -94,7 +105,9 @@ function withRoles(
   // A machine whose nodes are all down is probably switched off, so it could not take over a role.
   const isUp = ({ nodeIds }: MachineRow): boolean =>
     nodeIds.length === 0 || nodeIds.some((nodeId) => tables.get(nodeTable, [nodeId])?.isDown === false);
-  const others = listMachines(tables).filter((row) => row.machineId !== machineId && isUp(row));
+  const stays = (row: MachineRow): boolean =>
+    !remainingNodesOf(tables, row).some(({ nodeId }) => leavesWithMachine(tables, nodeId));
+  const others = listMachines(tables).filter((row) => row.machineId !== machineId && isUp(row) && stays(row));
   const wantsMaster = master ?? before.wantsMaster;
   const hasGateway = gateway ?? before.hasGateway;
   const refuseLast = (role: string) =>

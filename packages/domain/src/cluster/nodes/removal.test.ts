@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { decideFleet } from "../../decide-fleet.ts";
 import type { AdminCommand } from "../../kernel/commands.ts";
-import { decideRetireMachine } from "../machines/decide-commands.ts";
+import { decideRetireMachine, explainWaitingRemoval } from "../machines/decide-commands.ts";
 import { founded, uuids } from "../machines/testing/founded.ts";
 import { decideRetire } from "./decide-replacement.ts";
 import { nodeIntent, nodeTable } from "./tables.ts";
@@ -9,7 +9,7 @@ import { nodeIntent, nodeTable } from "./tables.ts";
 /** Five nodes, of which nodes 4 and 5 are on machine 2. One chunk has its three replicas on nodes 1, 4 and 5. */
 function cluster() {
   const { world, apply, report, roles } = founded();
-  report(2, { nodeUuids: uuids(4, 5), name: "attic" });
+  report(2, { nodeUuids: uuids(4, 5), name: "attic", gatewayUrl: "http://attic" });
   const chunkId = world.store(3);
   const copyTo = (...nodeIds: number[]) => {
     for (const nodeId of nodeIds) world.report(nodeId, { added: [world.replica(chunkId)] });
@@ -78,6 +78,15 @@ describe("removing with `drainsFirst`", () => {
     expect(settle(4)).toEqual(["drained", "draining"]);
     expect(settle(5)).toEqual(["removed", "removed"]);
     expect(roles()).toHaveLength(1);
+  });
+
+  test("a machine that is being removed does not count as the other gateway, and says when it has to stay", () => {
+    const { world, run } = cluster();
+    run(removeMachine);
+    expect(run({ case: "setRoles", value: { machineId: 1, gateway: false } })).toContain("has the gateway role");
+    expect(explainWaitingRemoval(world.tables, 4)).toBeUndefined();
+    world.fold({ kind: "nodeDown", nodeId: 1, reason: "", drillId: 0 });
+    expect(explainWaitingRemoval(world.tables, 4)).toContain("No online machine other than attic");
   });
 
   test("cancelling the removal of a machine returns all its nodes to service", () => {

@@ -5,6 +5,7 @@ import {
   copySetTable,
   countLosses,
   explainUnavailableDisks,
+  explainWaitingRemoval,
   intentDetailsTable,
   listNodes,
   nodeIntent,
@@ -67,16 +68,17 @@ function taskOf(tables: TableReader, row: NodeRow, state: TaskState): NodeTask {
     copiesLeft: BigInt(isDrain ? replicasLeft : 0),
     bytesLeft: BigInt(isDrain && replicasLeft > 0 ? heldBytes(tables, nodeId) : 0),
     remainingMs: BigInt(drain?.remainingMs ?? 0),
-    blockedReasons: blockedReasonsOf(row, state),
+    blockedReasons: blockedReasonsOf(tables, row, state),
     isSafeToRemove: losses.shortCount === 0 && row.unavailableDisks === undefined,
     replacedByNodeId,
     isRemovalScheduled,
   });
 }
 
-function blockedReasonsOf(row: NodeRow, { kind, drain }: TaskState): string[] {
+function blockedReasonsOf(tables: TableReader, row: NodeRow, { kind, drain }: TaskState): string[] {
   const unreadable = kind === "drain" ? explainUnavailableDisks(row) : undefined;
-  return [...(unreadable === undefined ? [] : [unreadable]), ...(drain?.blockedReasons ?? [])];
+  const reasons = [unreadable, ...(drain?.blockedReasons ?? []), explainWaitingRemoval(tables, row.nodeId)];
+  return reasons.filter((reason) => reason !== undefined);
 }
 
 function heldBytes(tables: TableReader, nodeId: number): number {

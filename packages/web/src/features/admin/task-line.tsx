@@ -52,7 +52,8 @@ export function TaskLine({ node, task }: { readonly node: ClusterNode; readonly 
 function taskText(task: FleetTask, percent: number): string {
   if (task.kind === "maintenance")
     return `In maintenance until ${formatClock(task.endsAtMs)}. Its replicas are not replaced if it goes offline.`;
-  if (task.isSafeToRemove && isLeaving(task)) return "No data depends on this node, so it is being removed.";
+  if (task.isSafeToRemove && isLeaving(task))
+    return `No data depends on this node, ${task.blockedReasons.length === 0 ? "so it is being removed" : "but its removal has to wait"}.`;
   const removal = task.isRemovalScheduled ? " · It will be removed afterwards" : "";
   if (task.kind === "failed")
     return `This node’s replicas are treated as lost.${removal && " It will be removed when they have been replaced."}`;
