@@ -117,7 +117,9 @@ it("the shares of a selection cause one notification and one e-mail, with the me
   const terms = { role: roles.viewer, selectionId: 7, message: " Enjoy! ", expiresAtMs: world.atMs + 10 ** 9 };
   for (const name of ["A", "B", "C"]) {
     const entryId = world.folder(ann.userId, ann.rootId, name);
-    world.must({ kind: "setShares", userId: ann.userId, entryId, granteeIds: [bob], granteeNames: [], ...terms });
+    const request = { kind: "setShares", userId: ann.userId, entryId, granteeIds: [bob], granteeNames: [] } as const;
+    // A request that is sent again does not count twice.
+    for (let count = 0; count < 2; count++) world.must({ ...request, ...terms });
     expect(send()).toEqual([]);
   }
   expect(told()).toEqual(["*shared “C” and 2 other items with you as viewer"]);

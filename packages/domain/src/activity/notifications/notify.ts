@@ -54,7 +54,8 @@ function deliver(
   const isUnread = same !== undefined && same.number > recipientOf(tables, recipientId).readThroughNumber;
   addToCounter(tables, notificationCounter, 1);
   const number = readCounter(tables, notificationCounter);
-  const count = isUnread || spansEntries ? (same?.count ?? 0) + 1 : 1;
+  const isRepeated = spansEntries && same?.entryId === entryId;
+  const count = isUnread || spansEntries ? (same?.count ?? 0) + Number(!isRepeated) : 1;
   const fresh = { number, kind, atMs, datedAtMs: dateOf(context), actorId, sender, entryId, role, count, threadId };
   const all = [fresh, ...before.filter((one) => one !== same)];
   const dropped = all.length > inboxMax ? oldestOfBusiestActor(all) : undefined;

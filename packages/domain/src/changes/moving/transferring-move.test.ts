@@ -178,10 +178,17 @@ test.each([offerId, fileId])("an editor can take back entry %i, which they have 
   expect([ownerOfFile(), works(), usedBytes(world.tables, team)]).toEqual([bob, true, 0]);
 });
 
+function comment(): void {
+  const command = { entryId: fileId, threadId: 0, mentionedUserIds: [], versionId: 0, text: "Agreed." };
+  const added = decide(world.tables, { kind: "addComment", ...command }, asAccount(ann), world.context);
+  world.apply(added.ok ? added.value : expect.fail(added.error.message));
+}
+
 test.each<[string, () => unknown]>([
   ["a file was added deep inside it", () => world.file(ann, innerId, "b.txt")],
   ["the editor moved a file into it", () => move(bob, world.file(ann, teamRootId, "b.txt"), offerId)],
   ["it was renamed", () => move(ann, offerId, teamRootId, { targetName: "Final" })],
+  ["somebody commented on a file in it", comment],
   ["a day has passed", () => (world.atMs += dayMs)],
 ])("an editor cannot take back a folder after %s", (_what, change) => {
   move(bob, offerId, teamRootId);

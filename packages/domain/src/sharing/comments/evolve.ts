@@ -53,6 +53,13 @@ export function evolveCommentAdded(tables: Tables, event: EventOf<"commentAdded"
   };
   const commentIds = [...thread.commentIds, commentId];
   setThread(tables, event, { ...thread, commentIds, resolvedAtMs: 0, resolver: nobody });
+  endTakingBack(tables, entryId);
+}
+
+/** Whoever moved a file or one of its folders here may no longer take it back, because the comment would go with it. */
+function endTakingBack(tables: Tables, fileId: number): void {
+  for (let id = fileId, entry; (entry = tables.get(entryTable, [id])) !== undefined; id = entry.parentId)
+    if (entry.giverId !== undefined) tables.set(entryTable, [id], { ...entry, giverId: undefined });
 }
 
 /** Adds a thread from an off-site snapshot. */

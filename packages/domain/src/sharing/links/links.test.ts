@@ -9,8 +9,9 @@ import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { nextId, setCounter } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
-import { DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
+import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import { goneLinkedEntriesSet, linksSet, linkTokensSet, visitsOf } from "../../tree/access/links.ts";
+import { childNamed } from "../../tree/places/children.ts";
 import { unfinishedTable } from "../../tree/usage/upload-tables.ts";
 import { decideRemoveOrphanedLinks } from "./decide.ts";
 import { idleUploadMs } from "./visitor-uploads.ts";
@@ -238,6 +239,15 @@ test("while version 0.2.0 is still running, no link allows uploads and no event 
   }
   expect(eventsOf({ ...share, message: "Hello" })).toBe("precondition");
   expect(eventsOf({ ...share, message: "", selectionId: 7 })).not.toMatch(/message|selectionId|precondition/);
+});
+
+test("a visitor cannot hide a folder from the owner's photos", () => {
+  const { world, userId, entryId, asVisitor } = linked({ isUploadOnly: true });
+  const place = { userId, parentId: entryId, name: ".nomedia" };
+  asVisitor(1, commitFile(place));
+  asVisitor(1, { kind: "createFolder", ...place, keepExisting: false, modifiedAtMs: 0 });
+  const exists = (name: string) => childNamed(world.tables, entryId, name) !== undefined;
+  expect([".nomedia", ".nomedia (2)", ".nomedia (3)"].map(exists)).toEqual([false, true, true]);
 });
 
 test("the masters accept an upload only if both the link and the gateway's principal allow it", () => {

@@ -2,7 +2,17 @@
  * Defines which requests the visitors of a link may send, and how their uploads differ from those of an account. Every
  * request from a visitor passes through this file, which adds its checks to the decisions that accounts also use.
  */
-import { acceptsUploads, checkName, formatBytes, must, ok, phrase, type LinkPrincipal } from "@holdfast/base";
+import {
+  acceptsUploads,
+  checkName,
+  formatBytes,
+  labelledName,
+  must,
+  noMediaName,
+  ok,
+  phrase,
+  type LinkPrincipal,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { readLink, workingLink, type FoundLink } from "../../changes/sharing/link-access.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
@@ -100,12 +110,16 @@ export function decideForVisitor(
   return withRoomForUpload(tables, asUploaded(result.value, principal, nameAsSent(tables, command)), link.value, atMs);
 }
 
-/** A visitor's files and folders get an unused name, so that they neither replace nor reveal what is in the folder. */
+/**
+ * A visitor's files and folders get an unused name, so that they neither replace nor reveal what is in the folder. They
+ * never get the name that would hide the folder from the owner's photos.
+ */
 function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId: number): DomainCommand {
   if (command.kind === "createFolder")
     return { ...command, name: folderNameFor(tables, command, visitorId), keepExisting: true };
   if (command.kind !== "commitFile" && command.kind !== "startUpload") return command;
-  return { ...command, conflict: ConflictPolicy.KEEP_BOTH, ifVersionId: undefined };
+  const name = command.name === noMediaName ? labelledName(noMediaName, 2, { isFolder: false }) : command.name;
+  return { ...command, name, conflict: ConflictPolicy.KEEP_BOTH, ifVersionId: undefined };
 }
 
 /**
@@ -114,6 +128,7 @@ function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId
  */
 function folderNameFor(tables: TableReader, { parentId, name }: CommandOf<"createFolder">, visitorId: number): string {
   const isTaken = (one: string): boolean => {
+    if (one === noMediaName) return true;
     const child = childNamed(tables, parentId, one);
     return child !== undefined && (child.entry.visitorId !== visitorId || child.entry.sentName !== name);
   };
