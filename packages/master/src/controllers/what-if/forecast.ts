@@ -63,7 +63,7 @@ export function forecast(scenario: Scenario): Forecast {
   const { bytesToCopy, freedBytes } = repair;
   const freedOn = (nodeId: number): number => freedBytes.get(nodeId) ?? 0;
   const relieved = targets.map((node) => ({ ...node, freeBytes: node.freeBytes + freedOn(node.nodeId) }));
-  const filled = filledBy(relieved, bytesToCopy);
+  const filled = filledBy(relieved, repair);
   const keeping = nodes.filter((node) => node.stays);
   const hasNodes = keeping.length >= repair.nodesWanted && !repair.isStuck;
   return {
@@ -98,6 +98,9 @@ class RepairTally {
   readonly #counter: ReplicaCounter;
   readonly #targets: readonly ReplicaNode[];
   readonly #machineCount: number;
+  /** The size of the copy sets that lack replicas, in total and for each node that already stores them. */
+  #shortBytes = 0;
+  readonly #storedShortBytes = new Map<number, number>();
 
   constructor({ nodes, replication }: Scenario, counter: ReplicaCounter, targets: readonly ReplicaNode[]) {
     this.nodesWanted = replication;
@@ -118,9 +121,17 @@ class RepairTally {
     else this.#addMissing(set, wanted, retained);
   }
 
-  #addMissing({ heldBytes }: CountedSet, wanted: number, retained: number): void {
+  /** Returns the most that a node could receive, because it never stores two replicas of one chunk. */
+  receivableBytesOf(nodeId: number): number {
+    return this.#shortBytes - (this.#storedShortBytes.get(nodeId) ?? 0);
+  }
+
+  #addMissing({ heldBytes, nodeIds }: CountedSet, wanted: number, retained: number): void {
     this.nodesWanted = Math.max(this.nodesWanted, wanted);
-    this.bytesToCopy += Math.max(0, wanted - retained) * heldBytes;
+    if (retained >= wanted) return;
+    this.bytesToCopy += (wanted - retained) * heldBytes;
+    this.#shortBytes += heldBytes;
+    for (const id of nodeIds) this.#storedShortBytes.set(id, (this.#storedShortBytes.get(id) ?? 0) + heldBytes);
   }
 
   #hasTarget(set: CountedSet): boolean {
@@ -146,22 +157,23 @@ export function roomOf(node: ReplicaNode): number {
 
 /**
  * Returns how many bytes each target would receive. As in real placement, the bytes are divided in proportion to free
- * space, and a node receives no more once it is full.
+ * space, and a node receives no more once it is full or has every chunk.
  */
-function filledBy(targets: readonly ReplicaNode[], bytes: number): ReadonlyMap<number, number> {
+function filledBy(targets: readonly ReplicaNode[], repair: RepairTally): ReadonlyMap<number, number> {
+  const limitOf = (node: ReplicaNode): number => Math.min(roomOf(node), repair.receivableBytesOf(node.nodeId));
   const filled = new Map<number, number>();
-  let left = bytes;
-  let open = targets.filter((node) => roomOf(node) > 0);
+  let left = repair.bytesToCopy;
+  let open = targets.filter((node) => limitOf(node) > 0);
   while (left > 1 && open.length > 0) {
     const weight = sumOf(open, (node) => node.freeBytes);
     const spread = left;
     for (const node of open) {
       const before = filled.get(node.nodeId) ?? 0;
-      const more = Math.min(roomOf(node) - before, (spread * node.freeBytes) / weight);
+      const more = Math.min(limitOf(node) - before, (spread * node.freeBytes) / weight);
       filled.set(node.nodeId, before + more);
       left -= more;
     }
-    open = open.filter((node) => roomOf(node) - (filled.get(node.nodeId) ?? 0) > 1);
+    open = open.filter((node) => limitOf(node) - (filled.get(node.nodeId) ?? 0) > 1);
   }
   return new Map([...filled].map(([nodeId, some]) => [nodeId, Math.round(some)]));
 }

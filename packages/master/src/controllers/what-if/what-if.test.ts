@@ -40,7 +40,7 @@ describe("forecast", () => {
       isRepairable: true,
     });
     expect(after.fills.map((fill) => fill.nodeId)).toEqual([2, 3, 4]);
-    expect(after.fills.reduce((sum, fill) => sum + fill.usedBytes, 0)).toBe(360);
+    expect(after.fills.map((fill) => fill.usedBytes)).toEqual([100, 100, 160]);
     expect(forecast(withoutNodes(scenario({ measuredBytesPerSecond: 60 }), [1])).repairMs).toBe(1000);
   });
 
@@ -103,7 +103,7 @@ describe("forecast", () => {
     const lost = forecast(withoutNodes(now, [1]));
     expect(summarise({ subject: "Without node-1", forecast: lost, filesLost: 0, nodes: now.nodes, refusal: "" })).toBe(
       "Without node-1: every chunk keeps a replica. 60 B would be copied in about 2 seconds. " +
-        "Afterwards, the fullest node would be node-2, at 12 %. Writes would continue.",
+        "Afterwards, the fullest node would be node-4, at 16 %. Writes would continue.",
     );
     const gone = forecast(withoutNodes(now, [1, 2, 3]));
     const words = summarise({
