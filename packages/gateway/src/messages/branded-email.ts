@@ -87,8 +87,8 @@ function paragraphHtml(lines: readonly string[], pageUrl: string): string {
   const link = (url: string, text: string): string =>
     `<a href="${escapeXml(url)}" style="color:${colours.accent}">${escapeXml(text)}</a>`;
   const lineHtml = (line: string): string => {
-    const style = `margin-top:4px;padding-left:12px;border-left:3px solid ${colours.line}`;
-    if (line.startsWith("> ")) return `<div style="${style}">${escapeXml(line.slice(2))}</div>`;
+    const style = `padding-left:12px;border-left:3px solid ${colours.line}`;
+    if (/^>( |$)/.test(line)) return `<div style="${style}">${escapeXml(line.slice(2)) || "&#160;"}</div>`;
     const words = line.split(/(\s)/).map((word) => (isOwnUrl(word) ? link(word, word) : escapeXml(word)));
     return `<div>${words.join("")}</div>`;
   };

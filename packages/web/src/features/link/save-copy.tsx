@@ -1,4 +1,4 @@
-import { FolderInput } from "lucide-react";
+import { CopyPlus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { appPath } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
@@ -23,9 +23,9 @@ export function SaveCopyButton({ id }: { readonly id: number }): ReactNode {
       .finally(() => setSaving(false));
   };
   return (
-    <Button size="large" aria-label={t("Save a copy")} aria-busy={isSaving} onClick={() => isSaving || save()}>
-      <FolderInput size={20} strokeWidth={1.75} aria-hidden />
-      <span>{t("Save a copy")}</span>
+    <Button size="large" aria-busy={isSaving} onClick={() => isSaving || save()}>
+      <CopyPlus size={20} strokeWidth={1.75} aria-hidden />
+      {t("Save a copy")}
     </Button>
   );
 }

@@ -33,10 +33,12 @@ export function Albums(): ReactNode {
   if (albums === undefined) return error && <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
   if (albums.length === 0)
     return (
-      <EmptyNote
-        title={t("No albums yet")}
-        text={t("Select photos, and choose “Add to album”. Each album is a folder inside “Albums” in My files.")}
-      />
+      <div className={styles.empty}>
+        <EmptyNote
+          title={t("No albums yet")}
+          text={t("Select photos, and choose “Add to album”. Each album is a folder inside “Albums” in My files.")}
+        />
+      </div>
     );
   return (
     <ul className={styles.albums} aria-label={t("Albums")}>

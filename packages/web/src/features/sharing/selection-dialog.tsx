@@ -59,7 +59,7 @@ export function SelectionDialog({ ids }: { readonly ids: readonly number[] }): R
               </Dialog.Title>
               <small>{namesOf(shared)}</small>
             </div>
-            <HelpLink page="how-to/share-files">{t("Help")}</HelpLink>
+            <HelpLink page="how-to/share-several-items">{t("Help")}</HelpLink>
             <IconButton label={t("Close")} onClick={closeDialog}>
               <X size={18} />
             </IconButton>

@@ -144,7 +144,7 @@ function DrillFields({ nodeName, value, onChange }: FieldsProps<Drill> & { reado
               onChange={() => onChange({ ...value, word: one })}
             />
             <span>
-              {drillTexts[one].title} <span>{drillTexts[one].text}</span>
+              {drillTexts[one].title}: <span>{drillTexts[one].text}</span>
             </span>
           </label>
         ))}

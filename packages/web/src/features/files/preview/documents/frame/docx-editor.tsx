@@ -68,7 +68,6 @@ onStart(
 
 function editorOf(page: Page, file: ArrayBuffer, onReady: (editor: Editor) => void): ReactNode {
   const theme = document.documentElement.dataset["theme"] as Theme;
-  const isDark = theme === "system" ? matchMedia("(prefers-color-scheme: dark)").matches : theme === "dark";
   // This row takes the place of the library's Paste, which the sandbox does not allow to read the clipboard.
   const PasteHint = Object.assign(() => <ContextMenu.Item label={page.labels.paste} disabled />, {
     docxRow: ContextMenu.Paste.docxRow,
@@ -95,7 +94,7 @@ function editorOf(page: Page, file: ArrayBuffer, onReady: (editor: Editor) => vo
         popups={popups}
         onReady={onReady}
       >
-        <EditorLayout page={page} isDark={isDark} />
+        <EditorLayout page={page} theme={theme} />
       </DocxEditor.Root>
     </LocaleProvider>
   );

@@ -1,7 +1,7 @@
 /** Arranges the parts of the editor's library. Its ready-made layout has no Replace, and measures only in inches. */
 import type { TextMatch } from "@docx-editor.dev/core/contracts/editor";
 import { DocxEditor, useDocumentSearch, useDocxEditor, usePageSetup } from "@docx-editor.dev/react";
-import { useEffect, useRef, useState, type ReactNode, type SyntheticEvent } from "react";
+import { useEffect, useRef, useState, useSyncExternalStore, type ReactNode, type SyntheticEvent } from "react";
 import type { EditorLabels } from "../messages.ts";
 import type { Page } from "./page-connection.ts";
 
@@ -10,9 +10,17 @@ const { Menu, Navigation } = DocxEditor;
 /** The regions that measure in inches. Source: the `measurementSystem` data of the Unicode CLDR. */
 const inchRegions = /-(US|LR)\b/i;
 const quarterInchTwips = 360;
+const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+
+function onSchemeChange(listener: () => void): () => void {
+  darkScheme.addEventListener("change", listener);
+  return () => darkScheme.removeEventListener("change", listener);
+}
 
 /** Leaves out the commands that need the library's commercial package, or that the sandbox does not allow. */
-export function EditorLayout({ page, isDark }: { readonly page: Page; readonly isDark: boolean }): ReactNode {
+export function EditorLayout({ page, theme }: { readonly page: Page; readonly theme: string }): ReactNode {
+  const isSystemDark = useSyncExternalStore(onSchemeChange, () => darkScheme.matches);
+  const isDark = theme === "system" ? isSystemDark : theme === "dark";
   const [isPaneOpen, setPaneOpen] = useState(false);
   const [tab, setTab] = useState<"headings" | "find" | "goto">("headings");
   const openFind = () => {
