@@ -5,6 +5,7 @@ import { closeToast } from "../../../ui/toast-store.ts";
 import { useSession } from "../../auth/session.ts";
 import { useDrive } from "../../files/drive-store.ts";
 import type { DriveEntry } from "../../files/model/entry.ts";
+import { useUploads } from "../../upload/upload-view.ts";
 import { showAdminToast } from "../admin-toast.ts";
 
 /** Gives the user a moment to see the file, and the last of its replicas time to be written. */
@@ -19,12 +20,14 @@ let isWatching = false;
 export function watchFirstUpload(onTest: (nodeName: string | undefined) => void): void {
   if (isWatching) return;
   isWatching = true;
-  const stop = useDrive.subscribe(() => {
-    if (largestFile() === undefined) return;
-    stop();
+  const stops = [useDrive.subscribe(onChange), useUploads.subscribe(onChange)];
+  function onChange(): void {
+    // The largest file usually arrives last.
+    if (useUploads.getState().summary.moving > 0 || largestFile() === undefined) return;
+    for (const stop of stops) stop();
     // The details panel shows the same information, and reports it if the request fails.
     after(noticeDelayMs, () => void showPlacement(onTest).catch(handledElsewhere));
-  });
+  }
 }
 
 /** Small files are stored on the masters, so the largest file is the most likely to be on the nodes. */
