@@ -19,7 +19,7 @@ it("a name cannot start a new line in an e-mail", () => {
 it("an e-mail quotes a reply, but its copy for the outbox does not", () => {
   const reply = create(NotificationSchema, { who: "Bob", text: "replied", quote: "Make it red.\n\nThanks" });
   const { text, outboxText } = notificationMessage([reply], "https://example.org", "en");
-  expect(text).toContain("Bob replied:\n> Make it red.\n> Thanks\nhttps://");
+  expect(text).toContain("Bob replied:\n> Make it red.\n>\n> Thanks\nhttps://");
   expect(outboxText).toContain("Bob replied:\nhttps://");
 });
 

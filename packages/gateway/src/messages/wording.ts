@@ -174,7 +174,7 @@ export function expiryLines({ expiresAtMs = 0n }: Pick<Notification, "expiresAtM
 
 /** Marks every line of a comment or message as a quotation, so that it cannot pass for Holdfast's own text. */
 function quotedLines({ quote }: Notification): string[] {
-  return quote?.split(/[\r\n]+/).map((line) => `> ${asOneLine(line)}`) ?? [];
+  return quote?.split(/\r\n?|\n/).map((line) => `> ${asOneLine(line)}`.trimEnd()) ?? [];
 }
 
 const massChangeAdvice = phrase(

@@ -31,6 +31,15 @@ test("a Word document's comments and hidden text are found", () => {
   ).toMatchObject({ comments: [{ author: "Ada", place: "Price", text: "< 5\n?" }], hiddenTexts: [{ text: "ac" }] });
 });
 
+test("a comment keeps its hyphens and tabs, and quotes text that was deleted", () => {
+  const text = '<w:tabs><w:tab w:pos="9"/></w:tabs><w:t>10</w:t><w:noBreakHyphen/><w:t>15</w:t><w:tab/><w:t>now</w:t>';
+  const { comments } = hiddenIn({
+    "word/document.xml": '<w:commentRangeStart w:id="1"/><w:delText>Gone</w:delText><w:commentRangeEnd w:id="1"/>',
+    "word/comments.xml": `<w:comment w:id="1">${run("Offer ")}${text}</w:comment>`,
+  });
+  expect(comments).toMatchObject([{ place: "Gone", text: "Offer 10\u201115\tnow" }]);
+});
+
 test("a workbook's threads, notes and hidden sheets are found, each once", () => {
   const note = (cell: string) => `<comment ref="${cell}" authorId="0"><text><t>Note</t></text></comment>`;
   expect(

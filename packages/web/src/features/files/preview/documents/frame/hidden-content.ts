@@ -58,12 +58,12 @@ function wordComments(parts: XmlParts, wordTexts: readonly string[]): HiddenItem
 function commentedTexts(wordTexts: readonly string[]): Map<string, string> {
   const quotes = new Map<string, string>();
   const openIds = new Set<string>();
-  for (const element of wordTexts.flatMap((xml) => findAll(parse(xml), "commentRangeStart", "commentRangeEnd", "t"))) {
+  const names = ["commentRangeStart", "commentRangeEnd", "t", "delText", "noBreakHyphen", "tab"];
+  for (const element of wordTexts.flatMap((xml) => findAll(parse(xml), ...names))) {
     if (nameOf(element) === "commentRangeStart") openIds.add(attribute(element, "id"));
     else if (nameOf(element) === "commentRangeEnd") openIds.delete(attribute(element, "id"));
     else
-      for (const id of openIds)
-        quotes.set(id, ((quotes.get(id) ?? "") + DomUtils.textContent(element)).slice(0, quoteLengthMax));
+      for (const id of openIds) quotes.set(id, ((quotes.get(id) ?? "") + ownTextOf(element)).slice(0, quoteLengthMax));
   }
   return quotes;
 }
@@ -175,9 +175,14 @@ function attribute({ attribs }: Element, wanted: string): string {
 }
 
 function textOf(parent: Parent): string {
-  const pieces = findAll(parent, "p", "br", "t", "text").map((element) => {
-    if (["p", "br"].includes(nameOf(element))) return "\n";
-    return DomUtils.textContent(element.children.filter((child) => !("name" in child)));
-  });
-  return pieces.join("").trim();
+  return findAll(parent, "p", "br", "t", "text", "noBreakHyphen", "tab").map(ownTextOf).join("").trim();
+}
+
+function ownTextOf(element: Element): string {
+  const name = nameOf(element);
+  if (name === "p" || name === "br") return "\n";
+  if (name === "noBreakHyphen") return "\u2011";
+  // A `tab` with a position defines a tab stop, and is not a character.
+  if (name === "tab") return attribute(element, "pos") === "" ? "\t" : "";
+  return DomUtils.textContent(element.children.filter((child) => !("name" in child)));
 }
