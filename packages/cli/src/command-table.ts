@@ -44,6 +44,7 @@ import {
   adminChunk,
   adminRepair,
   storageClassReplicas,
+  adminOfflineFiles,
   adminTrash,
 } from "./commands/admin/housekeeping.ts";
 import { adminJobs } from "./commands/admin/jobs.ts";
@@ -324,5 +325,8 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   { title: "Failure drills", commands: [adminFaultStart, adminFaultStop, adminFaultLs] },
   { title: "Messages", commands: [adminOutbox, adminTestMessage, adminAlertUrl, adminConfirmOriginal] },
-  { title: "Settings", commands: [adminBranding, adminTrash, adminMaxRetention, adminNewEncryptionKey] },
+  {
+    title: "Settings",
+    commands: [adminBranding, adminOfflineFiles, adminTrash, adminMaxRetention, adminNewEncryptionKey],
+  },
 ];

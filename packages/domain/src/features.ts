@@ -8,6 +8,7 @@ import { groupsFeature } from "./accounts/groups/feature.ts";
 import { guestsFeature } from "./accounts/guests/feature.ts";
 import { checkGuestLimits } from "./accounts/guests/limits.ts";
 import { mailServerFeature } from "./accounts/mail-server/feature.ts";
+import { offlineFilesFeature } from "./accounts/offline-files/feature.ts";
 import { outboxFeature } from "./accounts/outbox/feature.ts";
 import { providerFeature } from "./accounts/provider/feature.ts";
 import { signInFeature } from "./accounts/sign-in/feature.ts";
@@ -166,6 +167,7 @@ const features = [
   ...mailServerFeature,
   ...alertsFeature,
   ...brandingFeature,
+  ...offlineFilesFeature,
   ...suspensionFeature,
 ];
 

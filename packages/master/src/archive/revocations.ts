@@ -66,6 +66,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "setLifecycle",
   "setLinkPolicy",
   "setMailServer",
+  "setOfflinePolicy",
   "setPasswordByLink",
   "setRestriction",
   "setSubscriptions",

@@ -6,7 +6,7 @@ import { readStatus, repairDocument, repairSentence } from "../../admin/status-v
 import { defineCommand } from "../../command.ts";
 import { formatDuration, formatTable, formatTime } from "../../output.ts";
 import { openSession } from "../../session.ts";
-import { withRetries } from "../../transfer/retry.ts";
+import { sendChange, withRetries } from "../../transfer/retry.ts";
 import { oneOf, orZero, replicaCount, replicaCountMax, wholeNumber, yesOption } from "../../values.ts";
 
 export const adminBalance = defineCommand({
@@ -109,6 +109,21 @@ export const adminTrash = defineCommand({
     context.output.document({ days: trashDays });
     const time = trashDays === 0 ? "until it is emptied" : `for ${counted(trashDays, "day")}`;
     context.output.line(`Deleted files stay in the trash ${time}.`);
+  },
+});
+
+export const adminOfflineFiles = defineCommand({
+  name: "admin offline-files",
+  summary: "show or set whether the web app may keep files for offline use",
+  details: "If you turn offline files off, each browser deletes its copies the next time it opens the web app online.",
+  arguments: { state: { value: oneOf("on", "off"), isOptional: true, help: "allow or forbid offline files" } },
+  examples: ["holdfast admin offline-files", "holdfast admin offline-files off"],
+  async run({ state }, { output, signal }) {
+    const session = await openSession();
+    if (state !== undefined) await sendChange(session.admin.setOfflinePolicy, { isOff: state === "off" }, signal);
+    const { isAllowed } = await withRetries(() => session.security.getOfflinePolicy({}));
+    output.document({ isAllowed });
+    output.line(`Offline files are turned ${isAllowed ? "on" : "off"}.`);
   },
 });
 

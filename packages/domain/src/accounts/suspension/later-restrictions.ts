@@ -23,6 +23,7 @@ import { receivedSet, shareTable } from "../../tree/access/shares.ts";
 import { settingsOf } from "../../tree/buckets/buckets.ts";
 import { locate } from "../../tree/places/locate.ts";
 import { appPasswordsOf, revocationOf } from "../app-passwords/decide.ts";
+import { areOfflineFilesOff } from "../offline-files/policy.ts";
 import { passkeysOf } from "../sign-in/passkeys.ts";
 import { authenticatorTable } from "../sign-in/state.ts";
 import { isTwoFactorRequired } from "../sign-in/two-factor-policy.ts";
@@ -73,6 +74,7 @@ function* keepPolicies(tables: TableReader, later: TableReader): Narrowing {
   if (isTwoFactorRequired(later) && !isTwoFactorRequired(tables))
     yield { kind: "twoFactorPolicySet", isRequired: true };
   if (areGuestsOff(later) && !areGuestsOff(tables)) yield { kind: "guestPolicySet", isOff: true };
+  if (areOfflineFilesOff(later) && !areOfflineFilesOff(tables)) yield { kind: "offlinePolicySet", isOff: true };
   const [policy, laterPolicy] = [readLinkPolicy(tables), readLinkPolicy(later)];
   const kept = {
     isForbidden: policy.isForbidden || laterPolicy.isForbidden,

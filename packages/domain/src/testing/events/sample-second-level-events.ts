@@ -60,5 +60,6 @@ export const secondLevelSampleEvents: readonly DomainEvent[] = [
     report: { isUpToDate: false, stuckCount: 1, conflictCount: 2, heldFileCount: 30 },
   },
   { kind: "stuckDeviceNoticed", tokenSha256: new Uint8Array(32).fill(77), userId: 1 },
+  { kind: "offlinePolicySet", isOff: true },
   { kind: "attributesSet", entryId: 2400, propertyChanges: [], isExecutable: true },
 ];

@@ -61,6 +61,10 @@ export const adminHandlers: Handlers<typeof AdminService> = {
     requires: "confirmedAdministrator",
     handle: (request, { execute }) => execute("setTwoFactorPolicy", request),
   },
+  setOfflinePolicy: {
+    requires: "administrator",
+    handle: (request, { execute }) => execute("setOfflinePolicy", request),
+  },
   removeUser: {
     requires: "confirmedAdministrator",
     async handle({ userId, heirId, endsShares }, call) {

@@ -1,6 +1,8 @@
+import { create } from "@bufbuild/protobuf";
 import { decodePhrase, HoldfastError, phrase, isConfirmedWithAll } from "@holdfast/base";
 import { translatePhrase } from "@holdfast/i18n";
 import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
+import { GetOfflinePolicyRequestSchema } from "@holdfast/proto/master/v1/users";
 import { findUser } from "../../auth/account-lookup.ts";
 import { isPasswordless } from "../../auth/password-check.ts";
 import type { Handlers } from "../call.ts";
@@ -14,6 +16,13 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   confirmPassword: {
     requires: "person",
     handle: ({ password }, { gateway, caller, scope }) => gateway.sessions.confirm(caller, password, scope),
+  },
+  getOfflinePolicy: {
+    requires: "person",
+    handle: async (_request, { gateway, scope }) => ({
+      isAllowed: (await gateway.masters.queries.getOfflinePolicy(create(GetOfflinePolicyRequestSchema), scope))
+        .isAllowed,
+    }),
   },
   revokeOtherSessions: {
     requires: "person",

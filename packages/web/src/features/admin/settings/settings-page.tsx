@@ -14,6 +14,7 @@ import { TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable
 import { DirectorySetting } from "./directory-setting.tsx";
 import { MailSetting } from "./mail-setting.tsx";
 import { OfficeSetting } from "./office-setting.tsx";
+import { OfflineSetting } from "./offline-setting.tsx";
 import { Setting } from "./setting.tsx";
 import { TwoFactorSetting } from "./two-factor-setting.tsx";
 
@@ -25,6 +26,7 @@ export function GeneralSettings(): ReactNode {
       <MailSetting />
       <AlertSetting />
       <TwoFactorSetting />
+      <OfflineSetting />
       <BrandingSetting />
       <OfficeSetting />
       <DirectorySetting />

@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/accounts.proto.
  */
 export const file_holdfast_events_v1_accounts: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9ldmVudHMvdjEvYWNjb3VudHMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSK9AQoLVXNlckNyZWF0ZWQSDwoHdXNlcl9pZBgBIAEoBBINCgVlbWFpbBgCIAEoCRIVCg1wYXNzd29yZF9oYXNoGAMgASgJEhAKCGlzX2FkbWluGAQgASgIEhUKDXJvb3RfZW50cnlfaWQYBSABKAQSDQoFcGhvbmUYBiABKAkSEAoIY2hhbm5lbHMYByADKAkSGwoNaW52aXRlZF9ieV9pZBjMDSABKARIAIgBAUIQCg5faW52aXRlZF9ieV9pZCIhCg5HdWVzdENvbnZlcnRlZBIPCgd1c2VyX2lkGAEgASgEIiAKDkd1ZXN0UG9saWN5U2V0Eg4KBmlzX29mZhgBIAEoCCI9ChNVc2VyUGFzc3dvcmRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSFQoNcGFzc3dvcmRfaGFzaBgCIAEoCSIfCgxVc2VyRGlzYWJsZWQSDwoHdXNlcl9pZBgBIAEoBCJpCgxVc2VyUmVwbGFjZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1wYXNzd29yZF9oYXNoGAIgASgJEhAKCGlzX2FkbWluGAMgASgIEg0KBXBob25lGAQgASgJEhAKCGNoYW5uZWxzGAUgAygJImgKC1VzZXJDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIQCghpc19hZG1pbhgDIAEoCBITCgtpc19kaXNhYmxlZBgEIAEoCBITCgtxdW90YV9ieXRlcxgFIAEoBCJOChFVc2VyTGltaXRzQ2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEhMKC2VudHJpZXNfbWF4GAIgASgEEhMKC3VwbG9hZHNfbWF4GAMgASgEIlsKC1VzZXJSZW1vdmVkEg8KB3VzZXJfaWQYASABKAQSDwoHaGVpcl9pZBgCIAEoBBIVCg1yb290X2VudHJ5X2lkGAMgASgEEhMKC2ZvbGRlcl9uYW1lGAQgASgJIjIKDEVudHJ5QWRvcHRlZBIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBCJICgxHcm91cENyZWF0ZWQSEAoIZ3JvdXBfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIYChBpc19mcm9tX3Byb3ZpZGVyGAMgASgIIi4KDEdyb3VwUmVuYW1lZBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIk8KE0dyb3VwTWVtYmVyc0NoYW5nZWQSEAoIZ3JvdXBfaWQYASABKAQSEQoJYWRkZWRfaWRzGAIgAygEEhMKC3JlbW92ZWRfaWRzGAMgAygEIi4KDEdyb3VwUmVtb3ZlZBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIl4KEVRlYW1Gb2xkZXJDcmVhdGVkEg8KB3RlYW1faWQYASABKAQSFQoNcm9vdF9lbnRyeV9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhMKC3F1b3RhX2J5dGVzGAQgASgEIlwKEVRlYW1Gb2xkZXJDaGFuZ2VkEg8KB3RlYW1faWQYASABKAQSDAoEbmFtZRgCIAEoCRITCgtxdW90YV9ieXRlcxgDIAEoBBITCgtlbnRyaWVzX21heBgEIAEoBCJNCg5FZGl0b3JMaW5rc1NldBIPCgd0ZWFtX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhgKEGVkaXRvcnNfbWF5X2xpbmsYAyABKAgiSAoQTWFuYWdlckFwcG9pbnRlZBIPCgd0ZWFtX2lkGAEgASgEEhIKCm1hbmFnZXJfaWQYAiABKAQSDwoHdXNlcl9pZBgDIAEoBCJvChFUZWFtRm9sZGVyUmVtb3ZlZBIPCgd0ZWFtX2lkGAEgASgEEg8KB2hlaXJfaWQYAiABKAQSFQoNcm9vdF9lbnRyeV9pZBgDIAEoBBITCgtmb2xkZXJfbmFtZRgEIAEoCRIMCgRuYW1lGAUgASgJImQKEUFjY291bnRMaW5rSXNzdWVkEg8KB3VzZXJfaWQYASABKAQSEQoJbGlua19raW5kGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIVCg1leHBpcmVzX2F0X21zGAQgASgEIigKEEFjY291bnRMaW5rRW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMIl8KEFNldHVwVG9rZW5Jc3N1ZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhUKDWV4cGlyZXNfYXRfbXMYAiABKAQSEwoGaXNzdWVyGAMgASgJSACIAQFCCQoHX2lzc3VlciLXAgoOU2Vzc2lvblN0YXJ0ZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDwoHY2hhbm5lbBgDIAEoCRIVCg1leHBpcmVzX2F0X21zGAQgASgEEg4KBmNsaWVudBgFIAEoCRIPCgdhZGRyZXNzGAYgASgJEhcKD2ZhaWxlZF9hdHRlbXB0cxgHIAEoDRIXCg9zaWduZWRfaW5fYXRfbXMYCCABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgJIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24SHQoQbmVlZHNfdHdvX2ZhY3RvchgPIAEoCEgAiAEBEhwKD2NvbmZpcm1lZF9hdF9tcxgQIAEoBEgBiAEBQhMKEV9uZWVkc190d29fZmFjdG9yQhIKEF9jb25maXJtZWRfYXRfbXMilgEKC1NpZ25JbkJlZ3VuEhUKDXRpY2tldF9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIPCgdjaGFubmVsGAMgASgJEhMKC2xpZmV0aW1lX21zGAQgASgEEg4KBmNsaWVudBgFIAEoCRIVCg1leHBpcmVzX2F0X21zGAYgASgEEhIKCnRyaWVzX2xlZnQYByABKA0imgEKCkNvZGVJc3N1ZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDBILCgN3YXkYAiABKAkSEAoIY29kZV9tYWMYAyABKAwSEgoKY29kZV9jb3VudBgEIAEoDRIVCg1leHBpcmVzX2F0X21zGAUgASgEEhcKD25leHRfY29kZV9hdF9tcxgGIAEoBBISCgp0cmllc19sZWZ0GAcgASgNIjkKDFByb29mUmVmdXNlZBIVCg10aWNrZXRfc2hhMjU2GAEgASgMEhIKCnRyaWVzX2xlZnQYAiABKA0iJAoLU2lnbkluRW5kZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDCJAChVBdXRoZW50aWNhdG9yUmVzZWFsZWQSDwoHdXNlcl9pZBgBIAEoBBIWCg5lbmNyeXB0ZWRfc2VlZBgCIAEoDCKWAQoQQXV0aGVudGljYXRvclNldBIPCgd1c2VyX2lkGAEgASgEEhYKDmVuY3J5cHRlZF9zZWVkGAIgASgMEhEKCWxhc3Rfc3RlcBgDIAEoBBIWCg5yZWNvdmVyeV9jb2RlcxgEIAMoDBIbCg5zZXNzaW9uX3NoYTI1NhgKIAEoDEgAiAEBQhEKD19zZXNzaW9uX3NoYTI1NiIpChJUd29GYWN0b3JQb2xpY3lTZXQSEwoLaXNfcmVxdWlyZWQYASABKAgiTwoRQXV0aGVudGljYXRvclVzZWQSDwoHdXNlcl9pZBgBIAEoBBIRCglsYXN0X3N0ZXAYAiABKAQSFgoOcmVjb3ZlcnlfY29kZXMYAyADKAwiJwoUQXV0aGVudGljYXRvclJlbW92ZWQSDwoHdXNlcl9pZBgBIAEoBCI/CgtDb2RlV2F5c1NldBIPCgd1c2VyX2lkGAEgASgEEg0KBXBob25lGAIgASgJEhAKCGNoYW5uZWxzGAMgAygJImAKC01lc3NhZ2VLZXB0EhIKCm1lc3NhZ2VfaWQYASABKAQSEQoJZW5jcnlwdGVkGAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSEwoLZHJvcHBlZF9pZHMYBCADKAQiJAoMU2Vzc2lvbkVuZGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCIoChBTZXNzaW9uQ29uZmlybWVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCKmAgoSQXBwUGFzc3dvcmRDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEiMKFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAhIAIgBARIbCg5ieXBhc3Nlc190cmFzaBhzIAEoCEgBiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAogBAUIZChdfbWF5X2RlbGV0ZV9wZXJtYW5lbnRseUIRCg9fYnlwYXNzZXNfdHJhc2hCDwoNX3Bpbm5lZF9hdF9tcyI0CgtTZXNzaW9uVXNlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHYWRkcmVzcxgCIAEoCSK1AgoMUzNLZXlDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEh4KFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAgSFQoNYWNjZXNzX2tleV9pZBgIIAEoCRIYChBlbmNyeXB0ZWRfc2VjcmV0GAkgASgMEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAIgBARIaCgxwaW5uZWRfYXRfbXMYgA8gASgESAGIAQFCEwoRX21heV9sb2NrX29iamVjdHNCDwoNX3Bpbm5lZF9hdF9tcyI/Cg1TM0tleVJlc2VhbGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMIkEKClMzS2V5RW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDAoEbmFtZRgDIAEoCSI4Cg9BcHBQYXNzd29yZFVzZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkiRwoQQXBwUGFzc3dvcmRFbmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJIkMKD0F0dGVtcHRzQ291bnRlZBIwCgZjb3VudHMYASADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuQXR0ZW1wdENvdW50IlMKDEF0dGVtcHRDb3VudBILCgNrZXkYASABKAwSDQoFY291bnQYAiABKA0SEAoIdW50aWxfbXMYAyABKAQSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCI1Cg9Qcm92aWRlclNlc3Npb24SDgoGaXNzdWVyGAEgASgJEhIKCnNlc3Npb25faWQYAiABKAkiRQoRSWRlbnRpdHlDb25uZWN0ZWQSDwoHdXNlcl9pZBgBIAEoBBIOCgZpc3N1ZXIYAiABKAkSDwoHc3ViamVjdBgDIAEoCSJIChRJZGVudGl0eURpc2Nvbm5lY3RlZBIPCgd1c2VyX2lkGAEgASgEEg4KBmlzc3VlchgCIAEoCRIPCgdzdWJqZWN0GAMgASgJIowBCgxQYXNza2V5QWRkZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkiTgoLUGFzc2tleVVzZWQSFQoNY3JlZGVudGlhbF9pZBgBIAEoDBIPCgdjb3VudGVyGAIgASgEEhcKD2NoYWxsZW5nZV9hdF9tcxgDIAEoBCJGCg5QYXNza2V5UmVtb3ZlZBIPCgd1c2VyX2lkGAEgASgEEhUKDWNyZWRlbnRpYWxfaWQYAiABKAwSDAoEbmFtZRgDIAEoCSKJAQoNUmVjb3ZlcnlOb3RlZBIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEEhEKCXdpdG5lc3NlcxgDIAMoDBIiChVtYXlfaGF2ZV9sb3N0X2NoYW5nZXMYBCABKAhIAIgBAUIYChZfbWF5X2hhdmVfbG9zdF9jaGFuZ2VzIjsKD1JlY29yZHNDb21wYXJlZBIVCg1zZWNyZXRfc2hhMjU2GAEgASgMEhEKCWFyZV9uZXdlchgCIAEoCCI5Cg9BY2Nlc3NTdXNwZW5kZWQSDgoGcmVhc29uGAEgASgJEhYKDmV4ZW1wdF91c2VyX2lkGAIgASgEIg8KDUFjY2Vzc1Jlc3VtZWQitwEKFENyZWRlbnRpYWxzQ29uZmlybWVkEg8KB3VzZXJfaWQYASABKAQSFAoMdG9rZW5faGFzaGVzGAIgAygMEhAKCGxpbmtfaWRzGAMgAygEEhMKC2FjY291bnRfaWRzGAQgAygEEjIKBnNoYXJlcxgFIAMoCzIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25maXJtZWRTaGFyZRIdChRsaWZlY3ljbGVfZm9sZGVyX2lkcxjPEyADKAQiNgoOQ29uZmlybWVkU2hhcmUSEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBCJcChFGaXJzdFN5bmNSZWNvcmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMQoFc3RhdGUYAiABKA4yIi5ob2xkZmFzdC5ldmVudHMudjEuRmlyc3RTeW5jU3RhdGUiUQoLTGFuZ3VhZ2VTZXQSDwoHdXNlcl9pZBgBIAEoBBIXCg9jaG9zZW5fbGFuZ3VhZ2UYAiABKAkSGAoQYnJvd3Nlcl9sYW5ndWFnZRgDIAEoCSKHAQoNV2FybmluZ1JhaXNlZBISCgp3YXJuaW5nX2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEg8KB3VzZXJfaWQYAyABKAQSEQoJZGV2aWNlX2lkGAQgASgEEhUKDXJlY2lwaWVudF9pZHMYBSADKAQSFQoNd2FybnNfY2hhbmdlchgGIAEoCCJ/Cg1XYXJuaW5nQ2xvc2VkEhIKCndhcm5pbmdfaWQYASABKAQSFAoMaXNfZm9yX293bmVyGAIgASgIEhYKDmlzX2Zvcl9jaGFuZ2VyGAMgASgIEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDGF1ZGllbmNlX2lkcxgFIAMoBCIkCg5XYXJuaW5nRXhwaXJlZBISCgp3YXJuaW5nX2lkGAEgASgEIm8KDVRhbGx5UmV2aWV3ZWQSEAoIb3duZXJfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBIRCglkZXZpY2VfaWQYAyABKAQSEQoJZHVlX2F0X21zGAQgASgEEhUKDWRyb3BzX2NoYW5nZXMYBSABKAgiTQoLQnJhbmRpbmdTZXQSEQoEbmFtZRgBIAEoCUgAiAEBEhUKCGxvZ29fcG5nGAIgASgMSAGIAQFCBwoFX25hbWVCCwoJX2xvZ29fcG5nIn4KDU1haWxTZXJ2ZXJTZXQSDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhoKEmVuY3J5cHRlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgiEwoRTWFpbFNlcnZlclJlbW92ZWQibwoNRmlyc3RTM0tleVNldBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBITCgtmaW5nZXJwcmludBgDIAEoDBIMCgRzYWx0GAQgASgJEhQKDGlzX3N1c3BlbmRlZBgFIAEoCCIyChBVc2VyRW1haWxDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDQoFZW1haWwYAiABKAkikwEKFE9mZmljZVNlc3Npb25TdGFydGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgEIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24i9wEKFFN5bmNQcm9ncmVzc1JlY29yZGVkEhEKCWRldmljZV9pZBgBIAEoBBIRCglydW5faW5kZXgYAiABKAQSEwoLdmVyc2lvbl9pZHMYAyADKAQSFQoNY2xlYXJlZF9pbmRleBgEIAEoBBIZChFjaGFuZ2VkX2ZvbGRlcl9pZBgFIAEoBBIZChF3YWl0aW5nX2ZvbGRlcl9pZBgGIAEoBBIXCg9yZWxpc3RzX3dhaXRpbmcYByABKAgSDwoHdXNlcl9pZBgIIAEoBBITCgtwYWlyaW5nX2tleRgJIAEoDRIYChBoYXNfZWFybGllcl9ydW5zGAogASgIImsKDERldmljZVJlcG9ydBIVCg1pc191cF90b19kYXRlGAEgASgIEhMKC3N0dWNrX2NvdW50GAIgASgNEhYKDmNvbmZsaWN0X2NvdW50GAMgASgNEhcKD2hlbGRfZmlsZV9jb3VudBgEIAEoDSJYCg5EZXZpY2VSZXBvcnRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMAoGcmVwb3J0GAIgASgLMiAuaG9sZGZhc3QuZXZlbnRzLnYxLkRldmljZVJlcG9ydCI7ChJTdHVja0RldmljZU5vdGljZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQqzgEKDkZpcnN0U3luY1N0YXRlEiAKHEZJUlNUX1NZTkNfU1RBVEVfVU5TUEVDSUZJRUQQABIaChZGSVJTVF9TWU5DX1NUQVRFX0JSSUVGEAESHwobRklSU1RfU1lOQ19TVEFURV9VTkZJTklTSEVEEAISHgoaRklSU1RfU1lOQ19TVEFURV9TVUNDRUVERUQQAxIbChdGSVJTVF9TWU5DX1NUQVRFX0ZBSUxFRBAEEiAKHEZJUlNUX1NZTkNfU1RBVEVfT0xEX0pPVVJOQUwQBWIGcHJvdG8z");
+  fileDesc("CiFob2xkZmFzdC9ldmVudHMvdjEvYWNjb3VudHMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSK9AQoLVXNlckNyZWF0ZWQSDwoHdXNlcl9pZBgBIAEoBBINCgVlbWFpbBgCIAEoCRIVCg1wYXNzd29yZF9oYXNoGAMgASgJEhAKCGlzX2FkbWluGAQgASgIEhUKDXJvb3RfZW50cnlfaWQYBSABKAQSDQoFcGhvbmUYBiABKAkSEAoIY2hhbm5lbHMYByADKAkSGwoNaW52aXRlZF9ieV9pZBjMDSABKARIAIgBAUIQCg5faW52aXRlZF9ieV9pZCIhCg5HdWVzdENvbnZlcnRlZBIPCgd1c2VyX2lkGAEgASgEIiAKDkd1ZXN0UG9saWN5U2V0Eg4KBmlzX29mZhgBIAEoCCI9ChNVc2VyUGFzc3dvcmRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSFQoNcGFzc3dvcmRfaGFzaBgCIAEoCSIfCgxVc2VyRGlzYWJsZWQSDwoHdXNlcl9pZBgBIAEoBCJpCgxVc2VyUmVwbGFjZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1wYXNzd29yZF9oYXNoGAIgASgJEhAKCGlzX2FkbWluGAMgASgIEg0KBXBob25lGAQgASgJEhAKCGNoYW5uZWxzGAUgAygJImgKC1VzZXJDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIQCghpc19hZG1pbhgDIAEoCBITCgtpc19kaXNhYmxlZBgEIAEoCBITCgtxdW90YV9ieXRlcxgFIAEoBCJOChFVc2VyTGltaXRzQ2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEhMKC2VudHJpZXNfbWF4GAIgASgEEhMKC3VwbG9hZHNfbWF4GAMgASgEIlsKC1VzZXJSZW1vdmVkEg8KB3VzZXJfaWQYASABKAQSDwoHaGVpcl9pZBgCIAEoBBIVCg1yb290X2VudHJ5X2lkGAMgASgEEhMKC2ZvbGRlcl9uYW1lGAQgASgJIjIKDEVudHJ5QWRvcHRlZBIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBCJICgxHcm91cENyZWF0ZWQSEAoIZ3JvdXBfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIYChBpc19mcm9tX3Byb3ZpZGVyGAMgASgIIi4KDEdyb3VwUmVuYW1lZBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIk8KE0dyb3VwTWVtYmVyc0NoYW5nZWQSEAoIZ3JvdXBfaWQYASABKAQSEQoJYWRkZWRfaWRzGAIgAygEEhMKC3JlbW92ZWRfaWRzGAMgAygEIi4KDEdyb3VwUmVtb3ZlZBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIl4KEVRlYW1Gb2xkZXJDcmVhdGVkEg8KB3RlYW1faWQYASABKAQSFQoNcm9vdF9lbnRyeV9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhMKC3F1b3RhX2J5dGVzGAQgASgEIlwKEVRlYW1Gb2xkZXJDaGFuZ2VkEg8KB3RlYW1faWQYASABKAQSDAoEbmFtZRgCIAEoCRITCgtxdW90YV9ieXRlcxgDIAEoBBITCgtlbnRyaWVzX21heBgEIAEoBCJNCg5FZGl0b3JMaW5rc1NldBIPCgd0ZWFtX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhgKEGVkaXRvcnNfbWF5X2xpbmsYAyABKAgiSAoQTWFuYWdlckFwcG9pbnRlZBIPCgd0ZWFtX2lkGAEgASgEEhIKCm1hbmFnZXJfaWQYAiABKAQSDwoHdXNlcl9pZBgDIAEoBCJvChFUZWFtRm9sZGVyUmVtb3ZlZBIPCgd0ZWFtX2lkGAEgASgEEg8KB2hlaXJfaWQYAiABKAQSFQoNcm9vdF9lbnRyeV9pZBgDIAEoBBITCgtmb2xkZXJfbmFtZRgEIAEoCRIMCgRuYW1lGAUgASgJImQKEUFjY291bnRMaW5rSXNzdWVkEg8KB3VzZXJfaWQYASABKAQSEQoJbGlua19raW5kGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIVCg1leHBpcmVzX2F0X21zGAQgASgEIigKEEFjY291bnRMaW5rRW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMIl8KEFNldHVwVG9rZW5Jc3N1ZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhUKDWV4cGlyZXNfYXRfbXMYAiABKAQSEwoGaXNzdWVyGAMgASgJSACIAQFCCQoHX2lzc3VlciLXAgoOU2Vzc2lvblN0YXJ0ZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDwoHY2hhbm5lbBgDIAEoCRIVCg1leHBpcmVzX2F0X21zGAQgASgEEg4KBmNsaWVudBgFIAEoCRIPCgdhZGRyZXNzGAYgASgJEhcKD2ZhaWxlZF9hdHRlbXB0cxgHIAEoDRIXCg9zaWduZWRfaW5fYXRfbXMYCCABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgJIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24SHQoQbmVlZHNfdHdvX2ZhY3RvchgPIAEoCEgAiAEBEhwKD2NvbmZpcm1lZF9hdF9tcxgQIAEoBEgBiAEBQhMKEV9uZWVkc190d29fZmFjdG9yQhIKEF9jb25maXJtZWRfYXRfbXMilgEKC1NpZ25JbkJlZ3VuEhUKDXRpY2tldF9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIPCgdjaGFubmVsGAMgASgJEhMKC2xpZmV0aW1lX21zGAQgASgEEg4KBmNsaWVudBgFIAEoCRIVCg1leHBpcmVzX2F0X21zGAYgASgEEhIKCnRyaWVzX2xlZnQYByABKA0imgEKCkNvZGVJc3N1ZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDBILCgN3YXkYAiABKAkSEAoIY29kZV9tYWMYAyABKAwSEgoKY29kZV9jb3VudBgEIAEoDRIVCg1leHBpcmVzX2F0X21zGAUgASgEEhcKD25leHRfY29kZV9hdF9tcxgGIAEoBBISCgp0cmllc19sZWZ0GAcgASgNIjkKDFByb29mUmVmdXNlZBIVCg10aWNrZXRfc2hhMjU2GAEgASgMEhIKCnRyaWVzX2xlZnQYAiABKA0iJAoLU2lnbkluRW5kZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDCJAChVBdXRoZW50aWNhdG9yUmVzZWFsZWQSDwoHdXNlcl9pZBgBIAEoBBIWCg5lbmNyeXB0ZWRfc2VlZBgCIAEoDCKWAQoQQXV0aGVudGljYXRvclNldBIPCgd1c2VyX2lkGAEgASgEEhYKDmVuY3J5cHRlZF9zZWVkGAIgASgMEhEKCWxhc3Rfc3RlcBgDIAEoBBIWCg5yZWNvdmVyeV9jb2RlcxgEIAMoDBIbCg5zZXNzaW9uX3NoYTI1NhgKIAEoDEgAiAEBQhEKD19zZXNzaW9uX3NoYTI1NiIpChJUd29GYWN0b3JQb2xpY3lTZXQSEwoLaXNfcmVxdWlyZWQYASABKAgiIgoQT2ZmbGluZVBvbGljeVNldBIOCgZpc19vZmYYASABKAgiTwoRQXV0aGVudGljYXRvclVzZWQSDwoHdXNlcl9pZBgBIAEoBBIRCglsYXN0X3N0ZXAYAiABKAQSFgoOcmVjb3ZlcnlfY29kZXMYAyADKAwiJwoUQXV0aGVudGljYXRvclJlbW92ZWQSDwoHdXNlcl9pZBgBIAEoBCI/CgtDb2RlV2F5c1NldBIPCgd1c2VyX2lkGAEgASgEEg0KBXBob25lGAIgASgJEhAKCGNoYW5uZWxzGAMgAygJImAKC01lc3NhZ2VLZXB0EhIKCm1lc3NhZ2VfaWQYASABKAQSEQoJZW5jcnlwdGVkGAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSEwoLZHJvcHBlZF9pZHMYBCADKAQiJAoMU2Vzc2lvbkVuZGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCIoChBTZXNzaW9uQ29uZmlybWVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCKmAgoSQXBwUGFzc3dvcmRDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEiMKFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAhIAIgBARIbCg5ieXBhc3Nlc190cmFzaBhzIAEoCEgBiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAogBAUIZChdfbWF5X2RlbGV0ZV9wZXJtYW5lbnRseUIRCg9fYnlwYXNzZXNfdHJhc2hCDwoNX3Bpbm5lZF9hdF9tcyI0CgtTZXNzaW9uVXNlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHYWRkcmVzcxgCIAEoCSK1AgoMUzNLZXlDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEh4KFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAgSFQoNYWNjZXNzX2tleV9pZBgIIAEoCRIYChBlbmNyeXB0ZWRfc2VjcmV0GAkgASgMEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAIgBARIaCgxwaW5uZWRfYXRfbXMYgA8gASgESAGIAQFCEwoRX21heV9sb2NrX29iamVjdHNCDwoNX3Bpbm5lZF9hdF9tcyI/Cg1TM0tleVJlc2VhbGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMIkEKClMzS2V5RW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDAoEbmFtZRgDIAEoCSI4Cg9BcHBQYXNzd29yZFVzZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkiRwoQQXBwUGFzc3dvcmRFbmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJIkMKD0F0dGVtcHRzQ291bnRlZBIwCgZjb3VudHMYASADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuQXR0ZW1wdENvdW50IlMKDEF0dGVtcHRDb3VudBILCgNrZXkYASABKAwSDQoFY291bnQYAiABKA0SEAoIdW50aWxfbXMYAyABKAQSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCI1Cg9Qcm92aWRlclNlc3Npb24SDgoGaXNzdWVyGAEgASgJEhIKCnNlc3Npb25faWQYAiABKAkiRQoRSWRlbnRpdHlDb25uZWN0ZWQSDwoHdXNlcl9pZBgBIAEoBBIOCgZpc3N1ZXIYAiABKAkSDwoHc3ViamVjdBgDIAEoCSJIChRJZGVudGl0eURpc2Nvbm5lY3RlZBIPCgd1c2VyX2lkGAEgASgEEg4KBmlzc3VlchgCIAEoCRIPCgdzdWJqZWN0GAMgASgJIowBCgxQYXNza2V5QWRkZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkiTgoLUGFzc2tleVVzZWQSFQoNY3JlZGVudGlhbF9pZBgBIAEoDBIPCgdjb3VudGVyGAIgASgEEhcKD2NoYWxsZW5nZV9hdF9tcxgDIAEoBCJGCg5QYXNza2V5UmVtb3ZlZBIPCgd1c2VyX2lkGAEgASgEEhUKDWNyZWRlbnRpYWxfaWQYAiABKAwSDAoEbmFtZRgDIAEoCSKJAQoNUmVjb3ZlcnlOb3RlZBIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEEhEKCXdpdG5lc3NlcxgDIAMoDBIiChVtYXlfaGF2ZV9sb3N0X2NoYW5nZXMYBCABKAhIAIgBAUIYChZfbWF5X2hhdmVfbG9zdF9jaGFuZ2VzIjsKD1JlY29yZHNDb21wYXJlZBIVCg1zZWNyZXRfc2hhMjU2GAEgASgMEhEKCWFyZV9uZXdlchgCIAEoCCI5Cg9BY2Nlc3NTdXNwZW5kZWQSDgoGcmVhc29uGAEgASgJEhYKDmV4ZW1wdF91c2VyX2lkGAIgASgEIg8KDUFjY2Vzc1Jlc3VtZWQitwEKFENyZWRlbnRpYWxzQ29uZmlybWVkEg8KB3VzZXJfaWQYASABKAQSFAoMdG9rZW5faGFzaGVzGAIgAygMEhAKCGxpbmtfaWRzGAMgAygEEhMKC2FjY291bnRfaWRzGAQgAygEEjIKBnNoYXJlcxgFIAMoCzIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25maXJtZWRTaGFyZRIdChRsaWZlY3ljbGVfZm9sZGVyX2lkcxjPEyADKAQiNgoOQ29uZmlybWVkU2hhcmUSEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBCJcChFGaXJzdFN5bmNSZWNvcmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMQoFc3RhdGUYAiABKA4yIi5ob2xkZmFzdC5ldmVudHMudjEuRmlyc3RTeW5jU3RhdGUiUQoLTGFuZ3VhZ2VTZXQSDwoHdXNlcl9pZBgBIAEoBBIXCg9jaG9zZW5fbGFuZ3VhZ2UYAiABKAkSGAoQYnJvd3Nlcl9sYW5ndWFnZRgDIAEoCSKHAQoNV2FybmluZ1JhaXNlZBISCgp3YXJuaW5nX2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEg8KB3VzZXJfaWQYAyABKAQSEQoJZGV2aWNlX2lkGAQgASgEEhUKDXJlY2lwaWVudF9pZHMYBSADKAQSFQoNd2FybnNfY2hhbmdlchgGIAEoCCJ/Cg1XYXJuaW5nQ2xvc2VkEhIKCndhcm5pbmdfaWQYASABKAQSFAoMaXNfZm9yX293bmVyGAIgASgIEhYKDmlzX2Zvcl9jaGFuZ2VyGAMgASgIEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDGF1ZGllbmNlX2lkcxgFIAMoBCIkCg5XYXJuaW5nRXhwaXJlZBISCgp3YXJuaW5nX2lkGAEgASgEIm8KDVRhbGx5UmV2aWV3ZWQSEAoIb3duZXJfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBIRCglkZXZpY2VfaWQYAyABKAQSEQoJZHVlX2F0X21zGAQgASgEEhUKDWRyb3BzX2NoYW5nZXMYBSABKAgiTQoLQnJhbmRpbmdTZXQSEQoEbmFtZRgBIAEoCUgAiAEBEhUKCGxvZ29fcG5nGAIgASgMSAGIAQFCBwoFX25hbWVCCwoJX2xvZ29fcG5nIn4KDU1haWxTZXJ2ZXJTZXQSDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhoKEmVuY3J5cHRlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgiEwoRTWFpbFNlcnZlclJlbW92ZWQibwoNRmlyc3RTM0tleVNldBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBITCgtmaW5nZXJwcmludBgDIAEoDBIMCgRzYWx0GAQgASgJEhQKDGlzX3N1c3BlbmRlZBgFIAEoCCIyChBVc2VyRW1haWxDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDQoFZW1haWwYAiABKAkikwEKFE9mZmljZVNlc3Npb25TdGFydGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgEIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24i9wEKFFN5bmNQcm9ncmVzc1JlY29yZGVkEhEKCWRldmljZV9pZBgBIAEoBBIRCglydW5faW5kZXgYAiABKAQSEwoLdmVyc2lvbl9pZHMYAyADKAQSFQoNY2xlYXJlZF9pbmRleBgEIAEoBBIZChFjaGFuZ2VkX2ZvbGRlcl9pZBgFIAEoBBIZChF3YWl0aW5nX2ZvbGRlcl9pZBgGIAEoBBIXCg9yZWxpc3RzX3dhaXRpbmcYByABKAgSDwoHdXNlcl9pZBgIIAEoBBITCgtwYWlyaW5nX2tleRgJIAEoDRIYChBoYXNfZWFybGllcl9ydW5zGAogASgIImsKDERldmljZVJlcG9ydBIVCg1pc191cF90b19kYXRlGAEgASgIEhMKC3N0dWNrX2NvdW50GAIgASgNEhYKDmNvbmZsaWN0X2NvdW50GAMgASgNEhcKD2hlbGRfZmlsZV9jb3VudBgEIAEoDSJYCg5EZXZpY2VSZXBvcnRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMAoGcmVwb3J0GAIgASgLMiAuaG9sZGZhc3QuZXZlbnRzLnYxLkRldmljZVJlcG9ydCI7ChJTdHVja0RldmljZU5vdGljZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQqzgEKDkZpcnN0U3luY1N0YXRlEiAKHEZJUlNUX1NZTkNfU1RBVEVfVU5TUEVDSUZJRUQQABIaChZGSVJTVF9TWU5DX1NUQVRFX0JSSUVGEAESHwobRklSU1RfU1lOQ19TVEFURV9VTkZJTklTSEVEEAISHgoaRklSU1RfU1lOQ19TVEFURV9TVUNDRUVERUQQAxIbChdGSVJTVF9TWU5DX1NUQVRFX0ZBSUxFRBAEEiAKHEZJUlNUX1NZTkNfU1RBVEVfT0xEX0pPVVJOQUwQBWIGcHJvdG8z");
 
 /**
  * An account was created, with a root folder.
@@ -1078,6 +1078,25 @@ export const TwoFactorPolicySetSchema: GenMessage<TwoFactorPolicySet> = /*@__PUR
   messageDesc(file_holdfast_events_v1_accounts, 29);
 
 /**
+ * An administrator turned offline files in the web app off or on.
+ *
+ * @generated from message holdfast.events.v1.OfflinePolicySet
+ */
+export type OfflinePolicySet = Message<"holdfast.events.v1.OfflinePolicySet"> & {
+  /**
+   * @generated from field: bool is_off = 1;
+   */
+  isOff: boolean;
+};
+
+/**
+ * Describes the message holdfast.events.v1.OfflinePolicySet.
+ * Use `create(OfflinePolicySetSchema)` to create a new message.
+ */
+export const OfflinePolicySetSchema: GenMessage<OfflinePolicySet> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_accounts, 30);
+
+/**
  * A user signed in with an authenticator app or a recovery code.
  *
  * @generated from message holdfast.events.v1.AuthenticatorUsed
@@ -1108,7 +1127,7 @@ export type AuthenticatorUsed = Message<"holdfast.events.v1.AuthenticatorUsed"> 
  * Use `create(AuthenticatorUsedSchema)` to create a new message.
  */
 export const AuthenticatorUsedSchema: GenMessage<AuthenticatorUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 30);
+  messageDesc(file_holdfast_events_v1_accounts, 31);
 
 /**
  * @generated from message holdfast.events.v1.AuthenticatorRemoved
@@ -1125,7 +1144,7 @@ export type AuthenticatorRemoved = Message<"holdfast.events.v1.AuthenticatorRemo
  * Use `create(AuthenticatorRemovedSchema)` to create a new message.
  */
 export const AuthenticatorRemovedSchema: GenMessage<AuthenticatorRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 31);
+  messageDesc(file_holdfast_events_v1_accounts, 32);
 
 /**
  * An administrator changed how an account gets one-time codes.
@@ -1158,7 +1177,7 @@ export type CodeWaysSet = Message<"holdfast.events.v1.CodeWaysSet"> & {
  * Use `create(CodeWaysSetSchema)` to create a new message.
  */
 export const CodeWaysSetSchema: GenMessage<CodeWaysSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 32);
+  messageDesc(file_holdfast_events_v1_accounts, 33);
 
 /**
  * A message that could not be sent was put in the administrators' outbox.
@@ -1198,7 +1217,7 @@ export type MessageKept = Message<"holdfast.events.v1.MessageKept"> & {
  * Use `create(MessageKeptSchema)` to create a new message.
  */
 export const MessageKeptSchema: GenMessage<MessageKept> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 33);
+  messageDesc(file_holdfast_events_v1_accounts, 34);
 
 /**
  * A session ended, because the user signed out or the session was revoked or expired.
@@ -1217,7 +1236,7 @@ export type SessionEnded = Message<"holdfast.events.v1.SessionEnded"> & {
  * Use `create(SessionEndedSchema)` to create a new message.
  */
 export const SessionEndedSchema: GenMessage<SessionEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 34);
+  messageDesc(file_holdfast_events_v1_accounts, 35);
 
 /**
  * A user confirmed their password in a session, which allows sensitive changes for a few minutes.
@@ -1236,7 +1255,7 @@ export type SessionConfirmed = Message<"holdfast.events.v1.SessionConfirmed"> & 
  * Use `create(SessionConfirmedSchema)` to create a new message.
  */
 export const SessionConfirmedSchema: GenMessage<SessionConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 35);
+  messageDesc(file_holdfast_events_v1_accounts, 36);
 
 /**
  * A user created an app password.
@@ -1311,7 +1330,7 @@ export type AppPasswordCreated = Message<"holdfast.events.v1.AppPasswordCreated"
  * Use `create(AppPasswordCreatedSchema)` to create a new message.
  */
 export const AppPasswordCreatedSchema: GenMessage<AppPasswordCreated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 36);
+  messageDesc(file_holdfast_events_v1_accounts, 37);
 
 /**
  * A session was used. A use is recorded once an hour, and whenever the client's IP address changes.
@@ -1337,7 +1356,7 @@ export type SessionUsed = Message<"holdfast.events.v1.SessionUsed"> & {
  * Use `create(SessionUsedSchema)` to create a new message.
  */
 export const SessionUsedSchema: GenMessage<SessionUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 37);
+  messageDesc(file_holdfast_events_v1_accounts, 38);
 
 /**
  * A user created an S3 key, which is an app password that signs S3 requests. AppPasswordUsed records its use.
@@ -1416,7 +1435,7 @@ export type S3KeyCreated = Message<"holdfast.events.v1.S3KeyCreated"> & {
  * Use `create(S3KeyCreatedSchema)` to create a new message.
  */
 export const S3KeyCreatedSchema: GenMessage<S3KeyCreated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 38);
+  messageDesc(file_holdfast_events_v1_accounts, 39);
 
 /**
  * The secret of an S3 key was re-encrypted with a newer key.
@@ -1440,7 +1459,7 @@ export type S3KeyResealed = Message<"holdfast.events.v1.S3KeyResealed"> & {
  * Use `create(S3KeyResealedSchema)` to create a new message.
  */
 export const S3KeyResealedSchema: GenMessage<S3KeyResealed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 39);
+  messageDesc(file_holdfast_events_v1_accounts, 40);
 
 /**
  * An S3 key was revoked.
@@ -1469,7 +1488,7 @@ export type S3KeyEnded = Message<"holdfast.events.v1.S3KeyEnded"> & {
  * Use `create(S3KeyEndedSchema)` to create a new message.
  */
 export const S3KeyEndedSchema: GenMessage<S3KeyEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 40);
+  messageDesc(file_holdfast_events_v1_accounts, 41);
 
 /**
  * A client used its app password. A use is recorded once an hour, and whenever the client's IP address changes.
@@ -1495,7 +1514,7 @@ export type AppPasswordUsed = Message<"holdfast.events.v1.AppPasswordUsed"> & {
  * Use `create(AppPasswordUsedSchema)` to create a new message.
  */
 export const AppPasswordUsedSchema: GenMessage<AppPasswordUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 41);
+  messageDesc(file_holdfast_events_v1_accounts, 42);
 
 /**
  * A user revoked an app password.
@@ -1524,7 +1543,7 @@ export type AppPasswordEnded = Message<"holdfast.events.v1.AppPasswordEnded"> & 
  * Use `create(AppPasswordEndedSchema)` to create a new message.
  */
 export const AppPasswordEndedSchema: GenMessage<AppPasswordEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 42);
+  messageDesc(file_holdfast_events_v1_accounts, 43);
 
 /**
  * Records attempts to enter a secret that could be guessed, such as a password. Each attempt is counted before the
@@ -1544,7 +1563,7 @@ export type AttemptsCounted = Message<"holdfast.events.v1.AttemptsCounted"> & {
  * Use `create(AttemptsCountedSchema)` to create a new message.
  */
 export const AttemptsCountedSchema: GenMessage<AttemptsCounted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 43);
+  messageDesc(file_holdfast_events_v1_accounts, 44);
 
 /**
  * The attempts for one key. The event stores the resulting times instead of the limits, so that a new release can
@@ -1587,7 +1606,7 @@ export type AttemptCount = Message<"holdfast.events.v1.AttemptCount"> & {
  * Use `create(AttemptCountSchema)` to create a new message.
  */
 export const AttemptCountSchema: GenMessage<AttemptCount> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 44);
+  messageDesc(file_holdfast_events_v1_accounts, 45);
 
 /**
  * A session at an OpenID Connect provider.
@@ -1615,7 +1634,7 @@ export type ProviderSession = Message<"holdfast.events.v1.ProviderSession"> & {
  * Use `create(ProviderSessionSchema)` to create a new message.
  */
 export const ProviderSessionSchema: GenMessage<ProviderSession> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 45);
+  messageDesc(file_holdfast_events_v1_accounts, 46);
 
 /**
  * An account was connected to an identity at an OpenID Connect provider.
@@ -1648,7 +1667,7 @@ export type IdentityConnected = Message<"holdfast.events.v1.IdentityConnected"> 
  * Use `create(IdentityConnectedSchema)` to create a new message.
  */
 export const IdentityConnectedSchema: GenMessage<IdentityConnected> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 46);
+  messageDesc(file_holdfast_events_v1_accounts, 47);
 
 /**
  * @generated from message holdfast.events.v1.IdentityDisconnected
@@ -1675,7 +1694,7 @@ export type IdentityDisconnected = Message<"holdfast.events.v1.IdentityDisconnec
  * Use `create(IdentityDisconnectedSchema)` to create a new message.
  */
 export const IdentityDisconnectedSchema: GenMessage<IdentityDisconnected> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 47);
+  messageDesc(file_holdfast_events_v1_accounts, 48);
 
 /**
  * A passkey (WebAuthn) was added to an account.
@@ -1734,7 +1753,7 @@ export type PasskeyAdded = Message<"holdfast.events.v1.PasskeyAdded"> & {
  * Use `create(PasskeyAddedSchema)` to create a new message.
  */
 export const PasskeyAddedSchema: GenMessage<PasskeyAdded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 48);
+  messageDesc(file_holdfast_events_v1_accounts, 49);
 
 /**
  * A user signed in with a passkey.
@@ -1765,7 +1784,7 @@ export type PasskeyUsed = Message<"holdfast.events.v1.PasskeyUsed"> & {
  * Use `create(PasskeyUsedSchema)` to create a new message.
  */
 export const PasskeyUsedSchema: GenMessage<PasskeyUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 49);
+  messageDesc(file_holdfast_events_v1_accounts, 50);
 
 /**
  * @generated from message holdfast.events.v1.PasskeyRemoved
@@ -1794,7 +1813,7 @@ export type PasskeyRemoved = Message<"holdfast.events.v1.PasskeyRemoved"> & {
  * Use `create(PasskeyRemovedSchema)` to create a new message.
  */
 export const PasskeyRemovedSchema: GenMessage<PasskeyRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 50);
+  messageDesc(file_holdfast_events_v1_accounts, 51);
 
 /**
  * Records the position in an earlier log from which the cluster continues after a restore or a recovery.
@@ -1838,7 +1857,7 @@ export type RecoveryNoted = Message<"holdfast.events.v1.RecoveryNoted"> & {
  * Use `create(RecoveryNotedSchema)` to create a new message.
  */
 export const RecoveryNotedSchema: GenMessage<RecoveryNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 51);
+  messageDesc(file_holdfast_events_v1_accounts, 52);
 
 /**
  * The log archive that a machine kept from before the last recovery was compared with the position in
@@ -1867,7 +1886,7 @@ export type RecordsCompared = Message<"holdfast.events.v1.RecordsCompared"> & {
  * Use `create(RecordsComparedSchema)` to create a new message.
  */
 export const RecordsComparedSchema: GenMessage<RecordsCompared> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 52);
+  messageDesc(file_holdfast_events_v1_accounts, 53);
 
 /**
  * Existing sessions, app passwords, S3 keys and links were suspended, because the cluster may have lost the events that
@@ -1896,7 +1915,7 @@ export type AccessSuspended = Message<"holdfast.events.v1.AccessSuspended"> & {
  * Use `create(AccessSuspendedSchema)` to create a new message.
  */
 export const AccessSuspendedSchema: GenMessage<AccessSuspended> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 53);
+  messageDesc(file_holdfast_events_v1_accounts, 54);
 
 /**
  * The last suspension (AccessSuspended) was lifted, because enough machines have confirmed that no revocation was lost.
@@ -1911,7 +1930,7 @@ export type AccessResumed = Message<"holdfast.events.v1.AccessResumed"> & {
  * Use `create(AccessResumedSchema)` to create a new message.
  */
 export const AccessResumedSchema: GenMessage<AccessResumed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 54);
+  messageDesc(file_holdfast_events_v1_accounts, 55);
 
 /**
  * Somebody confirmed that suspended credentials should work again.
@@ -1959,7 +1978,7 @@ export type CredentialsConfirmed = Message<"holdfast.events.v1.CredentialsConfir
  * Use `create(CredentialsConfirmedSchema)` to create a new message.
  */
 export const CredentialsConfirmedSchema: GenMessage<CredentialsConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 55);
+  messageDesc(file_holdfast_events_v1_accounts, 56);
 
 /**
  * A share that works again after a suspension.
@@ -1983,7 +2002,7 @@ export type ConfirmedShare = Message<"holdfast.events.v1.ConfirmedShare"> & {
  * Use `create(ConfirmedShareSchema)` to create a new message.
  */
 export const ConfirmedShareSchema: GenMessage<ConfirmedShare> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 56);
+  messageDesc(file_holdfast_events_v1_accounts, 57);
 
 /**
  * A gateway recorded the result of the first sync runs of a desktop client that uses this app password.
@@ -2011,7 +2030,7 @@ export type FirstSyncRecorded = Message<"holdfast.events.v1.FirstSyncRecorded"> 
  * Use `create(FirstSyncRecordedSchema)` to create a new message.
  */
 export const FirstSyncRecordedSchema: GenMessage<FirstSyncRecorded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 57);
+  messageDesc(file_holdfast_events_v1_accounts, 58);
 
 /**
  * The languages of an account were changed. See holdfast.master.v1.User.
@@ -2040,7 +2059,7 @@ export type LanguageSet = Message<"holdfast.events.v1.LanguageSet"> & {
  * Use `create(LanguageSetSchema)` to create a new message.
  */
 export const LanguageSetSchema: GenMessage<LanguageSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 58);
+  messageDesc(file_holdfast_events_v1_accounts, 59);
 
 /**
  * One device, or one person's sessions, changed many old files of one owner.
@@ -2090,7 +2109,7 @@ export type WarningRaised = Message<"holdfast.events.v1.WarningRaised"> & {
  * Use `create(WarningRaisedSchema)` to create a new message.
  */
 export const WarningRaisedSchema: GenMessage<WarningRaised> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 59);
+  messageDesc(file_holdfast_events_v1_accounts, 60);
 
 /**
  * A warning about mass changes was answered.
@@ -2135,7 +2154,7 @@ export type WarningClosed = Message<"holdfast.events.v1.WarningClosed"> & {
  * Use `create(WarningClosedSchema)` to create a new message.
  */
 export const WarningClosedSchema: GenMessage<WarningClosed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 60);
+  messageDesc(file_holdfast_events_v1_accounts, 61);
 
 /**
  * A warning about mass changes was deleted because of its age.
@@ -2154,7 +2173,7 @@ export type WarningExpired = Message<"holdfast.events.v1.WarningExpired"> & {
  * Use `create(WarningExpiredSchema)` to create a new message.
  */
 export const WarningExpiredSchema: GenMessage<WarningExpired> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 61);
+  messageDesc(file_holdfast_events_v1_accounts, 62);
 
 /**
  * The count of one changer's changes to one owner's old files was reviewed, and raised no warning.
@@ -2197,7 +2216,7 @@ export type TallyReviewed = Message<"holdfast.events.v1.TallyReviewed"> & {
  * Use `create(TallyReviewedSchema)` to create a new message.
  */
 export const TallyReviewedSchema: GenMessage<TallyReviewed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 62);
+  messageDesc(file_holdfast_events_v1_accounts, 63);
 
 /**
  * The organisation's name or logo was changed. See holdfast.master.v1.SetBranding.
@@ -2221,7 +2240,7 @@ export type BrandingSet = Message<"holdfast.events.v1.BrandingSet"> & {
  * Use `create(BrandingSetSchema)` to create a new message.
  */
 export const BrandingSetSchema: GenMessage<BrandingSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 63);
+  messageDesc(file_holdfast_events_v1_accounts, 64);
 
 /**
  * The mail server was configured, or its password was re-encrypted. See holdfast.master.v1.MailServer.
@@ -2265,7 +2284,7 @@ export type MailServerSet = Message<"holdfast.events.v1.MailServerSet"> & {
  * Use `create(MailServerSetSchema)` to create a new message.
  */
 export const MailServerSetSchema: GenMessage<MailServerSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 64);
+  messageDesc(file_holdfast_events_v1_accounts, 65);
 
 /**
  * An administrator removed the mail server.
@@ -2280,7 +2299,7 @@ export type MailServerRemoved = Message<"holdfast.events.v1.MailServerRemoved"> 
  * Use `create(MailServerRemovedSchema)` to create a new message.
  */
 export const MailServerRemovedSchema: GenMessage<MailServerRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 65);
+  messageDesc(file_holdfast_events_v1_accounts, 66);
 
 /**
  * The S3 key from a gateway's settings took effect. The preceding events have created the key or changed its secret.
@@ -2322,7 +2341,7 @@ export type FirstS3KeySet = Message<"holdfast.events.v1.FirstS3KeySet"> & {
  * Use `create(FirstS3KeySetSchema)` to create a new message.
  */
 export const FirstS3KeySetSchema: GenMessage<FirstS3KeySet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 66);
+  messageDesc(file_holdfast_events_v1_accounts, 67);
 
 /**
  * An account got another e-mail address. This happens when the first administrator takes over the account that was
@@ -2347,7 +2366,7 @@ export type UserEmailChanged = Message<"holdfast.events.v1.UserEmailChanged"> & 
  * Use `create(UserEmailChangedSchema)` to create a new message.
  */
 export const UserEmailChangedSchema: GenMessage<UserEmailChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 67);
+  messageDesc(file_holdfast_events_v1_accounts, 68);
 
 /**
  * A user has opened a file on the office server. This does not count as a sign-in. For the fields, see SessionStarted.
@@ -2381,7 +2400,7 @@ export type OfficeSessionStarted = Message<"holdfast.events.v1.OfficeSessionStar
  * Use `create(OfficeSessionStartedSchema)` to create a new message.
  */
 export const OfficeSessionStartedSchema: GenMessage<OfficeSessionStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 68);
+  messageDesc(file_holdfast_events_v1_accounts, 69);
 
 /**
  * A desktop sync client has made progress (ADR 157). A field that is 0 or empty changes nothing.
@@ -2465,7 +2484,7 @@ export type SyncProgressRecorded = Message<"holdfast.events.v1.SyncProgressRecor
  * Use `create(SyncProgressRecordedSchema)` to create a new message.
  */
 export const SyncProgressRecordedSchema: GenMessage<SyncProgressRecorded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 69);
+  messageDesc(file_holdfast_events_v1_accounts, 70);
 
 /**
  * What a sync client says about all its folders together.
@@ -2508,7 +2527,7 @@ export type DeviceReport = Message<"holdfast.events.v1.DeviceReport"> & {
  * Use `create(DeviceReportSchema)` to create a new message.
  */
 export const DeviceReportSchema: GenMessage<DeviceReport> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 70);
+  messageDesc(file_holdfast_events_v1_accounts, 71);
 
 /**
  * The report of the device that uses an app password has changed. From feature level 12.
@@ -2534,7 +2553,7 @@ export type DeviceReported = Message<"holdfast.events.v1.DeviceReported"> & {
  * Use `create(DeviceReportedSchema)` to create a new message.
  */
 export const DeviceReportedSchema: GenMessage<DeviceReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 71);
+  messageDesc(file_holdfast_events_v1_accounts, 72);
 
 /**
  * The owner of a device was notified that it has been stuck for a day. From feature level 12.
@@ -2560,7 +2579,7 @@ export type StuckDeviceNoticed = Message<"holdfast.events.v1.StuckDeviceNoticed"
  * Use `create(StuckDeviceNoticedSchema)` to create a new message.
  */
 export const StuckDeviceNoticedSchema: GenMessage<StuckDeviceNoticed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 72);
+  messageDesc(file_holdfast_events_v1_accounts, 73);
 
 /**
  * What is known about the first sync runs of a desktop client. The state can only advance to a value further down this
