@@ -10,6 +10,7 @@ import { fallbacks } from "./build/classic-scripts.ts";
 import { compressFiles } from "./build/compress.ts";
 import { documentFrame } from "./build/document-frame.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
+import { serviceWorker } from "./build/service-worker.ts";
 import { translations } from "./build/translations.ts";
 import { withoutJson } from "./build/without-json.ts";
 import { withoutScrollRestoration } from "./build/without-scroll-restoration.ts";
@@ -122,6 +123,7 @@ export default defineConfig(({ command }) => {
       adminPreloads(),
       documentFrame(),
       fallbacks(),
+      serviceWorker(),
       react(),
       compressed(),
       proxied(),

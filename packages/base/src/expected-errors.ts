@@ -29,8 +29,8 @@ export function ignoringCodes(...codes: readonly [string, ...string[]]): CatchHa
 }
 
 /** Ignores the errors of one class, such as `DOMException` when a browser refuses something. */
-export function ignoringInstancesOf(errorClass: new (...parameters: never[]) => Error): CatchHandler {
-  return ignoring((thrown) => thrown instanceof errorClass);
+export function ignoringInstancesOf(...errorClasses: (new (...parameters: never[]) => Error)[]): CatchHandler {
+  return ignoring((thrown) => errorClasses.some((errorClass) => thrown instanceof errorClass));
 }
 
 /** Ignores the error for a file or folder that does not exist. */

@@ -106,6 +106,7 @@ export {
   withOffsets,
   type ByteRange,
 } from "./bytes/byte-range.ts";
+export { parseRange } from "./bytes/range-header.ts";
 export { firstBlockLength } from "./deltas/blocks.ts";
 export {
   chooseSamples,
@@ -301,7 +302,7 @@ export {
   requiredFeatureLevel,
 } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
-export { isPagePath, type PagePath } from "./page-paths.ts";
+export { isPagePath, pagePaths, type PagePath } from "./page-paths.ts";
 export {
   batchReadLimits,
   fitsPutFiles,

@@ -1,5 +1,5 @@
 /** The routes of the web app, in the syntax of its router: `$name` matches any one segment. */
-const pagePaths = [
+export const pagePaths = [
   "/",
   "/f/$folderId",
   "/history/$folderId",
@@ -7,6 +7,7 @@ const pagePaths = [
   "/photos",
   "/recent",
   "/starred",
+  "/offline",
   "/teams",
   "/shared",
   "/shared-by-me",

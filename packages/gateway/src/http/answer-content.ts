@@ -1,4 +1,4 @@
-import { HoldfastError, phrase } from "@holdfast/base";
+import { HoldfastError, phrase, parseRange } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
 import type { ByteRange } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
@@ -7,7 +7,6 @@ import { endOfTurn } from "./end-of-turn.ts";
 import { sendJson } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import { evaluateConditions, isRangeWanted } from "./headers/conditional.ts";
-import { parseRange } from "./headers/range.ts";
 import { endBody, sendBody } from "./send-body.ts";
 
 /** The content of a download: a file or a zip. */

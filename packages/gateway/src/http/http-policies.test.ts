@@ -1,10 +1,10 @@
+import { parseRange } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { evaluateConditions } from "./headers/conditional.ts";
 import { contentDisposition } from "./headers/content-disposition.ts";
 import { contentTypeOf, inlinePolicyOf } from "./headers/content-type.ts";
 import { sessionCookies } from "./headers/cookies.ts";
-import { parseRange } from "./headers/range.ts";
 import { mayChangeState } from "./same-origin.ts";
 
 describe("ranges", () => {

@@ -6,7 +6,14 @@ import { handledElsewhere, must } from "@holdfast/base";
 import { RouterProvider } from "@tanstack/react-router";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { forgetSession, isGuest, loadSession } from "../features/auth/session.ts";
+import {
+  eraseStoredFiles,
+  forgetSession,
+  isGuest,
+  isSignOutPending,
+  isStoredPage,
+  loadSession,
+} from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
 import { gatewayUrl } from "../lib/base-path.ts";
@@ -18,6 +25,7 @@ import { isAdminPath, loadAdmin } from "./shell.tsx";
 onSignedOut(() => {
   const to = isGuest() ? "/guest" : "/signin";
   forgetSession();
+  void eraseStoredFiles();
   resetDrive();
   clearClipboard();
   const { pathname, href } = router.state.location;
@@ -35,7 +43,7 @@ onPasswordNeeded(async () => (await import("../ui/password-question.ts")).askFor
 for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel$=icon], link[rel=manifest]"))
   link.setAttribute("href", link.href);
 
-if (isAdminPath(router.state.location.pathname)) {
+if (isAdminPath(router.state.location.pathname) && !isStoredPage() && !isSignOutPending()) {
   // Send the first requests before React starts, so that the server can work in the meantime. If a request fails, the
   // route that needs its result shows the error.
   loadSession().catch(handledElsewhere);

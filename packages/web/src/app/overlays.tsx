@@ -57,6 +57,14 @@ const RewindOverlay = lazy(() =>
   import("../features/files/rewind/rewind-dialog.tsx").then((module) => ({ default: module.RewindOverlay })),
 );
 
+const OfflineSupport = lazy(() =>
+  import("../features/offline/offline-support.tsx").then((module) => ({ default: module.OfflineSupport })),
+);
+
+const ReceivedFilesDialog = lazy(() =>
+  import("../features/offline/received-files.tsx").then((module) => ({ default: module.ReceivedFilesDialog })),
+);
+
 const ExtractDialog = lazy(() =>
   import("../features/files/extract/extract-dialog.tsx").then((module) => ({ default: module.ExtractDialog })),
 );
@@ -85,6 +93,7 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
         {dialog !== undefined && <DialogOfKind dialog={dialog} account={account} rootId={rootId} />}
       </Suspense>
       <Suspense fallback={null}>{extractionIds.length > 0 && <Extractions ids={extractionIds} />}</Suspense>
+      <Suspense fallback={null}>{"serviceWorker" in navigator && <OfflineSupport />}</Suspense>
     </>
   );
 }
@@ -123,6 +132,8 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
       return <TransferDialog entryId={dialog.entryId} />;
     case "extract":
       return <ExtractDialog ids={dialog.ids} rootId={rootId} />;
+    case "receivedFiles":
+      return <ReceivedFilesDialog files={dialog.files} rootId={rootId} />;
     case "extraction":
       // `Extractions` shows this dialog, because it already follows the progress.
       return null;

@@ -19,10 +19,19 @@ import {
   type RouteComponent,
 } from "@tanstack/react-router";
 import type { ReactNode } from "react";
-import { appliesToAccount, isGuest, loadSession, useSession } from "../features/auth/session.ts";
+import {
+  appliesToAccount,
+  isGuest,
+  isSignOutPending,
+  isStoredPage,
+  loadSession,
+  resumeOffline,
+  useSession,
+} from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
 import { basePath } from "../lib/base-path.ts";
+import { isRetryable } from "../lib/failure.ts";
 import { isOwnPath } from "../lib/own-path.ts";
 import { limitHistoryCalls } from "./history-limit.ts";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
@@ -32,6 +41,7 @@ const loadShared = () => import("../features/sharing/shared-pages.tsx");
 const PhotosPage = lazyRouteComponent(() => import("../features/photos/photos-page.tsx"), "PhotosPage");
 const RecentPage = lazyRouteComponent(() => import("../features/files/recent-page.tsx"), "RecentPage");
 const StarredPage = lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage");
+const OfflinePage = lazyRouteComponent(() => import("../features/offline/offline-page.tsx"), "OfflinePage");
 const SharedWithMePage = lazyRouteComponent(loadShared, "SharedWithMePage");
 const MyTeamFoldersPage = lazyRouteComponent(loadShared, "MyTeamFoldersPage");
 const SharedByMePage = lazyRouteComponent(loadShared, "SharedByMePage");
@@ -51,7 +61,12 @@ const TrashPage = lazyRouteComponent(() => import("../features/files/trash/trash
 const HistoryPage = lazyRouteComponent(() => import("../features/files/history/history-page.tsx"), "HistoryPage");
 const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/account-link-page.tsx"), "AccountLinkPage");
 
-const root = createRootRoute({ component: () => <Outlet /> });
+const root = createRootRoute({
+  component: () => <Outlet />,
+  errorComponent: StartFailure,
+  beforeLoad: () =>
+    isSignOutPending() ? import("../features/auth/sign-out.ts").then(({ signOut }) => signOut()) : undefined,
+});
 
 /**
  * The parent route of all pages that require a session. A visitor without a session is redirected to `/signin`, and
@@ -76,6 +91,12 @@ const inside = createRoute({
       // If the code of the Admin pages cannot be loaded, the Admin route shows the error.
       if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(handledElsewhere))?.prefetchCluster();
     } catch (thrown) {
+      // If a gateway has served an Admin page, `StartFailure` tells the administrator what to check.
+      if (isRetryable(thrown) && (isStoredPage() || !isAdminPath(location.pathname)) && resumeOffline()) {
+        if (location.pathname === "/offline") return;
+        const search: object = { next: location.href };
+        throw redirect({ to: "/offline", search, replace: true });
+      }
       if (!isHoldfastError(thrown, "unauthenticated")) throw thrown;
       throw redirect({ to: "/signin", search: location.href === "/" ? {} : { next: location.href } });
     }
@@ -179,6 +200,7 @@ export const router = createRouter({
       page("/photos", PhotosPage),
       page("/recent", RecentPage),
       page("/starred", StarredPage),
+      page("/offline", OfflinePage),
       page("/teams", MyTeamFoldersPage),
       page("/shared", SharedWithMePage),
       page("/shared-by-me", SharedByMePage),

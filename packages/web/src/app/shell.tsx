@@ -50,6 +50,8 @@ export function Shell(): ReactNode {
   const isAdminPage = useAdminPage();
   useChromeState();
   const account = useSession((state) => state.signedIn?.email ?? "");
+  // After a start without the server, the sidebar loads its data again once the session is confirmed.
+  const sessionState = useSession((state) => String(state.signedIn?.isUnconfirmed));
   const isStarting = useChrome((chrome) => chrome.isAdminStarting);
   useEffect(() => (isStarting ? undefined : loadAndFollowChanges(account)), [account, isStarting]);
   return (
@@ -62,7 +64,7 @@ export function Shell(): ReactNode {
           <Link to="/" className={styles.brand}>
             <Brand size={28} />
           </Link>
-          <Suspense>{isAdminPage ? <AdminSidebar /> : <Sidebar rootId={rootId} />}</Suspense>
+          <Suspense>{isAdminPage ? <AdminSidebar /> : <Sidebar key={sessionState} rootId={rootId} />}</Suspense>
         </nav>
       </div>
       {isDrawerOpen && (

@@ -1,13 +1,16 @@
 import { Link } from "@tanstack/react-router";
-import { MonitorSmartphone } from "lucide-react";
+import { CloudDownload, MonitorSmartphone } from "lucide-react";
 import type { ReactNode } from "react";
-import { isGuest } from "../features/auth/session.ts";
+import { isGuest, useSession } from "../features/auth/session.ts";
+import { useOffline } from "../features/offline/offline-store.ts";
 import { UsageNote } from "../features/storage/usage-note.tsx";
 import { t } from "../lib/i18n.ts";
 import sidebar from "../ui/sidebar.module.css";
 
 /** The bottom of the sidebar. It is loaded after the first view. */
 export function SidebarFoot(): ReactNode {
+  const hasOfflineFiles = useOffline(({ chosenIds }) => chosenIds.length > 0);
+  const isUnconfirmed = useSession((state) => state.signedIn?.isUnconfirmed === true);
   if (isGuest())
     return (
       <div className={sidebar.foot}>
@@ -16,6 +19,12 @@ export function SidebarFoot(): ReactNode {
     );
   return (
     <div className={sidebar.foot}>
+      {(hasOfflineFiles || isUnconfirmed) && (
+        <Link to="/offline" className={sidebar.place}>
+          <CloudDownload size={20} strokeWidth={1.5} aria-hidden />
+          {t("Offline files")}
+        </Link>
+      )}
       <Link to="/connect" className={sidebar.place}>
         <MonitorSmartphone size={20} strokeWidth={1.5} aria-hidden />
         {t("Connect a device")}

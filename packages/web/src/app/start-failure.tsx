@@ -1,6 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import { useRouter } from "@tanstack/react-router";
 import { useEffect, type ReactNode } from "react";
+import { isSignOutPending } from "../features/auth/session.ts";
 import { explainFailure, isRetryable } from "../lib/failure.ts";
 import { t } from "../lib/i18n.ts";
 import { after } from "../lib/time.ts";
@@ -30,7 +31,7 @@ export function StartFailure({ error }: { readonly error: unknown }): ReactNode 
     <main className={styles.page} role="alert">
       <Logo size={36} />
       <h1 lang={lang}>{failure.title}</h1>
-      <p lang={lang}>{failure.advice}</p>
+      <p lang={lang}>{isSignOutPending() ? t("You are signed out on this device.") : failure.advice}</p>
       <Button look="primary" onClick={retry}>
         {t("Try again")}
       </Button>

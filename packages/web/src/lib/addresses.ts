@@ -5,8 +5,8 @@ import { tryStorage } from "./browser-storage.ts";
 export interface FileVersion {
   readonly id: number;
   readonly versionId: number;
-  /** Set for a file in History. `query` is added to each of its URLs. */
-  readonly past?: { readonly query: string };
+  /** Set for a file in History, and for an offline copy. `query` is added to each of its URLs. */
+  readonly past?: { readonly query: string; readonly keptUrl?: string };
 }
 
 const storageKey = "holdfast.cacheKey";
@@ -47,7 +47,7 @@ function fileUrl({ id, past }: FileVersion, route: string, query = ""): string {
 
 /** Returns the URL for downloading a file. With `isInline`, the browser displays the file instead. */
 export function contentUrl(entry: FileVersion, isInline = false): string {
-  return fileUrl(entry, "content", isInline ? `inline=1&version=${entry.versionId}` : "");
+  return entry.past?.keptUrl ?? fileUrl(entry, "content", isInline ? `inline=1&version=${entry.versionId}` : "");
 }
 
 /** Returns the URL for downloading a specific version of a file. */

@@ -34,3 +34,8 @@ export const useChrome = create<Chrome>(() => ({
 export function setDrawerOpen(isDrawerOpen: boolean): void {
   useChrome.setState({ isDrawerOpen });
 }
+
+/** Whether the device has no network, or the server cannot be reached. */
+export function isOffline(): boolean {
+  return !navigator.onLine || useChrome.getState().connection === "lost";
+}

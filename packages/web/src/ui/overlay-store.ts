@@ -49,6 +49,7 @@ export type OpenDialog =
       readonly toId?: number | undefined;
     }
   | { readonly kind: "copy" | "extract" | "shareSeveral" | "album"; readonly ids: readonly number[] }
+  | { readonly kind: "receivedFiles"; readonly files: readonly File[] }
   | { readonly kind: "extraction"; readonly extractionId: number }
   | { readonly kind: "share" | "transfer"; readonly entryId: number }
   | { readonly kind: "version"; readonly entryId: number; readonly versionId: bigint }

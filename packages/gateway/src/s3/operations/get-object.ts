@@ -1,10 +1,9 @@
 /** GetObject, HeadObject and GetObjectAttributes. */
-import { decodeFileTime, s3ContentHeaders, secondMs, sumOf } from "@holdfast/base";
+import { decodeFileTime, s3ContentHeaders, secondMs, sumOf, parseRange } from "@holdfast/base";
 import type { ObjectInfo, OpenObject } from "../../fs/bucket-types.ts";
 import type { ByteRange } from "../../fs/ports.ts";
 import { sendRange } from "../../http/answer-content.ts";
 import { httpDateOf } from "../../http/headers/date-text.ts";
-import { parseRange } from "../../http/headers/range.ts";
 import { defaultObjectTypeOf } from "../../http/headers/user-metadata.ts";
 import { invalidArgument, S3Error } from "../errors.ts";
 import { headerValueOf } from "../headers.ts";

@@ -1,7 +1,9 @@
-import { safeInteger } from "@holdfast/base";
+import { isHoldfastError, parseObject, safeInteger } from "@holdfast/base";
 import { create } from "zustand";
 import { renewCacheKey, setClusterId } from "../../lib/addresses.ts";
+import { tryStorage } from "../../lib/browser-storage.ts";
 import { sessions } from "../../lib/rpc.ts";
+import { sessionKey, signOutKey } from "../../lib/session-keys.ts";
 import { defaultPartSizeBytes } from "../../lib/upload-port.ts";
 
 export interface SignedIn {
@@ -15,6 +17,9 @@ export interface SignedIn {
   readonly rootId: number;
   readonly partSizeBytes: number;
   readonly version: string;
+  readonly clusterId: string;
+  /** Set if the app has started without the server, which has not confirmed the session since. */
+  readonly isUnconfirmed?: true;
 }
 
 interface SessionState {
@@ -46,8 +51,22 @@ export async function loadSession(): Promise<SignedIn> {
   return loading;
 }
 
-async function askWhoIsSignedIn(): Promise<SignedIn> {
-  const { account, clusterId, partSizeBytes, version, needsTwoFactor = false } = await sessions.whoAmI({});
+/** Whether the service worker has served this page, because the server did not. */
+export const isStoredPage = (): boolean => "stored" in document.documentElement.dataset;
+
+/** Like `loadSession`, but always asks. Files that another session has stored are erased before it returns. */
+export async function askWhoIsSignedIn(): Promise<SignedIn> {
+  const options = isStoredPage() && !useSession.getState().signedIn && rememberedSession() ? { timeoutMs: 2000 } : {};
+  const {
+    account,
+    clusterId,
+    partSizeBytes,
+    version,
+    needsTwoFactor = false,
+  } = await sessions.whoAmI({}, options).catch(async (thrown: unknown) => {
+    if (isHoldfastError(thrown, "unauthenticated")) await eraseStoredFiles();
+    throw thrown;
+  });
   setClusterId(clusterId);
   const signedIn: SignedIn = {
     email: account?.email ?? "",
@@ -58,7 +77,10 @@ async function askWhoIsSignedIn(): Promise<SignedIn> {
     rootId: safeInteger(account?.rootEntryId ?? 0n),
     partSizeBytes: partSizeBytes === 0 ? defaultPartSizeBytes : partSizeBytes,
     version,
+    clusterId,
   };
+  const before = rememberedSession();
+  if (before?.rootId !== signedIn.rootId || before.clusterId !== clusterId) await eraseStoredFiles();
   useSession.setState({ signedIn });
   return signedIn;
 }
@@ -75,9 +97,23 @@ export async function changeName(name: string): Promise<void> {
   useSession.setState(({ signedIn }) => ({ signedIn: signedIn && { ...signedIn, name } }));
 }
 
-/** Signs the user out, on the server and in this tab, and deletes the copies of unsent files. Errors: unavailable. */
-export async function signOut(): Promise<void> {
-  const { providerAddress } = await sessions.signOut({});
-  void import("../upload/file-copies.ts").then(({ deleteBatchCopies }) => deleteBatchCopies(() => true));
-  useSession.setState({ signedIn: undefined, providerSignOutUrl: providerAddress || undefined });
+function rememberedSession(): SignedIn | undefined {
+  return parseObject(tryStorage(() => localStorage.getItem(sessionKey)) ?? "") as SignedIn | undefined;
+}
+
+/** Continues the last session of this browser without the server. Returns false if there is none. */
+export function resumeOffline(): boolean {
+  const remembered = rememberedSession();
+  if (remembered) useSession.setState({ signedIn: { ...remembered, isUnconfirmed: true } });
+  return remembered !== undefined;
+}
+
+/** Erases the files that the last session has stored in this browser, if there was one. */
+export async function eraseStoredFiles(): Promise<void> {
+  if (rememberedSession()) await (await import("../offline/erase-files.ts")).eraseFiles();
+}
+
+/** Whether the user has signed out, but the server has not ended the session yet. */
+export function isSignOutPending(): boolean {
+  return Boolean(tryStorage(() => localStorage.getItem(signOutKey)));
 }

@@ -29,6 +29,7 @@ import { chooseVersion } from "../../lib/upload-port.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { canSendFiles } from "../../ui/saving/share-sheet.ts";
 import { isGuest } from "../auth/session.ts";
+import { keepAction, releaseAction } from "../offline/offline-actions.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { downloadEntries, sendCopies } from "./download.ts";
 import { areStarred, entriesOf, folderName, parentOf } from "./drive-store.ts";
@@ -243,6 +244,8 @@ export const entryActions: readonly EntryAction[] = [
     appliesTo: (_single, _source, ids) => areStarred(ids),
     run: async (ids) => (await import("./stars.ts")).setStars(ids, false),
   },
+  keepAction,
+  releaseAction,
   {
     label: t("Paste into this folder"),
     isRare: true,

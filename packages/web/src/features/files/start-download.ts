@@ -3,7 +3,7 @@ import { contentUrl } from "../../lib/addresses.ts";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
-import { saveUrl } from "../../ui/saving/save-file.ts";
+import { saveFile, saveUrl } from "../../ui/saving/save-file.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
 import { prepareArchive } from "./archive.ts";
@@ -20,6 +20,8 @@ export async function startDownload(ids: readonly number[], atMs: number | undef
     showToast(t("“{name}” can’t be downloaded", { name: file.name }), { detail, isError: true });
     return;
   }
+  // In Chromium, a download link bypasses the service worker.
+  if (file.past?.keptUrl !== undefined) return saveFile(file.name, await (await fetch(file.past.keptUrl)).blob());
   // A file in History may have changed since it was listed, so its URL always includes the time.
   saveUrl(contentUrl(file.past === undefined ? file : { ...file, past: { query: `at=${file.past.atMs}&` } }));
   if (file.past === undefined) recordOpening(file.id);

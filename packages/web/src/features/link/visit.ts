@@ -115,7 +115,7 @@ export function followLink(history: RouterHistory): void {
 function show(visit: Visit): void {
   // The visitor can no longer see or cancel the files that were not sent, so their copies must not stay on the phone.
   if (visit.step === "gone" && !visit.isSuspended)
-    void import("../upload/saved-batches.ts").then(({ forgetBatchesOfLink }) => forgetBatchesOfLink());
+    void import("../upload/saved-batches.ts").then(({ forgetBatchesFromHere }) => forgetBatchesFromHere());
   if (useVisit.getState().visit.step === "open" && visit.step !== "open") {
     closeMenu();
     closeDialog();

@@ -8,7 +8,7 @@ import { Button } from "../../ui/button.tsx";
 import { usePasswordQuestion } from "../../ui/password-question.ts";
 import { AuthCard, AuthFailure } from "../auth/auth-card.tsx";
 import auth from "../auth/auth.module.css";
-import { signOut } from "../auth/session.ts";
+import { signOut } from "../auth/sign-out.ts";
 import { AuthenticatorDialog } from "./authenticator-dialog.tsx";
 import { PasswordDialog } from "./password-dialog.tsx";
 

@@ -5,6 +5,7 @@ import { t } from "../../lib/i18n.ts";
 import { isTouchDevice } from "../../lib/pointer.ts";
 import { delay } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
+import { isOffline } from "../../ui/chrome-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { formatNames } from "../sharing/model/names.ts";
 import type { StoredCopies } from "./file-copies.ts";
@@ -49,7 +50,7 @@ export async function takeOffer(
     partSizeBytes,
   );
   const pending = added.filter((item) => !isFinished(item));
-  if (offer.handles !== undefined || pending.length === 0 || !isTouchDevice()) return;
+  if (offer.handles !== undefined || pending.length === 0 || !(isTouchDevice() || isOffline())) return;
   log.keepCopies(
     new Map(
       pending.map((item) => [item.id, { folderPath: item.folderPath, file: fileOf(item), requestId: item.uploadId }]),

@@ -250,11 +250,16 @@ export function deleteStrayCopies(account: string): Promise<void> {
   return deleteBatchCopies((batchKey) => !kept.has(batchKey) && !running.has(batchKey));
 }
 
-/** Deletes the interrupted uploads through this page's link, with their copies. */
-export function forgetBatchesOfLink(): Promise<void> {
-  const own = readAll().filter((batch) => batch.basePath === basePath);
-  own.forEach(remove);
-  return deleteBatchCopies((key) => own.some(({ batchKey }) => batchKey === key));
+/** Deletes all copies except those that belong to another server or link on this host name. */
+export function deleteCopiesFromHere(): Promise<void> {
+  const others = new Set(readAll().flatMap((batch) => (isFromHere(batch) ? [] : batch.batchKey)));
+  return deleteBatchCopies((batchKey) => !others.has(batchKey));
+}
+
+/** Deletes the interrupted uploads to this server, or through this page's link, with their copies. */
+export function forgetBatchesFromHere(): Promise<void> {
+  readAll().filter(isFromHere).forEach(remove);
+  return deleteCopiesFromHere();
 }
 
 /** Deletes the record of a batch, and notifies the listeners. */

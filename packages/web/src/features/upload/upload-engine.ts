@@ -6,6 +6,7 @@ import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { after, every, nowMs } from "../../lib/time.ts";
 import { defaultPartSizeBytes } from "../../lib/upload-port.ts";
+import { isOffline } from "../../ui/chrome-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { warnIfAlsoReplaced } from "./concurrent-replace.ts";
 import { createFolder } from "./create-folder.ts";
@@ -236,7 +237,7 @@ function onFailure(effect: ItemEffect, thrown: unknown): void {
     ...part,
     nowMs: nowMs(),
     jitter: randomFraction(),
-    isOffline: !navigator.onLine,
+    isOffline: isOffline(),
   });
   if (isFirstRefusal && target.bodyBytesMax !== undefined)
     showToast(t("Uploads continue in smaller parts"), {

@@ -1,6 +1,8 @@
 import { parseObject } from "@holdfast/base";
 import type { FileVersion } from "../../lib/addresses.ts";
+import { basePath } from "../../lib/base-path.ts";
 import { tryStorage } from "../../lib/browser-storage.ts";
+import { isFromHere } from "../../lib/stored-records.ts";
 import { join } from "./walk-drop.ts";
 
 const key = "holdfast.uploads";
@@ -21,6 +23,8 @@ export interface RememberedUpload {
   readonly uploadId: string;
   /** The version that the user agreed to replace. */
   readonly replaced: FileVersion | undefined;
+  /** See `isFromHere`. */
+  readonly basePath?: string;
 }
 
 /** Returns an interrupted upload with the same folder, name and size. */
@@ -34,7 +38,7 @@ export function recallUpload(identity: FileIdentity): RememberedUpload | undefin
 export function rememberUpload(identity: FileIdentity, upload: RememberedUpload): void {
   const entries = [
     ...Object.entries(read()).filter(([known]) => known !== identityKey(identity)),
-    [identityKey(identity), upload] as const,
+    [identityKey(identity), { ...upload, basePath }] as const,
   ];
   write(Object.fromEntries(entries.slice(-rememberedMax)));
 }
@@ -47,6 +51,11 @@ export function forgetUpload(uploadId: string): void {
 export function recallNamesakes(identity: FileIdentity): readonly string[] {
   const place = placeKey(identity);
   return Object.entries(read()).flatMap(([known, { uploadId }]) => (known.startsWith(place) ? uploadId : []));
+}
+
+/** Forgets all uploads to this server, because their keys contain the names of files. */
+export function forgetUploadsFromHere(): void {
+  write(Object.fromEntries(Object.entries(read()).filter(([, upload]) => !isFromHere(upload))));
 }
 
 function identityKey(identity: FileIdentity): string {

@@ -5,6 +5,7 @@ import { isLinkPage } from "../../lib/base-path.ts";
 import { formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
+import { isOffline } from "../../ui/chrome-store.ts";
 import { TypeTile } from "../../ui/type-tile.tsx";
 import { LocalThumbnail } from "./local-thumbnail.tsx";
 import { sentBytes, type UploadItem, type UploadStatus } from "./model/upload-item.ts";
@@ -86,7 +87,7 @@ function describeFile(item: UploadItem): string {
 }
 
 function describeStatus(status: keyof typeof words): string {
-  return status === "retrying" && !navigator.onLine ? t("Waiting for a connection") : words[status];
+  return status === "retrying" && isOffline() ? t("Waiting for a connection") : words[status];
 }
 
 /** Describes the progress of a dropped folder. `first` is its most active file. */

@@ -49,6 +49,7 @@ export function PastMarks({ past }: { readonly past: Past }): ReactNode {
 /** Tells the user in the viewer that a file is shown as it was. */
 export function PastLabel({ past }: { readonly past: Past }): ReactNode {
   const time = formatExactDate(past.atMs);
+  if (past.keptUrl !== undefined) return <span className={styles.label}>{t("Offline copy")}</span>;
   return (
     <span className={styles.label}>
       <History size={12} aria-hidden />
@@ -63,7 +64,7 @@ export function PastNotes({ past }: { readonly past: Past }): ReactNode {
     <ul className={styles.notes}>
       <li>
         <History size={16} aria-hidden />
-        {t("As of {time}", { time: formatExactDate(past.atMs) })}
+        {past.keptUrl === undefined ? t("As of {time}", { time: formatExactDate(past.atMs) }) : t("Offline copy")}
       </li>
       {marksOf(past).map(({ key, Icon, text }) => (
         <li key={key}>

@@ -84,6 +84,8 @@ export interface Past extends Partial<Omit<PastState, "$typeName" | "$unknown">>
   readonly query: string;
   /** Whether the user may change the entry as it is now. */
   readonly mayEdit: boolean;
+  /** Set for an offline copy: the URL at which the service worker serves its content. */
+  readonly keptUrl?: string;
 }
 
 /** The totals of a folder's contents, including all subfolders. */

@@ -29,7 +29,8 @@ export function requestFor(id: number, atMs: number | undefined): { entryId: big
 }
 
 /** Explains why a file in History can't be opened. */
-export function missingContentText({ isContentRestricted }: Past): string {
+export function missingContentText({ isContentRestricted, keptUrl }: Past): string {
+  if (keptUrl !== undefined) return t("This file is not stored on this device.");
   return isContentRestricted === true
     ? t("This file has changed since, and only editors can open its earlier versions.")
     : t("No version of this file from that time or earlier has been kept.");

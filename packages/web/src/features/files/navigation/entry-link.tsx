@@ -12,6 +12,7 @@ const extensionMax = 8;
 export function entryAddress(entry: DriveEntry): string {
   const { id, kind, parentId, past } = entry;
   const folderId = kind === "folder" ? id : parentId;
+  if (past?.keptUrl) return `${basePath}offline?folder=${folderId}${kind === "folder" ? "" : `&preview=${id}`}`;
   if (past) return `${basePath}history/${folderId}?at=${past.atMs}${kind === "folder" ? "" : `&preview=${id}`}`;
   const trashPath = folderId === noParentId ? "trash" : `trash/${folderId}`;
   const list = isTrashed(entry) ? trashPath : `f/${folderId}`;

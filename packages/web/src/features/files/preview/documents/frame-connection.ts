@@ -4,8 +4,10 @@
  */
 import { errorFromHttp, secondMs } from "@holdfast/base";
 import frameFolder from "virtual:frame-folder";
+import { appPath } from "../../../../lib/base-path.ts";
 import { locale, t } from "../../../../lib/i18n.ts";
 import { every } from "../../../../lib/time.ts";
+import { storedPath } from "../../../offline/model/worker-rules.ts";
 import { fetchFromGateway } from "./fetch-from-gateway.ts";
 import {
   isFrameMessage,
@@ -18,6 +20,11 @@ import {
 
 const folderUrl = new URL(frameFolder, import.meta.url).href;
 export const frameUrl = `${folderUrl}frame.html`;
+/**
+ * The frame for offline copies. A frame with the attribute `sandbox` bypasses the service worker, so this one has none.
+ * Only the worker serves this URL, and only with a header that isolates the frame in the same way.
+ */
+export const storedFrameUrl = appPath + storedPath + new URL(frameUrl).pathname.slice(appPath.length);
 
 /** The maximum number of bytes that are read into memory at a time: a whole Office file, or one range of a PDF. */
 const readBytesMax = 200_000_000;

@@ -8,7 +8,7 @@ import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
 import styles from "./documents.module.css";
 import { FindBar } from "./find-bar.tsx";
-import { frameUrl, type DocumentSource } from "./frame-connection.ts";
+import { frameUrl, storedFrameUrl, type DocumentSource } from "./frame-connection.ts";
 import { HiddenContentNote, WithHiddenContent } from "./hidden-content.tsx";
 import {
   commandKeyOf,
@@ -46,6 +46,10 @@ export function FramedDocument(props: Props): ReactNode {
   if (failure !== undefined)
     return <ListFailure failure={failure} onRetry={() => Promise.resolve(setFailure(undefined))} />;
   return <Frame {...props} onFailure={setFailure} />;
+}
+
+function frameSourceOf({ past }: DriveEntry) {
+  return past?.keptUrl === undefined ? { src: frameUrl, sandbox: "allow-scripts" } : { src: storedFrameUrl };
 }
 
 function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }): ReactNode {
@@ -110,7 +114,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
       {isOpen && find.bar !== undefined && <FindBar {...find.bar} pageCount={position.pageCount} send={send} />}
       <WithHiddenContent className={styles.content} content={isRevealed ? hidden : undefined}>
         <div className={styles.frame}>
-          <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
+          <iframe ref={frame} {...frameSourceOf(entry)} title={entry.name} inert={!isOpen} />
           {pages.overlay}
         </div>
       </WithHiddenContent>

@@ -1,4 +1,4 @@
-import type { ByteRange } from "../../fs/ports.ts";
+import type { ByteRange } from "./byte-range.ts";
 
 /** The part of a file that a `Range` header requests. */
 export type RequestedRange =
