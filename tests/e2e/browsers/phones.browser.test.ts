@@ -196,6 +196,7 @@ describe.skipIf(mustSkipBrowser("phones"))("the web app on a phone", () => {
     await expect.poll(() => copiesIn(page)).toEqual(["own.txt"]);
     await page.getByRole("button", { name: /^Account/ }).tap();
     await page.getByRole("menuitem", { name: "Sign out" }).tap();
+    await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).tap();
     await expect.poll(() => copiesIn(page)).toEqual([]);
   });
 

@@ -97,10 +97,19 @@ export function launchBrowser(options: BrowserOptions = {}): Promise<Browser> {
  * Starts Chromium with a profile folder, so that what a page stores survives a restart of the browser. Other visitors
  * use private windows, in which IndexedDB keeps only a reference to a file instead of a copy.
  */
-export async function launchProfile(folder: string, options: VisitorOptions): Promise<BrowserContext> {
+export async function launchProfile(
+  folder: string,
+  options: VisitorOptions & { readonly hasServiceWorker?: boolean },
+): Promise<BrowserContext> {
   const context = await chromium.launchPersistentContext(folder, { ...launchOptionsOf({}), ...settingsOf(options) });
   if (options.isTouch === true) await context.addInitScript(clickLikeIos);
+  if (options.hasServiceWorker !== true) await context.addInitScript(removeServiceWorkers);
   return context;
+}
+
+/** Makes the browser look as it does over plain HTTP. A worker would store the whole app, and bypass `page.route`. */
+function removeServiceWorkers(): void {
+  Reflect.deleteProperty(Navigator.prototype, "serviceWorker");
 }
 
 function launchOptionsOf({ localNames = [], localPort, isWhole = false, home }: BrowserOptions) {
@@ -192,6 +201,7 @@ async function takeTab(browser: Browser, settings: Settings): Promise<Page> {
     }
   const context = await browser.newContext(settings);
   if (settings.hasTouch) await context.addInitScript(clickLikeIos);
+  await context.addInitScript(removeServiceWorkers);
   return context.newPage();
 }
 

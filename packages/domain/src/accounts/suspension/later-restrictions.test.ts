@@ -18,6 +18,7 @@ import { findFor } from "../../tree/access/access.ts";
 import { linkIdsOf, linkTable, readLinkPolicy } from "../../tree/access/links.ts";
 import { shareTable } from "../../tree/access/shares.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
+import { areOfflineFilesOff } from "../offline-files/policy.ts";
 import { authenticatorTable } from "../sign-in/state.ts";
 import { isTwoFactorRequired } from "../sign-in/two-factor-policy.ts";
 import { groupByEntry, isRestricting, mayBeRestrictedLater } from "./later-places.ts";
@@ -252,6 +253,7 @@ test("keeps removed members, rights and credentials, and stricter policies", () 
     { kind: "authenticatorSet", userId: boId, encryptedSeed: Uint8Array.of(7), lastStep: 0, recoveryCodes: [] },
     { kind: "twoFactorPolicySet", isRequired: true },
     { kind: "guestPolicySet", isOff: true },
+    { kind: "offlinePolicySet", isOff: true },
     { kind: "linkPolicySet", ...policy },
   ]);
   const { tables } = restore();
@@ -262,6 +264,7 @@ test("keeps removed members, rights and credentials, and stricter policies", () 
     0,
   ]);
   expect([isTwoFactorRequired(tables), areGuestsOff(tables), readLinkPolicy(tables)]).toEqual([true, true, policy]);
+  expect(areOfflineFilesOff(tables)).toBe(true);
 });
 
 test("leaves the last administrator in place", () => {
