@@ -44,7 +44,11 @@ const viewKey = "offline";
 const reloadEveryMs = 500;
 const actions: readonly EntryAction[] = [
   ...openActions,
-  { ...downloadAction, appliesTo: (single) => single?.kind === "file" && single.past?.isContentMissing !== true },
+  {
+    ...downloadAction,
+    isListOnly: true,
+    appliesTo: (single) => single?.kind === "file" && single.past?.isContentMissing !== true,
+  },
   { ...releaseAction, isRare: false },
 ];
 
