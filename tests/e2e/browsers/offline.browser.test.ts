@@ -164,11 +164,19 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await expect.poll(() => shown.read("/ticket.bin"), patiently).toEqual(bytes);
   });
 
-  test("another site cannot plant a share", async () => {
-    await page.goto(proxy.url.replace("127.0.0.1", "localhost").replace("drive/", "drive/healthz"));
-    await share({ "planted.txt": [1] });
+  test("another site's share is ignored, or waits for a confirmation if the site hides its name", async () => {
+    const plant = async (referrerPolicy: string) => {
+      await page.goto(`${proxy.url.replace("127.0.0.1", "localhost")}healthz`);
+      await page.setContent(`<meta name="referrer" content="${referrerPolicy}">`);
+      await share({ "planted.txt": [1] });
+    };
+    await plant("origin");
     await page.getByRole("grid").waitFor();
     expect(await stored()).not.toContain("planted.txt");
+    await plant("no-referrer");
+    await page.getByRole("dialog").filter({ hasText: "planted.txt" }).getByRole("button", { name: "Cancel" }).click();
+    await expect.poll(stored, patiently).not.toContain("planted.txt");
+    expect(await shown.find("/planted.txt")).toBeUndefined();
   });
 
   test("a version is stored completely or not at all, and the newest one opens offline", async () => {
@@ -180,7 +188,6 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
         const { installing } = registration;
         if (installing) await new Promise((resolve) => installing.addEventListener("statechange", resolve));
       });
-    await page.goto("healthz");
     // The stylesheets of a real upgrade would have new names too.
     await (await context.newCDPSession(page)).send("Network.clearBrowserCache");
     for (const [mode, added] of [

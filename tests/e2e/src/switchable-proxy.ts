@@ -36,7 +36,7 @@ export async function startSwitchableProxy(port: number) {
       if (!isRenamed) return void answer.pipe(response.writeHead(statusCode, all));
       const { "content-length": _length, etag: _tag, ...others } = all;
       void text(answer).then(
-        (body) => response.writeHead(statusCode, others).end(body.replaceAll(/[\w-]{7}\.js/g, rename)),
+        (body) => response.writeHead(statusCode, others).end(body.replaceAll(/[\w-]+\.js/g, rename)),
         () => response.destroy(),
       );
     });
