@@ -119,7 +119,7 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await page.getByRole("status").getByText("You are offline").waitFor();
     await rowOf(page, "secret.pdf").dblclick();
     const line = page.frameLocator("iframe").getByText("Platform nine");
-    expect(await line.evaluate(() => origin)).toBe("null");
+    await expect.poll(() => line.evaluate(() => origin), patiently).toBe("null");
     await page.getByRole("button", { name: "Back to the list" }).click();
     await rowOf(page, "secret.webm").dblclick();
     const seek = (video: HTMLVideoElement) => {
@@ -202,7 +202,7 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     proxy.switchTo("unreachable");
     await page.goto("offline");
     await rowOf(page, "Trip").waitFor();
-    expect(await page.locator("script[type=module]").getAttribute("src")).toContain(".next.js");
+    await expect.poll(() => page.locator("script[type=module]").getAttribute("src")).toContain(".next.js");
   });
 
   test("signing out offline warns, erases everything, and ends the session before the next page", async () => {

@@ -10,3 +10,10 @@ export function tryStorage<Result>(operation: () => Result): Result | undefined 
     return undefined;
   }
 }
+
+/** Returns how much more the browser lets this site store. That is unknown over plain HTTP and in Safari 16. */
+export async function freeStorageBytes(): Promise<number | undefined> {
+  if (typeof navigator.storage?.estimate !== "function") return undefined;
+  const { quota, usage = 0 } = await navigator.storage.estimate();
+  return quota === undefined ? undefined : quota - usage;
+}

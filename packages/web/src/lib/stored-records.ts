@@ -22,9 +22,7 @@ export async function tryDatabase<Result>(operation: () => Promise<Result>): Pro
   }
 }
 
-/** Returns how much more the browser lets this site store. That is unknown over plain HTTP and in Safari 16. */
-export async function freeStorageBytes(): Promise<number | undefined> {
-  if (typeof navigator.storage?.estimate !== "function") return undefined;
-  const { quota, usage = 0 } = await navigator.storage.estimate();
-  return quota === undefined ? undefined : quota - usage;
+/** Asks the browser not to evict this site's storage. It may refuse, and cannot be asked over plain HTTP. */
+export function requestPersistentStorage(): void {
+  if (typeof navigator.storage?.persist === "function") void navigator.storage.persist();
 }

@@ -3,8 +3,8 @@ import { create } from "zustand";
 import { renewCacheKey, setClusterId } from "../../lib/addresses.ts";
 import { tryStorage } from "../../lib/browser-storage.ts";
 import { sessions } from "../../lib/rpc.ts";
-import { sessionKey, signOutKey } from "../../lib/session-keys.ts";
 import { defaultPartSizeBytes } from "../../lib/upload-port.ts";
+import { sessionKey, signOutKey } from "./session-keys.ts";
 
 export interface SignedIn {
   readonly email: string;

@@ -1,11 +1,11 @@
 import { ignoringKinds } from "@holdfast/base";
 import { tryStorage } from "../../lib/browser-storage.ts";
 import { sessions } from "../../lib/rpc.ts";
-import { signOutKey } from "../../lib/session-keys.ts";
 import { eraseFiles } from "../offline/erase-files.ts";
 import { forgetBatchesFromHere, savedBatches } from "../upload/saved-batches.ts";
 import { forgetUploadsFromHere } from "../upload/upload-memory.ts";
 import { useUploads } from "../upload/upload-view.ts";
+import { signOutKey } from "./session-keys.ts";
 import { useSession } from "./session.ts";
 
 /** Whether signing out would discard an upload of this tab, of another tab or of an earlier visit. */

@@ -1,7 +1,7 @@
 import { appPath } from "../../lib/base-path.ts";
 import { tryStorage } from "../../lib/browser-storage.ts";
-import { sessionKey } from "../../lib/session-keys.ts";
 import { tryDatabase } from "../../lib/stored-records.ts";
+import { sessionKey } from "../auth/session-keys.ts";
 import { deleteCopiesFromHere } from "../upload/saved-batches.ts";
 import { cacheName } from "./model/worker-rules.ts";
 import { readChosenIds, setChosen } from "./offline-store.ts";

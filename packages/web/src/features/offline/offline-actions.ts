@@ -1,5 +1,6 @@
 import { CloudDownload, CloudOff } from "lucide-react";
 import { t } from "../../lib/i18n.ts";
+import { requestPersistentStorage } from "../../lib/stored-records.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import type { EntryAction } from "../files/list/row-source.ts";
@@ -23,7 +24,7 @@ export const keepAction: EntryAction = {
       return showToast(t("You can make up to {count, number} files available offline at a time", { count: filesMax }), {
         isError: true,
       });
-    if (typeof navigator.storage.persist === "function") void navigator.storage.persist();
+    requestPersistentStorage();
     setChosen(ids, true);
     return showToast(t("Downloading for offline use"), { detail: t("You can follow the progress in Offline files.") });
   },

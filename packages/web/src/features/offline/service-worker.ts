@@ -3,6 +3,7 @@
  * names the folder of the page's language, and says whether the document viewers are needed.
  */
 import { ignoringInstancesOf } from "@holdfast/base";
+import { freeStorageBytes } from "../../lib/browser-storage.ts";
 import { delay } from "../../lib/time.ts";
 import {
   cacheName,
@@ -169,7 +170,6 @@ async function receiveShare({ request }: WorkerEvent): Promise<Response> {
 
 async function storeForm(cache: Cache, request: Request): Promise<void> {
   const form = await request.blob();
-  const { quota = 0, usage = 0 } = await navigator.storage.estimate();
   const headers = { "Content-Type": request.headers.get("Content-Type") ?? "" };
-  if (form.size <= (quota - usage) / 2) await cache.put(sharePath, new Response(form, { headers }));
+  if (form.size <= ((await freeStorageBytes()) ?? 0) / 2) await cache.put(sharePath, new Response(form, { headers }));
 }

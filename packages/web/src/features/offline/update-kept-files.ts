@@ -2,9 +2,9 @@
 import { ignoringKinds, isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import { contentUrl } from "../../lib/addresses.ts";
 import { appPath } from "../../lib/base-path.ts";
+import { freeStorageBytes } from "../../lib/browser-storage.ts";
 import { drive } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
-import { freeStorageBytes } from "../../lib/stored-records.ts";
 import { inOneTab } from "../../lib/tab-lock.ts";
 import { delay } from "../../lib/time.ts";
 import { useDrive } from "../files/drive-store.ts";

@@ -5,7 +5,8 @@
  * file that must be chosen again. Nothing is stored if the browser refuses storage.
  */
 import { createStore, delMany, entries, keys, promisifyRequest, setMany } from "idb-keyval";
-import { freeStorageBytes, tryDatabase } from "../../lib/stored-records.ts";
+import { freeStorageBytes } from "../../lib/browser-storage.ts";
+import { tryDatabase } from "../../lib/stored-records.ts";
 import type { MissingFile } from "./model/batch-progress.ts";
 
 /** A file that has not been uploaded yet. */

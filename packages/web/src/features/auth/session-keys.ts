@@ -1,4 +1,4 @@
-import { appPath } from "./base-path.ts";
+import { appPath } from "../../lib/base-path.ts";
 
 /** The key in `localStorage` of the session with which the app starts if the server cannot be reached. */
 export const sessionKey = `holdfast.session.${appPath}`;
