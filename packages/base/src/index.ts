@@ -59,6 +59,7 @@ export type {
   UnlockReview,
 } from "./formats/script-messages.ts";
 export { escapeHtml } from "./wording/escape-html.ts";
+export { escapeXml } from "./wording/escape-xml.ts";
 export {
   controllerActor,
   controllerNameOfActor,

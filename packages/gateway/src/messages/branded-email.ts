@@ -1,5 +1,5 @@
 /** Lays out the HTML part of e-mails in MJML (https://mjml.io), with the organisation's name and logo. */
-import { escapeXml } from "../http/xml-text.ts";
+import { escapeXml } from "@holdfast/base";
 import type { Branding, Message } from "./messages.ts";
 
 /** The Content-ID by which the HTML part refers to the embedded logo. */

@@ -1,11 +1,10 @@
 /**
  * Parses and writes S3's XML documents. Elements are matched by name only, because clients use different namespaces.
  */
-import { isHoldfastError } from "@holdfast/base";
+import { escapeXml, isHoldfastError } from "@holdfast/base";
 import type { ServerResponse } from "../http/exchange.ts";
 import { isoDateTimeOf } from "../http/headers/date-text.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { readWholeBody, type BodyOptions } from "./body.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import type { S3Request } from "./request.ts";

@@ -3,11 +3,10 @@
  * same size and modification time are identical. A difference between the local file and the server's file would then
  * never be noticed.
  */
-import { toHex } from "@holdfast/base";
+import { escapeXml, toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { hasChecksum } from "../fs/file-hasher.ts";
 import type { XmlName } from "../http/xml-parser.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import type { DavRequest, LiveProperty, PrepareEntries, Resource } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
 import { isDesktopClient, isRclone } from "./clients.ts";

@@ -2,11 +2,10 @@
  * Serves manual locks in the dialect of Nextcloud's files_lock app. Other kinds of lock are not reported, because they
  * change no ETag. A client would not notice that they have ended, and would keep its copy read-only.
  */
-import { isHoldfastError } from "@holdfast/base";
+import { escapeXml, isHoldfastError } from "@holdfast/base";
 import type { Entry, Lock } from "@holdfast/proto/model/v1/model";
 import { locksAgainst, manualLockOf } from "../fs/locks.ts";
 import { header } from "../http/exchange.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { placeOf } from "../webdav/addresses.ts";
 import { checkConditions } from "../webdav/conditions.ts";
 import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";

@@ -2,10 +2,11 @@
  * Formats the responses of the Open Collaboration Services (OCS) API as JSON or XML. Apps reach this API at
  * `/ocs/v1.php` and `/ocs/v2.php`.
  */
+import { escapeXml } from "@holdfast/base";
 import { outsideError } from "../http/error-response.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import { languageOf, messageIn } from "../http/language.ts";
-import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
+import { xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 
 /** The data of an answer. In XML, each key becomes an element. Undefined values are omitted. */
 export type OcsValue =

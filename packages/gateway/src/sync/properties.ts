@@ -4,6 +4,7 @@
  */
 import {
   decodeFileTime,
+  escapeXml,
   HoldfastError,
   itemPath,
   phrase,
@@ -18,7 +19,6 @@ import { Requester } from "../fs/requester.ts";
 import { clusterPartOf } from "../http/headers/conditional.ts";
 import { contentTypeOf } from "../http/headers/content-type.ts";
 import { httpDateOf } from "../http/headers/date-text.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { namesOf } from "../webdav/addresses.ts";
 import type { DavRequest, LiveProperty, Resource, ValueOf } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";

@@ -2,10 +2,9 @@
  * Serves the trash below `/remote.php/dav/trashbin/ID/trash`. Items in the trash can have the same name, so each name
  * in a URL ends with ".d" and the entry id.
  */
-import { HoldfastError, phrase } from "@holdfast/base";
+import { escapeXml, HoldfastError, phrase } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { pathOf } from "../fs/listed-entry.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
 import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";

@@ -1,11 +1,10 @@
 /** Serves the older versions of a file at `/remote.php/dav/versions/ID/versions/FILEID`. */
-import { HoldfastError, phrase } from "@holdfast/base";
+import { escapeXml, HoldfastError, phrase } from "@holdfast/base";
 import type { Entry, Version } from "@holdfast/proto/model/v1/model";
 import { answerContent } from "../http/answer-content.ts";
 import { versionEtag } from "../http/headers/conditional.ts";
 import { contentTypeOf } from "../http/headers/content-type.ts";
 import { httpDateOf } from "../http/headers/date-text.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import { setDownloadHeaders } from "../webdav/content.ts";
 import type { DavRequest, LiveProperty } from "../webdav/dialect.ts";

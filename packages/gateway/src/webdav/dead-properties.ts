@@ -2,8 +2,8 @@
  * A dead property is a property that a client sets and the server only stores. The stored value is the XML inside the
  * property's element. If the element has an `xml:lang`, the value starts with a marker such as `<?lang de?>`.
  */
+import { escapeXml } from "@holdfast/base";
 import type { XmlElement } from "../http/xml-parser.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { contentXmlOf } from "./xml.ts";
 
 /** Returns the value to store for a property's XML element. */

@@ -1,8 +1,8 @@
-import { HoldfastError, phrase, type ErrorKind, type Phrase } from "@holdfast/base";
+import { escapeXml, HoldfastError, phrase, type ErrorKind, type Phrase } from "@holdfast/base";
 import { outsideError, removeContentHeaders, statusByKind } from "../http/error-response.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { languageOf, messageIn } from "../http/language.ts";
-import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
+import { xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 import type { Dialect, ErrorAnswer } from "./dialect.ts";
 
 /** An error with the specific HTTP status that WebDAV prescribes for it. */

@@ -1,7 +1,7 @@
 /** Formats locks as XML. Source: RFC 4918 sections 14.1, 15.8 and 15.10. */
+import { escapeXml } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
 import { locksAgainst } from "../fs/locks.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "./dialect.ts";
 
 const kindXml = (isShared: boolean): string =>

@@ -2,13 +2,13 @@
  * Writes `207 Multi-Status` responses. Each `response` element describes one subject, such as a file, an upload or an
  * item in the trash. Source: RFC 4918 sections 9.1 and 13.
  */
-import { HoldfastError } from "@holdfast/base";
+import { escapeXml, HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import { header, statusLineOf } from "../http/exchange.ts";
 import type { Reservation } from "../http/request-usage.ts";
 import { endBody, writeText } from "../http/send-body.ts";
 import { malformed, type XmlElement, type XmlName } from "../http/xml-parser.ts";
-import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
+import { xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 import { deadPropertyXml } from "./dead-properties.ts";
 import type { DavRequest, LiveProperty, Namespaces, ValueOf } from "./dialect.ts";
 import { childOf, childrenOf, isNamed, readXml } from "./xml.ts";

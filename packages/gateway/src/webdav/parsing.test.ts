@@ -1,7 +1,7 @@
+import { escapeXml } from "@holdfast/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { namesOf } from "./addresses.ts";
 import { fromExplorerName, toExplorerName } from "./explorer.ts";
 import { holds, parseIfHeader, tokensIn } from "./if-header.ts";

@@ -1,8 +1,8 @@
 /** The live properties of files and folders. Sources: RFC 4918 section 15, RFC 4331. */
+import { escapeXml } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { contentTypeOf } from "../http/headers/content-type.ts";
 import { httpDateOf, isoDateTimeOf } from "../http/headers/date-text.ts";
-import { escapeXml } from "../http/xml-text.ts";
 import { parentPathOf } from "./addresses.ts";
 import type { DavRequest, Dialect, LiveProperty, Place, Resource } from "./dialect.ts";
 import { isExplorer } from "./explorer.ts";

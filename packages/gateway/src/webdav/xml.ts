@@ -1,7 +1,7 @@
 /** Reads the XML of requests. */
+import { escapeXml } from "@holdfast/base";
 import { header, readBody, type Exchange } from "../http/exchange.ts";
 import { parseXml, tooLarge, type PrefixedName, type XmlElement, type XmlName } from "../http/xml-parser.ts";
-import { escapeXml } from "../http/xml-text.ts";
 
 const bodyBytesMax = 256 * 1024;
 
