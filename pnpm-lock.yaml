@@ -96,6 +96,9 @@ catalogs:
     '@napi-rs/canvas':
       specifier: 1.2.1
       version: 1.2.1
+    '@noble/ciphers':
+      specifier: 2.5.0
+      version: 2.5.0
     '@noble/hashes':
       specifier: 2.5.0
       version: 2.5.0
@@ -123,6 +126,9 @@ catalogs:
     '@orama/stemmers':
       specifier: 3.1.18
       version: 3.1.18
+    '@scure/base':
+      specifier: 2.5.1
+      version: 2.5.1
     '@silurus/ooxml':
       specifier: 0.90.2
       version: 0.90.2
@@ -1101,6 +1107,21 @@ importers:
       '@holdfast/runtime':
         specifier: workspace:*
         version: link:../runtime
+
+  packages/vault:
+    dependencies:
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
+      '@noble/hashes':
+        specifier: 'catalog:'
+        version: 2.5.0
+      '@scure/base':
+        specifier: 'catalog:'
+        version: 2.5.1
 
   packages/web:
     dependencies:
@@ -3363,8 +3384,8 @@ packages:
   '@rolldown/pluginutils@1.1.1':
     resolution: {integrity: sha512-glFIJDvLNDtJhT9qrMFWLPbvS+skxgt4L0K8Ei2YtnhPysAJnsI7nyxSJxKj4ADeKX0OLjC4ntRkwpLOoS3rwA==}
 
-  '@scure/base@2.4.0':
-    resolution: {integrity: sha512-thZ1TuJwFwBblOhgsjDKvvGirBxNp+wSvY/DR6tJBJOTDhdAAcHJ8Vbr2eFnqaxeca4+t0i9KBf+uHYGWwZORg==}
+  '@scure/base@2.5.1':
+    resolution: {integrity: sha512-pi38Cjk4fPUzffos11L3gf7w5WQMcY1PUG96T7FNb7OOdUxpvJaKg/SCSU/O8xaDqoJdcfDj1w3bz75wYW6fqQ==}
 
   '@silurus/ooxml@0.90.2':
     resolution: {integrity: sha512-rZL7ilRLRPemzVhKa3wbZN2LcU97/xzroY89EfZKVj0zUlEUPd6DOt6MvzS0Zp7437dii0QAfM8b8dr+VS6klA==}
@@ -7467,7 +7488,7 @@ snapshots:
 
   '@rolldown/pluginutils@1.1.1': {}
 
-  '@scure/base@2.4.0': {}
+  '@scure/base@2.5.1': {}
 
   '@silurus/ooxml@0.90.2': {}
 
@@ -7887,7 +7908,7 @@ snapshots:
       '@noble/curves': 2.5.1
       '@noble/hashes': 2.5.0
       '@noble/post-quantum': 0.5.4
-      '@scure/base': 2.4.0
+      '@scure/base': 2.5.1
 
   agent-base@6.0.2:
     dependencies:

@@ -57,6 +57,7 @@ catalog:
   "@mdn/browser-compat-data": 8.1.9
   "@napi-rs/blake-hash": 1.3.4
   "@napi-rs/canvas": 1.2.1
+  "@noble/ciphers": 2.5.0
   "@noble/hashes": 2.5.0
   "@oddbird/popover-polyfill": 0.7.3
   "@opentelemetry/api": 1.10.0
@@ -64,6 +65,7 @@ catalog:
   "@opentelemetry/exporter-trace-otlp-proto": 0.302.0
   "@opentelemetry/resources": 3.1.2
   "@opentelemetry/sdk-trace": 3.1.2
+  "@scure/base": 2.5.1
   "@silurus/ooxml": 0.90.2
   "@simplewebauthn/browser": 14.0.0
   "@simplewebauthn/server": 14.0.3

@@ -5,6 +5,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
   base: [],
   proto: ["base"],
   text: [],
+  vault: ["base"],
   i18n: ["base"],
   help: ["base"],
   runtime: ["base"],
