@@ -99,14 +99,16 @@ export function previewLines(preview: PreviewRewindResponse, changesMax = Infini
   ];
 }
 
-/** Returns the lines that say who gains or loses access to which items, and whether lifecycle rules are paused. */
-export function sideEffectLines({ accessChanges, pausesRules }: PreviewRewindResponse): readonly string[] {
-  const lines = accessChanges.flatMap(({ name, isGained, entryCount, paths }) => [
+/** Returns the lines that say who gains or loses access to which items, and what else the rewind affects. */
+export function sideEffectLines(preview: PreviewRewindResponse): readonly string[] {
+  const lines = preview.accessChanges.flatMap(({ name, isGained, entryCount, paths }) => [
     `${printable(name) || "The public"} ${isGained ? "gains" : "loses"} access to ${counted(entryCount, "item")}:`,
     ...paths.map((path) => `  ${printable(path)}`),
     ...(entryCount > paths.length ? [`  ... and ${entryCount - paths.length} more`] : []),
   ]);
-  return pausesRules ? [...lines, "The lifecycle rules that deleted these files will be paused."] : lines;
+  if (preview.pausesRules) lines.push("The lifecycle rules that deleted these files will be paused.");
+  if (preview.revertsVaultPassword) lines.push("A Cryptomator vault will get its earlier password back.");
+  return lines;
 }
 
 /** Returns the `--json` form of a preview. */
@@ -116,6 +118,7 @@ export function previewDocument({
   accessChanges,
   isPartial,
   pausesRules,
+  revertsVaultPassword,
   lostCount,
   isLostCountPartial,
 }: PreviewRewindResponse): object {
@@ -124,6 +127,7 @@ export function previewDocument({
     counts: countsDocument(counts),
     isPartial,
     ...(pausesRules && { pausesRules }),
+    ...(revertsVaultPassword && { revertsVaultPassword }),
     ...(lostCount > 0 && { lostCount }),
     ...(isLostCountPartial && { isLostCountPartial }),
     changes: changes.map(changeDocument),

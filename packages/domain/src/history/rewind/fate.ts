@@ -15,6 +15,7 @@ import {
   type NumberedPlace,
   type PlaceTrail,
 } from "./trails.ts";
+import { isNeededByVault } from "./vaults.ts";
 
 /** What a rewind must do with an entry. */
 export interface Fate {
@@ -40,6 +41,19 @@ export interface Fate {
 /** The most rows that are read to answer a question about the folders above or below an entry. */
 const surveyCostMax = 1000;
 
+/** The fate of an entry that stays as it is, and keeps the folders above it. */
+const kept: Fate = {
+  isUnwanted: false,
+  origin: undefined,
+  home: undefined,
+  content: undefined,
+  isContentMissing: false,
+  hasKept: true,
+  isBlocked: false,
+  isMovedAlready: false,
+  userIds: [],
+};
+
 /** Returns the fate of an entry, or undefined if it has too many former places. See `followPlaces`. */
 export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false } = {}): Fate | undefined {
   const isNew = !entryExistedAt(step.selection.from, found);
@@ -50,11 +64,12 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
   const hasNoVersion = content !== undefined && content.version === undefined;
   const creation = isNew && !isFile ? judgeCreation(step, found) : "earlier";
   const isAdded = isNew && !trail.hasKept && (hasNoVersion || creation === "undone");
+  if (isAdded && isNeededByVault(step, found.entry)) return kept;
   const wasDeleted = !isAdded && wasAway(step, found, trail, isNew);
   return {
     isUnwanted: isAdded || (wasDeleted && !wasEditedSince(trail.origin, content)),
     origin: trail.origin,
-    home: wasDeleted && trail.home === trail.origin ? undefined : trail.home,
+    home: homeOf(trail, wasDeleted),
     content,
     isContentMissing: hasNoVersion && !isNew,
     hasKept: hasLaterWork(trail, content, creation),
@@ -62,6 +77,10 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
     isMovedAlready: trail.isMovedAlready,
     userIds: [...trail.userIds, ...authorsOf(found, content, creation)],
   };
+}
+
+function homeOf({ home, origin }: PlaceTrail, wasDeleted: boolean): NumberedPlace | undefined {
+  return wasDeleted && home === origin ? undefined : home;
 }
 
 function authorsOf(

@@ -21,6 +21,7 @@ import { pathIn, shownChange, shownChangesMax, type Reader } from "./queries.ts"
 import { judgeChange } from "./selection.ts";
 import { readRewind } from "./state.ts";
 import { eventCost, meteredTables, openStep, type Outcome, type Step } from "./step.ts";
+import { vaultKeyFileName } from "./vaults.ts";
 import { advance } from "./walk.ts";
 
 /** A preview stops when it holds about this much memory, or after this many slices. */
@@ -60,7 +61,10 @@ export function* previewRewind(
   const changes: object[] = [];
   const access = createAccessCounter(step, context);
   let lostCount = yield* countDeleted(tables, step);
+  let revertsVaultPassword = false;
   step.observe = (outcome) => {
+    revertsVaultPassword ||=
+      outcome.action === RewindAction.REVERT && step.draft.entry(outcome.entryId)?.name === vaultKeyFileName;
     if (outcome.skipReason === SkipReason.CONTENT_MISSING) lostCount++;
     access.count(outcome);
     if (changes.length >= shownChangesMax) return;
@@ -85,6 +89,7 @@ export function* previewRewind(
     changes,
     accessChanges: access.list(),
     pausesRules: step.draft.events.some(({ kind }) => kind === "lifecyclePaused"),
+    revertsVaultPassword,
     isPartial,
     lostCount,
     isLostCountPartial: mayLackLosses(tables, rewind.ownerId, rewind.fromMs),

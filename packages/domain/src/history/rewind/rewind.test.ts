@@ -106,6 +106,34 @@ test("later work stays although it was added to a folder that was in the trash a
   expect(world.tree()).toEqual(["work=1"]);
 });
 
+test("rewinding one device keeps the folders of a Cryptomator vault, so that other people's files stay reachable", () => {
+  world.mark();
+  const folder = (name: string) => world.as(annId, 7).folder(annId, topId, name);
+  const [long, contents, longFile] = [folder("long.c9s"), folder("contents"), folder("file.c9s")];
+  for (const name of ["dir.c9r", "name.c9s"]) world.save(long, name, 1);
+  for (const name of ["contents.c9r", "name.c9s"]) world.save(longFile, name, 1);
+  for (const name of ["dirid.c9r", "laptop.c9r"]) world.save(contents, name, 1);
+  world.as(annId).save(contents, "desktop.c9r", 2);
+  world.rewind({ changer: laptop });
+  expect(world.tree().filter((path) => !path.endsWith("/"))).toEqual([
+    "contents/desktop.c9r=2",
+    "contents/dirid.c9r=1",
+    "long.c9s/dir.c9r=1",
+    "long.c9s/name.c9s=1",
+  ]);
+  world.rewind();
+  expect(world.tree()).toEqual([]);
+});
+
+test("a preview says when a vault gets its earlier password back", () => {
+  world.save(topId, "masterkey.cryptomator", 1);
+  world.mark();
+  world.save(topId, "other", 1);
+  expect(world.preview().revertsVaultPassword).toBe(false);
+  world.save(topId, "masterkey.cryptomator", 2);
+  expect(world.preview().revertsVaultPassword).toBe(true);
+});
+
 test("a device can be rewound again after its rewind was undone, and a repeated rewind changes nothing", () => {
   const entryId = world.save(topId, "a", 1);
   world.mark();

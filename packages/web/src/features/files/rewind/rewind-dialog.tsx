@@ -25,7 +25,7 @@ import {
   CountTiles,
   InexactNote,
   LossNote,
-  PausedRulesNote,
+  SideEffectNotes,
 } from "./rewind-effect.tsx";
 import { RewindProgress } from "./rewind-progress.tsx";
 import { changedCountOf } from "./rewind-words.ts";
@@ -260,7 +260,7 @@ function Preview({ preview, mayPublish, onConfirm }: PreviewProps): ReactNode {
       )}
       <LossNote preview={preview} />
       <InexactNote count={counts?.inexact ?? 0} />
-      <PausedRulesNote preview={preview} />
+      <SideEffectNotes preview={preview} />
       <AccessChanges
         changes={accessChanges}
         mayPublish={mayPublish}

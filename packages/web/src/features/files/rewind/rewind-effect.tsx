@@ -75,12 +75,15 @@ export function LossNote({ preview }: { readonly preview: PreviewRewindResponse 
   );
 }
 
-/** Says that a rewind pauses lifecycle rules, if it does. */
-export function PausedRulesNote({ preview }: { readonly preview: PreviewRewindResponse | undefined }): ReactNode {
+/** Says that a rewind pauses lifecycle rules or changes the password of a vault, if it does. */
+export function SideEffectNotes({ preview }: { readonly preview: PreviewRewindResponse | undefined }): ReactNode {
   return (
-    preview?.pausesRules === true && (
-      <Caution>{t("The lifecycle rules that deleted these files will be paused.")}</Caution>
-    )
+    <>
+      {preview?.pausesRules && <Caution>{t("The lifecycle rules that deleted these files will be paused.")}</Caution>}
+      {preview?.revertsVaultPassword && (
+        <Caution>{t("A Cryptomator vault will get its earlier password back.")}</Caution>
+      )}
+    </>
   );
 }
 

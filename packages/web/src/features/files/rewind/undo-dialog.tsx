@@ -5,7 +5,7 @@ import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog, type UndoneLine } from "../../../ui/overlay-store.ts";
 import { rewinds } from "../history/rewind-client.ts";
-import { AccessChanges, ChangeList, CountTiles, InexactNote, LossNote, PausedRulesNote } from "./rewind-effect.tsx";
+import { AccessChanges, ChangeList, CountTiles, InexactNote, LossNote, SideEffectNotes } from "./rewind-effect.tsx";
 import { changedCountOf } from "./rewind-words.ts";
 import styles from "./rewind.module.css";
 import { useStart } from "./use-rewinds.ts";
@@ -65,7 +65,7 @@ export function UndoDialog({ line, onStarted }: UndoDialogProps): ReactNode {
         {preview.isSuccess && hasWork && <CountTiles counts={counts} isPartial={isPartial} />}
         <LossNote preview={preview.data} />
         <InexactNote count={counts?.inexact ?? 0} />
-        <PausedRulesNote preview={preview.data} />
+        <SideEffectNotes preview={preview.data} />
         <AccessChanges changes={accessChanges} mayPublish={mayPublish} onMayPublish={setMayPublish} />
         {changes.length > 0 && <ChangeList changes={changes} label={t("List of changes")} />}
         {problem !== "" && (
