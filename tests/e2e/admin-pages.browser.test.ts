@@ -57,7 +57,9 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await open("All machines and nodes");
     await open("node-2");
     await page.getByText("If node-2 failed, all files would stay readable").waitFor();
-    await action("Remove").getByText("Not possible now: node-2 still holds replicas").waitFor();
+    await action("Remove")
+      .getByText(/^Moves [\d.]+ [kM]B.* and then removes it permanently$/)
+      .waitFor();
     await action("Maintenance")
       .getByText(/^\d+ chunks? would have too few replicas$/)
       .waitFor();
