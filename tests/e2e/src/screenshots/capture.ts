@@ -28,7 +28,7 @@ export async function capture(page: Page, name: string): Promise<void> {
   process.stdout.write(`Captured ${name}\n`);
 }
 
-/** Records the visible page in real time while `action` runs, as an animated image that pauses at its end. */
+/** Records the visible page while `action` runs, as an animated image that is four times as fast and pauses at its end. */
 export async function record(page: Page, name: string, action: () => Promise<void>): Promise<void> {
   await page.mouse.move(0, 0);
   const frames: Buffer[] = [];
@@ -36,7 +36,7 @@ export async function record(page: Page, name: string, action: () => Promise<voi
   const running = action().finally(() => (state.isRunning = false));
   while (state.isRunning) frames.push((await Promise.all([page.screenshot(), page.waitForTimeout(frameMs)]))[0]);
   await running;
-  const delay = frames.map((_frame, position) => (position === frames.length - 1 ? 8 * frameMs : frameMs));
+  const delay = frames.map((_frame, position) => (position === frames.length - 1 ? 8 * frameMs : frameMs / 4));
   const image = sharp(frames, { join: { animated: true } }).webp({ delay, quality: 70, minSize: true });
   captured.set(`${name}.webp`, await image.toBuffer());
   process.stdout.write(`Recorded ${name}\n`);
