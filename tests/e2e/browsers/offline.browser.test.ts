@@ -146,12 +146,24 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await expect.poll(stored, patiently).toContain("added later");
   });
 
+  test("a proxy's maintenance page is not mistaken for a downgrade", async () => {
+    const before = await appCaches();
+    proxy.switchTo("maintenance");
+    await page.reload();
+    await page.getByText("Back soon.").waitFor();
+    await page.reload({ waitUntil: "networkidle" });
+    expect(await appCaches()).toEqual(before);
+    proxy.switchTo("up");
+    await page.reload();
+    await page.getByRole("heading", { name: "Trash" }).waitFor();
+  });
+
   test("a file that is shared offline survives a restart, and arrives unchanged", async () => {
     const bytes = randomBytes(20_000);
     proxy.switchTo("badGateway");
     await share({});
     await page.getByText("The other app sent no files.").waitFor();
-    await share({ "ticket.bin": [...bytes] });
+    await share({ 'ticket "A".bin': [...bytes] });
     await page.getByRole("button", { name: "Upload to My files" }).click();
     await expect.poll(stored, patiently).toContain("a copy");
     await page.goto("about:blank");
@@ -161,7 +173,7 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await context.addCookies(cookies);
     proxy.switchTo("up");
     await page.goto("./");
-    await expect.poll(() => shown.read("/ticket.bin"), patiently).toEqual(bytes);
+    await expect.poll(() => shown.read('/ticket "A".bin'), patiently).toEqual(bytes);
   });
 
   test("another site's share is ignored, or waits for a confirmation if the site hides its name", async () => {
@@ -228,13 +240,31 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
   });
 
-  test("a revoked session and another person's sign-in erase the kept files", async () => {
-    for (const end of [() => shown.endOtherSessions(), () => signIn(page, collaborator, proxy.url)]) {
-      await signIn(page, seedAccount, proxy.url);
-      await keepTrip();
-      await end();
-      await expect.poll(stored, patiently).not.toContain("secret");
-    }
+  test("a session that ends erases the kept files, and unsent files wait for their owner", async () => {
+    await signIn(page, seedAccount, proxy.url);
+    await keepTrip();
+    proxy.switchTo("unreachable");
+    await share({ "unsent.bin": [7] });
+    await page.getByRole("button", { name: "Upload to My files" }).click();
+    await expect.poll(stored, patiently).toContain("a copy");
+    await page.goto("about:blank");
+    await shown.endOtherSessions();
+    proxy.switchTo("up");
+    await page.goto("signin");
+    await page.getByText("They are deleted from this browser if you sign in with another account.").waitFor();
+    await expect.poll(stored, patiently).not.toContain("secret");
+    await signIn(page, seedAccount, proxy.url);
+    await expect.poll(() => shown.read("/unsent.bin"), patiently).toEqual(Buffer.of(7));
+    await expect.poll(stored, patiently).toContain("secret plan");
+  });
+
+  test("another person's sign-in erases the kept files, and reloads the other tabs", async () => {
+    const other = await context.newPage();
+    await signIn(other, collaborator, proxy.url);
+    await rowOf(page, "Trip").waitFor({ state: "detached" });
+    await other.close();
+    await page.getByRole("grid").waitFor();
+    await expect.poll(stored, patiently).not.toContain("secret");
   });
 
   test("an administrator can turn offline files off", async () => {

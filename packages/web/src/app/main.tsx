@@ -7,7 +7,7 @@ import { RouterProvider } from "@tanstack/react-router";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import {
-  eraseStoredFiles,
+  endRememberedSession,
   forgetSession,
   isGuest,
   isSignOutPending,
@@ -25,7 +25,7 @@ import { isAdminPath, loadAdmin } from "./shell.tsx";
 onSignedOut(() => {
   const to = isGuest() ? "/guest" : "/signin";
   forgetSession();
-  void eraseStoredFiles();
+  void endRememberedSession();
   resetDrive();
   clearClipboard();
   const { pathname, href } = router.state.location;

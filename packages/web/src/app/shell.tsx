@@ -128,9 +128,12 @@ function Sidebar({ rootId }: { readonly rootId: number }): ReactNode {
   const currentId = useCurrentFolder();
   const count = useChrome((chrome) => chrome.openProblemCount);
   const isInShared = useDrive(({ ancestors }) => ancestors.get(currentId ?? rootId)?.[1] === sharedWithMeId);
+  const offlineFolderId = useRouterState({
+    select: ({ location }) => (location.pathname === "/offline" ? (location.search as { folder?: number }).folder : 0),
+  });
   return (
     <>
-      <NewButton parentId={currentId ?? rootId} />
+      <NewButton parentId={offlineFolderId || (currentId ?? rootId)} />
       {!isGuest() && (
         <div className={styles.tree}>
           <Suspense fallback={null}>

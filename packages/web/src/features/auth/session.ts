@@ -1,4 +1,4 @@
-import { isHoldfastError, parseObject, safeInteger } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError, parseObject, safeInteger } from "@holdfast/base";
 import { create } from "zustand";
 import { renewCacheKey, setClusterId } from "../../lib/addresses.ts";
 import { tryStorage } from "../../lib/browser-storage.ts";
@@ -56,7 +56,8 @@ export const isStoredPage = (): boolean => "stored" in document.documentElement.
 
 /** Like `loadSession`, but always asks. Files that another session has stored are erased before it returns. */
 export async function askWhoIsSignedIn(): Promise<SignedIn> {
-  const options = isStoredPage() && !useSession.getState().signedIn && rememberedSession() ? { timeoutMs: 2000 } : {};
+  const options =
+    isStoredPage() && !useSession.getState().signedIn && rememberedSession()?.email ? { timeoutMs: 2000 } : {};
   const {
     account,
     clusterId,
@@ -64,7 +65,7 @@ export async function askWhoIsSignedIn(): Promise<SignedIn> {
     version,
     needsTwoFactor = false,
   } = await sessions.whoAmI({}, options).catch(async (thrown: unknown) => {
-    if (isHoldfastError(thrown, "unauthenticated")) await eraseStoredFiles();
+    if (isHoldfastError(thrown, "unauthenticated")) await endRememberedSession();
     throw thrown;
   });
   setClusterId(clusterId);
@@ -80,7 +81,8 @@ export async function askWhoIsSignedIn(): Promise<SignedIn> {
     clusterId,
   };
   const before = rememberedSession();
-  if (before?.rootId !== signedIn.rootId || before.clusterId !== clusterId) await eraseStoredFiles();
+  if (before && (before.rootId !== signedIn.rootId || before.clusterId !== clusterId))
+    await (await loadErasure()).eraseFiles();
   useSession.setState({ signedIn });
   return signedIn;
 }
@@ -97,20 +99,41 @@ export async function changeName(name: string): Promise<void> {
   useSession.setState(({ signedIn }) => ({ signedIn: signedIn && { ...signedIn, name } }));
 }
 
-function rememberedSession(): SignedIn | undefined {
-  return parseObject(tryStorage(() => localStorage.getItem(sessionKey)) ?? "") as SignedIn | undefined;
+const loadErasure = () => import("../offline/erase-files.ts");
+
+/** Returns the last session of this browser. If it has ended, only `rootId` and `clusterId` are set. */
+function rememberedSession(): Partial<SignedIn> | undefined {
+  return parseObject(tryStorage(() => localStorage.getItem(sessionKey)) ?? "");
 }
 
 /** Continues the last session of this browser without the server. Returns false if there is none. */
 export function resumeOffline(): boolean {
   const remembered = rememberedSession();
-  if (remembered) useSession.setState({ signedIn: { ...remembered, isUnconfirmed: true } });
-  return remembered !== undefined;
+  if (!remembered?.email) return false;
+  useSession.setState({ signedIn: { ...(remembered as SignedIn), isUnconfirmed: true } });
+  return true;
 }
 
-/** Erases the files that the last session has stored in this browser, if there was one. */
-export async function eraseStoredFiles(): Promise<void> {
-  if (rememberedSession()) await (await import("../offline/erase-files.ts")).eraseFiles();
+/**
+ * Erases the kept files after the server has refused the session. Unsent files may exist nowhere else, and a session can
+ * expire during a journey, so they wait for their owner to sign in again.
+ */
+export async function endRememberedSession(): Promise<void> {
+  const { email, rootId, clusterId } = rememberedSession() ?? {};
+  if (!email) return;
+  await (await loadErasure()).eraseCache("files");
+  if (rememberedSession()?.email === email)
+    tryStorage(() => localStorage.setItem(sessionKey, JSON.stringify({ rootId, clusterId })));
+}
+
+/** Asks the server whether the remembered session has ended, and erases its kept files if so. */
+export async function checkRememberedSession(): Promise<void> {
+  if (rememberedSession()?.email === undefined) return;
+  await sessions
+    .whoAmI({})
+    .catch((thrown: unknown) =>
+      isHoldfastError(thrown, "unauthenticated") ? endRememberedSession() : ignoreHoldfastError(thrown),
+    );
 }
 
 /** Whether the user has signed out, but the server has not ended the session yet. */

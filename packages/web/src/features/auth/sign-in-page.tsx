@@ -1,6 +1,6 @@
 import type { SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { Link, useNavigate, useSearch } from "@tanstack/react-router";
-import { useState, type PropsWithChildren, type ReactNode } from "react";
+import { lazy, Suspense, useState, type PropsWithChildren, type ReactNode } from "react";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { t, tRich } from "../../lib/i18n.ts";
@@ -17,7 +17,11 @@ import { offerPasskey } from "./offer-passkey.ts";
 import { PasskeySignIn } from "./passkey-sign-in.tsx";
 import { ConfirmedPage } from "./provider-confirmation.tsx";
 import { ProviderSignIn, providerUrl, refusalOf } from "./provider-sign-in.tsx";
-import { forgetSession, loadSession } from "./session.ts";
+import { checkRememberedSession, forgetSession, loadSession } from "./session.ts";
+
+const WaitingFiles = lazy(() =>
+  import("../offline/waiting-files.tsx").then((module) => ({ default: module.WaitingFiles })),
+);
 
 /** The sign-in page at `/signin`. After signing in, the user returns to the page that they originally requested. */
 export function SignInPage(): ReactNode {
@@ -45,6 +49,7 @@ export function SignInPage(): ReactNode {
     refetchOnWindowFocus: ({ state }) => state.data?.needsSetUp === true,
   });
   const hasDirectory = options?.hasDirectory === true;
+  const [checking] = useState(checkRememberedSession);
 
   const enter = async () => {
     forgetSession();
@@ -55,6 +60,8 @@ export function SignInPage(): ReactNode {
   const { mutate, isPending } = useMutation({
     onMutate: () => setFailure(undefined),
     mutationFn: async (form: FormData) => {
+      // The answer to the check renews the earlier session's cookie, so it must not arrive after the new one.
+      await checking;
       const answer = await sessions.signIn({
         email: formText(form, "email"),
         password: formText(form, "password"),
@@ -127,6 +134,7 @@ export function SignInPage(): ReactNode {
         </Link>
       </form>
       {provider}
+      <Suspense>{"serviceWorker" in navigator && <WaitingFiles />}</Suspense>
     </AuthCard>
   );
 }

@@ -8,6 +8,9 @@ import { useUploads } from "../upload/upload-view.ts";
 import { signOutKey } from "./session-keys.ts";
 import { useSession } from "./session.ts";
 
+/** The user's files stay on the screen while the request waits. */
+const signOutTimeoutMs = 5000;
+
 /** Whether signing out would discard an upload of this tab, of another tab or of an earlier visit. */
 export function hasUnsentFiles(): boolean {
   const { moving, paused, asking, failed } = useUploads.getState().summary;
@@ -31,7 +34,7 @@ export async function signOut(): Promise<void> {
   await cancelUploads();
   await Promise.all([eraseFiles(), forgetBatchesFromHere()]);
   forgetUploadsFromHere();
-  const answer = await sessions.signOut({}).catch(ignoringKinds("unauthenticated"));
+  const answer = await sessions.signOut({}, { timeoutMs: signOutTimeoutMs }).catch(ignoringKinds("unauthenticated"));
   tryStorage(() => localStorage.removeItem(signOutKey));
   useSession.setState({ signedIn: undefined, providerSignOutUrl: answer?.providerAddress || undefined });
 }

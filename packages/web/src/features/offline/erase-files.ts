@@ -12,10 +12,14 @@ import { readChosenIds, setChosen } from "./offline-store.ts";
  */
 export async function eraseFiles(): Promise<void> {
   setChosen(readChosenIds(), false);
-  if ("caches" in window)
-    for (const content of ["files", "share"] as const)
-      await tryDatabase(() => caches.delete(cacheName(appPath, content)));
+  await eraseCache("files");
+  await eraseCache("share");
   await deleteCopiesFromHere();
   // This key is removed last, so that the next start repeats an erasure that was interrupted.
   tryStorage(() => localStorage.removeItem(sessionKey));
+}
+
+/** Erases the kept files or a waiting share. */
+export async function eraseCache(content: "files" | "share"): Promise<void> {
+  if ("caches" in window) await tryDatabase(() => caches.delete(cacheName(appPath, content)));
 }

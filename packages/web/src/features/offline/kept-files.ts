@@ -2,9 +2,13 @@
  * Stores the kept files and their list in one cache. Deleting that cache erases both at once, and an update that is
  * still running then writes to a cache that nobody can open.
  */
+import { hourMs } from "@holdfast/base";
 import { appPath } from "../../lib/base-path.ts";
+import { tryDatabase } from "../../lib/stored-records.ts";
+import { nowMs } from "../../lib/time.ts";
+import { eraseCache } from "./erase-files.ts";
 import type { KeptItem } from "./model/update-plan.ts";
-import { cacheName } from "./model/worker-rules.ts";
+import { cacheName, receivedAtHeader, sharePath } from "./model/worker-rules.ts";
 
 const listPath = "kept-items";
 
@@ -24,3 +28,11 @@ export async function openKeptFiles() {
 }
 
 export type KeptFiles = Awaited<ReturnType<typeof openKeptFiles>>;
+
+/** Returns the share that is waiting for the user. After an hour, somebody else may have the device, so it is erased. */
+export async function findShare(): Promise<Response | undefined> {
+  const share = await tryDatabase(() => caches.match(appPath + sharePath, { cacheName: cacheName(appPath, "share") }));
+  if (share === undefined || nowMs() - Number(share.headers.get(receivedAtHeader)) < hourMs) return share;
+  await eraseCache("share");
+  return undefined;
+}

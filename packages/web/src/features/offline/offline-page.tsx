@@ -191,7 +191,7 @@ function MissingFiles({ entries }: { readonly entries: readonly PastEntry[] }): 
       {isFull
         ? t("This device has too little space. Free up space, or remove other offline copies.")
         : t(
-            "The browser has deleted the copies, or has not finished downloading them. They are downloaded when you are online.",
+            "The copies could not be downloaded yet, or the browser has deleted them. Holdfast tries again while you are online.",
           )}
     </p>
   );

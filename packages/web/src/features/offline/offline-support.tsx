@@ -34,6 +34,9 @@ export function OfflineSupport(): null {
   // Without a connection, only this event tells a tab that the user has signed out in another one.
   useWindowEvent("storage", ({ key, newValue }) => {
     if (key === signOutKey && newValue !== null) void cancelUploads().then(() => isOffline() && reportSignedOut());
+    // Somebody else has signed in, and this tab's requests would now be made in their name.
+    if (key === sessionKey && newValue === null && !isSignOutPending())
+      void cancelUploads().then(() => location.reload());
   });
   useNotice(isLost && hasFiles ? t("You are offline") : undefined);
   useNotice(isFull ? t("Some files are not available offline, because this device has too little space") : undefined);
@@ -42,10 +45,13 @@ export function OfflineSupport(): null {
 
 async function start(signedIn: SignedIn, signal: AbortSignal): Promise<void> {
   if (signedIn.isUnconfirmed) return void Promise.all([keepUpToDate(signal), confirmSession(signal)]);
-  const hasWorker = await registerWorker();
-  if (!hasWorker || signal.aborted || isSignOutPending()) return;
+  if (isSignOutPending()) return;
   tryStorage(() => localStorage.setItem(sessionKey, JSON.stringify(signedIn)));
-  if (!signedIn.isGuest) await Promise.all([keepUpToDate(signal), checkPolicy(signal).catch(ignoreHoldfastError)]);
+  // The first installation takes a while, and the user can already choose files.
+  const checking = signedIn.isGuest ? undefined : checkPolicy(signal).catch(ignoreHoldfastError);
+  const [hasWorker] = await Promise.all([registerWorker(), checking]);
+  if (!hasWorker) useOffline.setState({ isAllowed: false });
+  else if (!signedIn.isGuest && !signal.aborted) await keepUpToDate(signal);
 }
 
 /** Asks until the server answers. If the session has ended, the change feed reports it. */
@@ -62,7 +68,7 @@ function useNotice(text: string | undefined): void {
     if (text === undefined || isThere) return undefined;
     const action = { label: t("Show offline files"), onSelect: () => void navigate({ to: "/offline" }) };
     let toastId = 0;
-    const cancel = after(noticeAfterMs, () => (toastId = showToast(text, { isLasting: true, action })));
+    const cancel = after(noticeAfterMs, () => (toastId = showToast(text, { isBusy: true, isLasting: true, action })));
     return () => {
       cancel();
       closeToast(toastId);

@@ -4,13 +4,14 @@
  */
 import { ignoringInstancesOf } from "@holdfast/base";
 import { freeStorageBytes } from "../../lib/browser-storage.ts";
-import { delay } from "../../lib/time.ts";
+import { delay, nowMs } from "../../lib/time.ts";
 import {
   cacheName,
   isGatewayDown,
   isOtherSite,
   isSandboxed,
   kindOfRequest,
+  receivedAtHeader,
   routesOf,
   sharePath,
   sliceFor,
@@ -82,12 +83,20 @@ async function install(): Promise<void> {
     const page = await fetch(appUrl, { cache: "no-cache" });
     const html = await page.text();
     if (!page.ok || !html.includes(folder + appBuild.entry)) throw new Error("The gateway has another version.");
-    while (urls.length > 0) await cache.addAll(urls.splice(0, installRequestsMax));
+    while (urls.length > 0) await Promise.all(urls.splice(0, installRequestsMax).map((url) => storeAsset(cache, url)));
     await cache.put(appUrl, withBody(page, new Blob([storedPageOf(html, appPath)])));
   } catch (thrown) {
     await caches.delete(ownCache);
     throw thrown;
   }
+}
+
+/** A proxy whose own session has expired may answer with its sign-in page, which must not be stored as a script. */
+async function storeAsset(cache: Cache, url: string): Promise<void> {
+  const asset = await fetch(url, { redirect: "error" });
+  const isPage = asset.headers.get("Content-Type")?.startsWith("text/html") === true;
+  if (!asset.ok || isPage !== url.endsWith(".html")) throw new Error(`The server did not send ${url}.`);
+  await cache.put(url, asset);
 }
 
 /** The browser activates a new worker once no page uses the previous one, so the older versions can be deleted. */
@@ -113,15 +122,20 @@ async function matchStored(url: string): Promise<Response | undefined> {
 }
 
 async function answerPage(event: WorkerEvent): Promise<Response> {
-  const loading = Promise.resolve(event.preloadResponse).then((preloaded) => preloaded ?? fetch(event.request));
+  // If a proxy asks for a password, Chromium shows its prompt only for a request that was not preloaded.
+  const loading = Promise.resolve(event.preloadResponse).then((preloaded) =>
+    preloaded === undefined || preloaded.status === 401 ? fetch(event.request) : preloaded,
+  );
   const answered = loading.catch(ignoringInstancesOf(TypeError, DOMException));
-  event.waitUntil(answered.then((page) => (page?.ok ? removeAfterDowngrade() : undefined)));
+  event.waitUntil(answered.then((page) => (page?.ok ? removeAfterDowngrade(page.clone()) : undefined)));
   const page = await Promise.race([answered, delay(pageTimeoutMs)]);
   return page && !isGatewayDown(page.status) ? page : ((await matchStored(appUrl)) ?? loading);
 }
 
 /** Browsers keep a worker whose script is gone, and the pages of Holdfast 0.2.0 would never erase the stored files. */
-async function removeAfterDowngrade(): Promise<void> {
+async function removeAfterDowngrade(page: Response): Promise<void> {
+  // A proxy's maintenance page is not a downgrade.
+  if (!(await page.text()).includes("/theme.js")) return;
   const script = await fetch(workerScript, { method: "HEAD", cache: "no-store" }).catch(ignoreNetworkError);
   if (script?.status !== 404) return;
   await Promise.all((await cachesOf(cacheName(appPath, ""))).map((name) => caches.delete(name)));
@@ -162,7 +176,7 @@ async function receiveShare({ request }: WorkerEvent): Promise<Response> {
   if (![request.referrer, request.headers.get("Origin")].some((source) => isOtherSite(source, appUrl))) {
     const cache = await caches.open(cacheName(appPath, "share"));
     // The page reports this response unless the form replaces it.
-    await cache.put(sharePath, new Response(null, { status: 507 }));
+    await cache.put(sharePath, new Response(null, { status: 507, headers: { [receivedAtHeader]: String(nowMs()) } }));
     await storeForm(cache, request).catch(ignoringInstancesOf(TypeError, DOMException));
   }
   return Response.redirect(appUrl, 303);
@@ -170,6 +184,6 @@ async function receiveShare({ request }: WorkerEvent): Promise<Response> {
 
 async function storeForm(cache: Cache, request: Request): Promise<void> {
   const form = await request.blob();
-  const headers = { "Content-Type": request.headers.get("Content-Type") ?? "" };
+  const headers = { "Content-Type": request.headers.get("Content-Type") ?? "", [receivedAtHeader]: String(nowMs()) };
   if (form.size <= ((await freeStorageBytes()) ?? 0) / 2) await cache.put(sharePath, new Response(form, { headers }));
 }

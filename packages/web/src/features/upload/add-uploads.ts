@@ -7,6 +7,7 @@ import { delay } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
 import { isOffline } from "../../ui/chrome-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { useSession } from "../auth/session.ts";
 import { formatNames } from "../sharing/model/names.ts";
 import type { StoredCopies } from "./file-copies.ts";
 import { checkFreeSpace } from "./free-space.ts";
@@ -50,7 +51,8 @@ export async function takeOffer(
     partSizeBytes,
   );
   const pending = added.filter((item) => !isFinished(item));
-  if (offer.handles !== undefined || pending.length === 0 || !(isTouchDevice() || isOffline())) return;
+  const mayBeLeft = isTouchDevice() || isOffline() || useSession.getState().signedIn?.isUnconfirmed === true;
+  if (offer.handles !== undefined || pending.length === 0 || !mayBeLeft) return;
   log.keepCopies(
     new Map(
       pending.map((item) => [item.id, { folderPath: item.folderPath, file: fileOf(item), requestId: item.uploadId }]),

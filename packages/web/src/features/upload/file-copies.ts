@@ -6,7 +6,10 @@
  */
 import { createStore, delMany, entries, keys, promisifyRequest, setMany } from "idb-keyval";
 import { freeStorageBytes } from "../../lib/browser-storage.ts";
+import { t } from "../../lib/i18n.ts";
 import { tryDatabase } from "../../lib/stored-records.ts";
+import { isOffline } from "../../ui/chrome-store.ts";
+import { showToast } from "../../ui/toast-store.ts";
 import type { MissingFile } from "./model/batch-progress.ts";
 
 /** A file that has not been uploaded yet. */
@@ -37,12 +40,18 @@ const assumedFreeBytes = 1e9;
 /** Copies a batch's files in the background, and returns the key of each copy. Both maps have the same keys. */
 export function storeCopies(batchKey: string, files: ReadonlyMap<number, PendingFile>): ReadonlyMap<number, string> {
   const keyOf = (id: number) => `${batchKey}/${String(id).padStart(9, "0")}`;
-  void tryDatabase(() => copy([...files].map(([id, pending]) => [keyOf(id), pending])));
+  void tryDatabase(() => copy([...files].map(([id, pending]) => [keyOf(id), pending]))).then((isComplete) => {
+    if (isComplete !== true && isOffline())
+      showToast(t("Keep this page open until your files are uploaded"), {
+        detail: t("The browser has too little space to store all of them for later."),
+        isError: true,
+      });
+  });
   return new Map([...files.keys()].map((id) => [id, keyOf(id)]));
 }
 
-/** Copies the files that fit into half of the free space, one at a time. It stops at the first error. */
-async function copy(files: readonly (readonly [string, PendingFile])[]): Promise<void> {
+/** Copies the files that fit into half of the free space, one at a time. Returns whether all of them did. */
+async function copy(files: readonly (readonly [string, PendingFile])[]): Promise<boolean> {
   const recordOf = ({ folderPath, file, requestId }: PendingFile) => ({
     folderPath,
     requestId,
@@ -54,11 +63,13 @@ async function copy(files: readonly (readonly [string, PendingFile])[]): Promise
     store,
   );
   let allowedBytes = ((await freeStorageBytes()) ?? assumedFreeBytes) / 2;
+  let isComplete = true;
   for (const [copyKey, pending] of files) {
-    if (pending.file.size > allowedBytes) continue;
-    if (await replaceIfPresent(copyKey, { ...recordOf(pending), content: pending.file }))
+    if (pending.file.size > allowedBytes) isComplete = false;
+    else if (await replaceIfPresent(copyKey, { ...recordOf(pending), content: pending.file }))
       allowedBytes -= pending.file.size;
   }
+  return isComplete;
 }
 
 /** Replaces a record, unless it was deleted because the file has arrived or the user has signed out. */

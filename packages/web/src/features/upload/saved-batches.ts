@@ -250,6 +250,11 @@ export function deleteStrayCopies(account: string): Promise<void> {
   return deleteBatchCopies((batchKey) => !kept.has(batchKey) && !running.has(batchKey));
 }
 
+/** Whether an interrupted upload to this server has copies of its files. */
+export function hasCopiesFromHere(): boolean {
+  return readAll().some((batch) => batch.hasCopies === true && isFromHere(batch));
+}
+
 /** Deletes all copies except those that belong to another server or link on this host name. */
 export function deleteCopiesFromHere(): Promise<void> {
   const others = new Set(readAll().flatMap((batch) => (isFromHere(batch) ? [] : batch.batchKey)));

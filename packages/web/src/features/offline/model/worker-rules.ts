@@ -9,6 +9,8 @@ export const workerScript = "service-worker.js";
 export const storedPath = "stored/";
 /** The `action` of the manifest's `share_target`. */
 export const sharePath = "share-target";
+/** The header of a stored share that says when it arrived, in ms since 1970. */
+export const receivedAtHeader = "Received-At";
 
 /** The files of one version of the web app, relative to the folder of its assets. */
 export interface AppBuild {
@@ -61,9 +63,12 @@ export function routesOf(appPath: string): readonly object[] {
   ];
 }
 
-/** Whether a status is that of a proxy which cannot reach the gateway. */
+/**
+ * Whether the status of a page is that of a proxy which cannot reach the gateway. Traefik answers 404 if a container has
+ * stopped, and Cloudflare uses 520 to 530.
+ */
 export function isGatewayDown(status: number): boolean {
-  return status >= 502 && status <= 504;
+  return status === 404 || (status >= 502 && status <= 504) || (status >= 520 && status <= 530);
 }
 
 /**
