@@ -1,5 +1,6 @@
 /** The frame's script for Word files. */
 import { DocxDocument, DocxScrollViewer } from "@silurus/ooxml/docx";
+import { withoutChangedLinks } from "./changed-links.ts";
 import { pageLayout, finderOf, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 import { withoutTrailingBytes } from "./zip-end.ts";
@@ -24,7 +25,7 @@ onStart(async (page, container) => {
       onScaleChange: () => report(),
       onError: () => page.send({ kind: "incomplete" }),
     });
-    await loading.load(file);
+    await loading.load(withoutChangedLinks(file));
     // The library would draw its own error page for a part that failed. Throwing lets the web app use a fallback
     // instead.
     if (loading.partFailures.length > 0) throw new Error(loading.partFailures[0]?.message);
@@ -56,10 +57,8 @@ onStart(async (page, container) => {
     },
     async printablePage(number) {
       // The viewer does not expose its document, so the file is loaded a second time.
-      const loaded = (printed ??= await DocxDocument.load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), {
-        ...loadOptions,
-        showTrackedChanges,
-      }));
+      const read = async () => withoutChangedLinks(withoutTrailingBytes(await page.read(0, page.sizeBytes)));
+      const loaded = (printed ??= await DocxDocument.load(await read(), { ...loadOptions, showTrackedChanges }));
       const draw = (canvas: HTMLCanvasElement) =>
         loaded.renderPage(canvas, number - 1, { width: canvas.width, dpr: 1, showTrackedChanges });
       return { ...loaded.pageSize(number - 1), pageCount: loaded.pageCount, draw };

@@ -2,12 +2,11 @@
 import { DomUtils, parseDocument } from "htmlparser2";
 import { listLengthMax, type HiddenContent, type HiddenItem } from "../messages.ts";
 import type { Page } from "./page-connection.ts";
-import { readXmlParts, type XmlParts } from "./xml-parts.ts";
+import { readXmlParts, wordTextPart, type XmlParts } from "./xml-parts.ts";
 
 type Element = ReturnType<typeof DomUtils.findAll>[number];
 type Parent = Pick<Element, "children">;
 
-const wordTextPart = /^word\/(document|header|footer|footnotes|endnotes)\d*\.xml$/;
 /** Worksheets and slides are not unpacked, because they can be large, and their comments have parts of their own. */
 const searchedPart = /^word\/[^/]+$|\.rels$|workbook\.xml$|presentation\.xml$|comment|author|person|notesSlide/i;
 /** Source: ECMA-376 part 1, 17.13.5. */

@@ -3,6 +3,9 @@ import { strFromU8, unzipSync } from "fflate";
 /** The text of the XML files inside an Office file, by their paths. */
 export type XmlParts = ReadonlyMap<string, string>;
 
+/** Matches the paths of the parts that contain the text of a Word document. */
+export const wordTextPart = /^word\/(document|header|footer|footnotes|endnotes)\d*\.xml$/;
+
 /** No more than this is unpacked, so that a large or hostile file cannot keep the frame busy. */
 const unpackedBytesMax = 64_000_000;
 
