@@ -7,6 +7,8 @@ const permissive = new Set([
   ...["0BSD", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "MIT", "MIT-0", "Unlicense", "Zlib"],
   ...["bzip2-1.0.6", "FTL", "HPND-sell-variant", "IJG", "ImageMagick", "libpng-2.0", "libtiff", "MIT-Modern-Variant"],
   ...["BlueOak-1.0.0", "Unicode-3.0"],
+  // The Open Font License also forbids selling a font on its own, which Holdfast does not do.
+  "OFL-1.1",
 ]);
 
 /** These licences also require that the source code is available, and that the covered files stay replaceable. */
