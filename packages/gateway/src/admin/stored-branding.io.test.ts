@@ -76,7 +76,7 @@ test("the name and the logo reach pages, links and e-mails at every gateway, unt
     "text/plain",
     "Content-ID: <logo@holdfast>",
     'src="cid:logo@holdfast" alt="" width="80" height="40"',
-    `<b>${escapedName}</b>`,
+    "<b>R&amp;D &lt;b&gt; &quot;$&amp;&quot;</b>",
   ])
     expect(mail).toContain(part);
 

@@ -3,7 +3,6 @@ import type { DomainEvent } from "../../kernel/events.ts";
 /** The samples of the events and fields that feature level 12 has added. */
 export const secondLevelSampleEvents: readonly DomainEvent[] = [
   { kind: "nodeDisksReported", nodeId: 1, unavailableDisks: ["/mnt/disk/holdfast"] },
-  { kind: "nodeRemovalScheduled", nodeId: 1, isWithMachine: true },
   { kind: "nodeKeysSuperseded", nodeId: 1, issuedBeforeMs: 1_798_689_600_000 },
   { kind: "providerSyncRequested", approvedDigest: "0a1b" },
   {
@@ -60,6 +59,7 @@ export const secondLevelSampleEvents: readonly DomainEvent[] = [
     report: { isUpToDate: false, stuckCount: 1, conflictCount: 2, heldFileCount: 30 },
   },
   { kind: "stuckDeviceNoticed", tokenSha256: new Uint8Array(32).fill(77), userId: 1 },
-  { kind: "offlinePolicySet", isOff: true },
   { kind: "attributesSet", entryId: 2400, propertyChanges: [], isExecutable: true },
+  { kind: "nodeRemovalScheduled", nodeId: 1, isWithMachine: true },
+  { kind: "offlinePolicySet", isOff: true },
 ];
