@@ -93,6 +93,7 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await put("secret.txt", Buffer.from("secret plan 1"));
     await put("secret.pdf", textPdf([["Platform nine"]]));
     await put("secret.webm", await readFile(new URL("../media/clip.webm", import.meta.url)));
+    await put("secret.heic", Buffer.from("not shown"));
     await startBrowser();
     await signIn(page, seedAccount, proxy.url);
   });
@@ -106,12 +107,13 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
 
   test("a kept folder follows the server, and is offered when the connection is lost", async () => {
     await keepTrip();
+    await rowOf(page, "Trip").getByRole("img", { name: "Available offline" }).waitFor();
     await put("secret.txt", Buffer.from("secret plan 2"));
     await put("added.txt", Buffer.from("added later"));
     await expect.poll(stored, patiently).toMatch(/^(?!.*secret plan 1)(?=.*secret plan 2)(?=.*added later)/s);
     proxy.switchTo("unreachable");
     await page.getByRole("button", { name: "Show offline files" }).click();
-    await page.getByText(/^4 files use .* on this device$/).waitFor();
+    await page.getByText(/^5 files use .* on this device$/).waitFor();
   });
 
   test("a deep URL opens offline, with an isolated PDF and a video that can seek", async () => {
@@ -120,6 +122,9 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await rowOf(page, "secret.pdf").dblclick();
     const line = page.frameLocator("iframe").getByText("Platform nine");
     await expect.poll(() => line.evaluate(() => origin), patiently).toBe("null");
+    await page.getByRole("button", { name: "Back to the list" }).click();
+    await rowOf(page, "secret.heic").dblclick();
+    await page.getByText("The preview of this file needs a connection.").waitFor();
     await page.getByRole("button", { name: "Back to the list" }).click();
     await rowOf(page, "secret.webm").dblclick();
     const seek = (video: HTMLVideoElement) => {

@@ -1,6 +1,7 @@
-import { EyeOff, Link2, Lock, MessageSquare, Star, Users } from "lucide-react";
+import { CloudDownload, EyeOff, Link2, Lock, MessageSquare, Star, Users } from "lucide-react";
 import { lazy, Suspense, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
+import { useOffline } from "../../offline/offline-store.ts";
 import { useDrive } from "../drive-store.ts";
 import { describeLock } from "../locks/describe-lock.ts";
 import type { DriveEntry } from "../model/entry.ts";
@@ -8,9 +9,10 @@ import styles from "./entry-marks.module.css";
 
 const PastMarks = lazy(() => import("../history/past-marks.tsx").then((module) => ({ default: module.PastMarks })));
 
-/** The icons next to an entry's name that show whether it is starred, shared, restricted, public or locked. */
+/** The icons next to an entry's name that show whether it is starred, shared, restricted, public, locked or kept. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const isStarred = useDrive((state) => state.starredIds.has(entry.id));
+  const kept = useOffline(({ chosenIds }) => chosenIds.includes(entry.id)) && t("Available offline");
   if (entry.past)
     return (
       <Suspense>
@@ -50,6 +52,11 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
         </span>
       )}
       {(entry.isPublic || entry.isPartlyPublic) && <PublicMark entry={entry} />}
+      {kept && (
+        <span className={styles.shared} role="img" aria-label={kept} data-tip={kept}>
+          <CloudDownload size={14} aria-hidden />
+        </span>
+      )}
       {locked !== undefined && (
         <span className={styles.locked} role="img" aria-label={locked} data-tip={locked}>
           <Lock size={14} aria-hidden />

@@ -4,6 +4,7 @@ import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type Reac
 import { formatDate, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
+import { useChrome } from "../../../ui/chrome-store.ts";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
@@ -37,7 +38,7 @@ import { usePreviewKeys } from "./use-preview-keys.ts";
 import { useSidePanels } from "./use-side-panels.ts";
 import { useSignature } from "./use-signature.ts";
 import { useSwipe } from "./use-swipe.ts";
-import { isMedia, viewerOf } from "./viewer.ts";
+import { isMedia, needsGateway, viewerOf } from "./viewer.ts";
 
 const DocumentView = lazy(() =>
   import("./documents/document-view.tsx").then((module) => ({ default: module.DocumentView })),
@@ -212,7 +213,8 @@ export function Content({ entry, sought }: ContentProps): ReactNode {
   const signature = useSignature(entry);
   const viewer = viewerOf(entry);
   const isText = viewer === "text" || viewer === "markdown" || viewer === "table";
-  if (entry.past?.isContentMissing === true) return <NotShown entry={entry} reason={missingContentText(entry.past)} />;
+  const missingReason = useMissingReason(entry);
+  if (missingReason !== undefined) return <NotShown entry={entry} reason={missingReason} />;
   if (entry.sizeBytes === 0 && !isText) return <NotShown entry={entry} reason={t("This file is empty.")} />;
   if (entry.unreadable !== undefined)
     return <NotShown entry={entry} reason={unreadableTexts[entry.unreadable].advice} />;
@@ -251,6 +253,15 @@ export function Content({ entry, sought }: ContentProps): ReactNode {
         />
       );
   }
+}
+
+/** Says why a file in History or an offline copy cannot be shown, if it cannot. */
+function useMissingReason(entry: DriveEntry): string | undefined {
+  const isLost = useChrome(({ connection }) => connection === "lost");
+  if (entry.past?.isContentMissing === true) return missingContentText(entry.past);
+  return isLost && entry.past?.keptUrl !== undefined && needsGateway(entry)
+    ? t("The preview of this file needs a connection. Download the file and open it in another app.")
+    : undefined;
 }
 
 const sides = {

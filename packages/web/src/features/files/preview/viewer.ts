@@ -72,6 +72,12 @@ export function hasOnlyText(name: string): boolean {
   return ["epub", "eml", "msg", "mht", "mhtml"].includes(extensionOf(name));
 }
 
+/** Whether only the gateway can read a file, so that its preview is not available offline. */
+export function needsGateway(entry: Parameters<typeof viewerOf>[0]): boolean {
+  const viewer = viewerOf(entry);
+  return viewer === "converted" || viewer === "zip" || (viewer === "document" && !drawnFormatOf(entry.name));
+}
+
 /** Whether the preview has a dark background. */
 export function isMedia(viewer: Viewer): boolean {
   return viewer === "picture" || viewer === "converted" || viewer === "video" || viewer === "audio";
