@@ -80,9 +80,11 @@ describe.skipIf(mustSkipBrowser("search"))("search in the web app", () => {
     await page.getByRole("button", { name: "Search only in “Lake house”" }).click();
     await rowOf(page, "gable 2.bin").waitFor({ state: "detached" });
     await rowOf(page, "gable 1.bin").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
     await page.getByRole("button", { name: "Changed by" }).click();
     await page.getByLabel("Name or e-mail address").fill(collaborator.email);
-    expect(await axeFindings(page)).toEqual([]);
+    // The popup is modal, so the buttons that it partly covers cannot be clicked.
+    expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
     await page.keyboard.press("Enter");
     await page.getByText("Nothing matches your filters").waitFor();
   });

@@ -61,7 +61,7 @@ function PersonFilter({ chosen, onChange }: FilterProps): ReactNode {
     onChange({ by: email });
   };
   return (
-    <Popover.Root open={isOpen} onOpenChange={setOpen}>
+    <Popover.Root modal open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger className={`${chips.chip} ${by === "" ? "" : chips.chosen}`}>
         {by === "" ? t("Changed by") : `${t("Changed by")}: ${name}`}
         <ChevronDown size={16} aria-hidden />
