@@ -209,9 +209,9 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
   test("a font is previewed with sample text", async () => {
     const dialog = await open("one-letter.ttf", await bytesOf("one-letter.ttf"));
     await dialog.getByLabel("Words to see in this font").fill("AAA");
-    await expect
-      .poll(() => page.evaluate(() => [...document.fonts].map(({ status }) => status)), limits)
-      .toEqual(["loaded"]);
+    const previewedFonts = () =>
+      [...document.fonts].filter(({ family }) => !/Inter|Hyphen/.test(family)).map(({ status }) => status);
+    await expect.poll(() => page.evaluate(previewedFonts), limits).toEqual(["loaded"]);
   });
 });
 

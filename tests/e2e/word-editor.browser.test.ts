@@ -95,7 +95,8 @@ describe.skipIf(mustSkipBrowser("the Word editor"))("the Word editor", () => {
     // A file's first version has the id of the file.
     await edge.drive.restoreVersion({ requestId: randomUUID(), entryId, versionId: entryId });
     const { lines } = await requester().query("listActivity", { entryId, limit: 50 });
-    expect(lines).toHaveLength(2);
+    // The creation, all the saves together, and the restore.
+    expect(lines).toHaveLength(3);
     expect(problems).toEqual([]);
     await leave();
   });
