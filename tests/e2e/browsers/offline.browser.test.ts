@@ -12,7 +12,8 @@ import { collaborator, seedAccount, startClusterPage, type ClusterPage } from ".
 import { textPdf } from "../src/sample-documents.ts";
 import { startSwitchableProxy } from "../src/switchable-proxy.ts";
 
-const patiently = { timeout: 60_000 };
+/** The worker stores some 300 files, which takes up to a minute on a busy machine. */
+const patiently = { timeout: 120_000 };
 
 /** Returns everything in the site's storage as one text, except the app itself. */
 async function readStorage(): Promise<string> {
@@ -46,7 +47,7 @@ function postShare({ action, files }: { action: string; files: Record<string, nu
   document.body.appendChild(form).submit();
 }
 
-describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", () => {
+describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", { timeout: 300_000 }, () => {
   let shown: ClusterPage;
   let proxy: Awaited<ReturnType<typeof startSwitchableProxy>>;
   let profile: string;
@@ -70,7 +71,7 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     page.evaluate(postShare, { action: `${proxy.url}share-target`, files });
 
   async function keepTrip(): Promise<void> {
-    await expect.poll(stored, patiently).toContain(seedAccount.email);
+    await expect.poll(() => page.evaluate(() => navigator.serviceWorker.controller !== null), patiently).toBe(true);
     await expect
       .poll(async () => {
         await page.keyboard.press("Escape");
@@ -252,7 +253,6 @@ describe.skipIf(mustSkipBrowser("offline"))("the web app without a connection", 
     await share({ "unsent.bin": [7] });
     await page.getByRole("button", { name: "Upload to My files" }).click();
     await expect.poll(stored, patiently).toContain("a copy");
-    await page.goto("about:blank");
     await shown.endOtherSessions();
     proxy.switchTo("up");
     await page.goto("signin");

@@ -104,7 +104,8 @@ async function activate(): Promise<void> {
   if ("addRoutes" in (self.InstallEvent?.prototype ?? {})) await self.registration.navigationPreload.enable();
   const others = (await cachesOf(cacheName(appPath, "app "))).filter((name) => name !== ownCache);
   if (self.registration.installing === null) await Promise.all(others.map((name) => caches.delete(name)));
-  await self.clients.claim();
+  // Navigations wait for the activation, so it must not wait for any page.
+  void self.clients.claim();
 }
 
 async function cachesOf(prefix: string): Promise<string[]> {
