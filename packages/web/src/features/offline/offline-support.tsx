@@ -18,6 +18,8 @@ import { checkPolicy, keepUpToDate } from "./update-kept-files.ts";
 
 const confirmEveryMs = 3000;
 const noticeAfterMs = 2000;
+const installAttemptsMax = 3;
+const installRetryMs = 5000;
 
 /** Does the background work for offline use while a user is signed in. It shows only toasts and dialogs. */
 export function OfflineSupport(): null {
@@ -49,9 +51,18 @@ async function start(signedIn: SignedIn, signal: AbortSignal): Promise<void> {
   tryStorage(() => localStorage.setItem(sessionKey, JSON.stringify(signedIn)));
   // The first installation takes a while, and the user can already choose files.
   const checking = signedIn.isGuest ? undefined : checkPolicy(signal).catch(ignoreHoldfastError);
-  const [hasWorker] = await Promise.all([registerWorker(), checking]);
+  const [hasWorker] = await Promise.all([installWorker(signal), checking]);
   if (!hasWorker) useOffline.setState({ isAllowed: false });
   else if (!signedIn.isGuest && !signal.aborted) await keepUpToDate(signal);
+}
+
+/** One failed request ends an installation, for example when a phone changes its network, so it is tried again. */
+async function installWorker(signal: AbortSignal): Promise<boolean> {
+  for (let attempt = 1; !(await registerWorker()); attempt++) {
+    if (attempt === installAttemptsMax || signal.aborted) return false;
+    await delay(installRetryMs, signal);
+  }
+  return true;
 }
 
 /** Asks until the server answers. If the session has ended, the change feed reports it. */
