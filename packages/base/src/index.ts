@@ -212,7 +212,7 @@ export {
   type FileKind,
 } from "./names/file-kind.ts";
 export { extractionLimits } from "./limits/extraction-limits.ts";
-export { labelledName, shortenedName } from "./names/labelled-name.ts";
+export { isEncryptedName, labelledName, shortenedName } from "./names/labelled-name.ts";
 export { counted, groupDigits } from "./wording/counted.ts";
 export { dayMs, hourMs, minuteMs, secondMs } from "./time/durations.ts";
 export { sumOf } from "./sum-of.ts";

@@ -3,6 +3,7 @@ import { conflictName, parkedName } from "./core/names.ts";
 import { placeOf, rootId, type LocalNode, type Place, type RemoteNode, type Side } from "./core/nodes.ts";
 import type { Operation } from "./core/plan.ts";
 import type { Trees } from "./core/trees.ts";
+import { definesItsFolder } from "./core/vaults.ts";
 import type { LocalTrash } from "./local-trash.ts";
 import { isRacy, isVisible, joinPath, type Observation } from "./observe.ts";
 import type { DiskItem, LocalFile, RemotePlace, SyncPorts } from "./ports.ts";
@@ -252,8 +253,13 @@ export class Operations {
       const agreed = must(this.#trees.rowOf(id).synced, "the sides have agreed");
       return this.#trees.setSynced({ ...agreed, content: { local: content, remote: versionId } });
     }
-    this.#setAside(this.#local(localId));
+    const file = this.#local(localId);
+    const movesFolder = definesItsFolder(this.#trees, file);
+    // Another operation of this plan may be working on the folder.
+    if (movesFolder && this.#trees.unsettledIds.has(file.parentId)) throw changedMeanwhile();
+    this.#setAside(movesFolder ? this.#local(file.parentId) : file);
     if (localId === id) this.#separate(id);
+    if (movesFolder) this.#separate(file.parentId);
   }
 
   /** Lets a node count as new on each side that has it. */

@@ -113,7 +113,11 @@ export function describeAttention({ stuck, conflicts, held, isPolling }: StoredS
       return `waiting: ${counted(fileCount, "file")} disappeared from ${there}, including ${examplePaths.join(", ")}. Run \`holdfast sync confirm\` to delete them from ${here} too, or \`holdfast sync restore\` to bring them back.`;
     }),
     ...stuck.map((item) => `not synced: ${item.path}: ${item.reason}`),
-    ...conflicts.map((copy) => `conflict: ${copy}: Keep what you need from this copy, and then delete or rename it.`),
+    ...conflicts.map((copy) =>
+      copy.endsWith(".c9r")
+        ? `conflict: ${copy}: Do not change this item here. Unlock its encrypted folder in the web app, and rename or delete the copy there.`
+        : `conflict: ${copy}: Keep what you need from this copy, and then delete or rename it.`,
+    ),
   ].map(printable);
 }
 

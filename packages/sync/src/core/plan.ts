@@ -18,6 +18,7 @@ import {
   type TreeNode,
 } from "./nodes.ts";
 import type { NodeRow, Trees } from "./trees.ts";
+import { neededByVaults } from "./vaults.ts";
 
 /** `side` is the side that an operation changes. */
 export type Operation = { readonly id: number } & (
@@ -70,7 +71,17 @@ export function plan(trees: Trees, isIgnored: IsIgnored): Plan {
     operations.flatMap((one) => ("localId" in one && one.localId !== one.id ? one.localId : [])),
   );
   const allowed = [...operations, ...planParking(waiting)].filter(({ id }) => !contestedIds.has(id));
-  return { operations: allowed, problems, waitingCount: waiting.size };
+  return { operations: withVaultsKept(trees, allowed), problems, waitingCount: waiting.size };
+}
+
+/** Postpones all deletions until the files that a vault needs count as new, which then keeps their folders too. */
+function withVaultsKept(trees: Trees, operations: readonly Operation[]): readonly Operation[] {
+  const others = operations.filter(({ kind }) => kind !== "delete" && kind !== "keep");
+  if (others.length === operations.length) return operations;
+  const kept = (["local", "remote"] as const).flatMap((side) =>
+    neededByVaults(trees, side).map(({ id }): Operation => ({ kind: "keep", side, id })),
+  );
+  return kept.length === 0 ? operations : [...others.filter(({ id }) => !kept.some((one) => one.id === id)), ...kept];
 }
 
 /** Finds the circles of nodes that wait for each other, and parks one node of each. */
