@@ -64,7 +64,7 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
   const hasNoVersion = content !== undefined && content.version === undefined;
   const creation = isNew && !isFile ? judgeCreation(step, found) : "earlier";
   const isAdded = isNew && !trail.hasKept && (hasNoVersion || creation === "undone");
-  if (isAdded && isNeededByVault(step, found.entry)) return kept;
+  if (isAdded && isNeededByVault(step, found.entry, (sibling) => staysInPlace(step, sibling))) return kept;
   const wasDeleted = !isAdded && wasAway(step, found, trail, isNew);
   return {
     isUnwanted: isAdded || (wasDeleted && !wasEditedSince(trail.origin, content)),
@@ -77,6 +77,11 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
     isMovedAlready: trail.isMovedAlready,
     userIds: [...trail.userIds, ...authorsOf(found, content, creation)],
   };
+}
+
+function staysInPlace(step: Step, found: IdentifiedEntry): boolean {
+  const { isUnwanted, home } = fateOf(step, found) ?? kept;
+  return !isUnwanted && (home === undefined || home.folderId === found.entry.parentId);
 }
 
 function homeOf({ home, origin }: PlaceTrail, wasDeleted: boolean): NumberedPlace | undefined {

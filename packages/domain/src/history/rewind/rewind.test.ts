@@ -125,6 +125,26 @@ test("rewinding one device keeps the folders of a Cryptomator vault, so that oth
   expect(world.tree()).toEqual([]);
 });
 
+test("rewinding one device keeps a vault's keys, and a long name only as long as its item has it", () => {
+  const short = world.folder(annId, topId, "short.c9r");
+  const movedId = world.save(short, "dir.c9r", 1);
+  world.mark();
+  const folder = (name: string) => world.as(annId, 7).folder(annId, topId, name);
+  const [edited, renamed] = [folder("edited.c9s"), folder("renamed.c9s")];
+  world.save(topId, "masterkey.cryptomator", 1);
+  for (const folderId of [edited, renamed]) world.save(folderId, "name.c9s", 1);
+  world.save(edited, "contents.c9r", 1);
+  world.move(movedId, renamed);
+  world.as(annId).save(edited, "contents.c9r", 2);
+  world.rewind({ changer: laptop });
+  expect(world.tree().filter((path) => !path.endsWith("/"))).toEqual([
+    "edited.c9s/contents.c9r=2",
+    "edited.c9s/name.c9s=1",
+    "masterkey.cryptomator=1",
+    "short.c9r/dir.c9r=1",
+  ]);
+});
+
 test("a preview says when a vault gets its earlier password back", () => {
   world.save(topId, "masterkey.cryptomator", 1);
   world.mark();
