@@ -55,9 +55,11 @@ export function lineOf(
   const first = must(items[0], "a line has an item");
   const isThroughLink = actorId === visitorActorId && items.every(({ isManaged }) => isManaged);
   const isOneEntry = items.every(({ entryId }) => entryId === first.entryId) && namesOneEntry(kind, first);
+  const device = deviceOf(tables, group, reader.userId);
   const sentenceFor = (addressedId: number | undefined) => {
     const action = kind.sentence({ ...partsOf(tables, group, reader), people: granteesOf(tables, group, addressedId) });
-    return isThroughLink ? phrase("{action} through a link", { action }) : action;
+    if (isThroughLink) return phrase("{action} through a link", { action });
+    return device === "" ? action : phrase("{action} using {device}", { action, device: quoted(device) });
   };
   const wording = {
     readerId: reader.userId,
@@ -150,6 +152,12 @@ function otherPartyName(tables: TableReader, otherPartyId: number): Phrase | str
   if (profile === undefined) return phrase("a deleted account or group");
   if (profile.kind === ProfileKind.GROUP) return phrase("the group {name}", { name: profile.name });
   return shownName(profile);
+}
+
+/** Returns the name of the app password or S3 key that acted. It is empty for a session, and for other readers. */
+function deviceOf(tables: TableReader, { actorId, row }: ItemGroup, readerId: number): string {
+  if (row.changerId !== actorId) return "";
+  return namedChanger(tables, { userId: actorId, deviceId: row.deviceId }, readerId).device;
 }
 
 /** Returns the name of the key or the person whose lifecycle rule caused a line. It is empty for any other line. */
