@@ -55,6 +55,8 @@ catalog:
   "@imagemagick/magick-wasm": 0.0.43
   "@jsquash/jxl": 1.3.0
   "@mdn/browser-compat-data": 8.1.9
+  "@modelcontextprotocol/client": 2.6.0
+  "@modelcontextprotocol/server": 2.6.0
   "@napi-rs/blake-hash": 1.3.4
   "@napi-rs/canvas": 1.2.1
   "@noble/ciphers": 2.5.0
@@ -153,4 +155,5 @@ catalog:
   vitest: 5.1.1
   word-extractor: 1.0.4
   ws: 8.23.4
+  zod: 4.7.2
   zustand: 5.1.0

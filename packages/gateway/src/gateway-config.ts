@@ -31,6 +31,8 @@ export interface GatewayConfig {
   readonly hasPublicUrl: boolean;
   /** Undefined if no office server is configured. */
   readonly office?: OfficeConfig | undefined;
+  /** Whether assistants can connect at `/mcp`. */
+  readonly servesMcp: boolean;
   /** The domain that passkeys are bound to. If it is empty, the host at which the web app was opened is used. */
   readonly passkeyDomain: string;
   /** Files up to this size are staged, if the masters accept them. */
@@ -81,6 +83,7 @@ export const defaultGatewayConfig = {
   firstAccounts: { defaultUser: undefined, imported: [] },
   pageUrl: "http://127.0.0.1:8080",
   hasPublicUrl: false,
+  servesMcp: true,
   passkeyDomain: "",
   stagedBytesMax: stagedContentBytesMax,
   partSizeBytes: 8 * mebibyte,

@@ -78,6 +78,7 @@ async function gatewayConfigOf(
     pageUrl: pageUrlOf(values, http),
     hasPublicUrl: http.publicAddress !== undefined,
     office: officeConfigOf(values, http),
+    servesMcp: values.mcp === "on",
     passkeyDomain: values.passkeyDomain,
     signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,

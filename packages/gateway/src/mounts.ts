@@ -25,12 +25,14 @@ export function createHttpHandlers(
   const webDav = onFirstUse(async () => (await import("./webdav/mount.ts")).createWebDavMount(gateway));
   const webDavParent = onFirstUse(async () => (await import("./webdav/mount.ts")).withWebDavParent(gateway, page));
   const wopi = onFirstUse(async () => (await import("./wopi/mount.ts")).createWopiMount(gateway));
+  const mcp = onFirstUse(async () => (await import("./mcp/mount.ts")).createMcpMount(gateway, deps.logger));
   const mounts: Mounts = [
     ["/api/", () => routes],
     ["/s/", () => links],
     ...connectPrefixes.map((prefix) => [prefix, () => connect] as const),
     ["/dav/", webDav],
     ["/wopi/", wopi],
+    ["/mcp/", mcp],
     [`${webSocketPath}/`, push],
     ...syncPrefixes.map((prefix) => [prefix, sync] as const),
     ["/", ({ method }) => (method === "OPTIONS" || method === "PROPFIND" ? webDavParent() : page)],

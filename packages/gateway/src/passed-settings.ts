@@ -158,6 +158,13 @@ export const passedSettings = {
     default: "",
     help: "the URL at which the office server reaches Holdfast, the same on all machines; defaults to --public-url",
   },
+  mcp: {
+    heading: "AI assistants",
+    type: "choice",
+    choices: ["on", "off"],
+    default: "on",
+    help: "whether assistants can connect through the Model Context Protocol at /mcp",
+  },
   oidcIssuer: {
     heading: "Single sign-on",
     type: "text",

@@ -130,6 +130,16 @@ test("the owner's office token for another file opens nothing", async () => {
   expect(await attack(asNobody("an office token", accessToken))).toEqual([]);
 });
 
+test("the password of the owner's assistant opens nothing but /mcp, even without its prefix", async () => {
+  const password = await newAppPassword({ isForAssistant: true });
+  const others = targets.filter(({ name }) => !name.startsWith("MCP "));
+  expect(await attack(asNobody("an assistant", password), others)).toEqual([]);
+  const statusWith = async (token: string) =>
+    (await fetch(`${edge.origin}/dav/`, { method: "PROPFIND", headers: { Authorization: `Bearer ${token}` } })).status;
+  expect(await statusWith(password.toUpperCase().replaceAll("-", ""))).toBe(403);
+  expect(await statusWith(password.replace("mcp-", ""))).toBe(401);
+});
+
 test("other users cannot access an account", async () => {
   expect(await attack({ name: "another person", credential: () => signIn(mallory), isSomebody: true })).toEqual([]);
 });
@@ -151,14 +161,19 @@ test("app passwords cannot exceed their permissions", { timeout }, async () => {
   for (const intruder of intruders) expect(await attack(intruder)).toEqual([]);
 });
 
-test("another user's app password cannot access an account through WebDAV or the sync API", async () => {
+test("another user's app password cannot access an account through WebDAV, the sync API or MCP", async () => {
   const { gateway } = edge;
   const caller = await gateway.sessions.authenticate(await signIn(mallory), edge.scope());
   const request = { name: "app", isReadOnly: false, folderId: 0n, lifetimeMs: 0n, mayDeletePermanently: true };
   const password = await gateway.appPasswords.create(caller, request, edge.scope());
   const intruder = { name: "another person's app", credential: async () => password, isSomebody: true };
-  const ofApps = targets.filter(({ name }) => /^(WebDAV|Sync) /.test(name));
+  const ofApps = targets.filter(({ name }) => /^(WebDAV|Sync|MCP) /.test(name));
   expect(await attack(intruder, ofApps)).toEqual([]);
+  // MCP refuses the first password outright, because it may delete permanently.
+  const restricted = { ...request, name: "assistant", mayDeletePermanently: false };
+  const second = await gateway.appPasswords.create(caller, restricted, edge.scope());
+  const ofMcp = targets.filter(({ name }) => name.startsWith("MCP "));
+  expect(await attack({ ...intruder, credential: async () => second }, ofMcp)).toEqual([]);
 });
 
 test("link visitors can access only the link, even if they also send the owner's session", { timeout }, async () => {
@@ -211,7 +226,7 @@ test("an editor reaches nothing in a restricted folder, directly or through its 
   for (const { aim, ...limits } of aims) {
     const editor = { name: "an excluded editor", isSomebody: true, ...limits };
     const aimed = everyTarget(aim).filter(({ name }) => !/^(RemoveShare|SetShareHidden)$/.test(name));
-    const ofApps = aimed.filter(({ name }) => /^(WebDAV|Sync) /.test(name));
+    const ofApps = aimed.filter(({ name }) => /^(WebDAV|Sync|MCP) /.test(name));
     const others = aimed.filter((target) => !ofApps.includes(target));
     expect.soft(await attack({ ...editor, credential: async () => password }, ofApps)).toEqual([]);
     expect.soft(await attack({ ...editor, credential: async () => signIn(mallory) }, others)).toEqual([]);
@@ -286,7 +301,7 @@ test("an editor whose share has expired has no access, with a session or an app 
   await edge.put(later, Buffer.from(later), { parent: String(entryId) });
   const secrets = [...victim.secrets.slice(2), "canary in the trash", later];
   const former = { name: "an expired editor", isSomebody: true, secrets, collaboratorEvents: [] };
-  const ofApps = targets.filter(({ name }) => /^(WebDAV|Sync) /.test(name));
+  const ofApps = targets.filter(({ name }) => /^(WebDAV|Sync|MCP) /.test(name));
   const others = targets.filter((target) => target.isAboutThings && !ofApps.includes(target));
   expect(await attack({ ...former, credential: async () => signIn(mallory) }, others)).toEqual([]);
   expect(await attack({ ...former, credential: async () => password }, ofApps)).toEqual([]);

@@ -13,7 +13,7 @@ import type { Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { actorOf, Requester } from "../fs/requester.ts";
-import { appPasswordSha256, newAppPassword } from "./secrets/token.ts";
+import { appPasswordSha256, newAppPassword, newAssistantPassword } from "./secrets/token.ts";
 import type { SessionCache } from "./session-cache.ts";
 
 /** The name and the permissions of a new app password. */
@@ -30,6 +30,8 @@ export interface AppPasswordRequest {
   readonly lifetimeMs: bigint;
   /** If set, the password reads the files as they were at this date. The value 0 stands for the present moment. */
   readonly pinnedAtMs?: bigint | undefined;
+  /** The password works only at `/mcp`. Defaults to false. */
+  readonly isForAssistant?: boolean;
 }
 
 /** An app password that gives access to all files and never expires. */
@@ -105,8 +107,8 @@ export function createAppPasswords(deps: {
     list,
     freeName,
 
-    async create(caller, request, scope) {
-      const password = newAppPassword(random);
+    async create(caller, { isForAssistant = false, ...request }, scope) {
+      const password = isForAssistant ? newAssistantPassword(random) : newAppPassword(random);
       const tokenSha256 = appPasswordSha256(password);
       await new Requester(masters, caller, scope).execute("createAppPassword", { ...request, tokenSha256 });
       return password;

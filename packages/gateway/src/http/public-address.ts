@@ -11,7 +11,7 @@ export interface PublicAddress {
 
 /** The gateway's own routes. None of them can be the base path, because `pathInside` could not tell the two apart. */
 const ownPaths =
-  /^\/(api|approve|assets|admin|dav|wopi|f|help|s|trash|signin|setup|invite|reset|forgotten|healthz|readyz|metrics|ocs|[^/]*\.php|holdfast\.[^/]*)\//;
+  /^\/(api|approve|assets|admin|dav|wopi|mcp|f|help|s|trash|signin|setup|invite|reset|forgotten|healthz|readyz|metrics|ocs|[^/]*\.php|holdfast\.[^/]*)\//;
 
 /** Parses a public URL; undefined if the text is empty. Errors: invalidArgument. */
 export function parsePublicUrl(text: string): PublicAddress | undefined {

@@ -17,7 +17,7 @@ export type FieldRule = "keyword" | "route" | "id" | "text" | "constant" | "stac
 
 const fieldsByRule: Readonly<Record<FieldRule, string>> = {
   keyword: `actor channel component controller diskState end event eventKinds featureLevel gatewayFeatures https injected
-    intent kind learners le level limit liveness logLevel masterRole ocr oidcClientAuthentication part preset process
+    intent kind learners le level limit liveness logLevel masterRole mcp ocr oidcClientAuthentication part preset process
     purpose quantile resource role severity signal standing state status step time transport type validUntil version
     voters wanted`,
   route: "helpPage method route",

@@ -41,16 +41,30 @@ export const appPasswordCreate = defineCommand({
     bypassTrash: {
       help: "delete files permanently instead of moving them to the trash; requires --allow-permanent-delete",
     },
+    assistant: { help: "create a password for an AI assistant, which works only at /mcp; requires --folder" },
   },
   examples: [
     "holdfast app-password create Backup",
     'holdfast app-password create "Photo frame" --read-only --folder /Trips',
     "holdfast app-password create Backup --at now --expires 1d",
+    "holdfast app-password create Assistant --assistant --read-only --folder /Notes",
   ],
   async run(given, { output }) {
     if (given.bypassTrash && !given.allowPermanentDelete)
       throw new UsageError("--bypass-trash deletes files permanently, so it also requires --allow-permanent-delete.");
+    if (given.assistant && (given.allowPermanentDelete || given.at !== undefined))
+      throw new UsageError("--assistant cannot be combined with --allow-permanent-delete or --at.");
     const { session, request } = await prepareCreation(given);
+    if (given.assistant) {
+      const { name, folderId, lifetimeMs, isReadOnly } = request;
+      const limits = { folderId, lifetimeMs, mayWrite: !isReadOnly };
+      const { password, mcpUrl } = await session.devices.connectAssistant({ name, ...limits });
+      output.document({ name, password, mcpUrl });
+      output.line(password);
+      if (!output.isJson)
+        output.note(`This password will not be shown again. The assistant sends it to ${mcpUrl} as a Bearer token.`);
+      return;
+    }
     const { password, pinnedAtMs } = await session.security.createAppPassword({
       ...request,
       bypassesTrash: given.bypassTrash,

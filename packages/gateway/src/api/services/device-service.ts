@@ -1,3 +1,4 @@
+import { HoldfastError } from "@holdfast/base";
 import type { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { appPasswordSha256, newAppPassword } from "../../auth/secrets/token.ts";
 import { s3EndpointOf } from "../../http/s3-endpoint.ts";
@@ -12,6 +13,7 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
       address: info.webAppUrl.slice(0, -1),
       loginName: appUserIdOf(caller),
       s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.webAppUrl),
+      mcpUrl: gateway.config.servesMcp ? `${info.webAppUrl}mcp` : "",
     }),
   },
   connectDevice: {
@@ -20,6 +22,17 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
       const password = newAppPassword(gateway.random);
       const device = { name, mayDeletePermanently, tokenSha256: appPasswordSha256(password) };
       return { password, name: await gateway.appPasswords.addDevice(caller, device, scope) };
+    },
+  },
+  connectAssistant: {
+    requires: "confirmedPerson",
+    async handle({ name, folderId, mayWrite, lifetimeMs }, { gateway, caller, scope, info }) {
+      if (!gateway.config.servesMcp)
+        throw new HoldfastError("precondition", "An administrator has turned off assistants on this server.");
+      if (folderId === 0n || folderId === caller.rootEntryId)
+        throw new HoldfastError("invalidArgument", "An assistant cannot access all your files. Choose one folder.");
+      const request = { name, folderId, lifetimeMs, isReadOnly: !mayWrite, isForAssistant: true };
+      return { password: await gateway.appPasswords.create(caller, request, scope), mcpUrl: `${info.webAppUrl}mcp` };
     },
   },
   createS3Key: {

@@ -23,6 +23,19 @@ export function newAppPassword(random: Random): string {
   return appPasswordOf(random.bytes(appPasswordBytes));
 }
 
+/**
+ * Creates an app password that works only at `/mcp`, such as "hf-mcp-4kqz-...". The stored hash covers the prefix, so
+ * removing the prefix does not yield an ordinary app password (ADR 166).
+ */
+export function newAssistantPassword(random: Random): string {
+  return newAppPassword(random).replace("hf-", "hf-mcp-");
+}
+
+/** Whether a string looks like the result of `newAssistantPassword`. */
+export function isAssistantPassword(text: string): boolean {
+  return /^hfmcp.{32}$/.test(plainAppPassword(text) ?? "");
+}
+
 /** Formats the first 160 bits of a secret as an app password. */
 export function appPasswordOf(secret: Uint8Array): string {
   return `hf-${inGroupsOfFour(toBase32(secret.subarray(0, appPasswordBytes)))}`;
@@ -109,7 +122,7 @@ export function isTokenShaped(text: string): boolean {
 /** Normalises a typed app password for hashing. Returns undefined if the text is malformed. */
 export function plainAppPassword(text: string): string | undefined {
   const plain = text.replaceAll(/[\s-]/g, "").toLowerCase();
-  return /^hf[a-z2-7]{32}$/.test(plain) ? plain : undefined;
+  return /^hf(mcp)?[a-z2-7]{32}$/.test(plain) ? plain : undefined;
 }
 
 /** Returns the hash of a token. Tokens are stored and sent to the masters only in this form. */

@@ -3,8 +3,10 @@ import { must } from "@holdfast/base";
 import { permissionOfMethod, servedMethods } from "../../api/connect-routes.ts";
 import { apiRoutes } from "../../api/routes/mount.ts";
 import type { Permission } from "../../auth/policy.ts";
+import { tools } from "../../mcp/tools.ts";
 import { davMethods } from "../../webdav/serve.ts";
 import { wopiOperations } from "../../wopi/operations.ts";
+import { mcpHeaders } from "../assistant.ts";
 import { callMethod, sendRequest, type RawAnswer, type RawRequest } from "./raw-call.ts";
 import { canName, requestsNaming, type FieldValues } from "./requests-naming.ts";
 import { syncTargets } from "./sync-targets.ts";
@@ -26,6 +28,7 @@ export function everyTarget(victim: Victim): readonly Target[] {
     ...davMethods.map((method) => davTarget(method, victim)),
     ...syncTargets(victim),
     ...[...wopiOperations.keys()].map((operation) => wopiTarget(operation, victim)),
+    ...Object.entries(tools).map(([name, tool]) => mcpTarget(name, tool, victim)),
     ...servedMethods.map(({ method }) => methodTarget(method, victim)),
   ];
 }
@@ -128,6 +131,24 @@ function wopiTarget(operation: string, { wopiPath }: Victim): Target {
     sendRequest(to, `${wopiPath}${suffix}?access_token=${encodeURIComponent(to.credential ?? "")}`, parts);
   // Every credential except a token for this file is refused outright.
   return { name: `WOPI ${operation}`, permission: "read", isAboutThings: false, requests: [send] };
+}
+
+/** Calls a tool with the victim's path in each argument that takes a path. */
+function mcpTarget(name: string, { inputSchema, effect }: (typeof tools)[string], { filePath }: Victim): Target {
+  const folderPath = filePath.slice(0, Math.max(0, filePath.lastIndexOf("/")));
+  const requests = [filePath, `../${filePath}`, folderPath, `${filePath}/taken`].flatMap((path) => {
+    const values = { path, text: "taken over", query: "canary" };
+    const own = Object.fromEntries(Object.entries(values).filter(([key]) => key in inputSchema.shape));
+    const transfers = [
+      { from: path, to: "taken" },
+      { from: "taken", to: path },
+    ];
+    return ("from" in inputSchema.shape ? transfers : [own]).map((input) => async (to: RawRequest) => {
+      const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: { name, arguments: input } });
+      return sendRequest(to, "/mcp", { method: "POST", headers: mcpHeaders, body });
+    });
+  });
+  return { name: `MCP ${name}`, permission: effect === "reads" ? "read" : "write", isAboutThings: false, requests };
 }
 
 /** Whether a target exists below the URL of a public link. */

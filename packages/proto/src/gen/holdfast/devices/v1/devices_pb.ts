@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/devices/v1/devices.proto.
  */
 export const file_holdfast_devices_v1_devices: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSLgAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCBIYChBtYXlfbG9ja19vYmplY3RzGAcgASgIEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAIgBAUIPCg1fcGlubmVkX2F0X21zIpcBChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCRIaCgxwaW5uZWRfYXRfbXMYgA8gASgESACIAQFCDwoNX3Bpbm5lZF9hdF9tcyKXAQoXRW5hYmxlT2JqZWN0TG9ja1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIZCgxkZWZhdWx0X21vZGUYAyABKAlIAIgBARIZCgxkZWZhdWx0X2RheXMYBCABKA1IAYgBAUIPCg1fZGVmYXVsdF9tb2RlQg8KDV9kZWZhdWx0X2RheXMiGgoYRW5hYmxlT2JqZWN0TG9ja1Jlc3BvbnNlIioKFkdldEtlZXBSZXBsYWNlZFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQiVgoXR2V0S2VlcFJlcGxhY2VkUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIEhYKDmhhc192ZXJzaW9uaW5nGAMgASgIIk0KFlNldEtlZXBSZXBsYWNlZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBINCgVpc19vbhgDIAEoCCIZChdTZXRLZWVwUmVwbGFjZWRSZXNwb25zZSIlChFHZXRBcHBEYXRhUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBCI5ChJHZXRBcHBEYXRhUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIIkgKEVNldEFwcERhdGFSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSDQoFaXNfb24YAyABKAgiFAoSU2V0QXBwRGF0YVJlc3BvbnNlIioKF0dldERldmljZVJlcXVlc3RSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkieQoYR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEgwKBG5hbWUYASABKAkSCgoCaXAYAiABKAkSFAoMaXNfZWxzZXdoZXJlGAMgASgIEhUKDXN0YXJ0ZWRfYXRfbXMYBCABKAQSFgoOaXNfZm9yX3Nlc3Npb24YBSABKAgiVQoUQXBwcm92ZURldmljZVJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCRIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAIgASgIEgwKBGNvZGUYAyABKAkiJQoVQXBwcm92ZURldmljZVJlc3BvbnNlEgwKBG5hbWUYASABKAkiJwoURGVjbGluZURldmljZVJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCSIXChVEZWNsaW5lRGV2aWNlUmVzcG9uc2UiRwoTUmVwb3J0RGV2aWNlUmVxdWVzdBIwCgZyZXBvcnQYASABKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuRGV2aWNlUmVwb3J0IhYKFFJlcG9ydERldmljZVJlc3BvbnNlMv4JCg1EZXZpY2VTZXJ2aWNlEnIKEUdldERldmljZVNldHRpbmdzEi0uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1JlcXVlc3QaLi5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldERldmljZVNldHRpbmdzUmVzcG9uc2USZgoNQ29ubmVjdERldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuQ29ubmVjdERldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXNwb25zZRJgCgtDcmVhdGVTM0tleRInLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXF1ZXN0GiguaG9sZGZhc3QuZGV2aWNlcy52MS5DcmVhdGVTM0tleVJlc3BvbnNlEm8KEEVuYWJsZU9iamVjdExvY2sSLC5ob2xkZmFzdC5kZXZpY2VzLnYxLkVuYWJsZU9iamVjdExvY2tSZXF1ZXN0Gi0uaG9sZGZhc3QuZGV2aWNlcy52MS5FbmFibGVPYmplY3RMb2NrUmVzcG9uc2USbAoPR2V0S2VlcFJlcGxhY2VkEisuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXRLZWVwUmVwbGFjZWRSZXF1ZXN0GiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXRLZWVwUmVwbGFjZWRSZXNwb25zZRJsCg9TZXRLZWVwUmVwbGFjZWQSKy5ob2xkZmFzdC5kZXZpY2VzLnYxLlNldEtlZXBSZXBsYWNlZFJlcXVlc3QaLC5ob2xkZmFzdC5kZXZpY2VzLnYxLlNldEtlZXBSZXBsYWNlZFJlc3BvbnNlEl0KCkdldEFwcERhdGESJi5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldEFwcERhdGFSZXF1ZXN0GicuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXRBcHBEYXRhUmVzcG9uc2USXQoKU2V0QXBwRGF0YRImLmhvbGRmYXN0LmRldmljZXMudjEuU2V0QXBwRGF0YVJlcXVlc3QaJy5ob2xkZmFzdC5kZXZpY2VzLnYxLlNldEFwcERhdGFSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2USZgoNRGVjbGluZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkRlY2xpbmVEZXZpY2VSZXNwb25zZRJjCgxSZXBvcnREZXZpY2USKC5ob2xkZmFzdC5kZXZpY2VzLnYxLlJlcG9ydERldmljZVJlcXVlc3QaKS5ob2xkZmFzdC5kZXZpY2VzLnYxLlJlcG9ydERldmljZVJlc3BvbnNlYgZwcm90bzM", [file_holdfast_events_v1_accounts]);
+  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0ImYKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJEg8KB21jcF91cmwYBCABKAkiRAoUQ29ubmVjdERldmljZVJlcXVlc3QSDAoEbmFtZRgBIAEoCRIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAIgASgIIjcKFUNvbm5lY3REZXZpY2VSZXNwb25zZRIQCghwYXNzd29yZBgBIAEoCRIMCgRuYW1lGAIgASgJImIKF0Nvbm5lY3RBc3Npc3RhbnRSZXF1ZXN0EgwKBG5hbWUYASABKAkSEQoJZm9sZGVyX2lkGAIgASgEEhEKCW1heV93cml0ZRgDIAEoCBITCgtsaWZldGltZV9tcxgEIAEoBCI9ChhDb25uZWN0QXNzaXN0YW50UmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDwoHbWNwX3VybBgCIAEoCSLgAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCBIYChBtYXlfbG9ja19vYmplY3RzGAcgASgIEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAIgBAUIPCg1fcGlubmVkX2F0X21zIpcBChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCRIaCgxwaW5uZWRfYXRfbXMYgA8gASgESACIAQFCDwoNX3Bpbm5lZF9hdF9tcyKXAQoXRW5hYmxlT2JqZWN0TG9ja1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIZCgxkZWZhdWx0X21vZGUYAyABKAlIAIgBARIZCgxkZWZhdWx0X2RheXMYBCABKA1IAYgBAUIPCg1fZGVmYXVsdF9tb2RlQg8KDV9kZWZhdWx0X2RheXMiGgoYRW5hYmxlT2JqZWN0TG9ja1Jlc3BvbnNlIioKFkdldEtlZXBSZXBsYWNlZFJlcXVlc3QSEAoIZW50cnlfaWQYASABKAQiVgoXR2V0S2VlcFJlcGxhY2VkUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIEhYKDmhhc192ZXJzaW9uaW5nGAMgASgIIk0KFlNldEtlZXBSZXBsYWNlZFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBINCgVpc19vbhgDIAEoCCIZChdTZXRLZWVwUmVwbGFjZWRSZXNwb25zZSIlChFHZXRBcHBEYXRhUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBCI5ChJHZXRBcHBEYXRhUmVzcG9uc2USDQoFaXNfb24YASABKAgSFAoMaXNfaW5oZXJpdGVkGAIgASgIIkgKEVNldEFwcERhdGFSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSDQoFaXNfb24YAyABKAgiFAoSU2V0QXBwRGF0YVJlc3BvbnNlIioKF0dldERldmljZVJlcXVlc3RSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkieQoYR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEgwKBG5hbWUYASABKAkSCgoCaXAYAiABKAkSFAoMaXNfZWxzZXdoZXJlGAMgASgIEhUKDXN0YXJ0ZWRfYXRfbXMYBCABKAQSFgoOaXNfZm9yX3Nlc3Npb24YBSABKAgiVQoUQXBwcm92ZURldmljZVJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCRIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAIgASgIEgwKBGNvZGUYAyABKAkiJQoVQXBwcm92ZURldmljZVJlc3BvbnNlEgwKBG5hbWUYASABKAkiJwoURGVjbGluZURldmljZVJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCSIXChVEZWNsaW5lRGV2aWNlUmVzcG9uc2UiRwoTUmVwb3J0RGV2aWNlUmVxdWVzdBIwCgZyZXBvcnQYASABKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuRGV2aWNlUmVwb3J0IhYKFFJlcG9ydERldmljZVJlc3BvbnNlMu8KCg1EZXZpY2VTZXJ2aWNlEnIKEUdldERldmljZVNldHRpbmdzEi0uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1JlcXVlc3QaLi5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldERldmljZVNldHRpbmdzUmVzcG9uc2USZgoNQ29ubmVjdERldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuQ29ubmVjdERldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXNwb25zZRJvChBDb25uZWN0QXNzaXN0YW50EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0QXNzaXN0YW50UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuQ29ubmVjdEFzc2lzdGFudFJlc3BvbnNlEmAKC0NyZWF0ZVMzS2V5EicuaG9sZGZhc3QuZGV2aWNlcy52MS5DcmVhdGVTM0tleVJlcXVlc3QaKC5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVzcG9uc2USbwoQRW5hYmxlT2JqZWN0TG9jaxIsLmhvbGRmYXN0LmRldmljZXMudjEuRW5hYmxlT2JqZWN0TG9ja1JlcXVlc3QaLS5ob2xkZmFzdC5kZXZpY2VzLnYxLkVuYWJsZU9iamVjdExvY2tSZXNwb25zZRJsCg9HZXRLZWVwUmVwbGFjZWQSKy5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldEtlZXBSZXBsYWNlZFJlcXVlc3QaLC5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldEtlZXBSZXBsYWNlZFJlc3BvbnNlEmwKD1NldEtlZXBSZXBsYWNlZBIrLmhvbGRmYXN0LmRldmljZXMudjEuU2V0S2VlcFJlcGxhY2VkUmVxdWVzdBosLmhvbGRmYXN0LmRldmljZXMudjEuU2V0S2VlcFJlcGxhY2VkUmVzcG9uc2USXQoKR2V0QXBwRGF0YRImLmhvbGRmYXN0LmRldmljZXMudjEuR2V0QXBwRGF0YVJlcXVlc3QaJy5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldEFwcERhdGFSZXNwb25zZRJdCgpTZXRBcHBEYXRhEiYuaG9sZGZhc3QuZGV2aWNlcy52MS5TZXRBcHBEYXRhUmVxdWVzdBonLmhvbGRmYXN0LmRldmljZXMudjEuU2V0QXBwRGF0YVJlc3BvbnNlEm8KEEdldERldmljZVJlcXVlc3QSLC5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldERldmljZVJlcXVlc3RSZXF1ZXN0Gi0uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVzcG9uc2USZgoNQXBwcm92ZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuQXBwcm92ZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXNwb25zZRJmCg1EZWNsaW5lRGV2aWNlEikuaG9sZGZhc3QuZGV2aWNlcy52MS5EZWNsaW5lRGV2aWNlUmVxdWVzdBoqLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlc3BvbnNlEmMKDFJlcG9ydERldmljZRIoLmhvbGRmYXN0LmRldmljZXMudjEuUmVwb3J0RGV2aWNlUmVxdWVzdBopLmhvbGRmYXN0LmRldmljZXMudjEuUmVwb3J0RGV2aWNlUmVzcG9uc2ViBnByb3RvMw", [file_holdfast_events_v1_accounts]);
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceSettingsRequest
@@ -51,6 +51,13 @@ export type GetDeviceSettingsResponse = Message<"holdfast.devices.v1.GetDeviceSe
    * @generated from field: string s3_endpoint = 3;
    */
   s3Endpoint: string;
+
+  /**
+   * The URL for assistants. Empty if this gateway does not serve the Model Context Protocol.
+   *
+   * @generated from field: string mcp_url = 4;
+   */
+  mcpUrl: string;
 };
 
 /**
@@ -113,6 +120,72 @@ export const ConnectDeviceResponseSchema: GenMessage<ConnectDeviceResponse> = /*
   messageDesc(file_holdfast_devices_v1_devices, 3);
 
 /**
+ * @generated from message holdfast.devices.v1.ConnectAssistantRequest
+ */
+export type ConnectAssistantRequest = Message<"holdfast.devices.v1.ConnectAssistantRequest"> & {
+  /**
+   * Unique in the account, 1 to 100 bytes.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The only folder that the assistant can access. It cannot be the account's root folder.
+   *
+   * @generated from field: uint64 folder_id = 2;
+   */
+  folderId: bigint;
+
+  /**
+   * Whether the assistant may make changes. By default, it can only read.
+   *
+   * @generated from field: bool may_write = 3;
+   */
+  mayWrite: boolean;
+
+  /**
+   * At most 10 years; 0 = no limit.
+   *
+   * @generated from field: uint64 lifetime_ms = 4;
+   */
+  lifetimeMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.ConnectAssistantRequest.
+ * Use `create(ConnectAssistantRequestSchema)` to create a new message.
+ */
+export const ConnectAssistantRequestSchema: GenMessage<ConnectAssistantRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 4);
+
+/**
+ * @generated from message holdfast.devices.v1.ConnectAssistantResponse
+ */
+export type ConnectAssistantResponse = Message<"holdfast.devices.v1.ConnectAssistantResponse"> & {
+  /**
+   * The new app password. It cannot be retrieved again.
+   *
+   * @generated from field: string password = 1;
+   */
+  password: string;
+
+  /**
+   * The URL to which the assistant sends the password, as "Authorization: Bearer".
+   *
+   * @generated from field: string mcp_url = 2;
+   */
+  mcpUrl: string;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.ConnectAssistantResponse.
+ * Use `create(ConnectAssistantResponseSchema)` to create a new message.
+ */
+export const ConnectAssistantResponseSchema: GenMessage<ConnectAssistantResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 5);
+
+/**
  * @generated from message holdfast.devices.v1.CreateS3KeyRequest
  */
 export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest"> & {
@@ -171,7 +244,7 @@ export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest
  * Use `create(CreateS3KeyRequestSchema)` to create a new message.
  */
 export const CreateS3KeyRequestSchema: GenMessage<CreateS3KeyRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 4);
+  messageDesc(file_holdfast_devices_v1_devices, 6);
 
 /**
  * @generated from message holdfast.devices.v1.CreateS3KeyResponse
@@ -216,7 +289,7 @@ export type CreateS3KeyResponse = Message<"holdfast.devices.v1.CreateS3KeyRespon
  * Use `create(CreateS3KeyResponseSchema)` to create a new message.
  */
 export const CreateS3KeyResponseSchema: GenMessage<CreateS3KeyResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 5);
+  messageDesc(file_holdfast_devices_v1_devices, 7);
 
 /**
  * @generated from message holdfast.devices.v1.EnableObjectLockRequest
@@ -252,7 +325,7 @@ export type EnableObjectLockRequest = Message<"holdfast.devices.v1.EnableObjectL
  * Use `create(EnableObjectLockRequestSchema)` to create a new message.
  */
 export const EnableObjectLockRequestSchema: GenMessage<EnableObjectLockRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 6);
+  messageDesc(file_holdfast_devices_v1_devices, 8);
 
 /**
  * @generated from message holdfast.devices.v1.EnableObjectLockResponse
@@ -265,7 +338,7 @@ export type EnableObjectLockResponse = Message<"holdfast.devices.v1.EnableObject
  * Use `create(EnableObjectLockResponseSchema)` to create a new message.
  */
 export const EnableObjectLockResponseSchema: GenMessage<EnableObjectLockResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 7);
+  messageDesc(file_holdfast_devices_v1_devices, 9);
 
 /**
  * @generated from message holdfast.devices.v1.GetKeepReplacedRequest
@@ -282,7 +355,7 @@ export type GetKeepReplacedRequest = Message<"holdfast.devices.v1.GetKeepReplace
  * Use `create(GetKeepReplacedRequestSchema)` to create a new message.
  */
 export const GetKeepReplacedRequestSchema: GenMessage<GetKeepReplacedRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 8);
+  messageDesc(file_holdfast_devices_v1_devices, 10);
 
 /**
  * @generated from message holdfast.devices.v1.GetKeepReplacedResponse
@@ -315,7 +388,7 @@ export type GetKeepReplacedResponse = Message<"holdfast.devices.v1.GetKeepReplac
  * Use `create(GetKeepReplacedResponseSchema)` to create a new message.
  */
 export const GetKeepReplacedResponseSchema: GenMessage<GetKeepReplacedResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 9);
+  messageDesc(file_holdfast_devices_v1_devices, 11);
 
 /**
  * @generated from message holdfast.devices.v1.SetKeepReplacedRequest
@@ -344,7 +417,7 @@ export type SetKeepReplacedRequest = Message<"holdfast.devices.v1.SetKeepReplace
  * Use `create(SetKeepReplacedRequestSchema)` to create a new message.
  */
 export const SetKeepReplacedRequestSchema: GenMessage<SetKeepReplacedRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 10);
+  messageDesc(file_holdfast_devices_v1_devices, 12);
 
 /**
  * @generated from message holdfast.devices.v1.SetKeepReplacedResponse
@@ -357,7 +430,7 @@ export type SetKeepReplacedResponse = Message<"holdfast.devices.v1.SetKeepReplac
  * Use `create(SetKeepReplacedResponseSchema)` to create a new message.
  */
 export const SetKeepReplacedResponseSchema: GenMessage<SetKeepReplacedResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 11);
+  messageDesc(file_holdfast_devices_v1_devices, 13);
 
 /**
  * @generated from message holdfast.devices.v1.GetAppDataRequest
@@ -374,7 +447,7 @@ export type GetAppDataRequest = Message<"holdfast.devices.v1.GetAppDataRequest">
  * Use `create(GetAppDataRequestSchema)` to create a new message.
  */
 export const GetAppDataRequestSchema: GenMessage<GetAppDataRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 12);
+  messageDesc(file_holdfast_devices_v1_devices, 14);
 
 /**
  * @generated from message holdfast.devices.v1.GetAppDataResponse
@@ -400,7 +473,7 @@ export type GetAppDataResponse = Message<"holdfast.devices.v1.GetAppDataResponse
  * Use `create(GetAppDataResponseSchema)` to create a new message.
  */
 export const GetAppDataResponseSchema: GenMessage<GetAppDataResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 13);
+  messageDesc(file_holdfast_devices_v1_devices, 15);
 
 /**
  * @generated from message holdfast.devices.v1.SetAppDataRequest
@@ -429,7 +502,7 @@ export type SetAppDataRequest = Message<"holdfast.devices.v1.SetAppDataRequest">
  * Use `create(SetAppDataRequestSchema)` to create a new message.
  */
 export const SetAppDataRequestSchema: GenMessage<SetAppDataRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 14);
+  messageDesc(file_holdfast_devices_v1_devices, 16);
 
 /**
  * @generated from message holdfast.devices.v1.SetAppDataResponse
@@ -442,7 +515,7 @@ export type SetAppDataResponse = Message<"holdfast.devices.v1.SetAppDataResponse
  * Use `create(SetAppDataResponseSchema)` to create a new message.
  */
 export const SetAppDataResponseSchema: GenMessage<SetAppDataResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 15);
+  messageDesc(file_holdfast_devices_v1_devices, 17);
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceRequestRequest
@@ -461,7 +534,7 @@ export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequ
  * Use `create(GetDeviceRequestRequestSchema)` to create a new message.
  */
 export const GetDeviceRequestRequestSchema: GenMessage<GetDeviceRequestRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 16);
+  messageDesc(file_holdfast_devices_v1_devices, 18);
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceRequestResponse
@@ -508,7 +581,7 @@ export type GetDeviceRequestResponse = Message<"holdfast.devices.v1.GetDeviceReq
  * Use `create(GetDeviceRequestResponseSchema)` to create a new message.
  */
 export const GetDeviceRequestResponseSchema: GenMessage<GetDeviceRequestResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 17);
+  messageDesc(file_holdfast_devices_v1_devices, 19);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceRequest
@@ -541,7 +614,7 @@ export type ApproveDeviceRequest = Message<"holdfast.devices.v1.ApproveDeviceReq
  * Use `create(ApproveDeviceRequestSchema)` to create a new message.
  */
 export const ApproveDeviceRequestSchema: GenMessage<ApproveDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 18);
+  messageDesc(file_holdfast_devices_v1_devices, 20);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceResponse
@@ -560,7 +633,7 @@ export type ApproveDeviceResponse = Message<"holdfast.devices.v1.ApproveDeviceRe
  * Use `create(ApproveDeviceResponseSchema)` to create a new message.
  */
 export const ApproveDeviceResponseSchema: GenMessage<ApproveDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 19);
+  messageDesc(file_holdfast_devices_v1_devices, 21);
 
 /**
  * @generated from message holdfast.devices.v1.DeclineDeviceRequest
@@ -579,7 +652,7 @@ export type DeclineDeviceRequest = Message<"holdfast.devices.v1.DeclineDeviceReq
  * Use `create(DeclineDeviceRequestSchema)` to create a new message.
  */
 export const DeclineDeviceRequestSchema: GenMessage<DeclineDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 20);
+  messageDesc(file_holdfast_devices_v1_devices, 22);
 
 /**
  * @generated from message holdfast.devices.v1.DeclineDeviceResponse
@@ -592,7 +665,7 @@ export type DeclineDeviceResponse = Message<"holdfast.devices.v1.DeclineDeviceRe
  * Use `create(DeclineDeviceResponseSchema)` to create a new message.
  */
 export const DeclineDeviceResponseSchema: GenMessage<DeclineDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 21);
+  messageDesc(file_holdfast_devices_v1_devices, 23);
 
 /**
  * @generated from message holdfast.devices.v1.ReportDeviceRequest
@@ -609,7 +682,7 @@ export type ReportDeviceRequest = Message<"holdfast.devices.v1.ReportDeviceReque
  * Use `create(ReportDeviceRequestSchema)` to create a new message.
  */
 export const ReportDeviceRequestSchema: GenMessage<ReportDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 22);
+  messageDesc(file_holdfast_devices_v1_devices, 24);
 
 /**
  * @generated from message holdfast.devices.v1.ReportDeviceResponse
@@ -622,7 +695,7 @@ export type ReportDeviceResponse = Message<"holdfast.devices.v1.ReportDeviceResp
  * Use `create(ReportDeviceResponseSchema)` to create a new message.
  */
 export const ReportDeviceResponseSchema: GenMessage<ReportDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 23);
+  messageDesc(file_holdfast_devices_v1_devices, 25);
 
 /**
  * Creates app passwords for phones, sync apps and file managers (ADR 61). The caller must be signed in with a session,
@@ -651,6 +724,17 @@ export const DeviceService: GenService<{
     methodKind: "unary";
     input: typeof ConnectDeviceRequestSchema;
     output: typeof ConnectDeviceResponseSchema;
+  },
+  /**
+   * Creates an app password for one folder that works only at /mcp (ADR 166). Errors: the same as for
+   * SecurityService.CreateAppPassword, precondition (this gateway does not serve /mcp).
+   *
+   * @generated from rpc holdfast.devices.v1.DeviceService.ConnectAssistant
+   */
+  connectAssistant: {
+    methodKind: "unary";
+    input: typeof ConnectAssistantRequestSchema;
+    output: typeof ConnectAssistantResponseSchema;
   },
   /**
    * Creates an S3 key (ADR 65). SecurityService lists and revokes S3 keys together with app passwords. Errors: the same

@@ -1,0 +1,57 @@
+import { HoldfastError, mebibyte } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { plainAppPassword } from "../auth/secrets/token.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { Gateway } from "../gateway.ts";
+import { outsideError, sendError, unknownUrl } from "../http/error-response.ts";
+import { header, readBodyText, refuseMethod, type Exchange } from "../http/exchange.ts";
+import { credentialOf } from "../http/headers/authorization.ts";
+import type { Mount } from "../http/http-handler.ts";
+
+const bodyBytesMax = 4 * mebibyte;
+
+/** Serves the Model Context Protocol at `/mcp`, without sessions (ADR 166). */
+export function createMcpMount(gateway: Gateway, logger: Logger): Mount {
+  return {
+    isForPrograms: true,
+    nameOf: () => "MCP",
+    authenticate: (exchange) => authenticate(gateway, exchange),
+
+    async serve(exchange) {
+      if (!/^\/mcp\/?$/.test(exchange.sentPath)) throw unknownUrl();
+      if (exchange.request.method !== "POST") return refuseMethod(exchange, ["POST"]);
+      const body = await readBodyText(exchange, bodyBytesMax, "A request can have at most 4 MiB. Nothing was changed.");
+      // The library would run all calls of a batch at the same time. The protocol dropped batches in 2025.
+      if (body.trimStart().startsWith("["))
+        throw new HoldfastError("invalidArgument", "Batches are not supported. Send one message in each request.");
+      await exchange.checkCallerAgain();
+      // The library is large, so a request without a valid password must not load it.
+      await (await import("./answer-message.ts")).answerMessage(gateway, exchange, body, logger);
+    },
+
+    sendError(response, thrown, requestId) {
+      if (outsideError(thrown).kind === "unauthenticated") response.setHeader("WWW-Authenticate", "Bearer");
+      sendError(response, thrown, requestId);
+    },
+  };
+}
+
+async function authenticate({ config, sessions }: Gateway, { request, info, scope }: Exchange): Promise<Caller> {
+  if (!config.servesMcp)
+    throw new HoldfastError("notFound", "An administrator has turned off assistants on this server.");
+  const origin = header(request, "origin");
+  if (origin !== undefined && origin !== URL.parse(info.webAppUrl)?.origin)
+    throw new HoldfastError("denied", "This request came from another website and was blocked.");
+  const token = credentialOf(header(request, "authorization"));
+  if (token === undefined || plainAppPassword(token) === undefined)
+    throw new HoldfastError(
+      "unauthenticated",
+      'Send an app password in the header "Authorization: Bearer". To create one, choose "Connect a device" in the web app, and then "AI assistant".',
+    );
+  const caller = await sessions.authorise({ token, ip: info.ip, permission: "read", isOpenToAssistants: true }, scope);
+  if (!caller.access.mayDeletePermanently) return caller;
+  throw new HoldfastError(
+    "denied",
+    "This app password may delete files permanently, so an assistant's changes could not be undone. Create one without that permission.",
+  );
+}

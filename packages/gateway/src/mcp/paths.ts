@@ -1,0 +1,59 @@
+/** Interprets the paths that an assistant sends, and decides where it may make changes. */
+import { HoldfastError, ignoringKinds, isVirtualFolder } from "@holdfast/base";
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import type { Target } from "../fs/refs.ts";
+import type { ToolContext } from "./tool-context.ts";
+
+/** Every Cryptomator vault has this file in its top folder. */
+const vaultFileName = "vault.cryptomator";
+
+/** Returns a path in the form "/a/b". Models often omit the first slash or begin with "./". Errors: notFound. */
+export function absolutePath(path: string): string {
+  return `/${namesOf(path).join("/")}`;
+}
+
+function namesOf(path: string): string[] {
+  const names = path.split("/").filter((name) => name !== "" && name !== ".");
+  if (!names.includes("..")) return names;
+  throw new HoldfastError("notFound", 'This file or folder was not found. A path cannot contain "..".');
+}
+
+/**
+ * Returns the folder and the name of an item that the assistant wants to create, change or remove, and the item if it
+ * exists. Throws `denied` where a change could not be undone, or would damage a vault.
+ */
+export async function changeableAt(
+  context: ToolContext,
+  path: string,
+): Promise<Target & { readonly existing: Entry | undefined }> {
+  const { files, requester } = context;
+  const names = namesOf(path);
+  const name = names.at(-1);
+  if (name === undefined) throw refusal("The top folder itself cannot be changed. Name an item inside it.");
+  if (name.toLowerCase() === vaultFileName)
+    throw refusal(`The name ${vaultFileName} is reserved for encrypted vaults.`);
+  const find = async (parts: readonly string[]) =>
+    (await files.stat({ path: `/${parts.join("/")}` }).catch(ignoringKinds("notFound")))?.entry;
+  const existing = await find(names);
+  // Removing a share from "Shared with me" is not part of any folder's history.
+  if (isVirtualFolder(existing?.parentId))
+    throw refusal("An assistant cannot change the list of shared items and team folders.");
+  let nearestFolder: Entry | undefined;
+  for (let depth = 0; depth < names.length; depth++) {
+    const folder = await find(names.slice(0, depth));
+    if (folder?.kind !== EntryKind.FOLDER) break;
+    nearestFolder = folder;
+    if ((await find([...names.slice(0, depth), vaultFileName])) !== undefined)
+      throw refusal("This folder is an end-to-end encrypted vault, which an assistant cannot read or change.");
+  }
+  if (existing?.kind === EntryKind.FOLDER) nearestFolder = existing;
+  if (nearestFolder !== undefined && !isVirtualFolder(nearestFolder.entryId)) {
+    const { isOn, isInherited } = await requester.query("getAppData", { entryId: nearestFolder.entryId });
+    if (isOn || isInherited) throw refusal("This folder holds application data, which an assistant cannot change.");
+  }
+  return { parent: { path: `/${names.slice(0, -1).join("/")}` }, name, existing };
+}
+
+function refusal(reason: string): HoldfastError {
+  return new HoldfastError("denied", `${reason} Nothing was changed.`);
+}

@@ -1,0 +1,147 @@
+/** The tools that an assistant can call. Their results are short, because a model has to read them. */
+import { create } from "@bufbuild/protobuf";
+import { mebibyte } from "@holdfast/base";
+import { IndexState, SearchRequestSchema } from "@holdfast/proto/drive/v1/drive";
+import { AccessConsent, EntryKind } from "@holdfast/proto/model/v1/model";
+import * as z from "zod";
+import { searchFiles } from "../search/search-files.ts";
+import { readFile, writeFile } from "./file-text.ts";
+import { absolutePath, changeableAt } from "./paths.ts";
+import type { ToolContext } from "./tool-context.ts";
+
+/** Either an image as WebP in base64, or fields that are sent as JSON. */
+type ToolResult = { readonly image: string } | { readonly [field: string]: unknown; readonly image?: never };
+
+interface Tool<Schema extends z.ZodObject = z.ZodObject> {
+  readonly description: string;
+  /** Whether the tool only reads, only adds items, or can also alter existing ones. */
+  readonly effect: "reads" | "adds" | "alters";
+  readonly inputSchema: Schema;
+  run(this: void, input: z.output<Schema>, context: ToolContext): Promise<ToolResult>;
+}
+
+const defineTool = <Schema extends z.ZodObject>(tool: Tool<Schema>): Tool => tool;
+
+const anyPath = z.string().describe('A path such as "/Notes/todo.md"');
+const folderPath = z.string().default("/").describe('The path of a folder. The default is "/".');
+const transferSchema = z.strictObject({ from: anyPath, to: z.string().describe("The new path, including the name") });
+const transferRules = { consent: AccessConsent.NONE, createParents: true };
+
+/** Covers a block of a file, its text and its encoded form. */
+const textMemory = { resource: "listing_memory", bytes: 8 * mebibyte } as const;
+
+/** The tools by name. */
+export const tools: Readonly<Record<string, Tool>> = {
+  list: defineTool({
+    description: "Lists up to 200 files and folders in a folder. If the result has a cursor, pass it to get more.",
+    effect: "reads",
+    inputSchema: z.strictObject({ path: folderPath, cursor: z.base64url().optional() }),
+    async run({ path, cursor = "" }, { files }) {
+      const page = await files.listPage(
+        { path: absolutePath(path) },
+        { limit: 200, cursor: Buffer.from(cursor, "base64url") },
+      );
+      const entries = page.entries.map(({ name, kind, sizeBytes, treeBytes, modifiedAtMs }) => ({
+        name,
+        kind: kind === EntryKind.FOLDER ? "folder" : "file",
+        sizeBytes: Number(kind === EntryKind.FOLDER ? treeBytes : sizeBytes),
+        modifiedAt: new Date(Number(modifiedAtMs)).toJSON(),
+      }));
+      return { entries, ...(page.cursor.length > 0 && { cursor: Buffer.from(page.cursor).toString("base64url") }) };
+    },
+  }),
+
+  search: defineTool({
+    description:
+      "Finds up to 20 files and folders whose name or text contains every word of the query. Put a phrase in quotes. If isIndexIncomplete is true, the text of some files was not searched.",
+    effect: "reads",
+    inputSchema: z.strictObject({ query: z.string(), path: folderPath }),
+    async run({ query, path }, { gateway, files, requester }) {
+      const below = absolutePath(path);
+      const filter = below === "/" ? {} : { filter: { folderId: (await files.stat({ path: below })).entry.entryId } };
+      const request = create(SearchRequestSchema, { text: query, limit: 20, ...filter });
+      const { entries, cursor, isIncomplete, indexState } = await searchFiles(gateway.indexer, requester, request);
+      return {
+        hits: entries.map((hit) => ({
+          path: absolutePath(`${hit.folderPath}/${hit.entry?.name}`),
+          excerpt: hit.excerpt.map(({ text }) => text).join(""),
+        })),
+        hasMore: cursor !== 0n,
+        isIndexIncomplete: isIncomplete || indexState !== IndexState.COMPLETE,
+      };
+    },
+  }),
+
+  read: defineTool({
+    description:
+      "Returns up to 50,000 characters of a file, and its version. If the result has a nextOffset, pass it as the offset to get more. A text file is returned exactly. For a document such as a PDF, the result is its extracted text. An image is returned as an image.",
+    effect: "reads",
+    inputSchema: z.strictObject({ path: anyPath, offset: z.int().min(0).default(0) }),
+    run: (input, context) =>
+      context.usage.withMemory(textMemory, context.requester.scope.signal, () => readFile(input, context)),
+  }),
+
+  write: defineTool({
+    description:
+      "Stores a text file of up to 1 MiB, and creates missing folders. To replace a file, read all of it first, and pass its version with the complete new text.",
+    effect: "alters",
+    inputSchema: z.strictObject({
+      path: anyPath,
+      text: z.string(),
+      // The version 0 would match any version.
+      version: z
+        .string()
+        .regex(/^[1-9]\d{0,14}$/)
+        .optional()
+        .describe("The version that read or write returned. Omit it for a new file."),
+    }),
+    run: (input, context) =>
+      context.usage.withMemory(textMemory, context.requester.scope.signal, () => writeFile(input, context)),
+  }),
+
+  create_folder: defineTool({
+    description: "Creates a folder, and any missing folders above it. Fails if the name is in use.",
+    effect: "adds",
+    inputSchema: z.strictObject({ path: anyPath }),
+    async run({ path }, context) {
+      await context.files.mkdir(await changeableAt(context, path), { createParents: true });
+      return { path: absolutePath(path) };
+    },
+  }),
+
+  move: defineTool({
+    description: "Moves or renames a file or folder, and creates missing folders. Fails if the new path is in use.",
+    effect: "alters",
+    inputSchema: transferSchema,
+    async run({ from, to }, context) {
+      const { files } = context;
+      await changeableAt(context, from);
+      const target = await changeableAt(context, to);
+      await files.untilCopied(await files.move({ path: absolutePath(from) }, target, transferRules));
+      return { path: absolutePath(to) };
+    },
+  }),
+
+  copy: defineTool({
+    description: "Copies a file or folder, and creates missing folders. Fails if the new path is in use.",
+    effect: "adds",
+    inputSchema: transferSchema,
+    async run({ from, to }, context) {
+      const { files } = context;
+      const target = await changeableAt(context, to);
+      await files.untilCopied(await files.copy({ path: absolutePath(from) }, target, transferRules));
+      return { path: absolutePath(to) };
+    },
+  }),
+
+  trash: defineTool({
+    description: "Moves a file, or a folder with everything in it, to the trash. The user can restore it.",
+    effect: "alters",
+    inputSchema: z.strictObject({ path: anyPath }),
+    async run({ path }, context) {
+      await changeableAt(context, path);
+      await context.files.remove({ path: absolutePath(path) });
+      return { path: absolutePath(path) };
+    },
+  }),
+};
