@@ -1,6 +1,7 @@
 import { Link } from "@tanstack/react-router";
 import {
   AppWindow,
+  Bot,
   CircleCheck,
   Database,
   FolderOpen,
@@ -17,6 +18,7 @@ import { pageTitle } from "../../ui/brand.tsx";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
+import { AssistantSteps } from "./assistant-steps.tsx";
 import { devices } from "./device-client.ts";
 import { DeviceSteps, type CreatedPassword } from "./device-steps.tsx";
 import styles from "./devices.module.css";
@@ -32,6 +34,7 @@ const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   linux: FolderOpen,
   other: Terminal,
   s3: Database,
+  assistant: Bot,
 };
 
 const bold = (text: ReactNode) => <b>{text}</b>;
@@ -45,6 +48,7 @@ export function ConnectPage(): ReactNode {
   const [kindId, setKindId] = useState<DeviceKindId>("phone");
   // The server returns a new app password only once, so it is kept here while the user looks at another kind of device.
   const [created, setCreated] = useState<Partial<Record<DeviceKindId, CreatedPassword>>>({});
+  const keepCreated = (password: CreatedPassword) => setCreated((known) => ({ ...known, [kindId]: password }));
   const [s3Key, setS3Key] = useState<CreatedS3Key | undefined>(undefined);
   const arrivals = useArrivals();
   const isWaiting = isWaitingFor(kindId, { ...created, ...(s3Key && { s3: s3Key }) }, arrivals.arrived);
@@ -72,13 +76,18 @@ export function ConnectPage(): ReactNode {
             {status}
           </S3Steps>
         )}
-        {settings !== undefined && kindId !== "s3" && (
+        {settings !== undefined && kindId === "assistant" && (
+          <AssistantSteps url={settings.mcpUrl} created={created.assistant} onCreated={keepCreated}>
+            {status}
+          </AssistantSteps>
+        )}
+        {settings !== undefined && kindId !== "s3" && kindId !== "assistant" && (
           <DeviceSteps
             key={kindId}
             kindId={kindId}
             settings={settings}
             created={created[kindId]}
-            onCreated={(password) => setCreated((known) => ({ ...known, [kindId]: password }))}
+            onCreated={keepCreated}
           >
             {status}
           </DeviceSteps>

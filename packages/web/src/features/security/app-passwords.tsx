@@ -1,6 +1,7 @@
+import { deviceIdOf, fromHex, must } from "@holdfast/base";
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import type { DeviceStatus } from "@holdfast/proto/master/v1/app_passwords";
-import { Link } from "@tanstack/react-router";
+import { Link, useNavigate } from "@tanstack/react-router";
 import { Folder, KeyRound, Plus } from "lucide-react";
 import { useRef, useState, type ReactNode } from "react";
 import { formatExactDate, formatWhen } from "../../lib/format.ts";
@@ -11,6 +12,9 @@ import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { Modal } from "../../ui/modal.tsx";
+import { useSession } from "../auth/session.ts";
+import { useLoadedEntry } from "../files/drive-store.ts";
+import { historyRoute } from "../files/history/history-address.ts";
 import { formatShortList } from "../files/model/item-text.ts";
 import { reloadAllFolders } from "../files/reload-folders.ts";
 import { NewAppPasswordDialog, type AppPasswordKind } from "./new-app-password-dialog.tsx";
@@ -71,12 +75,15 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
               .filter(Boolean)
               .join(" · ")}
             action={
-              <Button
-                onClick={() => setRevoked(appPassword)}
-                aria-label={t("Revoke {name}", { name: appPassword.name })}
-              >
-                {t("Revoke")}
-              </Button>
+              <div className={styles.actions}>
+                <ReviewButton info={appPassword} />
+                <Button
+                  onClick={() => setRevoked(appPassword)}
+                  aria-label={t("Revoke {name}", { name: appPassword.name })}
+                >
+                  {t("Revoke")}
+                </Button>
+              </div>
             }
           />
         ))}
@@ -90,6 +97,23 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
         />
       )}
     </SecuritySection>
+  );
+}
+
+/** Opens the History of the device's folder with the device selected, so that a rewind undoes only its changes. */
+function ReviewButton({ info: { appPasswordId, name, folderId } }: { readonly info: AppPasswordInfo }): ReactNode {
+  const navigate = useNavigate();
+  const rootId = useSession((state) => state.signedIn?.rootId);
+  const user = useLoadedEntry(rootId, undefined)?.ownerId;
+  const device = deviceIdOf(must(fromHex(appPasswordId), "the id is the start of the password's hash"));
+  return (
+    <Button
+      disabled={user === undefined}
+      onClick={() => void navigate(historyRoute(Number(folderId), { user, device }))}
+      aria-label={t("Review changes by {name}", { name })}
+    >
+      {t("Review changes")}
+    </Button>
   );
 }
 

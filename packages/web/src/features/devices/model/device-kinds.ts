@@ -103,6 +103,16 @@ export const deviceKinds = {
       ),
     ],
   },
+  assistant: {
+    label: t("AI assistant"),
+    detail: t("Any MCP client"),
+    passwordName: t("Assistant"),
+    addressAt: (mcpUrl) => mcpUrl,
+    steps: [
+      t("Choose a name and the one folder that the assistant can access."),
+      t("In the assistant’s settings, add a remote MCP server with the URL and the header that are shown next."),
+    ],
+  },
 } as const satisfies Record<string, DeviceKind>;
 
 export type DeviceKindId = keyof typeof deviceKinds;
@@ -178,4 +188,9 @@ export function loginLinkOf(login: {
   readonly password: string;
 }): string {
   return `nc://login/user:${login.loginName}&password:${login.password}&server:${login.address}`;
+}
+
+/** Returns the HTTP header with which an assistant sends its app password. */
+export function bearerHeaderOf(password: string): string {
+  return `Authorization: Bearer ${password}`;
 }
