@@ -25,6 +25,8 @@ type Description = readonly [licence: string, sourceUrlOf?: (version: string) =>
 
 /** The keys are the libraries' names in lower case, without the prefix "lib". */
 const descriptions: Readonly<Record<string, Description>> = {
+  ajv: ["MIT"],
+  "ajv-formats": ["MIT"],
   aom: ["BSD-2-Clause"],
   archive: ["BSD-2-Clause"],
   avif: ["BSD-2-Clause"],
@@ -36,6 +38,8 @@ const descriptions: Readonly<Record<string, Description>> = {
   exif: ["LGPL-2.1-or-later", taggedWithV("libexif/libexif")],
   expat: ["MIT"],
   exr: ["BSD-3-Clause"],
+  "fast-deep-equal": ["MIT"],
+  "fast-uri": ["BSD-3-Clause"],
   ffi: ["MIT"],
   fontconfig: ["HPND-sell-variant"],
   freetype: ["FTL"],
@@ -50,6 +54,7 @@ const descriptions: Readonly<Record<string, Description>> = {
   imath: ["BSD-3-Clause"],
   "jpeg-turbo": ["IJG AND BSD-3-Clause AND Zlib"],
   "jpeg-xl": ["BSD-3-Clause"],
+  "json-schema-traverse": ["MIT"],
   lcms: ["MIT"],
   leveldb: ["BSD-3-Clause"],
   lqr: ["LGPL-3.0", taggedWithV("carlobaldassi/liblqr")],
@@ -118,6 +123,10 @@ const contentsReaders: Readonly<Record<string, (library: Library) => Contents>> 
   "@imagemagick/magick-wasm": magickContents,
   "@img/sharp-libvips-linux": libvipsContents,
   "@jsquash/jxl": reviewed("1.3.0", "jpeg-xl brotli highway"),
+  "@modelcontextprotocol/server": reviewed(
+    "2.6.0",
+    "ajv@8.18.0 ajv-formats@3.0.1 fast-deep-equal@3.1.3 fast-uri@3.1.9 json-schema-traverse@1.0.0",
+  ),
   "@napi-rs/canvas-linux": reviewed(
     "1.2.1",
     "Skia aom expat@2.7.4 freetype harfbuzz icu@78 libavif libjpeg-turbo@3.1.0 libpng@1.6.56 libwebp mimalloc wuffs zlib",

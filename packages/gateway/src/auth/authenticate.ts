@@ -28,8 +28,6 @@ export interface AccessRequest {
   readonly isOpenToGuests?: boolean;
   /** Whether the request is part of setting up a required second factor. The default is false. */
   readonly isOpenBeforeTwoFactor?: boolean;
-  /** Whether an assistant's app password may send this request. The default is false. */
-  readonly isOpenToAssistants?: boolean;
   /** The client's address; undefined if a proxy hides it. */
   readonly ip: string | undefined;
 }
@@ -39,7 +37,7 @@ export async function authorise(deps: SessionsDeps, request: AccessRequest, scop
   const { token, permission, ip } = request;
   const checkCaller = (caller: Caller) => checkPermission(permission, caller, deps.clock.wallMs());
   let caller = await authenticate(deps, token, scope);
-  if (request.isOpenToAssistants !== true && isAssistantPassword(token ?? ""))
+  if (permission !== "assistant" && isAssistantPassword(token ?? ""))
     throw new HoldfastError("denied", "This app password is for an assistant, and works only at /mcp.");
   if (caller.isGuest === true && request.isOpenToGuests !== true)
     throw new HoldfastError("denied", phrase("Guests can't do this. Nothing was changed."));

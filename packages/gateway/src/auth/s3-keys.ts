@@ -70,7 +70,7 @@ export class S3Keys {
    */
   async create(
     caller: Caller,
-    request: Omit<AppPasswordRequest, "bypassesTrash"> & { readonly mayLockObjects?: boolean },
+    request: Omit<AppPasswordRequest, "isForAssistant" | "bypassesTrash"> & { readonly mayLockObjects?: boolean },
     scope: RequestScope,
   ): Promise<Omit<S3Key, "caller">> {
     const { masters, random } = this.#deps;

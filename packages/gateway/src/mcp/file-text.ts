@@ -21,9 +21,9 @@ const byteOrderMark = "\ufeff";
 export async function readFile({ path, offset }: { path: string; offset: number }, context: ToolContext) {
   const file = await context.files.open({ path: absolutePath(path) });
   const version = String(file.versionId);
-  const start = isDocument(file.entry.name) ? undefined : await readBlock(file, 0, context);
-  const encoding = start && (await encodingOf(start));
-  if (start !== undefined && encoding !== undefined)
+  const start = await readBlock(file, 0, context);
+  const encoding = isDocument(file.entry.name) ? undefined : await encodingOf(start);
+  if (encoding !== undefined)
     return { ...(await pageOf(decodeBlocks(file, start, encoding, context), offset)), version };
   if (kindOf({ kind: "file", name: file.entry.name }) === "picture")
     return { image: Buffer.from(await previewOf(file, "large", context)).toString("base64") };

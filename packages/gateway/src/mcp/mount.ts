@@ -1,12 +1,11 @@
 import { HoldfastError, mebibyte } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { plainAppPassword } from "../auth/secrets/token.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Gateway } from "../gateway.ts";
 import { outsideError, sendError, unknownUrl } from "../http/error-response.ts";
 import { header, readBodyText, refuseMethod, type Exchange } from "../http/exchange.ts";
-import { credentialOf } from "../http/headers/authorization.ts";
 import type { Mount } from "../http/http-handler.ts";
+import { authenticateApp } from "../webdav/sign-in.ts";
 
 const bodyBytesMax = 4 * mebibyte;
 
@@ -36,19 +35,14 @@ export function createMcpMount(gateway: Gateway, logger: Logger): Mount {
   };
 }
 
-async function authenticate({ config, sessions }: Gateway, { request, info, scope }: Exchange): Promise<Caller> {
-  if (!config.servesMcp)
+async function authenticate(gateway: Gateway, exchange: Exchange): Promise<Caller> {
+  const { request, info } = exchange;
+  if (!gateway.config.servesMcp)
     throw new HoldfastError("notFound", "An administrator has turned off assistants on this server.");
   const origin = header(request, "origin");
   if (origin !== undefined && origin !== URL.parse(info.webAppUrl)?.origin)
     throw new HoldfastError("denied", "This request came from another website and was blocked.");
-  const token = credentialOf(header(request, "authorization"));
-  if (token === undefined || plainAppPassword(token) === undefined)
-    throw new HoldfastError(
-      "unauthenticated",
-      'Send an app password in the header "Authorization: Bearer". To create one, choose "Connect a device" in the web app, and then "AI assistant".',
-    );
-  const caller = await sessions.authorise({ token, ip: info.ip, permission: "read", isOpenToAssistants: true }, scope);
+  const caller = await authenticateApp(gateway.sessions, exchange, "assistant");
   if (!caller.access.mayDeletePermanently) return caller;
   throw new HoldfastError(
     "denied",

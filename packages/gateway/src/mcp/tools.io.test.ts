@@ -150,10 +150,11 @@ test.each(["application data", "vault"])("nothing can be changed inside %s", asy
     ["move", { from: "plain.txt", to: "special/plain.txt" }],
     ["copy", { from: "plain.txt", to: "special/d/plain.txt" }],
     ["trash", { path: "special/d/a.txt" }],
-    kind === "vault" ? ["write", { path: "vault.cryptomator", text: "" }] : ["trash", { path: "special" }],
+    ["trash", { path: kind === "vault" ? "special/vault.cryptomator" : "special" }],
   ] as const)
     expect.soft(await refusal(tool, input)).toContain(kind);
   expect(await tree()).toEqual(before);
+  expect(await refusal("write", { path: "vault.cryptomator", text: "" })).toContain("reserved");
   if (kind === "vault") await use("move", { from: "special", to: "renamed" });
 });
 

@@ -135,18 +135,19 @@ function wopiTarget(operation: string, { wopiPath }: Victim): Target {
 
 /** Calls a tool with the victim's path in each argument that takes a path. */
 function mcpTarget(name: string, { inputSchema, effect }: (typeof tools)[string], { filePath }: Victim): Target {
-  const folderPath = filePath.slice(0, Math.max(0, filePath.lastIndexOf("/")));
-  const requests = [filePath, `../${filePath}`, folderPath, `${filePath}/taken`].flatMap((path) => {
-    const values = { path, text: "taken over", query: "canary" };
-    const own = Object.fromEntries(Object.entries(values).filter(([key]) => key in inputSchema.shape));
-    const transfers = [
-      { from: path, to: "taken" },
-      { from: "taken", to: path },
-    ];
-    return ("from" in inputSchema.shape ? transfers : [own]).map((input) => async (to: RawRequest) => {
-      const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: { name, arguments: input } });
-      return sendRequest(to, "/mcp", { method: "POST", headers: mcpHeaders, body });
-    });
+  const paths = [filePath, `../${filePath}`, filePath.slice(0, Math.max(0, filePath.lastIndexOf("/")))];
+  // Tools create missing folders, so any other new path would only be created among the attacker's own files.
+  const newPaths = [...paths, `${filePath}/taken`].filter((path) => /^(\.\.|Shared with me)\//.test(path));
+  const inputs: Readonly<Record<string, readonly object[]>> = {
+    search: paths.map((path) => ({ path, query: "canary" })),
+    write: newPaths.map((path) => ({ path, text: "taken over" })),
+    create_folder: newPaths.map((path) => ({ path })),
+  };
+  const transfers = [...paths.map((from) => ({ from, to: "taken" })), ...newPaths.map((to) => ({ from: "taken", to }))];
+  const chosen = inputs[name] ?? ("from" in inputSchema.shape ? transfers : paths.map((path) => ({ path })));
+  const requests = chosen.map((input) => (to: RawRequest) => {
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: { name, arguments: input } });
+    return sendRequest(to, "/mcp", { method: "POST", headers: mcpHeaders, body });
   });
   return { name: `MCP ${name}`, permission: effect === "reads" ? "read" : "write", isAboutThings: false, requests };
 }
