@@ -194,7 +194,7 @@ test("activity is listed for a file and for the account with its shares, in page
   expect(all).toEqual([
     "Cy saved a new version of “a.txt”",
     "Cy shared “Trip” with you as editor",
-    "You added “own.txt”",
+    expect.stringMatching(/^You added “own.txt” using “\w+”$/),
   ]);
   const [first, , last] = (await list("")).data;
   expect(await subjectsOf(`?since=${first?.activity_id}&limit=1`)).toEqual([all[1]]);
