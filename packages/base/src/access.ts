@@ -52,6 +52,8 @@ export interface AccountPrincipal {
   readonly deviceId?: number | undefined;
   /** Identifies the action that the request is part of, such as one run of `holdfast put`. Only sessions have one. */
   readonly actionId?: number | undefined;
+  /** Identifies the session in the audit log. It is absent for an app password. */
+  readonly sessionId?: number | undefined;
   /** Set if the request reads the files as they were at this date, in milliseconds since 1970. */
   readonly atMs?: number | undefined;
   /** Set if the app password itself is pinned to `atMs`. Its `folderId` then applies to the folder as it was. */

@@ -26,6 +26,8 @@ export const taskActors = {
   reencryption: "sealing",
   messages: "messages",
   supervisor: "supervisor",
+  /** The job that writes the audit log, and the reports of reads. The log does not record this actor's changes. */
+  auditLog: "audit-log",
   /** A restore, a recovery or a rollback. */
   recovery: "recovery",
   /** The actor of a command whose effect is only predicted. Such a command is never committed. */

@@ -46,6 +46,8 @@ export {
   projectionsSlots,
   type ProjectionsPointer,
 } from "./formats/data-format.ts";
+export { auditActions, auditFileName, auditFilePattern } from "./formats/audit-log.ts";
+export type { AuditAction, AuditDetails, AuditLine } from "./formats/audit-log.ts";
 export { clientHeader } from "./formats/client-header.ts";
 export { gatewaysHeader } from "./formats/gateways-header.ts";
 export type {

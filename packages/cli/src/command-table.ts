@@ -26,6 +26,7 @@ import {
 import { warningsDismiss, warningsLs, warningsRewind } from "./commands/accounts/warnings.ts";
 import { activity, notifications } from "./commands/activity.ts";
 import { adminAlertUrl, adminConfirmOriginal } from "./commands/admin/alerts.ts";
+import { adminAuditDisable, adminAuditDismiss, adminAuditEnable, adminAuditShow } from "./commands/admin/audit.ts";
 import { adminMetadataBackup } from "./commands/admin/backup.ts";
 import { adminBranding } from "./commands/admin/branding.ts";
 import {
@@ -86,6 +87,7 @@ import {
   adminWebhookTest,
 } from "./commands/admin/webhook.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin/what-if.ts";
+import { audit } from "./commands/audit.ts";
 import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
 import { completion } from "./commands/completion.ts";
@@ -301,6 +303,7 @@ export const commandGroups: readonly CommandGroup[] = [
       adminWebhookRm,
     ],
   },
+  { title: "Audit log", commands: [audit, adminAuditEnable, adminAuditDisable, adminAuditShow, adminAuditDismiss] },
   { title: "Machines", commands: [adminMachineLs, adminMachineAdd, adminMachineSet, adminMachineRm] },
   { title: "Encryption at rest", commands: [adminEncryption, adminEncryptionApprove, adminEncryptionRefuse] },
   {

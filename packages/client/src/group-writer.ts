@@ -116,7 +116,7 @@ export class GroupWriter {
     // Folders and tiny files are grouped separately, so that a slow or failed node cannot delay them or make them
     // fail. A log entry records one device and one action, so each of them has its own groups too.
     const account = options.principal?.kind.case === "account" ? options.principal.kind.value : undefined;
-    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${mayNeedNodes} ${isOneDeletionOrMove(command)}`;
+    const key = `${options.actor} ${account?.deviceId} ${account?.actionId} ${account?.sessionId} ${mayNeedNodes} ${isOneDeletionOrMove(command)}`;
     if (isAlone) void this.#run([member]);
     else this.#queue.add(key, member, { itemsMax: groupCommandsMax, bytesMax });
     return member.answer.promise;

@@ -13,5 +13,5 @@ export { createMasterClient } from "./master-client.ts";
 export type { CommandCase, CommandOptions, MasterClient, MasterClientOptions } from "./master-client.ts";
 export { isFollowerQuery } from "./own-master.ts";
 export { withLongRetries } from "./request-scope.ts";
-export type { RequestScope } from "./request-scope.ts";
+export type { RequestOrigin, RequestScope } from "./request-scope.ts";
 export type { OwnMachine } from "./local-replicas.ts";

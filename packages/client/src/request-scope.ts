@@ -2,6 +2,12 @@ import { HoldfastError, isHoldfastError, phrase, type ClientId } from "@holdfast
 import type { Span } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 
+/** The protocol of a request, and the client's address unless a proxy hides it. See docs/reference/audit-log.md. */
+export interface RequestOrigin {
+  readonly protocol: "api" | "link" | "webdav" | "nextcloud" | "s3" | "wopi" | "mcp" | "extraction";
+  readonly address?: string | undefined;
+}
+
 /** The context that is passed to every operation performed for one request. */
 export interface RequestScope {
   /** 32 random hex digits, sent with every call for this request. */
@@ -16,6 +22,8 @@ export interface RequestScope {
   readonly lockTokens?: readonly string[];
   /** The action that the request is part of. See `AccountPrincipal.actionId`. */
   readonly actionId?: number | undefined;
+  /** Where the request comes from, for the audit log. It is absent for the gateway's own work. */
+  readonly origin?: RequestOrigin | undefined;
   /**
    * How long each step of the request keeps retrying while a node or the leader is unavailable, for example during an
    * election. See `withLongRetries`.

@@ -10,7 +10,7 @@ import { DomainWorld } from "./testing/domain-world.ts";
 import { destination } from "./tree/access/access.ts";
 
 const rules = { identify: () => [], decide: () => unchanged } as const;
-const event = { ...aboutFiles, evolve() {}, describe: () => "" } as const;
+const event = { ...aboutFiles, audit: "none", evolve() {}, describe: () => "" } as const;
 
 // `npm run check` compiles this file, and fails if one of these errors is gone.
 it("wrong declarations do not compile", () => {

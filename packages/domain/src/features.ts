@@ -18,6 +18,7 @@ import { usersFeature } from "./accounts/users/feature.ts";
 import { warningsFeature } from "./accounts/warnings/feature.ts";
 import { activityFeature } from "./activity/log/feature.ts";
 import { notificationEmailsFeature, notificationsFeature } from "./activity/notifications/feature.ts";
+import { auditFeature } from "./audit/feature.ts";
 import { judgeMetadata } from "./changes/checks/judge-metadata.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
 import { encryptionFeature } from "./cluster/encryption/feature.ts";
@@ -60,6 +61,7 @@ import { rewindFeature } from "./history/rewind/feature.ts";
 import { undoFeature } from "./history/undo/feature.ts";
 import { offerUndo } from "./history/undo/line-undo.ts";
 import { jobKinds } from "./job-kinds.ts";
+import { isAuditOn } from "./kernel/audit.ts";
 import type { DomainCommand } from "./kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts";
 import { evolveDedup } from "./kernel/dedup.ts";
@@ -169,6 +171,7 @@ const features = [
   ...brandingFeature,
   ...offlineFilesFeature,
   ...suspensionFeature,
+  ...auditFeature,
 ];
 
 const featureEvents = features.flatMap((declaration) => (declaration.role === "event" ? [declaration.rules] : []));
@@ -244,10 +247,11 @@ export function decide(
       : byRules(command);
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
   const judged = judgeDecision(tables, decided.value, principal, context);
-  const { userId = 0, deviceId = 0, actionId } = principal.kind === "account" ? principal : {};
-  const isActorEnough = deviceId === 0 && actionId === undefined;
-  if (!judged.ok || isActorEnough) return judged;
-  return ok({ changer: { userId, deviceId, actionId }, ...judged.value });
+  if (!judged.ok || principal.kind !== "account") return judged;
+  const { userId, deviceId = 0, actionId, sessionId } = principal;
+  const session = sessionId !== undefined && isAuditOn(tables) && { sessionId };
+  const isActorEnough = deviceId === 0 && actionId === undefined && session === false;
+  return isActorEnough ? judged : ok({ changer: { userId, deviceId, actionId, ...session }, ...judged.value });
 }
 
 /**

@@ -28,6 +28,8 @@ const reactionOrder = [
   "losses",
   "editor-shares",
   "desktop-sync",
+  "audit-log",
+  "audit-epoch",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

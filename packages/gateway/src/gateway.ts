@@ -14,6 +14,7 @@ import type { AlertUrl } from "./alerts/alert-url.ts";
 import type { AccountLinks } from "./auth/account-links.ts";
 import type { AppPasswords } from "./auth/app-passwords.ts";
 import type { Authenticators } from "./auth/authenticators.ts";
+import type { FailedSignIns } from "./auth/failed-sign-ins.ts";
 import type { GuestSignIn } from "./auth/guest-sign-in.ts";
 import type { LinkSecrets } from "./auth/link-secrets.ts";
 import type { LinkVisits } from "./auth/link-visits.ts";
@@ -68,6 +69,7 @@ export interface Gateway {
 
   readonly passwordHasher: PasswordHasher;
   readonly sessions: Sessions;
+  readonly failedSignIns: FailedSignIns;
   /** Undefined if no sign-in provider is configured. */
   readonly singleSignOn: SingleSignOn | undefined;
   /** Undefined if no LDAP or Active Directory server is configured. */

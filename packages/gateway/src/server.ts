@@ -15,10 +15,13 @@ import { StoredBranding } from "./admin/stored-branding.ts";
 import { StoredMailServer, type CreateMailTransport } from "./admin/stored-mail-server.ts";
 import { AlertUrl } from "./alerts/alert-url.ts";
 import { Alerts } from "./alerts/alerts.ts";
+import { AuditRecorder } from "./audit/recorder.ts";
+import { writeAuditLines } from "./audit/write-lines.ts";
 import { createAccountLinks } from "./auth/account-links.ts";
 import { createAppPasswords } from "./auth/app-passwords.ts";
 import { createAuthenticators } from "./auth/authenticators.ts";
 import { CredentialUses } from "./auth/credential-uses.ts";
+import { FailedSignIns } from "./auth/failed-sign-ins.ts";
 import type { SetupLink } from "./auth/first-accounts.ts";
 import { GuestSignIn } from "./auth/guest-sign-in.ts";
 import { createAttempts } from "./auth/limits/attempts.ts";
@@ -141,19 +144,19 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const statusFeed = new StatusFeed(masters, timers);
   const stopping = new AbortController();
   const branding = new StoredBranding({ ...deps, signal: stopping.signal });
+  const audit = new AuditRecorder(deps);
   feed.listen((message) => {
     deps.rest?.keepAwake();
-    cache.onChange(message);
-    statusFeed.onChange(message);
-    branding.onChange(message);
+    for (const listener of [cache, statusFeed, branding, audit]) listener.onChange(message);
     if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
       deps.bytes.dropGrants();
   });
-  const { isTransferring, early, ...files } = assembleFiles(config, deps, feed);
+  const { isTransferring, early, ...files } = assembleFiles(config, deps, { feed, audit });
   const cleaner = thumbnails.cached && new ThumbnailCleaner({ ...deps, feed }, thumbnails.cached);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
   const readiness = new Readiness(masters, clock, timers);
-  const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness, branding });
+  const failedSignIns = new FailedSignIns({ ...deps, audit });
+  const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness, branding, failedSignIns });
   const failures = new FailureReporter(deps);
   const parts = { ...files, ...signIn, encryptor, feed, readiness, signal: stopping.signal };
   const { jobs, stopped, ...outbound } = startBackgroundWork(config, deps, parts);
@@ -169,6 +172,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     ...files,
     officeServer: config.office && new OfficeServer(config.office, deps),
     ...signIn,
+    failedSignIns,
     statusFeed,
     clusterMetrics: createClusterMetrics(masters, encryptor),
     ...assembleFleet(config, deps),
@@ -187,7 +191,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       statusFeed.stop();
       await jobs.stop();
       await feed.stop();
-      await Promise.all([stopped(), failures.stop()]);
+      await Promise.all([stopped(), failures.stop(), audit.stop()]);
       masters.stop();
     },
   };
@@ -210,6 +214,7 @@ function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, pa
   const jobs = new JobRunner({ ...deps, machineName: deps.offsiteWorker?.machineName ?? (() => config.name) }, [
     { name: "alerts", run: (job) => alerts.sendUnsent(job) },
     { name: "emails", run: (job) => emails.sendDue(job) },
+    { name: "audit", run: (job) => writeAuditLines(deps, job) },
     ...optionalWorkers(deps, config),
     ...(directorySync ? [{ name: "directory", run: directorySync.run.bind(directorySync) }] : []),
     ...(providerSync ? [{ name: "provider", run: providerSync.run.bind(providerSync) }] : []),
@@ -280,7 +285,10 @@ function assembleFleet(
 function createSignIn(
   { pageUrl, passkeyDomain }: GatewayConfig,
   deps: GatewayDeps,
-  { cache, pace, readiness, branding }: Pick<SessionsDeps, "cache" | "pace" | "readiness"> & Pick<Gateway, "branding">,
+  {
+    branding,
+    ...shared
+  }: Pick<SessionsDeps, "cache" | "pace" | "readiness" | "failedSignIns"> & Pick<Gateway, "branding">,
 ) {
   const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = deps;
   const encryptor = createEncryptor(masters, random);
@@ -293,7 +301,7 @@ function createSignIn(
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses(deps);
   const directorySync = deps.directory && new DirectorySync(deps.directory, deps);
-  const services = { hasher, attempts, pace, encryptor, messages, cache, uses, readiness, directorySync };
+  const services = { ...shared, hasher, attempts, encryptor, messages, uses, directorySync };
   const sessionsDeps = { ...services, masters, clock, random, logger };
   const { signInProvider } = deps;
   const appPasswords = createAppPasswords(sessionsDeps);
@@ -324,7 +332,7 @@ function createSignIn(
 function assembleFiles(
   config: GatewayConfig,
   gatewayDeps: GatewayDeps,
-  feed: ChangeFeed,
+  { feed, audit }: { readonly feed: ChangeFeed; readonly audit: AuditRecorder },
 ): Pick<Gateway, "files" | "archives" | "hasher" | "startHash" | "indexer" | "isReceiving"> & {
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
@@ -334,6 +342,7 @@ function assembleFiles(
     ...gatewayDeps,
     feed,
     onStored: (caller, file) => early?.add(caller, file),
+    onRead: (caller, read) => audit.noteRead(caller, read),
     isShortOfMemory: () => thumbnails?.isShortOfMemory === true,
   });
   const { uploadMemory, readAheadMemory } = deps;

@@ -16,6 +16,8 @@ export interface BatchChanger extends Omit<Changer, "actionTag"> {
   readonly actionId?: number | undefined;
   /** Set by a controller whose changes count towards a warning about mass changes. */
   readonly isCounted?: boolean | undefined;
+  /** See `AccountPrincipal.sessionId`. It is set only while the audit log is on. */
+  readonly sessionId?: number | undefined;
 }
 
 /** The name of the controller that applies lifecycle rules. Its batches have the rules' folder as their action id. */

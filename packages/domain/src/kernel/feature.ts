@@ -6,6 +6,7 @@ import type { Unreadable } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { TableReader, Tables } from "../store/tables.ts";
 import type { Action, ActivityKinds, ActivityRule } from "./activity.ts";
+import type { AuditRule } from "./audit.ts";
 import type { CommandOf, DomainCommand } from "./commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "./decision.ts";
 import type { Derive } from "./derived-value.ts";
@@ -113,7 +114,7 @@ export interface TimelineInfo {
 }
 
 /**
- * The declaration of an event. `changesAccess`, `activity` and `notifications` read the tables as they are before the
+ * The declaration of an event. `changesAccess`, `activity`, `notifications` and `audit` read the tables as they are before the
  * event. The other functions that describe the event read the tables as they are afterwards.
  */
 export interface EventRules<E> {
@@ -157,6 +158,11 @@ export interface EventRules<E> {
    * feed, so `changes` must include a change that the recipients can see.
    */
   readonly notifications: readonly NotificationRule<E>[];
+  /**
+   * The event's line in the audit log. Declare one for every change to files, access, accounts, credentials or settings.
+   * None of the defaults below includes this key, so that it cannot be forgotten.
+   */
+  readonly audit: "none" | AuditRule<E>;
 }
 
 /** The `timeline` of an event about an account. */

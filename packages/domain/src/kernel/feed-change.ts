@@ -12,7 +12,7 @@ export type FeedChange =
   | {
       readonly kind: "personalList";
       readonly userId: number;
-      readonly list: "starred" | "recent" | "notifications" | "alertChannels" | "appPasswords";
+      readonly list: "starred" | "recent" | "notifications" | "alertChannels" | "auditLog" | "appPasswords";
     }
   /** The items that are shared with a person or a group have changed. See `holdfast.master.v1.AccessChanged`. */
   | { readonly kind: "access"; readonly granteeId: number; readonly isRestriction?: true }

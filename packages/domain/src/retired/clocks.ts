@@ -12,7 +12,7 @@ import { noteDate, recordedDateTable, recordedLeaderTimeTable, type TimeRecord }
 import type { Tables } from "../store/tables.ts";
 import { expirePastBefore, restartPast } from "../tree/places/moments.ts";
 
-const noted = { ...unannounced, describe: () => "The time was recorded" } as const;
+const noted = { ...unannounced, audit: "none", describe: () => "The time was recorded" } as const;
 
 /** The events of the old clocks, and the effects that other events had at level 10. */
 export const retiredClocks = [

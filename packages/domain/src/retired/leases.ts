@@ -10,7 +10,7 @@ import { changeQueue, queuesSet } from "../s3/webhooks/state.ts";
 import { idsIn } from "../store/ordered-index.ts";
 import type { Tables } from "../store/tables.ts";
 
-const event = { ...unannounced, describe: () => "The lease on a job has changed" } as const;
+const event = { ...unannounced, audit: "none", describe: () => "The lease on a job has changed" } as const;
 const extractionLeaseMs = 15 * secondMs;
 
 /** The events of those leases. */

@@ -25,6 +25,7 @@ export const retiredFeature = [
   // Restores applied this event without a log, so it appears only in the list of past events.
   defineEvent("rowsRestored", {
     ...unannounced,
+    audit: "none",
     evolve: () => undefined,
     describe: () => "Access changes were restored from the recovery records",
   }),

@@ -91,7 +91,7 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   if (permission === "nobody") return undefined;
   const { info, response } = exchange;
   const { token, ip, requestId } = info;
-  const scope = { requestId, signal, span: exchange.scope.span };
+  const scope = { requestId, signal, span: exchange.scope.span, origin: exchange.scope.origin };
   const isOpenToGuests = guestMethods.has(served.method);
   const isOpenBeforeTwoFactor = twoFactorSetUpMethods.has(served.method);
   const caller = await gateway.sessions.authorise(
@@ -204,8 +204,8 @@ async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGene
 function handle({ gateway }: ConnectDeps, call: IncomingCall, caller: Caller | undefined): unknown {
   const { exchange, served, request, signal } = call;
   const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
-  const { span, actionId } = exchange.scope;
-  const scope = withClientRequestId({ requestId: exchange.info.requestId, signal, span, actionId }, ownId);
+  const { span, actionId, origin } = exchange.scope;
+  const scope = withClientRequestId({ requestId: exchange.info.requestId, signal, span, actionId, origin }, ownId);
   return served.handle(request, new Call(gateway, caller, scope, exchange));
 }
 

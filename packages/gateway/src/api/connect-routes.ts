@@ -1,5 +1,6 @@
 import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { AuditService } from "@holdfast/proto/audit/v1/audit";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
@@ -35,6 +36,7 @@ import { fieldsWithFileTimes, withEarlyTimes } from "./early-times.ts";
 import { accessRequestHandlers } from "./services/access-request-service.ts";
 import { activityHandlers } from "./services/activity-service.ts";
 import { adminHandlers } from "./services/admin-service.ts";
+import { auditHandlers } from "./services/audit-service.ts";
 import { changeHandlers } from "./services/change-service.ts";
 import {
   encryptionHandlers,
@@ -139,6 +141,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(JobAdminService, jobAdminHandlers),
   ...methodsOf(DirectoryService, directoryHandlers),
   ...methodsOf(WebhookService, webhookHandlers),
+  ...methodsOf(AuditService, auditHandlers),
   ...methodsOf(FolderRestoreService, folderRestoreHandlers),
   ...methodsOf(SupportService, supportHandlers),
 ];

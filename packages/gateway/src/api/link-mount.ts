@@ -93,6 +93,7 @@ export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: Http
   const routes = [...ownRoutes(gateway, config, deps, visitOf), ...sharedRoutes(gateway, config, deps, visitOf)];
   const routeAt = (path: string) => routes.find(({ pattern }) => pattern.test(splitPath(path).rest));
   return {
+    protocol: "link",
     // The route's name appears in the log, so it must not contain the link's token.
     nameOf: (path) => `Link.${routeAt(path)?.name ?? "unknown"}`,
     // Each route authenticates the visitor itself, because the routes report a failure in different ways.

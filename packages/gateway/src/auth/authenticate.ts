@@ -10,6 +10,8 @@ import { isAssistantPassword, isTokenShaped, plainAppPassword, tokenSha256, toke
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { sessionIdleMs } from "./session-lifetime.ts";
 
+const signedOutMessage = phrase("You have been signed out. Sign in again.");
+
 /** A session token or an app password, with the function that looks up its owner. */
 interface Credential {
   /** The credential in the form that is hashed. */
@@ -30,13 +32,15 @@ export interface AccessRequest {
   readonly isOpenBeforeTwoFactor?: boolean;
   /** The client's address; undefined if a proxy hides it. */
   readonly ip: string | undefined;
+  /** The user name that was sent with an app password. It is only used to report a failure. */
+  readonly userName?: string;
 }
 
 /** Implements `Sessions.authorise`. */
 export async function authorise(deps: SessionsDeps, request: AccessRequest, scope: RequestScope): Promise<Caller> {
   const { token, permission, ip } = request;
   const checkCaller = (caller: Caller) => checkPermission(permission, caller, deps.clock.wallMs());
-  let caller = await authenticate(deps, token, scope);
+  let caller = await authenticate(deps, token, scope, request.userName);
   if (permission !== "assistant" && isAssistantPassword(token ?? ""))
     throw new HoldfastError("denied", "This app password is for an assistant, and works only at /mcp.");
   if (caller.isGuest === true && request.isOpenToGuests !== true)
@@ -60,16 +64,21 @@ export async function authenticate(
   deps: SessionsDeps,
   token: string | undefined,
   scope: RequestScope,
+  userName = "",
 ): Promise<Caller> {
   if (token === undefined)
     throw new HoldfastError("unauthenticated", phrase("You are not signed in. Sign in to continue."));
-  const { secret, findCaller, invalidMessage } = credentialOf(token);
+  const refuse = (message: Phrase): never => {
+    // A session's token is not a guess, and browsers keep sending it after the session has ended.
+    if (!isTokenShaped(token)) deps.failedSignIns.noteByName("app_password", userName, scope);
+    throw new HoldfastError("unauthenticated", message);
+  };
+  const { secret, findCaller, invalidMessage } = credentialOf(token) ?? refuse(signedOutMessage);
   const cached = deps.cache.get(tokenSha256Hex(secret));
   if (cached !== undefined) return cached;
   const hash = tokenSha256(secret);
   const caller = await refreshCaller(deps, hash, () => findCaller(deps, hash, scope));
-  if (caller === undefined) throw new HoldfastError("unauthenticated", invalidMessage);
-  return caller;
+  return caller ?? refuse(invalidMessage);
 }
 
 /** Implements `Sessions.findCaller`. */
@@ -116,7 +125,7 @@ export async function refreshCaller(
   }
 }
 
-function credentialOf(token: string): Credential {
+function credentialOf(token: string): Credential | undefined {
   const appPassword = plainAppPassword(token);
   if (appPassword !== undefined) {
     return {
@@ -127,9 +136,8 @@ function credentialOf(token: string): Credential {
       ),
     };
   }
-  const invalidMessage = phrase("You have been signed out. Sign in again.");
-  if (!isTokenShaped(token)) throw new HoldfastError("unauthenticated", invalidMessage);
-  return { secret: token, findCaller: findSessionCaller, invalidMessage };
+  if (!isTokenShaped(token)) return undefined;
+  return { secret: token, findCaller: findSessionCaller, invalidMessage: signedOutMessage };
 }
 
 async function findSessionCaller(

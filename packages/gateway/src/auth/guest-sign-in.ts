@@ -105,11 +105,13 @@ export class GuestSignIn {
     // The masters commit a wrong code for a real sign-in. Commit something for any other ticket too, so that both
     // failures take the same time.
     if (done === undefined) await deps.attempts.admit([{ kind: "guestCode", value: token }], scope.signal);
-    if ((done?.outcome?.userId ?? 0n) === 0n)
+    if ((done?.outcome?.userId ?? 0n) === 0n) {
+      deps.failedSignIns.noteByName("code", proof.email, scope);
       throw new HoldfastError(
         "unauthenticated",
         phrase("This code is incorrect or has expired. Check the code, or request a new one."),
       );
+    }
     return { caller: await authenticate(deps, token, scope), channel: "browser", token, deviceToken };
   }
 

@@ -98,7 +98,10 @@ export interface BucketVisit {
   recordDownload(): Promise<void>;
 }
 
-type VisitsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "attempts" | "pace" | "clock" | "random">;
+type VisitsDeps = Pick<
+  SessionsDeps,
+  "masters" | "encryptor" | "hasher" | "attempts" | "failedSignIns" | "pace" | "clock" | "random"
+>;
 
 /** Identifies the visitors of links. Links are never cached, so the masters authorise every request. */
 export class LinkVisits {
@@ -208,8 +211,10 @@ export class LinkVisits {
     this.#remembered.delete(key);
     const counted: readonly Attempt[] = [{ kind: "link", value: String(link.linkId) }, ...addressAttempts(ip)];
     await pace.take(ip === undefined ? key : anonymousClient(ip), () => attempts.admit(counted, scope.signal));
-    if (!(await hasher.verify(password, link.passwordHash, linkClient(link.sharerId, link.linkId, ip))))
+    if (!(await hasher.verify(password, link.passwordHash, linkClient(link.sharerId, link.linkId, ip)))) {
+      this.#deps.failedSignIns.note("link_password", undefined, scope);
       throw new HoldfastError("unauthenticated", phrase("The password is incorrect. Try again."));
+    }
     const value = create(ForgetAttemptsSchema, { keys: keysOf(counted) });
     const options = {
       signal: scope.signal,
@@ -254,6 +259,7 @@ function callerOf(
     access: { isApp: true, isReadOnly, mayDeletePermanently: false, folderId: entryId },
     visitor: {
       linkId,
+      sharerId: link.sharerId,
       visitorId: BigInt(visitorId),
       client,
       senderName,

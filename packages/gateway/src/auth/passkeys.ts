@@ -124,10 +124,15 @@ async function finishSignIn(
   const { challenge, madeAtMs } = await challengeOf(deps, { purpose: "passkey sign-in", state: answer.state }, scope);
   const response = parseAnswer<AuthenticationResponseJSON>(answer.response);
   const [passkey] = await listPasskeys(deps, { credentialId: copied(Buffer.from(response.id, "base64url")) }, scope);
-  if (passkey === undefined) refuseSignIn();
-  const counter = await verifiedCounter(passkey, response, challenge, answer.address);
-  const user = await findUser(deps.masters, { userId: passkey.userId }, scope);
-  if (user === undefined || user.isDisabled) refuseSignIn();
+  const user = passkey && (await findUser(deps.masters, { userId: passkey.userId }, scope));
+  let counter: number;
+  try {
+    if (passkey === undefined || user === undefined || user.isDisabled) refuseSignIn();
+    counter = await verifiedCounter(passkey, response, challenge, answer.address);
+  } catch (refusal) {
+    deps.failedSignIns.note("passkey", user, scope);
+    throw refusal;
+  }
   const { credentialId } = passkey;
   const proof = { credentialId, counter: BigInt(counter), challengeAtMs: BigInt(madeAtMs) };
   return startSession(deps, { ...answer, user, channel: "browser", attempts, passkey: proof }, scope);

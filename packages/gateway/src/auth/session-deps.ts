@@ -8,6 +8,7 @@ import type { Masters } from "../fs/ports.ts";
 import type { Messages } from "../messages/messages.ts";
 import type { Readiness } from "../readiness.ts";
 import type { CredentialUses } from "./credential-uses.ts";
+import type { FailedSignIns } from "./failed-sign-ins.ts";
 import type { Attempts } from "./limits/attempts.ts";
 import type { SignInPace } from "./limits/sign-in-pace.ts";
 import type { Encryptor } from "./secrets/encryptor.ts";
@@ -20,6 +21,7 @@ export interface SessionsDeps {
   readonly masters: Masters;
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;
+  readonly failedSignIns: FailedSignIns;
   readonly pace: SignInPace;
   readonly encryptor: Encryptor;
   readonly messages: Messages;

@@ -222,5 +222,6 @@ async function requireOwnPassword(
     throw new HoldfastError("denied", phrase("Your account has no password. Nothing was changed."));
   if (await verifyPassword(deps, { user, password, client: accountClient(caller.userId) }, scope))
     return keysOf(attempts);
+  deps.failedSignIns.note("password", caller, scope);
   throw new HoldfastError("denied", phrase("Your current password is incorrect. Nothing was changed. Try again."));
 }

@@ -80,7 +80,10 @@ export async function signIn(
   const claim = { user: known, entry, password: attempt.password, client: hashingClient };
   const verified = await verifyPassword(deps, claim, scope);
   const user = verified && (await accountToSignIn(deps, verified, scope));
-  if (user === undefined || user.isDisabled) throw signInRefusal(areAccountsSeeded);
+  if (user === undefined || user.isDisabled) {
+    deps.failedSignIns.note("password", known, scope);
+    throw signInRefusal(areAccountsSeeded);
+  }
   if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user }, scope);
   return startSession(deps, { ...attempt, user, attempts }, scope);
 }

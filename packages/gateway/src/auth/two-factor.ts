@@ -172,7 +172,10 @@ export async function continueSignIn(
   const { outcome } = await deps.masters.execute({ case: "continueSignIn", value }, optionsFor(deps, user, scope));
   // The command succeeds even if the code is wrong, so that the attempt is counted. In that case the outcome has no
   // user id.
-  if ((outcome?.userId ?? 0n) === 0n) throw wrongCode(source, outcome?.triesLeft ?? 0);
+  if ((outcome?.userId ?? 0n) === 0n) {
+    deps.failedSignIns.note("code", user, scope);
+    throw wrongCode(source, outcome?.triesLeft ?? 0);
+  }
   const absoluteMs = Number(lifetimeMs);
   const channel = sessionChannelOf(foundChannel);
   const idleMs = sessionIdleMs({ isAdmin: user.isAdmin, channel, absoluteMs });

@@ -194,7 +194,7 @@ export class Destination {
 
   async #readSha256({ entryId, versionId, isEarlierVersion }: ExistingFile): Promise<string> {
     const file = await this.#attempt.files().open({ id: entryId }, isEarlierVersion === true ? versionId : undefined);
-    const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, this.#attempt.scope());
+    const content = file.readUnrecorded({ offsetBytes: 0, lengthBytes: file.sizeBytes }, this.#attempt.scope());
     const [sha256] = await digestsOf([this.#attempt.startHash("sha256")], content);
     return toHex(must(sha256, "a hash has a digest"));
   }

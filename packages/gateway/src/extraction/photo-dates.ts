@@ -156,5 +156,7 @@ async function readTakenAtMs(attempt: Attempt, sidecar: ExistingFile): Promise<n
 async function readContent(attempt: Attempt, { entryId, versionId }: ExistingFile): Promise<Uint8Array> {
   const file = await attempt.files().open({ id: entryId }, versionId).catch(ignoringKinds("notFound"));
   if (file === undefined) return new Uint8Array();
-  return joinBytes(await collect(file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, attempt.scope())));
+  return joinBytes(
+    await collect(file.readUnrecorded({ offsetBytes: 0, lengthBytes: file.sizeBytes }, attempt.scope())),
+  );
 }

@@ -19,6 +19,7 @@ import { explainFailure, signedOut } from "./failures.ts";
 
 /** The longest time for which an extraction keeps the event loop busy, apart from a single step. */
 const sliceMs = 8;
+const origin = { protocol: "extraction" } as const;
 
 /** Implements `JobWorker.run` for extractions. A failure may name files, so it is reported to the user and not thrown. */
 export async function runExtraction(deps: ExtractionDeps, job: RunningJob): Promise<JobResult> {
@@ -55,7 +56,7 @@ async function extractAsUser(
   // The job's signal does not outlive this extraction, so the link need not be released.
   const { signal, abort } = linkAbort(job.signal);
   const scope = () =>
-    withLongRetries({ requestId: newRequestId(random), signal, actionId: Number(credential.actionId) });
+    withLongRetries({ requestId: newRequestId(random), signal, actionId: Number(credential.actionId), origin });
   const caller = await sessions.findCaller(credential, scope());
   if (caller?.userId !== order.userId) return signedOut();
   job.trackProgress(async () => {

@@ -27,6 +27,8 @@ export interface Access {
 interface Visitor {
   readonly linkId: bigint;
   readonly visitorId: bigint;
+  /** The account that created the link. */
+  readonly sharerId: bigint;
   /** The client that is charged for the visitor's use of the gateway's resources. */
   readonly client: ClientId;
   readonly senderName: string;

@@ -5,13 +5,21 @@ import type { ChangeFeed } from "./feed/change-feed.ts";
 import { CrowdedReads } from "./limits/crowded-reads.ts";
 import { FairBudget } from "./limits/fair-budget.ts";
 import { limitCounters, type LimitedResource } from "./limits/limit-metrics.ts";
-import type { FileBytes, Masters } from "./ports.ts";
+import type { FileBytes, Masters, RequestOrigin } from "./ports.ts";
 import { SharedLayouts } from "./shared-layouts.ts";
 
 /** A file whose content has just been stored. */
 export interface StoredNote {
   readonly entryId: bigint;
   readonly name: string;
+}
+
+/** A version whose content, or a preview of it, a caller has received. */
+export interface ReadNote {
+  readonly entryId: bigint;
+  readonly versionId: bigint;
+  readonly isPreview: boolean;
+  readonly origin: RequestOrigin | undefined;
 }
 
 /** The services and limits that all file requests at one gateway share. */
@@ -25,6 +33,8 @@ export interface FileSystemDeps {
   readonly logger: Logger;
   /** Called after each upload, whatever its protocol. It must return quickly. */
   readonly onStored: (caller: Caller, file: StoredNote) => void;
+  /** Called for each read that the audit log must record, whatever its protocol. It must return quickly. */
+  readonly onRead: (caller: Caller, read: ReadNote) => void;
   /** The memory of all uploads, in bytes. */
   readonly uploadMemory: FairBudget;
   /**
@@ -65,17 +75,20 @@ interface BudgetPorts extends Pick<FileSystemDeps, "clock" | "timers"> {
 }
 
 interface FileSystemPorts
-  extends BudgetPorts, Pick<FileSystemDeps, "masters" | "bytes" | "feed" | "random" | "logger" | "onStored"> {
+  extends
+    BudgetPorts,
+    Pick<FileSystemDeps, "masters" | "bytes" | "feed" | "random" | "logger" | "onStored" | "onRead"> {
   /** Returns how long the event loop has been busy. */
   readonly busyMs?: () => number;
 }
 
 /** Creates the budgets and caches that file requests share. */
 export function createFileSystemDeps(limits: FileLimits, ports: FileSystemPorts): FileSystemDeps {
-  const { masters, bytes, feed, clock, timers, random, logger, metrics, onStored, busyMs = () => 0 } = ports;
+  const { masters, bytes, feed, clock, timers, random, logger, metrics, onStored, onRead, busyMs = () => 0 } = ports;
   const { stagedBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = limits;
   return {
     onStored,
+    onRead,
     masters,
     bytes,
     feed,

@@ -104,7 +104,7 @@ export class FileHasher {
       const [sha256] =
         algorithmOfDigest(digest) === digestAlgorithms.sha256
           ? [digest]
-          : await digestsOf([startHash("sha256")], file.read({ offsetBytes, lengthBytes }, scope));
+          : await digestsOf([startHash("sha256")], file.readUnrecorded({ offsetBytes, lengthBytes }, scope));
       ranges.push({ lengthBytes, sha256: must(sha256, "a SHA-256 was computed") });
       offsetBytes += lengthBytes;
     }
@@ -172,7 +172,10 @@ export class FileHasher {
       const leave = await this.#slots.enter();
       try {
         const startMs = clock.monotonicMs();
-        yield* file.read({ offsetBytes, lengthBytes: Math.min(sliceBytes, file.sizeBytes - offsetBytes) }, scope);
+        yield* file.readUnrecorded(
+          { offsetBytes, lengthBytes: Math.min(sliceBytes, file.sizeBytes - offsetBytes) },
+          scope,
+        );
         if (pace.isBusy) await timers.sleep(pauseFactor * (clock.monotonicMs() - startMs), scope.signal);
       } finally {
         leave();

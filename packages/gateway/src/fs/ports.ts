@@ -6,6 +6,7 @@ export type {
   FileBytes,
   LocatedFile,
   MasterClient as Masters,
+  RequestOrigin,
   RequestScope,
   WrittenBytes,
 } from "@holdfast/client";

@@ -46,12 +46,16 @@ export interface OpenFile {
   /** Returns the digest of each chunk, or of the whole content if the file is stored inline. */
   hashedRanges(): { readonly lengthBytes: number; readonly digest: ChunkDigest }[];
   /**
-   * Reads a range, which must be within the file. Errors (while iterating): dataLoss, notFound (access has ended),
-   * tooBusy, unavailable, cancelled.
+   * Reads a range, which must be within the file, and records the read in the audit log when the first bytes arrive.
+   * Errors (while iterating): dataLoss, notFound (access has ended), tooBusy, unavailable, cancelled.
    */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+  /** Like `read`, but leaves no line in the audit log. Use it only if the caller cannot learn the content, as in hashing. */
+  readUnrecorded(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+  /** Records in the audit log that the caller has received the content, or a preview, without a call of `read`. */
+  record(kind: "read" | "preview"): void;
   /**
-   * Works like `read`, but does not queue behind the caller's own downloads. Use it for a worker, because other
+   * Works like `readUnrecorded`, but does not queue behind the caller's own downloads. Use it for a worker, because other
    * requests may be waiting for that worker.
    */
   readForWorker(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
@@ -95,7 +99,7 @@ export function openLayout(
   layout: GetFileLayoutResponse,
   { versionId = currentVersionId, recheck }: LayoutOptions = {},
 ): OpenFile {
-  const { caller } = requester;
+  const { caller, scope } = requester;
   const entry = must(layout.entry, "a layout names its file");
   if (entry.kind !== EntryKind.FILE)
     throw new HoldfastError("invalidArgument", phrase("This is a folder, not a file. Open one of the files in it."));
@@ -120,19 +124,25 @@ export function openLayout(
         : boundedRead(deps, reader, { file, range }, readScope);
     return whileAllowed(content, { clock, check: checkIn(readScope), checkedAtMs });
   };
+  const ids = { entryId: entry.entryId, versionId: versionId === currentVersionId ? entry.versionId : versionId };
+  const record: OpenFile["record"] = (kind) => {
+    if (layout.isAudited === true) deps.onRead(caller, { ...ids, isPreview: kind === "preview", origin: scope.origin });
+  };
   return {
     entry,
     isOwn,
     client,
-    versionId: versionId === currentVersionId ? entry.versionId : versionId,
+    versionId: ids.versionId,
     sizeBytes,
     modifiedAtMs: Number(layout.modifiedAtMs),
     contentKey: () => contentKeyOf(entry.ownerId, layout),
-    hashedRanges: () =>
-      layout.chunks.length === 0
-        ? [{ lengthBytes: sizeBytes, digest: sha256Of(layout.inlineContent) }]
-        : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, digest: sha256 })),
-    read: (range, readScope) => readAs(client, range, readScope),
+    hashedRanges: () => hashedRangesOf(layout),
+    record,
+    read(range, readScope) {
+      const content = readAs(client, range, readScope);
+      return layout.isAudited === true ? recording(content, record) : content;
+    },
+    readUnrecorded: (range, readScope) => readAs(client, range, readScope),
     readForWorker: (range, readScope) => readAs(systemClient, range, readScope),
     async readAtOnce(range, readScope) {
       assertWithin(range, sizeBytes);
@@ -144,6 +154,7 @@ export function openLayout(
             ? inlineRange(layout, range)
             : await bytes.readAtOnce(file, range, { ...readScope, client });
         if (isCheckDue({ clock, checkedAtMs })) await checkIn(readScope)();
+        record("read");
         return piece;
       } catch (error) {
         throw withFileName(error, layout);
@@ -152,6 +163,20 @@ export function openLayout(
       }
     },
   };
+}
+
+async function* recording(content: AsyncIterable<Uint8Array>, record: OpenFile["record"]): AsyncGenerator<Uint8Array> {
+  let isFirst = true;
+  for await (const piece of content) {
+    if (isFirst) record("read");
+    isFirst = false;
+    yield piece;
+  }
+}
+
+function hashedRangesOf({ chunks, inlineContent }: GetFileLayoutResponse): ReturnType<OpenFile["hashedRanges"]> {
+  if (chunks.length === 0) return [{ lengthBytes: inlineContent.length, digest: sha256Of(inlineContent) }];
+  return chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, digest: sha256 }));
 }
 
 function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number): void {

@@ -142,6 +142,7 @@ function createPrincipal(caller: Caller, lockTokens: readonly string[] = [], act
     folderId: access.folderId,
     restrictedWriterId: access.mayDeletePermanently ? undefined : deviceId,
     deviceId: access.isApp ? deviceId : undefined,
+    sessionId: access.isApp ? undefined : deviceId,
     actionId: access.isApp || actionId === undefined ? undefined : BigInt(actionId),
     mayLockObjects: access.mayLockObjects,
     seesTeamFolders: access.listsTeamsAsShares !== true,

@@ -49,6 +49,7 @@ export async function answerThumbnail(
   if (outcome.kind !== "made") return outcome;
   const contentType = contentTypes[wanted] ?? "video/mp2t";
   const body = render?.(outcome.bytes) ?? outcome.bytes;
+  if (wanted !== "small" && request.method !== "HEAD") file.record("preview");
   if (wanted === "pages") response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));
   response.writeHead(200, { ...headers, "Content-Type": contentType, "Content-Length": body.length });
   return void response.end(request.method === "HEAD" ? undefined : body);

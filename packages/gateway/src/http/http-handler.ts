@@ -3,7 +3,7 @@ import { anonymousClient, HoldfastError, must } from "@holdfast/base";
 import type { Logger, Metrics, Tracer } from "@holdfast/observability";
 import type { Clock, Random, Rest } from "@holdfast/runtime";
 import { clientOf, type Caller } from "../fs/caller.ts";
-import { withLongRetries } from "../fs/ports.ts";
+import { withLongRetries, type RequestOrigin } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { logUnexpected, outsideError, sendError, statusByKind } from "./error-response.ts";
@@ -29,6 +29,8 @@ export interface HttpDeps {
 
 /** A protocol that is served below a prefix of the path. */
 export interface Mount {
+  /** The protocol's name in the audit log and in `gateway.sign_in_failed`. The default is "api". */
+  readonly protocol?: RequestOrigin["protocol"];
   /**
    * True for protocols that are used by apps rather than browsers. These protocols never read cookies, so they need no
    * protection against cross-site requests. The gateway retries their requests during short cluster outages, because
@@ -63,7 +65,7 @@ export type Mounts = readonly (readonly [prefix: string, mount: MountSource<Moun
 export type MountSource<M> = (request: IncomingMessage) => M | Promise<M>;
 
 /** A protocol that is served to apps on a separate port. Its handler receives URLs exactly as the client sent them. */
-export interface PortMount extends Pick<Mount, "sendError"> {
+export interface PortMount extends Required<Pick<Mount, "protocol" | "sendError">> {
   /** Chooses the route from the request's URL and headers, and never throws. For `name`, see `Mount.nameOf`. */
   route(request: IncomingMessage): {
     readonly name: string;
@@ -115,8 +117,9 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
     try {
       if (url === undefined || mount === undefined) throw badAddress();
       if (mount.isForPrograms !== true) site.requireOwnPage(request);
-      const scope = { requestId, signal: signalOf(response), span, actionId: actionIdOf(request) };
       const info = site.infoOf(request, response, requestId);
+      const origin = { protocol: mount.protocol ?? "api", address: info.ip };
+      const scope = { requestId, signal: signalOf(response), span, actionId: actionIdOf(request), origin };
       const usage = new RequestUsage(memory, response, connection, anonymousClient(info.ip));
       const exchange: Exchange = {
         request,
@@ -159,8 +162,9 @@ export function servePort(mountFor: MountSource<PortMount>, serving: Serving): H
       isHealthCheck: route.isHealthCheck === true,
     });
     try {
-      const scope = withLongRetries({ requestId, signal: signalOf(response), span });
       const ip = site.clientAddressOf(request);
+      const origin = { protocol: mount.protocol, address: ip };
+      const scope = withLongRetries({ requestId, signal: signalOf(response), span, origin });
       const usage = new RequestUsage(memory, response, connection, anonymousClient(ip));
       await endOfTurn();
       await route.serve({ request, response, usage, scope }, ip);

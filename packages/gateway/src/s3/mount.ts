@@ -7,7 +7,7 @@ import { serveAnonymously } from "./anonymous.ts";
 import { authenticate, claimedKeyIdOf, claimOf, findKey, isUnsigned } from "./authenticate.ts";
 import { EncryptionStatus } from "./encryption-status.ts";
 import { refuseSts, sendS3Error } from "./error-response.ts";
-import { notImplemented } from "./errors.ts";
+import { notImplemented, S3Error } from "./errors.ts";
 import { requireSupportedExtensions } from "./extensions.ts";
 import {
   bucketSelectingHeaders,
@@ -40,6 +40,7 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
   const findOperation = createRouter(operations);
   const encryption = new EncryptionStatus(gateway);
   return {
+    protocol: "s3",
     route(request) {
       try {
         const address = parseAddress(hostOf(request), request.url ?? "", serviceNames);
@@ -57,7 +58,11 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
           sendError: (response, thrown, requestId) => sendS3Error(response, thrown, requestId, { address, headers }),
           serve(exchange, ip) {
             setCommonHeaders(exchange);
-            return serve({ ...exchange, gateway, encryption, address, headers, ip }, operation);
+            const s3Exchange = { ...exchange, gateway, encryption, address, headers, ip };
+            return serve(s3Exchange, operation).catch((thrown: unknown) => {
+              noteRejectedSignature(s3Exchange, thrown);
+              throw thrown;
+            });
           },
         };
       } catch (thrown) {
@@ -109,6 +114,13 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
     await requireExpectedOwner(request, expectedOwnerHeader, bucket);
   if (operation.extraHeaders?.includes(encryptionHeader) === true) await acceptEncryption(request);
   return operation.serve(request);
+}
+
+/** A signature can be in a request's headers, in its URL, in a form or in the chunks of its body. */
+function noteRejectedSignature(exchange: S3Exchange, thrown: unknown): void {
+  if (!(thrown instanceof S3Error) || !["SignatureDoesNotMatch", "InvalidAccessKeyId"].includes(thrown.code)) return;
+  const { s3Keys, failedSignIns } = exchange.gateway;
+  failedSignIns.note("s3_signature", s3Keys.cached(claimedKeyIdOf(exchange) ?? "")?.caller, exchange.scope);
 }
 
 async function verifySignature(exchange: S3Exchange): Promise<S3Request> {

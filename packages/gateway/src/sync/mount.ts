@@ -64,6 +64,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
     logger,
   });
   return {
+    protocol: "nextcloud",
     isForPrograms: true,
     nameOf(path) {
       const routes = routesAt(path);
@@ -74,7 +75,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       const { requires = "nobody" } = routeOf(exchange) ?? {};
       if (requires === "nobody") return undefined;
       refuseForms(exchange);
-      const caller = await authenticateApp(gateway.sessions, exchange, requires === "byMethod" ? undefined : requires);
+      const caller = await authenticateApp(gateway, exchange, requires === "byMethod" ? undefined : requires);
       refuseSyncOfPast(exchange, caller);
       requireOwnUserName(userNameOf(header(exchange.request, "authorization")), caller);
       return caller;

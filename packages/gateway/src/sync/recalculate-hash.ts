@@ -22,7 +22,7 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
     );
   }
   const file = await request.files.open({ path: placeOf(request).path });
-  const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope);
+  const content = file.readUnrecorded({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope);
   const [digest] = await digestsOf([request.startHash(algorithm)], content);
   response.writeHead(204, { "OC-Checksum": `${name}:${toHex(must(digest, "each hash has a digest"))}` }).end();
 }

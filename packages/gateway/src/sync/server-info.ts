@@ -42,7 +42,7 @@ export const serverStatus = {
  */
 export async function describeCapabilities(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
   const { scope, info } = exchange;
-  const caller = await authenticateApp(gateway.sessions, exchange).catch(ignoringKinds("unauthenticated"));
+  const caller = await authenticateApp(gateway, exchange).catch(ignoringKinds("unauthenticated"));
   const may = (permission: Permission) =>
     caller === undefined || checkPermission(permission, caller, gateway.clock.wallMs()) === undefined;
   const sharing =

@@ -14,9 +14,10 @@ const plainDialect: Dialect = { rootDepthOf: ([first]) => (first === "dav" ? 1 :
 /** Serves WebDAV below `/dav/`. */
 export function createWebDavMount(gateway: Gateway): Mount {
   return {
+    protocol: "webdav",
     isForPrograms: true,
     nameOf: () => "WebDAV",
-    authenticate: (exchange) => authenticateApp(gateway.sessions, exchange),
+    authenticate: (exchange) => authenticateApp(gateway, exchange),
     serve: async (exchange) => serveFiles(await davRequestOf(gateway, exchange, plainDialect)),
     sendError: (response, thrown) => sendDavError(response, thrown),
   };
@@ -54,11 +55,12 @@ function listedPathsOf(exchange: Exchange): readonly string[] {
  */
 export function withWebDavParent(gateway: Gateway, page: Mount): Mount {
   return {
+    protocol: "webdav",
     nameOf: (path) => page.nameOf(path),
 
     authenticate: (exchange) =>
       isParentRequest(exchange) && exchange.request.method === "PROPFIND"
-        ? authenticateApp(gateway.sessions, exchange)
+        ? authenticateApp(gateway, exchange)
         : page.authenticate(exchange),
 
     async serve(exchange) {

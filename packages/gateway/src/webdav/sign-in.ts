@@ -1,8 +1,8 @@
 import { emailKey, HoldfastError, phrase } from "@holdfast/base";
 import type { Permission } from "../auth/policy.ts";
 import { plainAppPassword } from "../auth/secrets/token.ts";
-import type { Sessions } from "../auth/sessions.ts";
 import type { Caller } from "../fs/caller.ts";
+import type { Gateway } from "../gateway.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { credentialOf, userNameOf } from "../http/headers/authorization.ts";
 
@@ -28,22 +28,26 @@ const readingMethods = new Set([
  * default, the method determines the required permission. Errors: unauthenticated, denied, unavailable.
  */
 export async function authenticateApp(
-  sessions: Sessions,
+  { sessions, failedSignIns }: Gateway,
   { request, info, scope }: Exchange,
   permission: Exclude<Permission, "nobody"> = readingMethods.has(request.method ?? "") ? "read" : "write",
   authorization = header(request, "authorization"),
 ): Promise<Caller> {
   const token = credentialOf(authorization);
+  const userName = userNameOf(authorization);
   if (token === undefined || plainAppPassword(token) === undefined) {
+    // Clients send their first request without a password, to learn how to sign in.
+    if (token !== undefined && token !== "") failedSignIns.noteByName("app_password", userName, scope);
     const message = phrase(
       "Sign in with your e-mail address and an app password, which you can create on the Security page of the web app. Your account password does not work here.",
     );
     throw new HoldfastError("unauthenticated", message);
   }
-  const caller = await sessions.authorise({ token, ip: info.ip, permission }, scope);
+  const caller = await sessions.authorise({ token, ip: info.ip, permission, userName }, scope);
   // Compare the user name only if it is an e-mail address, because some clients send a user id instead. Windows puts a
   // domain and a backslash before the address.
-  const [name, own] = [emailKey(userNameOf(authorization)), emailKey(caller.email)];
+  const [name, own] = [emailKey(userName), emailKey(caller.email)];
   if (!name.includes("@") || name === own || name.endsWith(`\\${own}`)) return caller;
+  failedSignIns.noteByName("app_password", userName, scope);
   throw new HoldfastError("unauthenticated", phrase("This app password belongs to another e-mail address."));
 }

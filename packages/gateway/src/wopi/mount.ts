@@ -15,6 +15,7 @@ const changedInStorageCode = 1010;
 /** Serves the office server below `/wopi/files/` (ADR 145). */
 export function createWopiMount(gateway: Gateway): Mount {
   return {
+    protocol: "wopi",
     isForPrograms: true,
     // Logs and traces get only this name, never the URL with its token.
     nameOf: () => "WOPI",

@@ -67,10 +67,10 @@ export function isOneSmallChange(request: ExecuteRequest): boolean {
   return isSmall(request, { chunksMax: 1 });
 }
 
-/** Identifies the device and the action of a request. A log entry can record only one of each. */
+/** Identifies the device, the session and the action of a request. A log entry can record only one of each. */
 function originOf({ principal }: ExecuteRequest): string {
   const account = principal?.kind.case === "account" ? principal.kind.value : undefined;
-  return `${account?.deviceId} ${account?.actionId}`;
+  return `${account?.deviceId} ${account?.actionId} ${account?.sessionId}`;
 }
 
 function fitsInGroup(request: ExecuteRequest): boolean {

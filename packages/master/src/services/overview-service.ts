@@ -26,6 +26,7 @@ import { cached } from "./cached.ts";
 import { readRestoreProgress } from "./cluster-restore-service.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import { viewEncryption, withEncryption } from "./encryption/describe-encryption.ts";
+import { findAuditProblems } from "./overview/audit-problems.ts";
 import { describeCapacity, readStoredBytes, type CapacityInput } from "./overview/capacity.ts";
 import { checkDirectory } from "./overview/directory-problems.ts";
 import { describeFeatureLevel } from "./overview/feature-level.ts";
@@ -89,6 +90,7 @@ export async function readOverviewInput(
     stripingFailure: options.fleetProgress.striping().failureReason,
     work: options.fleetProgress,
     offsite: viewOffsite(readerOf(store), options.clock.wallMs()),
+    auditProblems: [...findAuditProblems(readerOf(store), options.clock.wallMs())],
     webhookProblems: findWebhookProblems(readerOf(store), clusterClock.wallMs()),
   };
 }

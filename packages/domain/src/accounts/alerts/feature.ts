@@ -70,18 +70,22 @@ export const alertsFeature = [
 
   defineEvent("alertIssued", {
     ...unannounced,
+    audit: "none",
     evolve: evolveAlertIssued,
     describe: ({ alert }) => `${alert?.severity === "ok" ? "All-clear" : "Alert"} issued: ${alert?.title ?? ""}`,
     changes: ({ recipientIds }) => recipientIds.map(inboxChanged),
   }),
   defineEvent("alertDeliveriesReported", {
     ...unannounced,
+    audit: "none",
     evolve: evolveDeliveriesReported,
     describe: ({ deliveries, failure }) =>
       failure === "" ? `A gateway sent ${counted(deliveries.length, "alert")}` : "A gateway could not send an alert",
   }),
   defineEvent("alertUrlSet", {
     ...unannounced,
+    audit: ({ host, isReencrypted }) =>
+      isReencrypted ? undefined : { action: "setting.changed", details: { what: "alert_url", host } },
     evolve: evolveAlertUrlSet,
     describe: ({ host, isReencrypted }) =>
       host === "" ? "Alert URL removed" : `Alert URL at ${host} ${isReencrypted ? "re-encrypted" : "saved"}`,

@@ -23,6 +23,7 @@ import { newestFirstKey } from "../../store/time-key.ts";
 import { destination } from "../../tree/access/access.ts";
 import { isTeamFoldersNameFree } from "../../tree/places/team-folders.ts";
 import { lastRecoveryIdFloor } from "../suspension/suspend.ts";
+import { auditDevice, auditDeviceUse } from "../users/audit.ts";
 import { accountCommand } from "../users/declarations.ts";
 import {
   decideCreateAppPassword,
@@ -69,6 +70,7 @@ export const appPasswordsFeature = [
 
   defineEvent("appPasswordCreated", {
     ...unannounced,
+    audit: auditDevice("credential.created", "app_password"),
     evolve: addAppPassword,
     describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} created`,
     incident: ({ userId, name }) => ({ userId, subject: name }),
@@ -76,6 +78,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("appPasswordUsed", {
     ...unannounced,
+    audit: auditDeviceUse,
     evolve: (tables, { tokenSha256, address }, context) => {
       const present = tables.get(appPasswordTable, [tokenSha256]);
       if (present === undefined) return;
@@ -91,12 +94,14 @@ export const appPasswordsFeature = [
   }),
   defineEvent("firstSyncRecorded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveFirstSyncRecorded,
     describe: () => "The progress of a desktop client's first sync was recorded",
   }),
   defineEvent("deviceReported", {
     ...unannounced,
     since: "second",
+    audit: "none",
     evolve: evolveDeviceReported,
     describe: () => "A sync client reported its state",
     changes: listChanged,
@@ -104,6 +109,7 @@ export const appPasswordsFeature = [
   defineEvent("stuckDeviceNoticed", {
     ...unannounced,
     since: "second",
+    audit: "none",
     evolve: cancelNotice,
     describe: ({ userId }, tables) => `A sync client of ${userName(tables, userId)} has been stuck for a day`,
     changes: ({ userId }) => [inboxChanged(userId)],
@@ -116,6 +122,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("appPasswordEnded", {
     ...unannounced,
+    audit: auditDevice("credential.revoked", "app_password"),
     evolve: removeAppPassword,
     describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} revoked`,
     changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
@@ -126,6 +133,7 @@ export const appPasswordsFeature = [
 
   defineEvent("s3KeyCreated", {
     ...unannounced,
+    audit: auditDevice("credential.created", "s3_key"),
     evolve: (tables, event, context) => {
       const { tokenSha256, accessKeyId, encryptedSecret } = event;
       addAppPassword(tables, event, context);
@@ -138,6 +146,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("s3KeyResealed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { tokenSha256, encryptedSecret }) => {
       const present = tables.get(s3KeyTable, [tokenSha256]);
       if (present !== undefined) tables.set(s3KeyTable, [tokenSha256], { ...present, encryptedSecret });
@@ -146,6 +155,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("s3KeyEnded", {
     ...unannounced,
+    audit: auditDevice("credential.revoked", "s3_key"),
     evolve: (tables, event, context) => {
       removeAppPassword(tables, event, context);
       tables.delete(s3KeyTable, [event.tokenSha256]);

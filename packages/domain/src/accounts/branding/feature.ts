@@ -1,6 +1,7 @@
 import { brandingLimits, equalBytes } from "@holdfast/base";
 import { GetBrandingResponseSchema } from "@holdfast/proto/master/v1/branding";
 import { messageOf } from "@holdfast/proto/plain";
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -72,6 +73,7 @@ export const brandingFeature = [
 
   defineEvent("brandingSet", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "branding", details: ["name"] }),
     evolve: evolveBrandingSet,
     describe: describeBrandingSet,
     changes: () => [{ kind: "branding" }],

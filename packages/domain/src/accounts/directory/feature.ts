@@ -7,6 +7,7 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import { shortFailure } from "../../cluster/jobs/decide.ts";
 import type { JobRules } from "../../cluster/jobs/state.ts";
+import { audited } from "../../kernel/audit.ts";
 import { directoryAccountTable, directorySyncTable, passwordStampOf } from "../../kernel/directory.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -155,6 +156,7 @@ export const directoryFeature = [
 
   defineEvent("directorySyncRequested", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRequested,
     describe: ({ approvedDigest }) =>
       approvedDigest === "" ? "Directory synchronisation requested" : "The waiting directory changes were approved",
@@ -162,6 +164,7 @@ export const directoryFeature = [
   }),
   defineEvent("directorySyncFinished", {
     ...unannounced,
+    audit: "none",
     evolve: evolveFinished,
     describe: ({ run }) =>
       run?.failure === ""
@@ -170,12 +173,14 @@ export const directoryFeature = [
   }),
   defineEvent("directoryForgotten", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "directory_disconnected" }),
     evolve: evolveForgotten,
     describe: () => "Directory synchronisation turned off",
     timeline: clusterChange,
   }),
   defineEvent("directoryAccountSet", {
     ...unannounced,
+    audit: "none",
     evolve(tables, { kind: _kind, userId, ...account }) {
       if (account.subject === "") tables.delete(directoryAccountTable, [userId]);
       else tables.set(directoryAccountTable, [userId], account);
@@ -188,6 +193,7 @@ export const directoryFeature = [
   }),
   defineEvent("directoryGroupSet", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { groupId, subject, name }) =>
       tables.set(groupTable, [groupId], { name, isFromProvider: true, subject }),
     describe: ({ name }) => `Group "${name}" updated from the directory`,

@@ -134,6 +134,7 @@ export const firstS3KeyFeature = [
 
   defineEvent("firstS3KeySet", {
     ...unannounced,
+    audit: "none",
     evolve: evolveFirstS3KeySet,
     describe: ({ userId }, tables) => `The S3 key from the settings was applied to ${userName(tables, userId)}`,
     // Gateways then forget the previous secret.

@@ -1,6 +1,7 @@
 import { must, safeInteger } from "@holdfast/base";
 import { ListGroupMembersResponseSchema, ListGroupsResponseSchema } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { groupsSet, groupTable, membershipsOf, membersSet } from "../../kernel/groups.ts";
@@ -50,6 +51,7 @@ export const groupsFeature = [
 
   defineEvent("groupCreated", {
     ...groupEvent,
+    audit: audited("group.created", { target: "groupId", details: ["name"] }),
     evolve(tables, { groupId, name, isFromProvider }) {
       noteId(tables, "user", groupId);
       tables.set(groupTable, [groupId], { name, isFromProvider: isFromProvider || undefined });
@@ -60,11 +62,13 @@ export const groupsFeature = [
   }),
   defineEvent("groupRenamed", {
     ...groupEvent,
+    audit: audited("group.changed", { target: "groupId", details: ["name"] }),
     evolve: (tables, { groupId, name }) => tables.set(groupTable, [groupId], { name }),
     describe: ({ name }) => `Group renamed to "${name}"`,
   }),
   defineEvent("groupMembersChanged", {
     ...groupEvent,
+    audit: audited("group.changed", { target: "groupId", details: ["addedIds", "removedIds"] }),
     evolve: evolveGroupMembersChanged,
     describe: describeMembers,
     changes: ({ addedIds, removedIds }) =>
@@ -73,6 +77,7 @@ export const groupsFeature = [
   }),
   defineEvent("groupRemoved", {
     ...groupEvent,
+    audit: audited("group.deleted", { target: "groupId" }),
     evolve(tables, { groupId }) {
       tables.delete(groupTable, [groupId]);
       orderedRemove(tables, groupsSet, idKey(groupId));

@@ -10,6 +10,7 @@ import {
 } from "@holdfast/proto/master/v1/guests";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { entryToShare, findGrantee } from "../../changes/sharing/sharing.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import {
   accountEvent,
@@ -57,6 +58,7 @@ export const guestsFeature = [
 
   defineEvent("guestConverted", {
     ...unannounced,
+    audit: audited("user.changed", { what: "guest_converted", target: "userId" }),
     evolve: evolveGuestConverted,
     describe: ({ userId }, tables) => `Guest ${userName(tables, userId)} converted into a full account`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -65,6 +67,7 @@ export const guestsFeature = [
   }),
   defineEvent("guestPolicySet", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "guests", details: ["isOff"] }),
     evolve: (tables, { isOff }) => tables.set(guestPolicyTable, [], { isOff }),
     describe: ({ isOff }) => `Guest access turned ${isOff ? "off" : "on"}`,
     changes: () => [{ kind: "account", userId: 0 }],

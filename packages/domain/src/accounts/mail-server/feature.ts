@@ -1,6 +1,7 @@
 import { equalBytes } from "@holdfast/base";
 import { GetMailServerResponseSchema } from "@holdfast/proto/master/v1/mail";
 import { messageOf } from "@holdfast/proto/plain";
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -103,6 +104,7 @@ export const mailServerFeature = [
 
   defineEvent("mailServerSet", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "mail_server", details: ["host"] }),
     evolve: (tables, { kind: _kind, ...server }) =>
       tables.set(mailServerTable, [], { ...server, accessEpoch: currentEpoch(tables) }),
     describe: ({ host, port, sender }) => `Mail server set to ${host}:${port}, with the sender ${sender}`,
@@ -111,6 +113,7 @@ export const mailServerFeature = [
   }),
   defineEvent("mailServerRemoved", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "mail_server_removed" }),
     evolve: (tables) => tables.delete(mailServerTable, []),
     describe: () => "Mail server removed",
     changes: alertChannelsChanged,

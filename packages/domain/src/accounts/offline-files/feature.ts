@@ -1,6 +1,7 @@
 import { featureLevels } from "@holdfast/base";
 import { GetOfflinePolicyResponseSchema } from "@holdfast/proto/master/v1/users";
 import { messageOf } from "@holdfast/proto/plain";
+import { audited } from "../../kernel/audit.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
 import { clusterChange, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { decided, unchanged } from "../../kernel/refusals.ts";
@@ -27,6 +28,7 @@ export const offlineFilesFeature = [
   defineEvent("offlinePolicySet", {
     ...unannounced,
     since: "second",
+    audit: audited("setting.changed", { what: "offline_files", details: ["isOff"] }),
     evolve: (tables, { isOff }) => tables.set(offlinePolicyTable, [], { isOff }),
     describe: ({ isOff }) => `Offline files are now turned ${isOff ? "off" : "on"}`,
     timeline: clusterChange,

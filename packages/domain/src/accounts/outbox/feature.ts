@@ -94,6 +94,7 @@ export const outboxFeature = [
 
   defineEvent("messageKept", {
     ...unannounced,
+    audit: "none",
     evolve: evolveMessageSaved,
     describe: () => "A message was stored in the outbox",
   }),

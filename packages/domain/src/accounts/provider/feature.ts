@@ -7,6 +7,7 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import { shortFailure } from "../../cluster/jobs/decide.ts";
 import type { JobRules } from "../../cluster/jobs/state.ts";
+import { audited } from "../../kernel/audit.ts";
 import { isDirectoryAccount } from "../../kernel/directory.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -135,6 +136,7 @@ export const providerFeature = [
 
   defineEvent("providerSyncRequested", {
     ...event,
+    audit: "none",
     evolve(tables, { approvedDigest }, context) {
       const sync = tables.get(providerSyncTable, []) ?? { ...noSync, currentAtMs: dateOf(context) };
       tables.set(providerSyncTable, [], withRequest(sync, approvedDigest));
@@ -147,6 +149,7 @@ export const providerFeature = [
   }),
   defineEvent("providerSyncFinished", {
     ...event,
+    audit: "none",
     evolve: evolveFinished,
     describe: ({ run }) =>
       run?.failure === ""
@@ -155,12 +158,14 @@ export const providerFeature = [
   }),
   defineEvent("providerForgotten", {
     ...event,
+    audit: audited("setting.changed", { what: "single_sign_on_disconnected" }),
     evolve: (tables) => tables.delete(providerSyncTable, []),
     describe: () => "Checks with the single sign-on provider turned off",
     timeline: clusterChange,
   }),
   defineEvent("providerAccountSet", {
     ...event,
+    audit: "none",
     evolve: evolveAccountSet,
     describe: ({ userId, issuer, isActive }, tables) =>
       issuer === ""
@@ -170,6 +175,7 @@ export const providerFeature = [
   }),
   defineEvent("providerTokenSet", {
     ...event,
+    audit: "none",
     evolve(tables, { userId, token }) {
       const row = tables.get(providerAccountTable, [userId]);
       if (row !== undefined) tables.set(providerAccountTable, [userId], { ...row, token });

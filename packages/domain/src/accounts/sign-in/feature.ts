@@ -1,4 +1,5 @@
 import { listWords } from "@holdfast/base";
+import { audited } from "../../kernel/audit.ts";
 import {
   accountEvent,
   clusterChange,
@@ -51,33 +52,39 @@ export const signInFeature = [
 
   defineEvent("twoFactorPolicySet", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "two_factor", details: ["isRequired"] }),
     evolve: (tables, { isRequired }) => tables.set(twoFactorPolicyTable, [], { isRequired }),
     describe: ({ isRequired }) => `Two-factor authentication is now ${isRequired ? "required" : "optional"}`,
     timeline: clusterChange,
   }),
   defineEvent("signInBegun", {
     ...unannounced,
+    audit: "none",
     evolve: evolveSignInBegun,
     describe: (event, tables) =>
       `${userName(tables, event.userId)} entered the correct password; a second factor is required`,
   }),
   defineEvent("codeIssued", {
     ...unannounced,
+    audit: "none",
     evolve: evolveCodeIssued,
     describe: (event) => `A sign-in code was sent by ${channelName(event.way)}`,
   }),
   defineEvent("proofRefused", {
     ...unannounced,
+    audit: "none",
     evolve: evolveProofRefused,
     describe: () => "A wrong code was entered",
   }),
   defineEvent("signInEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveSignInEnded,
     describe: () => "A sign-in with two-factor authentication ended",
   }),
   defineEvent("codeWaysSet", {
     ...unannounced,
+    audit: audited("user.changed", { what: "code_methods", target: "userId" }),
     evolve: evolveFactorsSet,
     describe: ({ userId, channels }, tables) => {
       const change = channels.length === 0 ? "turned off" : `are now sent by ${listWords(channels.map(channelName))}`;
@@ -88,12 +95,14 @@ export const signInFeature = [
   }),
   defineEvent("authenticatorSet", {
     ...unannounced,
+    audit: audited("credential.created", { what: "authenticator", target: "userId" }),
     evolve: evolveAuthenticatorSet,
     describe: (event, tables) => `Authenticator app of ${userName(tables, event.userId)} set up`,
     incident: ofAccount,
   }),
   defineEvent("authenticatorUsed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { userId, lastStep, recoveryCodes }) => {
       const authenticator = tables.get(authenticatorTable, [userId]);
       if (authenticator === undefined) return;
@@ -103,6 +112,7 @@ export const signInFeature = [
   }),
   defineEvent("authenticatorResealed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { userId, encryptedSeed }) => {
       const authenticator = tables.get(authenticatorTable, [userId]);
       if (authenticator !== undefined) tables.set(authenticatorTable, [userId], { ...authenticator, encryptedSeed });
@@ -111,23 +121,27 @@ export const signInFeature = [
   }),
   defineEvent("authenticatorRemoved", {
     ...unannounced,
+    audit: audited("credential.revoked", { what: "authenticator", target: "userId" }),
     evolve: (tables, { userId }) => tables.delete(authenticatorTable, [userId]),
     describe: (event, tables) => `Authenticator app of ${userName(tables, event.userId)} removed`,
     incident: ofAccount,
   }),
   defineEvent("passkeyAdded", {
     ...unannounced,
+    audit: audited("credential.created", { what: "passkey", target: "userId", details: ["name"] }),
     evolve: evolvePasskeyAdded,
     describe: () => "Passkey added",
     incident: ({ userId, name }) => ({ userId, subject: name }),
   }),
   defineEvent("passkeyUsed", {
     ...unannounced,
+    audit: "none",
     evolve: evolvePasskeyUsed,
     describe: () => "Passkey used",
   }),
   defineEvent("passkeyRemoved", {
     ...unannounced,
+    audit: audited("credential.revoked", { what: "passkey", target: "userId", details: ["name"] }),
     evolve: evolvePasskeyRemoved,
     describe: () => "Passkey removed",
     incident: ({ userId, name }) => ({ userId, subject: name }),

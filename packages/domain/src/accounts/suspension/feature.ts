@@ -1,3 +1,4 @@
+import { audited } from "../../kernel/audit.ts";
 import {
   accountEvent,
   clusterChange,
@@ -34,6 +35,7 @@ export const suspensionFeature = [
 
   defineEvent("markedAsCopy", {
     ...unannounced,
+    audit: "none",
     evolve: evolveMarkedAsCopy,
     describe: () => "Off-site backups, webhooks and messages were suspended, because this cluster may be a copy",
     changes: alertChannelsChanged,
@@ -41,6 +43,7 @@ export const suspensionFeature = [
   }),
   defineEvent("originalConfirmed", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "original_confirmed" }),
     evolve: evolveOriginalConfirmed,
     describe: () => "This cluster was confirmed as the original",
     changes: alertChannelsChanged,
@@ -48,16 +51,19 @@ export const suspensionFeature = [
   }),
   defineEvent("recoveryNoted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRecoveryNoted,
     describe: () => "Log position of the recovery recorded",
   }),
   defineEvent("recordsCompared", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRecordsCompared,
     describe: ({ areNewer }) => `A machine's log archive is ${areNewer ? "newer" : "not newer"} than the recovery`,
   }),
   defineEvent("accessSuspended", {
     ...unannounced,
+    audit: audited("cluster.suspended", { details: ["reason"] }),
     evolve: evolveAccessSuspended,
     describe: () => "Accounts, shares, links, app passwords, S3 keys and sessions were suspended",
     changes: changesAllShares,
@@ -65,6 +71,7 @@ export const suspensionFeature = [
   }),
   defineEvent("accessResumed", {
     ...unannounced,
+    audit: audited("cluster.resumed"),
     evolve: evolveAccessResumed,
     describe: () => "The suspension was lifted, because no revocation was lost",
     changes: changesAllShares,
@@ -72,6 +79,7 @@ export const suspensionFeature = [
   }),
   defineEvent("credentialsConfirmed", {
     ...unannounced,
+    audit: audited("credential.confirmed", { target: "userId" }),
     evolve: evolveCredentialsConfirmed,
     describe: ({ userId }, tables) => `${userName(tables, userId)} confirmed suspended links, keys, shares or accounts`,
     changes: ({ userId, shares }) => [

@@ -5,6 +5,7 @@ import { actionOn } from "../../activity/log/actions.ts";
 import { usedBytes } from "../../changes/checks/quota.ts";
 import { managersOf } from "../../changes/sharing/managers.ts";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
@@ -81,11 +82,13 @@ export const teamsFeature = [
 
   defineEvent("teamFolderCreated", {
     ...teamEvent,
+    audit: audited("team.created", { target: "teamId", details: ["name", "quotaBytes"] }),
     evolve: evolveTeamFolderCreated,
     describe: ({ name }) => `Team folder "${name}" created`,
   }),
   defineEvent("teamFolderChanged", {
     ...teamEvent,
+    audit: audited("team.changed", { target: "teamId", details: ["name", "quotaBytes"] }),
     passesLocks: true,
     evolve: evolveTeamFolderChanged,
     describe: ({ name }) => `Team folder "${name}" changed`,
@@ -96,6 +99,7 @@ export const teamsFeature = [
   }),
   defineEvent("editorLinksSet", {
     ...teamEvent,
+    audit: audited("folder.configured", { what: "editor_links", details: ["editorsMayLink"] }),
     passesLocks: true,
     evolve: evolveEditorLinksSet,
     describe: ({ teamId, editorsMayLink }, tables) =>
@@ -111,6 +115,7 @@ export const teamsFeature = [
   }),
   defineEvent("managerAppointed", {
     ...teamEvent,
+    audit: audited("team.changed", { target: "teamId", details: ["managerId"] }),
     evolve: evolveManagerAppointed,
     describe: ({ teamId, managerId }, tables) =>
       `${profileName(tables, managerId)} was made manager of ${userName(tables, teamId)}`,
@@ -118,6 +123,7 @@ export const teamsFeature = [
   }),
   defineEvent("teamFolderRemoved", {
     ...teamEvent,
+    audit: audited("team.deleted", { target: "teamId", details: ["heirId"] }),
     evolve: evolveTeamFolderRemoved,
     describe: ({ name, heirId }, tables) =>
       `Team folder "${name}" deleted; ${heirId === 0 ? "it was empty" : `its files now belong to ${userName(tables, heirId)}`}`,

@@ -1,4 +1,5 @@
 import { ok } from "@holdfast/base";
+import { audited } from "../../kernel/audit.ts";
 import {
   aboutFiles,
   accountEvent,
@@ -15,6 +16,7 @@ import { earliestTimeMs } from "../../store/time-key.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { decideEndAccountShares, getAccountShares } from "./account-shares.ts";
 import { decideCountAttempts, evolveAttemptsCounted, forgetAttempts } from "./attempts.ts";
+import { auditOfficeSession, auditSessionEnd, auditSessionUse, auditSignIn } from "./audit.ts";
 import { decideChangeUser, decideDisableUser, decideEndUserSessions, decideInviteUser } from "./decide-people.ts";
 import {
   decideConfirmSession,
@@ -106,6 +108,7 @@ export const usersFeature = [
 
   defineEvent("userCreated", {
     ...unannounced,
+    audit: audited("user.created", { target: "userId", details: ["email", "isAdmin", "invitedById"] }),
     evolve: evolveUserCreated,
     describe: ({ email, isAdmin, invitedById }, tables) =>
       invitedById === undefined
@@ -117,6 +120,7 @@ export const usersFeature = [
   }),
   defineEvent("userReplaced", {
     ...unannounced,
+    audit: audited("user.changed", { what: "replaced", target: "userId", details: ["isAdmin"] }),
     evolve: evolveUserReplaced,
     describe: (event, tables) => `Account ${userName(tables, event.userId)} overwritten`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -126,6 +130,7 @@ export const usersFeature = [
   }),
   defineEvent("userEmailChanged", {
     ...unannounced,
+    audit: audited("user.changed", { what: "email", target: "userId", details: ["email"] }),
     evolve: evolveUserEmailChanged,
     describe: ({ email }) => `The address of an account was changed to ${email}`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -133,6 +138,11 @@ export const usersFeature = [
   }),
   defineEvent("userChanged", {
     ...unannounced,
+    audit: audited("user.changed", {
+      what: "account",
+      target: "userId",
+      details: ["name", "isAdmin", "isDisabled", "quotaBytes"],
+    }),
     evolve: evolveUserChanged,
     describe: (event, tables) =>
       `Account ${userName(tables, event.userId)} changed${event.isDisabled ? " (disabled)" : ""}`,
@@ -142,6 +152,7 @@ export const usersFeature = [
   }),
   defineEvent("userLimitsChanged", {
     ...unannounced,
+    audit: audited("user.changed", { what: "limits", target: "userId", details: ["entriesMax", "uploadsMax"] }),
     evolve: evolveUserChanged,
     describe: (event, tables) => `Limits of account ${userName(tables, event.userId)} changed`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -149,11 +160,13 @@ export const usersFeature = [
   }),
   defineEvent("languageSet", {
     ...unannounced,
+    audit: "none",
     evolve: evolveLanguageSet,
     describe: (event, tables) => `Language of ${userName(tables, event.userId)} changed`,
   }),
   defineEvent("userDisabled", {
     ...unannounced,
+    audit: audited("user.changed", { what: "disabled", target: "userId" }),
     evolve: evolveUserDisabled,
     describe: (event, tables) => `Account ${userName(tables, event.userId)} disabled`,
     changes: ({ userId }) => [{ kind: "account", userId }],
@@ -162,6 +175,7 @@ export const usersFeature = [
   }),
   defineEvent("userPasswordChanged", {
     ...unannounced,
+    audit: audited("credential.created", { what: "password", target: "userId" }),
     evolve: evolveUserPasswordChanged,
     describe: (event, tables) => `Password of ${userName(tables, event.userId)} changed`,
     incident: ofAccount,
@@ -169,6 +183,7 @@ export const usersFeature = [
   }),
   defineEvent("userRemoved", {
     ...unannounced,
+    audit: audited("user.deleted", { target: "userId", details: ["heirId"] }),
     evolve: evolveUserRemoved,
     describe: (event, tables) =>
       event.heirId === 0
@@ -181,6 +196,7 @@ export const usersFeature = [
   }),
   defineEvent("entryAdopted", {
     ...aboutFiles,
+    audit: "none",
     evolve: evolveEntryAdopted,
     describe: (event, tables) =>
       `${entryName(tables, event.entryId)} moved to the trash of ${userName(tables, event.ownerId)}`,
@@ -189,17 +205,20 @@ export const usersFeature = [
   }),
   defineEvent("setupTokenIssued", {
     ...unannounced,
+    audit: "none",
     evolve: evolveSetupTokenIssued,
     describe: () => "Setup link created",
     timeline: accountEvent,
   }),
   defineEvent("attemptsCounted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveAttemptsCounted,
     describe: () => "Sign-in attempts counted",
   }),
   defineEvent("sessionStarted", {
     ...unannounced,
+    audit: auditSignIn,
     evolve: evolveSessionStarted,
     describe: (event, tables) =>
       `${userName(tables, event.userId)} signed in ${event.channel === "cli" ? "on the command line" : "in a browser"}`,
@@ -208,22 +227,26 @@ export const usersFeature = [
   }),
   defineEvent("officeSessionStarted", {
     ...unannounced,
+    audit: auditOfficeSession,
     evolve: evolveOfficeSessionStarted,
     describe: ({ userId }, tables) => `${userName(tables, userId)} opened the office editor`,
   }),
   defineEvent("sessionConfirmed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveSessionConfirmed,
     describe: () => "A password was confirmed",
     timeline: accountEvent,
   }),
   defineEvent("sessionUsed", {
     ...unannounced,
+    audit: auditSessionUse,
     evolve: evolveSessionUsed,
     describe: () => "Session used",
   }),
   defineEvent("sessionEnded", {
     ...unannounced,
+    audit: auditSessionEnd,
     evolve: evolveSessionEnded,
     describe: () => "A session ended",
     changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
@@ -231,6 +254,7 @@ export const usersFeature = [
   }),
   defineEvent("accountLinkIssued", {
     ...unannounced,
+    audit: audited("credential.created", { what: "account_link", target: "userId", details: ["linkKind"] }),
     evolve: evolveAccountLinkIssued,
     describe: (event, tables) =>
       `${event.linkKind === "invitation" ? "Invitation" : "Password reset"} link created for ${userName(tables, event.userId)}`,
@@ -238,17 +262,20 @@ export const usersFeature = [
   }),
   defineEvent("accountLinkEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveAccountLinkEnded,
     describe: () => "Password link used or revoked",
   }),
   defineEvent("identityConnected", {
     ...unannounced,
+    audit: audited("credential.created", { what: "identity", target: "userId", details: ["issuer"] }),
     evolve: evolveIdentityConnected,
     describe: () => "Identity connected",
     incident: ({ userId, issuer }) => ({ userId, subject: issuer }),
   }),
   defineEvent("identityDisconnected", {
     ...unannounced,
+    audit: audited("credential.revoked", { what: "identity", target: "userId", details: ["issuer"] }),
     evolve: evolveIdentityDisconnected,
     describe: () => "Identity disconnected",
     incident: ({ userId, issuer }) => ({ userId, subject: issuer }),

@@ -45,6 +45,7 @@ export const warningsFeature = [
 
   defineEvent("warningRaised", {
     ...unannounced,
+    audit: "none",
     evolve: evolveWarningRaised,
     describe: ({ userId, ownerId }, tables) =>
       `Warning sent because ${userName(tables, userId)} changed many files of ${userName(tables, ownerId)}`,
@@ -63,17 +64,20 @@ export const warningsFeature = [
   }),
   defineEvent("warningClosed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveWarningClosed,
     describe: ({ warningId }) => `Warning ${warningId} about mass changes closed`,
     changes: ({ audienceIds }, tables) => inboxesChanged(tables, audienceIds),
   }),
   defineEvent("warningExpired", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { warningId }) => writeWarning(tables, warningId, undefined),
     describe: ({ warningId }) => `Warning ${warningId} about mass changes expired`,
   }),
   defineEvent("tallyReviewed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveTallyReviewed,
     describe: ({ userId }, tables) => `The count of the files that ${userName(tables, userId)} changed was reviewed`,
   }),

@@ -14,6 +14,7 @@ import { decideTidyActivity, evolveActivityTidied } from "./tidy.ts";
 export const activityFeature = (deps: ActivityDeps) => [
   defineEvent("activityTidied", {
     ...unannounced,
+    audit: "none",
     evolve: evolveActivityTidied,
     describe: ({ ownerId }, tables) => `Old activity of ${profileName(tables, ownerId)} was cleaned up`,
   }),

@@ -46,6 +46,7 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
 
   defineEvent("notificationsRead", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { userId, throughNumber }) =>
       changeRecipient(tables, userId, { readThroughNumber: throughNumber }),
     describe: ({ userId }, tables) => `${userName(tables, userId)} read their notifications`,
@@ -92,6 +93,7 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
 
   defineEvent("notificationEmailsSet", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { userId, wantsEmails }) => changeRecipient(tables, userId, { refusesEmails: !wantsEmails }),
     describe: ({ userId, wantsEmails }, tables) =>
       `${userName(tables, userId)} turned notifications by e-mail ${wantsEmails ? "on" : "off"}`,
@@ -99,17 +101,20 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
   }),
   defineEvent("groupEmailsQueued", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, context) => evolveGroupEmailsQueued(tables, kinds, event, context),
     describe: ({ groupId, userIds }, tables) =>
       `E-mails queued for ${counted(userIds.length, "member")} of ${profileName(tables, groupId)}`,
   }),
   defineEvent("emailsFellDue", {
     ...unannounced,
+    audit: "none",
     evolve: evolveEmailsFellDue,
     describe: ({ userIds }) => `${counted(userIds.length, "e-mail")} with notifications became due`,
   }),
   defineEvent("emailsClaimed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, context) => evolveEmailsClaimed(tables, kinds, event, context),
     describe: ({ userIds }) => `A gateway claimed ${counted(userIds.length, "e-mail")} with notifications for sending`,
   }),

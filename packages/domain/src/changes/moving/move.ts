@@ -29,6 +29,7 @@ import { starHandedOver } from "../entries/stars.ts";
 import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "../entries/transient-entries.ts";
 import { savePauseMsMax } from "../entries/vacated-names.ts";
 import { decideContent, type ContentContext } from "../saving/commit.ts";
+import { withCopySource } from "../saving/copy-source.ts";
 import { continuedFile, isBackupMove, removalOf, vacating } from "../saving/saves.ts";
 import { copiedTo, movedTo, overwritten, type Transition } from "../sharing/audience.ts";
 import { checkAccessChange } from "../sharing/consent.ts";
@@ -227,7 +228,8 @@ function decideMoveOntoFile(
   const file = { parent, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: modificationTimeOf(version) };
   const content = { ...contentOf(version), isMoved: isDispensable, sourceId: entryId, clientId: context.clientId };
   const stored = decideContent(tables, { ...file, ...content }, context);
-  const saved = withAttributesOf(tables, stored, { ...entry, entryId });
+  const original = { ...entry, entryId };
+  const saved = withAttributesOf(tables, withCopySource(tables, stored, original), original);
   if (!saved.ok || saved.value.outcome.comparison !== undefined) return saved;
   const removal = isDispensable ? purgeEvents(tables, entryId, entry) : [trashing(source, context.writer.userId)];
   const toId = must(saved.value.outcome.entryId, "a saved file has an id");

@@ -1,4 +1,3 @@
-/** The decisions that store an S3 object's content or tags. */
 import { dayMs, keyNames, must, normaliseName, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
@@ -48,6 +47,8 @@ import {
 import { withObjectAcl } from "../objects/publish.ts";
 import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../objects/replaced-objects.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
+/** The decisions that store an S3 object's content or tags. */
+import { withCopySource } from "./copy-source.ts";
 import type { SaveContext } from "./save-space.ts";
 
 /** The fields of a `Content` that specify its destination. */
@@ -257,7 +258,8 @@ export function decideCopyObject(
   if (!stored.ok) return stored;
   const sourceVersionId = versioningIn(tables, entry.parentId) && idText(context.source.item);
   const objectResults = [{ etag, storedAtMs: dateOf(context), checksum, sourceVersionId }];
-  return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
+  const copied = ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
+  return withCopySource(tables, copied, { entryId: context.source.entryId, versionId: entry.versionId });
 }
 
 /** Replaces the tags of an object without creating a version. */

@@ -29,16 +29,19 @@ export const chunksFeature = [
 
   defineEvent("chunksGranted", {
     ...unannounced,
+    audit: "none",
     evolve: onGranted,
     describe: (event) => `${counted(event.chunks.length, "chunk")} granted to ${event.gateway}`,
   }),
   defineEvent("chunkPlaced", {
     ...unannounced,
+    audit: "none",
     evolve: onPlaced,
     describe: (event, tables) => `Chunk ${event.chunkId} placed on ${namesOf(tables, event.nodeIds)}`,
   }),
   defineEvent("replicaPlaced", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { chunkIds, nodeId, reason }, context) => {
       for (const chunkId of chunkIds) onReplicaPlaced(tables, { chunkId, nodeId, reason }, context);
     },
@@ -47,6 +50,7 @@ export const chunksFeature = [
   }),
   defineEvent("replicaConfirmed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { chunkIds, nodeId }, context) => {
       for (const chunkId of chunkIds) onConfirmed(tables, { chunkId, nodeId }, context);
     },
@@ -54,6 +58,7 @@ export const chunksFeature = [
   }),
   defineEvent("replicaLost", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { chunkIds, nodeId, reason }) => {
       for (const chunkId of chunkIds) onLost(tables, { chunkId, nodeId, reason });
     },
@@ -68,17 +73,20 @@ export const chunksFeature = [
   }),
   defineEvent("trimOrdered", {
     ...unannounced,
+    audit: "none",
     evolve: onTrimOrdered,
     describe: (event, tables) =>
       `Replica of chunk ${event.chunkId} on ${namesOf(tables, [event.nodeId])} to be removed (${event.reason})`,
   }),
   defineEvent("replicaTrimmed", {
     ...unannounced,
+    audit: "none",
     evolve: onTrimmed,
     describe: (event, tables) => `Replica of chunk ${event.chunkId} on ${namesOf(tables, [event.nodeId])} removed`,
   }),
   defineEvent("replicaSearchEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveReplicaSearchEnded,
     describe: () => "After the recovery, every node was searched for missing chunks",
   }),

@@ -6,6 +6,7 @@ import {
   UnlockOutcome,
 } from "@holdfast/proto/encryption/v1/encryption";
 import { messageOf } from "@holdfast/proto/plain";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { clusterChange, defineEvent, defineQuery, unannounced, type TimelineInfo } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
@@ -55,6 +56,7 @@ function timelineOfNote({ machineId, outcome, address, ageMs }: EventOf<"unlockN
 export const encryptionFeature = [
   defineEvent("machineEncryptionChanged", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { kind: _kind, machineId, ...fields }) => changeEncryption(tables, machineId, fields),
     describe: ({ machineId, protection }, tables) =>
       `The data of ${nameOf(tables, machineId)} ${protectionWords[protection] ?? "is not known to be encrypted"}`,
@@ -66,6 +68,7 @@ export const encryptionFeature = [
   }),
   defineEvent("unlockSecretStored", {
     ...unannounced,
+    audit: audited("machine.changed", { what: "unlock_allowed", details: ["machineId"] }),
     evolve: (tables, { kind: _kind, machineId, ...fields }) => {
       const idFloor = clusterEpoch(tables);
       changeEncryption(tables, machineId, { ...fields, idFloor, revokedAtMs: 0, revokedIndex: 0 });
@@ -75,12 +78,14 @@ export const encryptionFeature = [
   }),
   defineEvent("unlockSecretRevoked", {
     ...unannounced,
+    audit: audited("machine.changed", { what: "unlock_revoked", details: ["machineId"] }),
     evolve: (tables, { machineId }, context) => revokeUnlockSecret(tables, machineId, context),
     describe: ({ machineId }, tables) => `The unlock secret of ${nameOf(tables, machineId)} was deleted`,
     timeline: machineChange,
   }),
   defineEvent("unlockNoted", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { machineId, outcome, address, ageMs }, { atMs }) => {
       const notedAtMs = Math.max(0, atMs - ageMs);
       const unlocked = isUnlocking(outcome) ? { lastUnlockedAtMs: notedAtMs } : {};
@@ -92,6 +97,7 @@ export const encryptionFeature = [
   }),
   defineEvent("unattendedUnlockChanged", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "unattended_unlock", details: ["limitMs"] }),
     evolve: (tables, { mode, limitMs }) =>
       tables.set(encryptionSettingsTable, [], { ...readEncryptionSettings(tables), mode, limitMs }),
     describe: ({ mode, limitMs }) =>
@@ -102,6 +108,7 @@ export const encryptionFeature = [
   }),
   defineEvent("backupKeyConfirmed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { recipient }) => {
       const confirmed = { confirmedRecipient: recipient, confirmedIdFloor: clusterEpoch(tables) };
       tables.set(encryptionSettingsTable, [], { ...readEncryptionSettings(tables), ...confirmed });

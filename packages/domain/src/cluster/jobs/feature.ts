@@ -28,34 +28,40 @@ export const jobsFeature = (kinds: readonly JobRules[]) => [
 
   defineEvent("jobQueued", {
     ...wakesGateways,
+    audit: "none",
     evolve: (tables, { jobId }, { atMs }) => writeJob(tables, jobId, { sinceMs: atMs }),
     describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} is waiting for a gateway`,
   }),
   defineEvent("jobClaimed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { jobId, machine, leaseId }, { atMs }) =>
       writeJob(tables, jobId, { machine, leaseId, sinceMs: atMs, renewedAtMs: atMs, epoch: clusterEpoch(tables) }),
     describe: ({ jobId, machine }, tables) => `${titleOf(tables, kinds, jobId)} started on ${machine}`,
   }),
   defineEvent("jobLeaseRenewed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { jobId }, { atMs }) => writeJob(tables, jobId, { renewedAtMs: atMs }),
     describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} is still running`,
   }),
   defineEvent("jobReleased", {
     ...wakesGateways,
+    audit: "none",
     evolve: evolveReleased,
     describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} was interrupted`,
     timeline: ({ failure }) => (failure === "" ? undefined : { kind: "failure", detail: asDetail(failure) }),
   }),
   defineEvent("jobCancelled", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { jobId }, { atMs }) => writeJob(tables, jobId, { isCancelled: true, sinceMs: atMs }),
     describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} is being cancelled`,
     timeline: clusterChange,
   }),
   defineEvent("jobEnded", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { jobId }) => writeJob(tables, jobId, undefined),
     describe: ({ jobId }, tables) => `${titleOf(tables, kinds, jobId)} is no longer running`,
   }),

@@ -1,3 +1,4 @@
+import { audited } from "../../kernel/audit.ts";
 import { aboutCluster, defineController, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { noteId } from "../../kernel/state.ts";
 import { userName } from "../../kernel/users.ts";
@@ -12,6 +13,10 @@ import { backupKeyTable, findAnyMachine, listAllMachines, machinesTable } from "
 export const machinesFeature = [
   defineEvent("machineChanged", {
     ...aboutCluster,
+    audit: audited("machine.changed", {
+      what: "roles",
+      details: ["machineId", "name", "wantsMaster", "hasGateway", "isRemoved"],
+    }),
     evolve: (tables, { kind: _kind, change: _change, ...row }, context) => {
       if (row.isRemoved) revokeUnlockSecret(tables, row.machineId, context);
       noteId(tables, "machine", row.machineId);
@@ -25,12 +30,14 @@ export const machinesFeature = [
   }),
   defineEvent("backupKeyChanged", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "backup_key" }),
     evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient, holderId: 0 }),
     describe: () => "The backup key was changed",
     timeline: ({ recipient }) => ({ kind: "change", detail: `the new public key ends in ${recipient.slice(-8)}` }),
   }),
   defineEvent("backupKeyDownloaded", {
     ...unannounced,
+    audit: audited("backup.accessed", { what: "backup_key" }),
     evolve: (tables, _event, { atMs }) => {
       const key = tables.get(backupKeyTable, []);
       if (key !== undefined) tables.set(backupKeyTable, [], { ...key, downloadedAtMs: atMs });
@@ -40,6 +47,7 @@ export const machinesFeature = [
   }),
   defineEvent("backupKeyMoved", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { machineId }) => {
       const key = tables.get(backupKeyTable, []);
       if (key !== undefined) tables.set(backupKeyTable, [], { ...key, holderId: machineId });

@@ -1,4 +1,5 @@
 import { formatBytes, listFewWords, spanText } from "@holdfast/base";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { aboutCluster, clusterChange, defineController, defineEvent, type TimelineInfo } from "../../kernel/feature.ts";
 import { housekeepingTable, noteId } from "../../kernel/state.ts";
@@ -41,6 +42,7 @@ const aboutNode = {
 export const nodesFeature = [
   defineEvent("nodeJoined", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "joined", details: ["nodeId", "name"] }),
     evolve: onJoined,
     describe: (event) => `Node ${event.name} joined`,
     timeline: (event) =>
@@ -51,6 +53,7 @@ export const nodesFeature = [
   }),
   defineEvent("nodeReported", {
     ...aboutNode,
+    audit: "none",
     evolve: (tables, { kind: _kind, nodeId, ...fields }) => changeNode(tables, nodeId, fields),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event.nodeId)} is at ${event.address}, with a capacity of ${formatBytes(event.capacityBytes)}`,
@@ -58,6 +61,7 @@ export const nodesFeature = [
   defineEvent("nodeDisksReported", {
     ...aboutNode,
     since: "second",
+    audit: "none",
     evolve: (tables, { nodeId, unavailableDisks }) =>
       changeNode(tables, nodeId, { unavailableDisks: unavailableDisks.length > 0 ? unavailableDisks : undefined }),
     describe: ({ nodeId, unavailableDisks }, tables) =>
@@ -73,11 +77,13 @@ export const nodesFeature = [
   defineEvent("nodeKeysSuperseded", {
     ...aboutNode,
     since: "second",
+    audit: "none",
     evolve: (tables, { nodeId, issuedBeforeMs }) => changeNode(tables, nodeId, { keysSupersededAtMs: issuedBeforeMs }),
     describe: ({ nodeId }, tables) => `Node ${nodeName(tables, nodeId)} has a new key`,
   }),
   defineEvent("nodeDown", {
     ...aboutNode,
+    audit: "none",
     evolve: (tables, { nodeId, reason, drillId, isStopped = false }, { atMs }) => {
       // An orderly stop, or an outage during maintenance or a drill, does not count as flapping.
       const isPlanned = isStopped || drillId !== 0 || nodeOf(tables, nodeId).intent === nodeIntent.maintenance;
@@ -92,6 +98,7 @@ export const nodesFeature = [
   }),
   defineEvent("nodeUp", {
     ...aboutNode,
+    audit: "none",
     evolve: (tables, { nodeId }, { atMs }) =>
       changeNode(tables, nodeId, { isDown: false, downReason: "", changedAtMs: atMs }),
     describe: (event, tables) => `${nodeName(tables, event.nodeId)} is back online`,
@@ -99,12 +106,14 @@ export const nodesFeature = [
   }),
   defineEvent("nodeLabelled", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "labelled", details: ["nodeId", "zone", "rack"] }),
     evolve: (tables, { nodeId, zone, rack }) => changeNode(tables, nodeId, { zone, rack }),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event.nodeId)} is in zone "${event.zone}", rack "${event.rack}"`,
   }),
   defineEvent("nodeDraining", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "draining", details: ["nodeId"] }),
     evolve: (tables, { nodeId, reason, copiesTotal }, context) =>
       changeIntent(tables, nodeId, {
         intent: nodeIntent.draining,
@@ -115,6 +124,7 @@ export const nodesFeature = [
   }),
   defineEvent("nodeDrained", {
     ...aboutNode,
+    audit: "none",
     evolve: (tables, { nodeId }) =>
       changeIntent(tables, nodeId, { intent: nodeIntent.drained, details: tables.get(intentDetailsTable, [nodeId]) }),
     describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} is drained`,
@@ -122,18 +132,21 @@ export const nodesFeature = [
   defineEvent("nodeRemovalScheduled", {
     ...aboutNode,
     since: "second",
+    audit: "none",
     evolve: onRemovalScheduled,
     describe: ({ nodeId, isWithMachine }, tables) =>
       `Node ${nodeName(tables, nodeId)}${isWithMachine ? " and its machine" : ""} will be removed when its data is stored elsewhere`,
   }),
   defineEvent("nodeActivated", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "activated", details: ["nodeId"] }),
     evolve: (tables, { nodeId }) => changeIntent(tables, nodeId, { intent: nodeIntent.active, details: undefined }),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event.nodeId)} is active again (${activatedWords.get(event.reason) ?? event.reason})`,
   }),
   defineEvent("maintenanceStarted", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "maintenance", details: ["nodeId"] }),
     evolve: (tables, { nodeId, reason, endsAtMs }, context) =>
       changeIntent(tables, nodeId, {
         intent: nodeIntent.maintenance,
@@ -146,6 +159,7 @@ export const nodesFeature = [
   }),
   defineEvent("nodeFailed", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "failed", details: ["nodeId"] }),
     evolve: (tables, { nodeId, reason }, context) => {
       const { removalScope } = tables.get(intentDetailsTable, [nodeId]) ?? {};
       changeIntent(tables, nodeId, {
@@ -163,6 +177,7 @@ export const nodesFeature = [
   }),
   defineEvent("nodeRemoved", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "removed", details: ["nodeId"] }),
     evolve: (tables, { nodeId }) => {
       // The name becomes available for another node. The uuid is kept, so that this node is refused if it returns.
       tables.delete(nodeByNameTable, [nodeOf(tables, nodeId).name]);
@@ -173,12 +188,14 @@ export const nodesFeature = [
   }),
   defineEvent("nodeReplaced", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "replaced", details: ["nodeId", "byNodeId"] }),
     evolve: onReplaced,
     describe: (event, tables) => `Node ${event.retiredName} is being replaced by ${nodeName(tables, event.byNodeId)}`,
     timeline: (event) => nodeChange(event, `it will be removed after moving its ${replicasText(event.copiesTotal)}`),
   }),
   defineEvent("drillStarted", {
     ...aboutNode,
+    audit: audited("node.changed", { what: "drill", details: ["nodeId", "drillKind"] }),
     evolve: (tables, event, { atMs, actor }) => {
       const { kind: _, ...fields } = event;
       noteId(tables, "drill", fields.drillId);
@@ -189,6 +206,7 @@ export const nodesFeature = [
 
   defineEvent("drillEnded", {
     ...aboutNode,
+    audit: "none",
     evolve: (tables, { drillId }, { atMs }) => endDrill(tables, drillId, atMs),
     describe: (event, tables) => {
       const drill = tables.get(drillTable, [event.drillId]);
@@ -200,6 +218,7 @@ export const nodesFeature = [
   }),
   defineEvent("replicationChanged", {
     ...aboutNode,
+    audit: audited("setting.changed", { what: "replicas", details: ["replication"] }),
     evolve: onReplicationChanged,
     describe: (event) => `Replication was set to ${replicasText(event.replication)} of every chunk`,
     timeline: clusterChange,
@@ -207,6 +226,10 @@ export const nodesFeature = [
   }),
   defineEvent("housekeepingChanged", {
     ...aboutNode,
+    audit: audited("setting.changed", {
+      what: "maintenance",
+      details: ["isBalancePaused", "isRepairPaused", "isMassLossAccepted"],
+    }),
     evolve: (tables, { isBalancePaused, isRepairPaused, isMassLossAccepted }) =>
       tables.set(housekeepingTable, [], { isBalancePaused, isRepairPaused, isMassLossAccepted }),
     describe: (event) => {
@@ -219,6 +242,10 @@ export const nodesFeature = [
   }),
   defineEvent("tuningChanged", {
     ...aboutNode,
+    audit: audited("setting.changed", {
+      what: "tuning",
+      details: ["repairDelayMs", "repairBytesPerSecond", "balanceBytesPerSecond"],
+    }),
     evolve: (tables, { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond }) =>
       tables.set(tuningTable, [], { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond }),
     describe: describeTuning,
@@ -227,6 +254,7 @@ export const nodesFeature = [
   }),
   defineEvent("joinTokenIssued", {
     ...aboutNode,
+    audit: audited("credential.created", { what: "join_token", details: ["joinTokenId", "label"] }),
     evolve: (tables, event, { atMs, actor }) => {
       const { kind: _, replacesNodeId, ...fields } = event;
       const state = { state: joinTokenState.out, endedAtMs: 0, usedByNodeId: 0 };
@@ -245,6 +273,7 @@ export const nodesFeature = [
   }),
   defineEvent("joinTokenRevoked", {
     ...aboutNode,
+    audit: audited("credential.revoked", { what: "join_token", details: ["joinTokenId"] }),
     evolve: (tables, { joinTokenId, reason }, { atMs }) => {
       const state = joinTokenState[reason === "expired" || reason === "used" ? reason : "revoked"];
       const usedByNodeId = reason === "used" ? (tables.get(joinTokenTable, [joinTokenId])?.readmitsNodeId ?? 0) : 0;

@@ -1,5 +1,6 @@
 import { counted, formatBytes, secondMs } from "@holdfast/base";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import {
   clusterChange,
@@ -46,6 +47,10 @@ export const offsiteFeature = [
 
   defineEvent("offsiteTargetSet", {
     ...unannounced,
+    audit: ({ target }) => ({
+      action: "setting.changed",
+      details: { what: "offsite_target", name: target?.settings?.name },
+    }),
     evolve: onTargetSet,
     describe: ({ target, change }) => `Off-site target ${target?.settings?.name ?? ""} was ${change || "re-encrypted"}`,
     timeline: ({ target, change }) =>
@@ -55,28 +60,33 @@ export const offsiteFeature = [
   }),
   defineEvent("offsiteTargetRemoved", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "offsite_target_removed", details: ["name"] }),
     evolve: onTargetRemoved,
     describe: ({ name }) => `Off-site target ${name} was removed`,
     timeline: clusterChange,
   }),
   defineEvent("offsiteJobQueued", {
     ...unannounced,
+    audit: "none",
     evolve: onJobQueued,
     describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} was created`,
   }),
   defineEvent("offsiteCheckpointSaved", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { jobId, checkpoint }) => changeJob(tables, jobId, () => ({ checkpoint })),
     describe: ({ jobId }, tables) => `${titleOf(tables, jobId)} has saved its progress`,
   }),
   defineEvent("offsiteChunksHeld", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { jobId, hold }) => changeJob(tables, jobId, () => ({ hold })),
     describe: ({ jobId, hold }, tables) =>
       `${titleOf(tables, jobId)} ${hold === undefined ? "has released its chunks" : `holds the chunks from ${hold.firstChunkId}`}`,
   }),
   defineEvent("offsiteJobEnded", {
     ...unannounced,
+    audit: "none",
     evolve: onJobEnded,
     describe: ({ jobId, state }, tables) =>
       `${titleOf(tables, jobId)} ${state === JobState.SUCCEEDED ? "finished" : state === JobState.FAILED ? "failed" : "was cancelled"}`,

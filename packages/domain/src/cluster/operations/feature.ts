@@ -32,6 +32,7 @@ const crashReasonLengthMax = 200;
 export const operationsFeature = [
   defineEvent("leaderElected", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { term }) => setCounter(tables, counters.term, term),
     describe: ({ masterId }, tables) => `${masterName(tables, masterId)} was elected leader`,
     timeline: (event, tables) => ({
@@ -42,12 +43,14 @@ export const operationsFeature = [
   }),
   defineEvent("repairBegan", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, _event, { atMs }) => setCounter(tables, counters.repairBeganAtMs, atMs),
     describe: () => "Repair started",
     timeline: ({ chunkCount }) => ({ kind: "repair", detail: `${chunksText(chunkCount)} with too few replicas` }),
   }),
   defineEvent("repairEnded", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, _event, { atMs }) => {
       setCounter(tables, counters.repairBeganAtMs, 0);
       setCounter(tables, counters.repairEndedAtMs, atMs);
@@ -64,6 +67,7 @@ export const operationsFeature = [
   }),
   defineEvent("processCrashed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { machineId, crashId }) => setCounter(tables, counters.lastCrashId(machineId), crashId),
     describe: (event, tables) => {
       const name = `${event.name}${onMachine(tables, findMachine(tables, event.machineId), event.name)}`;

@@ -14,6 +14,7 @@ import { clusterRestoreTable } from "./state.ts";
 export const clusterRestoreFeature = [
   defineEvent("replicasForgotten", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { chunkIds }, { atMs }) => {
       for (const chunkId of chunkIds) forgetReplicas(tables, chunkId, atMs);
     },
@@ -21,6 +22,7 @@ export const clusterRestoreFeature = [
   }),
   defineEvent("clusterRestoreStarted", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { snapshotId, snapshotAtMs, replicationGoal, hasParityGoal }, context) =>
       tables.set(clusterRestoreTable, [], {
         snapshotId,
@@ -40,6 +42,7 @@ export const clusterRestoreFeature = [
   }),
   defineEvent("clusterRestoreEnded", {
     ...unannounced,
+    audit: "none",
     evolve: (tables) => {
       const restore = must(tables.get(clusterRestoreTable, []), "a restore starts before it ends");
       tables.set(clusterRestoreTable, [], { ...restore, isEnded: true });

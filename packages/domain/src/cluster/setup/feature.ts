@@ -1,4 +1,5 @@
 import { formatBytes } from "@holdfast/base";
+import { audited } from "../../kernel/audit.ts";
 import { evolveFeatureLevelRaised } from "../../kernel/feature-level.ts";
 import { clusterChange, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { clusterTable } from "../../kernel/state.ts";
@@ -15,6 +16,7 @@ const failure = { kind: "failure", severity: "warning" } as const;
 export const setupFeature = [
   defineEvent("clusterInitialised", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { clusterId, chunkSizeBytes, replication, etagSuffix }) =>
       tables.set(clusterTable, [], { clusterId, chunkSizeBytes, replication, etagSuffix }),
     describe: () => "The cluster was set up",
@@ -25,6 +27,7 @@ export const setupFeature = [
   }),
   defineEvent("clusterRecovered", {
     ...unannounced,
+    audit: "none",
     evolve: evolveClusterRecovered,
     describe: ({ lostSinceMs }) =>
       lostSinceMs === undefined
@@ -35,6 +38,7 @@ export const setupFeature = [
   }),
   defineEvent("rollbackNoted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRollbackNoted,
     describe: ({ evidence }) => describeRollback(evidence).title,
     timeline: ({ evidence }) =>
@@ -42,23 +46,27 @@ export const setupFeature = [
   }),
   defineEvent("trashRetentionChanged", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "trash", details: ["days"] }),
     evolve: evolveTrashRetention,
     describe: ({ days }) => `Deleted files now stay in the trash ${trashPeriodText(days)}`,
     timeline: clusterChange,
   }),
   defineEvent("retentionLimitChanged", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "max_retention", details: ["days"] }),
     evolve: evolveRetentionLimitChanged,
     describe: ({ days }) => `The maximum retention of Object Lock is now ${days === 1 ? "1 day" : `${days} days`}`,
     timeline: clusterChange,
   }),
   defineEvent("featureLevelRaised", {
     ...unannounced,
+    audit: "none",
     evolve: evolveFeatureLevelRaised,
     describe: () => "New features were enabled (feature level raised)",
   }),
   defineEvent("timeNoted", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { restedMs }, context) => noteTime(tables, context, restedMs),
     describe: () => "The time was recorded, so that a jump of the clock can be detected",
   }),

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { counted, safeInteger } from "@holdfast/base";
 import { GetStripeResponseSchema } from "@holdfast/proto/master/v1/content";
+import { audited } from "../../kernel/audit.ts";
 import { aboutCluster, clusterChange, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { standingsIn } from "../nodes/standing.ts";
@@ -15,12 +16,14 @@ const aboutSettings = { ...aboutCluster, timeline: clusterChange } as const;
 export const stripesFeature = [
   defineEvent("storageClassChanged", {
     ...aboutSettings,
+    audit: audited("setting.changed", { what: "storage_class", details: ["storageClass"] }),
     evolve: onStorageClassChanged,
     describe: ({ storageClass }) => `The storage class of the cluster was set to ${storageClass}`,
     changes: () => [{ kind: "placement" }],
   }),
   defineEvent("conversionChanged", {
     ...aboutSettings,
+    audit: audited("setting.changed", { what: "conversion", details: ["isPaused"] }),
     evolve: (tables, { isPaused, immediateThroughChunkId, immediateAtMs }) =>
       tables.set(conversionTable, [], { isPaused, immediateThroughChunkId, immediateAtMs }),
     describe: ({ isPaused, isImmediate }) =>
@@ -31,12 +34,14 @@ export const stripesFeature = [
   }),
   defineEvent("stripeSealed", {
     ...unannounced,
+    audit: "none",
     evolve: onSealed,
     describe: ({ dataChunkIds, parityChunkIds }) =>
       `Chunks ${dataChunkIds.join(", ")} are protected by the parity in stripe ${parityChunkIds[0]}`,
   }),
   defineEvent("stripesDissolving", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { stripeIds }) => {
       for (const stripeId of stripeIds) onDissolving(tables, stripeId);
     },
@@ -44,6 +49,7 @@ export const stripesFeature = [
   }),
   defineEvent("stripesDissolved", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { stripeIds }, { atMs }) => {
       for (const stripeId of stripeIds) removeStripe(tables, stripeId, atMs);
     },

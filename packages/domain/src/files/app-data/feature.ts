@@ -3,6 +3,7 @@ import { GetAppDataResponseSchema } from "@holdfast/proto/master/v1/entries";
 import { messageOf } from "@holdfast/proto/plain";
 import { actionOn } from "../../activity/log/actions.ts";
 import type { ActivityRule } from "../../kernel/activity.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -78,6 +79,7 @@ export const appDataFeature = [
   }),
   defineEvent("appDataSet", {
     ...aboutFiles,
+    audit: audited("folder.configured", { what: "app_data", details: ["isOn"] }),
     evolve: evolveAppDataSet,
     describe: ({ entryId, isOn }, tables) =>
       `${entryName(tables, entryId)} is ${isOn ? "now" : "no longer"} marked as application data`,

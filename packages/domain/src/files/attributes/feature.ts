@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
 import { decideSetAttributes, decideSetExecutable } from "../../changes/entries/set-attributes.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { aboutFiles, defineCommand, defineEvent } from "../../kernel/feature.ts";
@@ -79,6 +80,7 @@ export const attributesFeature = [
 
   defineEvent("attributesSet", {
     ...aboutFiles,
+    audit: audited("item.attributes_set"),
     evolve: (tables, event, context) => {
       if (isVisible(event)) evolveVisible(tables, event, context);
       if (event.propertiesSourceId !== undefined || event.propertyChanges.length > 0) evolveProperties(tables, event);

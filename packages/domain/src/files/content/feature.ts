@@ -28,31 +28,37 @@ export const contentFeature = [
 
   defineEvent("versionHashed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveVersionHashed,
     describe: () => "The checksum of a file was computed",
   }),
   defineEvent("extentsMoved", {
     ...unannounced,
+    audit: "none",
     evolve: evolveExtentsMoved,
     describe: () => "Files were moved to a new pack",
   }),
   defineEvent("versionsStaged", {
     ...unannounced,
+    audit: "none",
     evolve: evolveVersionsStaged,
     describe: () => "Small files from before the upgrade were queued for packs",
   }),
   defineEvent("indexesBackfilled", {
     ...unannounced,
+    audit: "none",
     evolve: evolveIndexesBackfilled,
     describe: () => "Versions and chunks from before the upgrade were indexed",
   }),
   defineEvent("chunksHeld", {
     ...unannounced,
+    audit: "none",
     evolve: evolveChunksHeld,
     describe: () => "Chunks were assigned to a large file",
   }),
   defineEvent("chunksFreed", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, context) => releaseForVersions(tables, evolveChunksFreed(tables, event), context),
     describe: (event) => `${event.chunkCount} chunks of a deleted file were released`,
   }),

@@ -4,6 +4,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { extentIn, type Extent } from "../../changes/content/version-content.ts";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { standingsIn } from "../../cluster/nodes/standing.ts";
+import { areReadsAudited } from "../../kernel/audit.ts";
 import type { QueryContext, RankPlaces, Resource, Slices } from "../../kernel/feature.ts";
 import { absent, notFound } from "../../kernel/refusals.ts";
 import { mapInSlices } from "../../kernel/sequences.ts";
@@ -94,6 +95,7 @@ export function* layoutOf(
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     modifiedAtMs: BigInt(modificationTimeOf(version)),
     versionId: BigInt(versionId),
+    isAudited: areReadsAudited(tables, shown.isAppData) || undefined,
   };
 }
 

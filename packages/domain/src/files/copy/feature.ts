@@ -49,6 +49,7 @@ export const copyFeature = [
 
   defineEvent("copyAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, { index, changer }) => {
       const { entryId, userId, deviceId, cursors, trashesSource, credentialSha256, visitor } = event;
       const before = tables.get(folderCopyTable, [entryId]);
@@ -72,6 +73,7 @@ export const copyFeature = [
   }),
   defineEvent("copyEnded", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { entryId, failure }) => {
       forgetCopy(tables, entryId);
       if (failure !== "") tables.set(folderCopyTable, [entryId], { userId: 0, cursors: [], stepCount: 0, failure });
@@ -82,11 +84,13 @@ export const copyFeature = [
 
   defineEvent("moveRequested", {
     ...noticeEvent,
+    audit: "none",
     describe: ({ entryId }, tables) => `The managers of ${entryName(tables, entryId)} were asked to move it`,
     notifications: [moveRequestNotification],
   }),
   defineEvent("historyLeftInTrash", {
     ...noticeEvent,
+    audit: "none",
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} was moved without its history`,
     notifications: [leftHistoryNotification],
   }),

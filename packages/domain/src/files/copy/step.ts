@@ -6,6 +6,7 @@ import { chooseName, decideCreateFolder } from "../../changes/entries/new-entrie
 import type { CopyCursor, RunningCopy } from "../../changes/entries/running-copies.ts";
 import { withAttributesOf } from "../../changes/entries/set-attributes.ts";
 import { decideFileOfFolderCopy, type Content } from "../../changes/saving/commit.ts";
+import { withCopySource } from "../../changes/saving/copy-source.ts";
 import { asViewer } from "../../changes/sharing/link-access.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { Draft } from "../../kernel/draft.ts";
@@ -48,7 +49,7 @@ export function decideCopyOne(
     const stored = currentVersionOf(tables, source);
     const version = visitor === undefined ? stored : { ...stored, objectMetadata: undefined };
     const content = { ...contentOf(version), modifiedAtMs: modificationTimeOf(version), sourceId: source.entryId };
-    return withAttributesOf(tables, storeFile({ ...target, ...content }), source);
+    return withAttributesOf(tables, withCopySource(tables, storeFile({ ...target, ...content }), source), source);
   }
   const name = chooseName(tables, { ...target, parentId: target.parent.entryId, isFolder: true });
   if (!name.ok) return name;

@@ -48,6 +48,7 @@ export const desktopSyncFeature = [
   defineEvent("syncProgressRecorded", {
     ...unannounced,
     since: "second",
+    audit: "none",
     evolve: evolveSyncProgress,
     describe: () => "The progress of a desktop client was recorded",
     changes: ({ changedFolderId: entryId }) => (entryId === 0 ? [] : [{ kind: "entry", entryId }]),

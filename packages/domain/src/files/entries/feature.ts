@@ -21,6 +21,7 @@ import {
 import { decideCommitFile } from "../../changes/saving/commit.ts";
 import { decideRestoredFolder } from "../../changes/saving/restored.ts";
 import { decideStoreObject } from "../../changes/saving/store-object.ts";
+import { audited } from "../../kernel/audit.ts";
 import {
   aboutFiles,
   batchCostMax,
@@ -66,6 +67,7 @@ import {
   restoreActivity,
   trashActivity,
 } from "./activity.ts";
+import { auditMove, auditNewFolder, auditPurge, auditTrashing } from "./audit.ts";
 import { listTrash } from "./list-trash.ts";
 import { listingPage } from "./listing.ts";
 import { getEntry, listFolder } from "./queries.ts";
@@ -150,6 +152,7 @@ export const entriesFeature = [
 
   defineEvent("folderCreated", {
     ...aboutFiles,
+    audit: auditNewFolder,
     evolve: evolveFolderCreated,
     describe: (event) => `Folder "${event.name}" created`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
@@ -157,6 +160,7 @@ export const entriesFeature = [
   }),
   defineEvent("fileCreated", {
     ...aboutFiles,
+    audit: "none",
     evolve: evolveFileCreated,
     describe: (event) => `File "${event.name}" created`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
@@ -164,6 +168,7 @@ export const entriesFeature = [
   }),
   defineEvent("entryMoved", {
     ...aboutFiles,
+    audit: auditMove("item.moved"),
     evolve: (tables, event, context) => {
       const wasTransient = entryOf(tables, event.entryId).isTransient === true;
       evolveEntryMoved(tables, event, context);
@@ -185,6 +190,7 @@ export const entriesFeature = [
   }),
   defineEvent("entryTrashed", {
     ...aboutFiles,
+    audit: auditTrashing,
     evolve: evolveEntryTrashed,
     describe: (event, tables) => `${entryName(tables, event.entryId)} moved to the trash`,
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
@@ -192,6 +198,7 @@ export const entriesFeature = [
   }),
   defineEvent("entryRestored", {
     ...aboutFiles,
+    audit: auditMove("item.restored"),
     evolve: (tables, event, context) => {
       const { originParentId } = entryOf(tables, event.entryId);
       evolveEntryRestored(tables, event, context);
@@ -209,6 +216,7 @@ export const entriesFeature = [
   // notified of it, because they have already been told about the deletion.
   defineEvent("entryPurged", {
     ...aboutFiles,
+    audit: auditPurge,
     evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event, context), context),
     describe: (event) => `Item ${event.entryId} deleted permanently`,
     changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
@@ -216,6 +224,7 @@ export const entriesFeature = [
   }),
   defineEvent("trashEmptied", {
     ...aboutFiles,
+    audit: audited("trash.emptied", { target: "ownerId" }),
     evolve: evolveTrashEmptied,
     describe: (event, tables) => `Trash of ${userName(tables, event.ownerId)} emptied`,
     changes: ({ ownerId }) => [{ kind: "trashGone", ownerId }],
@@ -224,6 +233,7 @@ export const entriesFeature = [
 
   defineEvent("foldersMeasured", {
     ...unannounced,
+    audit: "none",
     evolve: evolveFoldersMeasured,
     describe: ({ folderIds }) => `The heights of ${folderIds.length} folders were measured`,
   }),

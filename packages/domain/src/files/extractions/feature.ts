@@ -29,23 +29,27 @@ export const extractionsFeature = [
 
   defineEvent("extractionStarted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveStarted,
     describe: ({ extractionId, order }) =>
       `Extraction ${extractionId} of ${counted(order?.archives.length ?? 0, "archive")} was queued`,
   }),
   defineEvent("extractionProgressSaved", {
     ...unannounced,
+    audit: "none",
     evolve: evolveProgressSaved,
     describe: ({ extractionId }) => `Extraction ${extractionId} has saved its progress`,
   }),
   defineEvent("extractionEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveEnded,
     describe: ({ extractionId, report }) =>
       `Extraction ${extractionId} ${report?.state === ExtractionState.DONE ? "is complete" : "was stopped"}`,
   }),
   defineEvent("extractionForgotten", {
     ...unannounced,
+    audit: "none",
     evolve: forgetExtraction,
     describe: ({ extractionId }) => `The record of extraction ${extractionId} was deleted`,
   }),

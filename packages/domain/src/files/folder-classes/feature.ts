@@ -1,3 +1,4 @@
+import { audited } from "../../kernel/audit.ts";
 import { clusterChange, defineController, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { userName } from "../../kernel/users.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
@@ -9,6 +10,7 @@ import { classPassDueAtMs, decideClassPass, evolveClassPassAdvanced } from "./pa
 export const folderClassesFeature = [
   defineEvent("folderClassSet", {
     ...unannounced,
+    audit: audited("folder.configured", { what: "storage_class", details: ["storageClass"] }),
     evolve: evolveFolderClassSet,
     describe: ({ entryId, storageClass, isImmediate }, tables) => {
       const folder = `${entryName(tables, entryId)} of ${userName(tables, locate(tables, entryId)?.ownerId ?? 0)}`;
@@ -19,6 +21,7 @@ export const folderClassesFeature = [
   }),
   defineEvent("classPassAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: evolveClassPassAdvanced,
     describe: () => "The storage classes of folders were applied to more files",
   }),

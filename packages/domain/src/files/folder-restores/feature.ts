@@ -1,6 +1,7 @@
 import { counted, minuteMs, phrase } from "@holdfast/base";
 import { ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import { folderRestores, folderRestoresTable, restoreState } from "../../changes/saving/restored.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { aboutEntry, accountEvent, defineCommand, defineEvent, unannounced } from "../../kernel/feature.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
@@ -59,6 +60,7 @@ export const folderRestoresFeature = [
 
   defineEvent("folderRestoreBegan", {
     ...restoreEvent,
+    audit: audited("folder.restored", { details: ["targetName", "snapshotId", "source"] }),
     evolve: evolveBegan,
     describe: (event, tables) =>
       `Started to restore ${event.source} from ${snapshotName(event)} into ${folderName(tables, event.entryId)}`,
@@ -67,6 +69,7 @@ export const folderRestoresFeature = [
   }),
   defineEvent("folderRestoreEnded", {
     ...restoreEvent,
+    audit: "none",
     evolve: evolveEnded,
     describe: ({ entryId, failureCount }, tables) =>
       `Finished restoring ${folderName(tables, entryId)}${failureCount === 0 ? "" : `; ${counted(failureCount, "item")} could not be restored`}`,
@@ -75,6 +78,7 @@ export const folderRestoresFeature = [
   }),
   defineEvent("snapshotBrowsed", {
     ...unannounced,
+    audit: audited("backup.accessed", { what: "snapshot", details: ["targetName", "snapshotId", "owner"] }),
     evolve: () => undefined,
     describe: (event) => `The file names of "${event.owner}" were listed in ${snapshotName(event)}`,
     timeline: accountEvent,

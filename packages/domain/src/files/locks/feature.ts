@@ -78,6 +78,7 @@ export const locksFeature = [
 
   defineEvent("lockSet", {
     ...aboutLocks,
+    audit: "none",
     evolve: (tables, lock, context) => {
       const locks = ownLocks(tables, lock.entryId);
       const position = locks.findIndex(({ token }) => token === lock.token);
@@ -89,6 +90,7 @@ export const locksFeature = [
   }),
   defineEvent("locksLapsed", {
     ...aboutLocks,
+    audit: "none",
     evolve: (tables, { entryId, tokens }, context) => {
       const locks = ownLocks(tables, entryId).map((one) =>
         tokens.includes(one.token) ? { ...one, isLapsed: true } : one,
@@ -100,6 +102,8 @@ export const locksFeature = [
   }),
   defineEvent("locksEnded", {
     ...aboutLocks,
+    audit: ({ entryId, brokenHolderId: targetId }) =>
+      targetId === undefined ? undefined : { action: "lock.broken", entryId, targetId },
     evolve: (tables, { entryId, tokens }, context) => {
       const locks = ownLocks(tables, entryId).filter(({ token }) => !tokens.includes(token));
       evolveLocks(tables, entryId, locks, context);
@@ -121,6 +125,7 @@ export const locksFeature = [
   }),
   defineEvent("lockReviewAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: evolveLockReviewAdvanced,
     describe: ({ nextEntryId }) => `Locks ${nextEntryId === 0 ? "were" : "are being"} checked after a change of access`,
   }),

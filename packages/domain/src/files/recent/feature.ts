@@ -53,6 +53,7 @@ export const recentFeature = [
 
   defineEvent("fileOpened", {
     ...aboutFiles,
+    audit: "none",
     evolve: (tables, { userId, entryId }, context) =>
       putFirst(tables, userId, { entryId, atMs: dateOf(context), reason: reasons.opened }),
     // The file is not named, because administrators should not learn what people read.

@@ -8,6 +8,7 @@ import { entryName } from "../../tree/entries/entry-names.ts";
 export const savingFeature = [
   defineEvent("nameVacated", {
     ...unannounced,
+    audit: "none",
     evolve: evolveNameVacated,
     describe: (event, tables) =>
       `${entryName(tables, event.entryId)} was deleted or renamed, possibly as part of a save`,

@@ -84,6 +84,7 @@ export const starsFeature = [
 
   defineEvent("starChanged", {
     ...aboutFiles,
+    audit: "none",
     evolve: evolveStarChanged,
     describe: ({ userId, entryId, isStarred }, tables) =>
       `${userName(tables, userId)} ${isStarred ? "starred" : "unstarred"} ${entryName(tables, entryId)}`,

@@ -113,11 +113,13 @@ export const uploadsFeature = [
 
   defineEvent("uploadStarted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveUploadStarted,
     describe: (event) => `Upload of "${event.name || event.clientName}" started`,
   }),
   defineEvent("uploadPartStored", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, context) => {
       const replaced = evolveUploadPartStored(tables, event, context);
       holdForUpload(tables, event);
@@ -127,22 +129,26 @@ export const uploadsFeature = [
   }),
   defineEvent("uploadPartDropped", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, context) =>
       releaseForUpload(tables, { ...event, chunkIds: evolveUploadPartDropped(tables, event) }, context),
     describe: (event) => `Part ${event.part + 1} of an upload dropped`,
   }),
   defineEvent("uploadGivenUp", {
     ...unannounced,
+    audit: "none",
     evolve: evolveUploadGivenUp,
     describe: () => "Upload cancelled and queued for cleanup",
   }),
   defineEvent("largeUploadCommitted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveLargeUploadCommitted,
     describe: () => "Upload finished",
   }),
   defineEvent("uploadEnded", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event, context) =>
       releaseForUpload(tables, { ...event, chunkIds: evolveUploadEnded(tables, event) }, context),
     describe: (event) => (event.isCommitted ? "Upload finished" : "Upload removed"),

@@ -28,6 +28,7 @@ import {
 } from "../../changes/saving/evolve-versions.ts";
 import { overwritten } from "../../changes/sharing/audience.ts";
 import { checkAccessChange } from "../../changes/sharing/consent.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { dateOf } from "../../kernel/evolve-context.ts";
@@ -66,6 +67,7 @@ import {
   versionWithId,
   type Version,
 } from "../../tree/versions/versions.ts";
+import { auditNewVersion } from "../entries/audit.ts";
 import { noteSave } from "../recent/list.ts";
 import { saveActivity, versionRestoreActivity } from "./activity.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
@@ -236,6 +238,7 @@ export const versionsFeature = [
 
   defineEvent("versionCommitted", {
     ...aboutEntry,
+    audit: auditNewVersion,
     evolve: (tables, event, context) => {
       evolveVersionCommitted(tables, event, context);
       startHolding(tables, event);
@@ -249,6 +252,7 @@ export const versionsFeature = [
   }),
   defineEvent("versionResaved", {
     ...aboutEntry,
+    audit: audited("item.attributes_set"),
     evolve: evolveVersionResaved,
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
     activity: [],
@@ -256,6 +260,7 @@ export const versionsFeature = [
   }),
   defineEvent("versionKept", {
     ...aboutEntry,
+    audit: audited("version.configured", { what: "pin", details: ["isKept"] }),
     passesLocks: true,
     evolve: evolveVersionPinned,
     describe: (event, tables) =>
@@ -264,6 +269,7 @@ export const versionsFeature = [
   }),
   defineEvent("versionPurged", {
     ...aboutEntry,
+    audit: audited("version.deleted"),
     passesLocks: true,
     evolve: (tables, event, context) =>
       releaseForVersions(tables, evolveVersionPurged(tables, event, context), context),
@@ -272,17 +278,20 @@ export const versionsFeature = [
   }),
   defineEvent("versionsIndexed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveVersionsIndexed,
     describe: (event, tables) => `Older versions of ${entryName(tables, event.entryId)} indexed`,
   }),
   defineEvent("evictionStarted", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event) => void orderedInsert(tables, evictingSet, evictingKey(event)),
     describe: (event, tables) =>
       `Started deleting older versions of ${userName(tables, event.ownerId)} to free up space`,
   }),
   defineEvent("evictionEnded", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, event) => void orderedRemove(tables, evictingSet, evictingKey(event)),
     describe: (event, tables) =>
       `Finished deleting older versions of ${userName(tables, event.ownerId)} to free up space`,

@@ -132,6 +132,7 @@ export const zipFeature = [
 
   defineEvent("archiveKept", {
     ...unannounced,
+    audit: "none",
     evolve: evolveArchiveSaved,
     describe: ({ ownerId }, tables) =>
       tables.get(linkTable, [ownerId]) === undefined
@@ -140,11 +141,13 @@ export const zipFeature = [
   }),
   defineEvent("archiveEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveArchiveEnded,
     describe: () => "Download of several files expired",
   }),
   defineEvent("versionChecksummed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveVersionChecksummed,
     describe: () => "The checksum of a file was computed",
   }),

@@ -7,11 +7,13 @@ import { evolveOrphanedPlacesDeleted, evolvePastExpired, expirePast, upkeepEvent
 export const historyFeature = [
   defineEvent("pastExpired", {
     ...unannounced,
+    audit: "none",
     evolve: evolvePastExpired,
     describe: () => "Expired history was deleted",
   }),
   defineEvent("orphanedPlacesDeleted", {
     ...unannounced,
+    audit: "none",
     evolve: evolveOrphanedPlacesDeleted,
     describe: () => "The history of a permanently deleted item was deleted",
   }),

@@ -111,6 +111,7 @@ export const rewindFeature = [
 
   defineEvent("rewindStarted", {
     ...unannounced,
+    audit: ({ rewindId, terms }) => ({ action: "folder.rewound", entryId: terms?.entryId, details: { rewindId } }),
     evolve: evolveRewindStarted,
     describe: ({ rewindId, terms }, tables) =>
       `Rewind ${rewindId} of ${entryName(tables, terms?.entryId ?? 0)} started`,
@@ -118,11 +119,13 @@ export const rewindFeature = [
   }),
   defineEvent("rewindAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRewindAdvanced,
     describe: ({ rewindId }) => `Rewind ${rewindId} continues`,
   }),
   defineEvent("changesRewound", {
     ...unannounced,
+    audit: "none",
     evolve: () => undefined,
     describe: ({ rewindId, userId }, tables) => `Rewind ${rewindId} undid changes by ${userName(tables, userId)}`,
     changes: ({ userId }) => [inboxChanged(userId)],
@@ -130,6 +133,7 @@ export const rewindFeature = [
   }),
   defineEvent("rewindEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRewindEnded,
     // The rewind may have closed a warning about mass changes.
     changes: ({ rewindId }, tables) => [inboxChanged(readRewind(tables, rewindId)?.userId ?? 0)],
@@ -138,6 +142,7 @@ export const rewindFeature = [
   }),
   defineEvent("rewindForgotten", {
     ...unannounced,
+    audit: "none",
     evolve: evolveRewindForgotten,
     describe: ({ rewindId }) => `The record of rewind ${rewindId} was deleted`,
   }),

@@ -2,6 +2,7 @@ import { GetBucketLifecycleResponseSchema, GetLifecycleResponseSchema } from "@h
 import { messageOf } from "@holdfast/proto/plain";
 import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import { bucketNamed } from "../../changes/objects/object-access.ts";
+import { audited } from "../../kernel/audit.ts";
 import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
@@ -27,6 +28,7 @@ export const lifecycleFeature = [
 
   defineEvent("lifecycleSet", {
     ...unannounced,
+    audit: audited("folder.configured", { what: "lifecycle" }),
     evolve: evolveLifecycleSet,
     describe: ({ entryId, configuration }, tables) =>
       `Lifecycle rules of ${entryName(tables, entryId)} ${configuration.length > 0 ? "set" : "removed"}`,
@@ -37,6 +39,7 @@ export const lifecycleFeature = [
   }),
   defineEvent("lifecyclePaused", {
     ...unannounced,
+    audit: audited("folder.configured", { what: "lifecycle_paused" }),
     evolve(tables, { entryId }) {
       const row = tables.get(lifecycleTable, [entryId]);
       if (row !== undefined) tables.set(lifecycleTable, [entryId], { ...row, isPaused: true });
@@ -48,12 +51,14 @@ export const lifecycleFeature = [
   }),
   defineEvent("deviceLifecyclesPaused", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { userId, deviceId }) => tables.set(pausedDeviceTable, [deviceId], { userId }),
     describe: ({ userId }, tables) => `Lifecycle rules of a revoked key of ${userName(tables, userId)} paused`,
     activity: [pauseActivity],
   }),
   defineEvent("lifecyclePassSaved", {
     ...unannounced,
+    audit: "none",
     evolve(tables, { entryId, day, prefixIndex, after }) {
       const row = tables.get(lifecycleTable, [entryId]);
       if (row !== undefined) tables.set(lifecycleTable, [entryId], { ...row, pass: { day, prefixIndex, after } });
@@ -62,6 +67,7 @@ export const lifecycleFeature = [
   }),
   defineEvent("oldVersionsExpired", {
     ...unannounced,
+    audit: "none",
     evolve: () => undefined,
     describe: ({ entryId }, tables) => `A lifecycle rule deleted old versions in ${entryName(tables, entryId)}`,
     activity: [oldVersionsActivity],

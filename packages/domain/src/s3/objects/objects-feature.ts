@@ -24,6 +24,7 @@ import { decideEnableObjectLock, decideSetObjectLock, decideSetVersioning } from
 import { storedMetadata } from "../../changes/objects/object-metadata.ts";
 import { decideCopyObject, decideSetObjectTags } from "../../changes/saving/store-object.ts";
 import { getFileLayout } from "../../files/content/layout.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import {
@@ -189,6 +190,7 @@ export const objectsFeature = [
 
   defineEvent("folderMarked", {
     ...unannounced,
+    audit: "none",
     evolve: evolveFolderMarked,
     describe: ({ entryId, isImplied }, tables) =>
       `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "an ordinary"} folder`,
@@ -196,18 +198,21 @@ export const objectsFeature = [
   }),
   defineEvent("objectMetadataSet", {
     ...unannounced,
+    audit: audited("item.attributes_set"),
     evolve: evolveObjectMetadataSet,
     describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
     addsMetadata: true,
   }),
   defineEvent("bucketSettingsSet", {
     ...unannounced,
+    audit: audited("folder.configured", { what: "bucket_settings" }),
     evolve: evolveBucketSettingsSet,
     describe: ({ entryId }, tables) => `Bucket settings of ${entryName(tables, entryId)} changed`,
     addsMetadata: true,
   }),
   defineEvent("keysIndexed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveKeysIndexed,
     describe: ({ entryId }, tables) => `Contents of ${entryName(tables, entryId)} indexed for S3`,
   }),

@@ -12,6 +12,7 @@ import { bucketNamed } from "../../changes/objects/object-access.ts";
 import { objectNamed } from "../../changes/objects/object-history.ts";
 import { evolvePublicNameClaimed, evolvePublicNameReleased } from "../../changes/objects/public-names.ts";
 import { noPolicy, publishObject, replaceBucketLink, type Publishing } from "../../changes/objects/publish.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
@@ -148,6 +149,7 @@ export const publicBucketsFeature = [
 
   defineEvent("objectAclSet", {
     ...aboutEntry,
+    audit: audited("version.configured", { what: "acl", details: ["publicLinkId"] }),
     passesLocks: true,
     evolve: evolveObjectAclSet,
     describe: ({ entryId, publicLinkId }, tables) =>
@@ -165,11 +167,13 @@ export const publicBucketsFeature = [
   }),
   defineEvent("publicNameClaimed", {
     ...unannounced,
+    audit: audited("folder.configured", { what: "public_name", details: ["name"] }),
     evolve: evolvePublicNameClaimed,
     describe: ({ name }) => `Public bucket name "${name}" claimed`,
   }),
   defineEvent("publicNameReleased", {
     ...unannounced,
+    audit: audited("folder.configured", { what: "public_name_released", details: ["name"] }),
     evolve: evolvePublicNameReleased,
     describe: ({ name }) => `Public bucket name "${name}" released`,
   }),

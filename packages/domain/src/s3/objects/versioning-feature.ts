@@ -15,6 +15,7 @@ import {
   evolveVersioningSet,
   setLock,
 } from "../../changes/objects/evolve-versioning.ts";
+import { audited } from "../../kernel/audit.ts";
 import { aboutEntry, aboutFiles, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 
@@ -22,6 +23,10 @@ import { entryName } from "../../tree/entries/entry-names.ts";
 export const versioningFeature = [
   defineEvent("versioningSet", {
     ...unannounced,
+    audit: audited("folder.configured", {
+      what: "versioning",
+      details: ["isSuspended", "hasObjectLock", "defaultMode", "defaultDays", "defaultYears"],
+    }),
     evolve: evolveVersioningSet,
     describe: ({ entryId }, tables) => `Versioning or Object Lock of ${entryName(tables, entryId)} changed`,
     changes: ({ entryId, hasObjectLock }, tables) =>
@@ -31,6 +36,10 @@ export const versioningFeature = [
   }),
   defineEvent("versionLockSet", {
     ...aboutEntry,
+    audit: audited("version.configured", {
+      what: "object_lock",
+      details: ["retentionMode", "retainUntilMs", "hasLegalHold", "isBypassed"],
+    }),
     passesLocks: true,
     evolve: (tables, event) => setLock(tables, event.versionId, event),
     describe: ({ entryId, isBypassed }, tables) =>
@@ -40,16 +49,19 @@ export const versioningFeature = [
   }),
   defineEvent("deleteMarkerAdded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveMarkerAdded,
     describe: ({ bucketId }, tables) => `Delete marker added in ${entryName(tables, bucketId)}`,
   }),
   defineEvent("deleteMarkerRemoved", {
     ...unannounced,
+    audit: "none",
     evolve: evolveMarkerRemoved,
     describe: ({ bucketId }, tables) => `Delete marker removed from ${entryName(tables, bucketId)}`,
   }),
   defineEvent("fileHidden", {
     ...aboutFiles,
+    audit: audited("file.hidden"),
     evolve: evolveFileHidden,
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} hidden by a delete marker`,
     changes: ({ entryId, sourceParentId, ownerId }) => [
@@ -60,6 +72,7 @@ export const versioningFeature = [
   }),
   defineEvent("fileRevealed", {
     ...aboutFiles,
+    audit: audited("file.revealed"),
     evolve: evolveFileRevealed,
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} is no longer hidden by a delete marker`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],

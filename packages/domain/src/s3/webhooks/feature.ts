@@ -5,6 +5,7 @@ import {
 } from "@holdfast/proto/master/v1/webhooks";
 import { messageOf } from "@holdfast/proto/plain";
 import { bucketNamed } from "../../changes/objects/object-access.ts";
+import { audited } from "../../kernel/audit.ts";
 import {
   clusterChange,
   defineCommand,
@@ -52,30 +53,36 @@ export const webhooksFeature = [
 
   defineEvent("webhookDestinationSet", {
     ...unannounced,
+    audit: ({ destination, change }) =>
+      change === "" ? undefined : { action: "setting.changed", details: { what: "webhook", name: destination?.name } },
     evolve: evolveDestinationSet,
     describe: ({ destination, change }) => `Webhook destination ${destination?.name} was ${change || "re-encrypted"}`,
     timeline: ({ change }) => (change === "" ? undefined : clusterChange()),
   }),
   defineEvent("webhookDestinationRemoved", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "webhook_removed", details: ["name"] }),
     evolve: (tables, { destinationId }) => writeDestination(tables, destinationId, undefined),
     describe: ({ name }) => `Webhook destination ${name} was removed`,
     timeline: clusterChange,
   }),
   defineEvent("webhookQueueControlled", {
     ...unannounced,
+    audit: audited("setting.changed", { what: "webhook_queue", details: ["destinationId"] }),
     evolve: evolveQueueControlled,
     describe: (controlled, tables) => `${titleOf(tables, controlled)}: ${actionTexts.get(controlled.queueAction)}`,
     timeline: clusterChange,
   }),
   defineEvent("webhookDeliveryReported", {
     ...unannounced,
+    audit: "none",
     evolve: evolveDeliveryReported,
     describe: (report, tables) =>
       `${titleOf(tables, report)}: ${report.error ? "delivery failed" : "events were sent"}`,
   }),
   defineEvent("webhookQueueTidied", {
     ...unannounced,
+    audit: "none",
     evolve: (tables, { destinationId }) => deleteOldRows(tables, destinationId),
     describe: () => "Discarded webhook events were deleted",
   }),

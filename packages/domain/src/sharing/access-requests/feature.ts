@@ -1,4 +1,5 @@
 import { roleName } from "@holdfast/base";
+import { audited } from "../../kernel/audit.ts";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
@@ -42,6 +43,7 @@ export const accessRequestsFeature = [
 
   defineEvent("accessRequested", {
     ...unannounced,
+    audit: audited("access.requested"),
     evolve: evolveAccessRequested,
     describe: ({ requesterId, entryId, role }, tables) =>
       `${userName(tables, requesterId)} requested access to item ${entryId} as ${roleName(role)}`,
@@ -50,6 +52,7 @@ export const accessRequestsFeature = [
   }),
   defineEvent("accessRequestDeclined", {
     ...unannounced,
+    audit: audited("access.declined", { target: "requesterId" }),
     evolve: evolveAccessRequestDeclined,
     describe: ({ requesterId, entryId }, tables) =>
       `The request of ${userName(tables, requesterId)} for access to item ${entryId} was declined`,
@@ -57,6 +60,7 @@ export const accessRequestsFeature = [
   }),
   defineEvent("accessRequestRemoved", {
     ...unannounced,
+    audit: "none",
     evolve: evolveAccessRequestRemoved,
     describe: ({ requesterId, entryId }, tables) =>
       `The request of ${userName(tables, requesterId)} for access to item ${entryId} was closed`,

@@ -1,5 +1,6 @@
 import { counted, safeInteger } from "@holdfast/base";
 import { inboxChanged } from "../../activity/notifications/recipients.ts";
+import { audited } from "../../kernel/audit.ts";
 import { aboutFiles, defineCommand, defineController, defineEvent, defineQuery } from "../../kernel/feature.ts";
 import type { FeedChange } from "../../kernel/feed-change.ts";
 import { ownAccount } from "../../kernel/resources.ts";
@@ -91,6 +92,7 @@ export const commentsFeature = [
 
   defineEvent("commentAdded", {
     ...aboutComments,
+    audit: audited("comment.added", { details: ["commentId"] }),
     evolve: evolveCommentAdded,
     describe: ({ entryId }, tables) => `A comment was added to ${entryName(tables, entryId)}`,
     changes: (event) => changesOf(event, [...event.mentionedUserIds, ...event.participantIds, ...event.responsibleIds]),
@@ -99,6 +101,7 @@ export const commentsFeature = [
   }),
   defineEvent("commentEdited", {
     ...aboutComments,
+    audit: audited("comment.edited", { details: ["commentId"] }),
     evolve: evolveCommentEdited,
     describe: ({ entryId }, tables) => `A comment on ${entryName(tables, entryId)} was edited`,
     changes: (event) => changesOf(event, event.newlyMentionedIds),
@@ -107,6 +110,7 @@ export const commentsFeature = [
   }),
   defineEvent("commentsDeleted", {
     ...aboutComments,
+    audit: audited("comment.deleted", { details: ["commentIds"] }),
     evolve: evolveCommentsDeleted,
     describe: ({ entryId, commentIds }, tables) =>
       `${counted(commentIds.length, "comment")} on ${entryName(tables, entryId)} deleted`,
@@ -115,6 +119,7 @@ export const commentsFeature = [
   }),
   defineEvent("threadResolved", {
     ...aboutComments,
+    audit: "none",
     evolve: evolveThreadResolved,
     describe: ({ entryId, isResolved }, tables) =>
       `A comment on ${entryName(tables, entryId)} was ${isResolved ? "resolved" : "reopened"}`,
@@ -124,6 +129,7 @@ export const commentsFeature = [
   }),
   defineEvent("threadRestored", {
     ...aboutComments,
+    audit: "none",
     evolve: evolveThreadRestored,
     describe: ({ entryId }, tables) => `A comment thread on ${entryName(tables, entryId)} was restored from a backup`,
     changes: ({ entryId }) => changesOf({ entryId, linkId: 0 }),

@@ -2,6 +2,7 @@ import { counted, ok, phrase, safeInteger } from "@holdfast/base";
 import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import { releasePublicName } from "../../changes/objects/public-names.ts";
 import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "../../changes/sharing/link-access.ts";
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
   aboutEntry,
@@ -17,7 +18,7 @@ import {
 import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
-import { linkPolicyTable, type LinkPolicy } from "../../tree/access/links.ts";
+import { linkTable, linkPolicyTable, type LinkPolicy } from "../../tree/access/links.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import {
   createActivities,
@@ -136,6 +137,11 @@ export const linksFeature = [
 
   defineEvent("linkCreated", {
     ...aboutLink,
+    audit: ({ entryId, linkId, isUploadOnly, allowsUploads, expiresAtMs, passwordHash }) => ({
+      action: "link.created",
+      entryId,
+      details: { linkId, isUploadOnly, allowsUploads, expiresAtMs, hasPassword: passwordHash !== "" },
+    }),
     evolve: evolveLinkCreated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} created`,
     activity: createActivities,
@@ -143,18 +149,30 @@ export const linksFeature = [
   }),
   defineEvent("linkUpdated", {
     ...aboutLink,
+    audit: ({ entryId, linkId, allowsUploads, expiresAtMs, passwordHash }) => ({
+      action: "link.changed",
+      entryId,
+      details: {
+        linkId,
+        allowsUploads,
+        expiresAtMs,
+        hasPassword: passwordHash === undefined ? undefined : passwordHash !== "",
+      },
+    }),
     evolve: evolveLinkUpdated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} changed`,
     activity: [linkActivity("linkChanged", ({ items }) => phrase("changed a link to {items}", { items }))],
   }),
   defineEvent("linkRemoved", {
     ...aboutLink,
+    audit: audited("link.revoked", { details: ["linkId"] }),
     evolve: evolveLinkRemoved,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} revoked`,
     activity: revokeActivities,
   }),
   defineEvent("linkStopped", {
     ...aboutLink,
+    audit: audited("link.revoked", { details: ["linkId"] }),
     evolve: evolveLinkStopped,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} stopped`,
     changes: ({ entryId }, tables) => [{ kind: "entry", entryId }, ...ownersOfEntry(tables, entryId).map(inboxChanged)],
@@ -163,28 +181,40 @@ export const linksFeature = [
   }),
   defineEvent("linkTakenOver", {
     ...aboutLink,
+    audit: audited("link.changed", { target: "userId", details: ["linkId"] }),
     evolve: evolveLinkTakenOver,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} taken over`,
     activity: [linkActivity("linkTakenOver", ({ items }) => phrase("took over a link to {items}", { items }))],
   }),
   defineEvent("linkReviewAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: evolveLinkReviewAdvanced,
     describe: ({ nextLinkId }) => `Links ${nextLinkId === 0 ? "were" : "are being"} checked after a change of access`,
   }),
   defineEvent("linkPolicySet", {
     ...unannounced,
+    audit: audited("setting.changed", {
+      what: "links",
+      details: ["isForbidden", "requiresPassword", "requiresExpiry", "expiryDaysMax"],
+    }),
     evolve: (tables, { kind: _kind, ...policy }) => tables.set(linkPolicyTable, [], policy),
     describe: describePolicy,
     timeline: clusterChange,
   }),
   defineEvent("linkVisited", {
     ...unannounced,
+    audit: ({ linkId, ip: address }, tables) => ({
+      action: "link.visited",
+      actor: { linkId, address },
+      entryId: tables.get(linkTable, [linkId])?.entryId,
+    }),
     evolve: evolveLinkVisited,
     describe: ({ linkId }) => `Link ${linkId} used`,
   }),
   defineEvent("linkUploaded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveLinkUploaded,
     describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} uploaded through link ${linkId}`,
     changes: ({ linkId }, tables) => uploadRecipients(tables, linkId).map(inboxChanged),
@@ -193,6 +223,7 @@ export const linksFeature = [
   }),
   defineEvent("linkResealed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveLinkResealed,
     describe: ({ linkId }) => `Link ${linkId} encrypted with the newest key`,
   }),

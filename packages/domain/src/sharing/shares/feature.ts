@@ -23,6 +23,7 @@ import {
   entryToShare,
   isLowering,
 } from "../../changes/sharing/sharing.ts";
+import { audited } from "../../kernel/audit.ts";
 import {
   aboutFiles,
   batchCostMax,
@@ -102,6 +103,12 @@ export const sharesFeature = [
 
   defineEvent("shareSet", {
     ...aboutFiles,
+    audit: ({ entryId, granteeId, role, expiresAtMs }) => ({
+      action: "share.set",
+      entryId,
+      targetId: granteeId,
+      details: { role: roleName(role), expiresAtMs },
+    }),
     passesLocks: true,
     evolve: evolveShareSet,
     describe: ({ entryId, granteeId, role }, tables) =>
@@ -117,6 +124,7 @@ export const sharesFeature = [
   }),
   defineEvent("shareRemoved", {
     ...aboutFiles,
+    audit: audited("share.removed", { target: "granteeId", details: ["isExpired"] }),
     passesLocks: true,
     evolve: evolveShareRemoved,
     describe: ({ entryId, granteeId }, tables) =>
@@ -127,6 +135,7 @@ export const sharesFeature = [
   }),
   defineEvent("shareReminderSent", {
     ...unannounced,
+    audit: "none",
     evolve: evolveShareReminderSent,
     describe: ({ entryId, granteeId }, tables) =>
       `The share of ${entryName(tables, entryId)} with ${profileName(tables, granteeId)} expires soon`,
@@ -135,11 +144,13 @@ export const sharesFeature = [
   }),
   defineEvent("editorSharesReviewed", {
     ...unannounced,
+    audit: "none",
     evolve: evolveEditorSharesReviewed,
     describe: () => "Shares that editors gave to guests were checked",
   }),
   defineEvent("shareHidden", {
     ...aboutFiles,
+    audit: "none",
     evolve: evolveShareHidden,
     describe: ({ userId, isHidden }, tables) =>
       `${userName(tables, userId)} ${isHidden ? "hid a share" : "unhid a share"}`,
@@ -148,11 +159,13 @@ export const sharesFeature = [
   }),
   defineEvent("shareHistoryExpired", {
     ...unannounced,
+    audit: "none",
     evolve: evolveShareHistoryExpired,
     describe: ({ entryId }) => `The former names of item ${entryId} in "Shared with me" are no longer reserved`,
   }),
   defineEvent("carriedAccessSet", {
     ...unannounced,
+    audit: "none",
     evolve: evolveCarriedAccessSet,
     describe: ({ entryId, sponsorId }, tables) =>
       sponsorId === 0
@@ -161,6 +174,7 @@ export const sharesFeature = [
   }),
   defineEvent("carriedReviewAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: evolveCarriedReviewAdvanced,
     describe: () => "Shares that editors brought along were checked",
   }),

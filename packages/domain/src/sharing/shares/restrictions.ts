@@ -1,7 +1,8 @@
-/** The setting that restricts a folder (ADR 148). `judgeAccess` decides what it means. */
 import { phrase } from "@holdfast/base";
 import { actionOn } from "../../activity/log/actions.ts";
 import type { ActivityRule } from "../../kernel/activity.ts";
+/** The setting that restricts a folder (ADR 148). `judgeAccess` decides what it means. */
+import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -73,6 +74,7 @@ export const restrictionsFeature = [
   }),
   defineEvent("restrictionSet", {
     ...aboutFiles,
+    audit: audited("folder.configured", { what: "restricted", details: ["isOn"] }),
     passesLocks: true,
     evolve: evolveRestrictionSet,
     describe: ({ entryId, isOn }, tables) =>

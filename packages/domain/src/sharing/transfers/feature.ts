@@ -1,4 +1,6 @@
 import { ok, phrase } from "@holdfast/base";
+import { auditMove } from "../../files/entries/audit.ts";
+import { audited } from "../../kernel/audit.ts";
 import {
   aboutFiles,
   defineCommand,
@@ -56,6 +58,7 @@ export const transfersFeature = [
 
   defineEvent("transferOffered", {
     ...unannounced,
+    audit: audited("transfer.offered", { target: "receiverId" }),
     evolve: evolveTransferOffered,
     describe: ({ entryId, receiverId }, tables) =>
       `${entryName(tables, entryId)} offered to ${userName(tables, receiverId)}`,
@@ -64,12 +67,14 @@ export const transfersFeature = [
   }),
   defineEvent("transferOfferEnded", {
     ...unannounced,
+    audit: "none",
     evolve: evolveTransferOfferEnded,
     describe: ({ entryId }, tables) => `Transfer request for ${entryName(tables, entryId)} closed`,
     changes: changesOfOffer,
   }),
   defineEvent("entryTransferred", {
     ...aboutFiles,
+    audit: auditMove("item.moved"),
     evolve: evolveEntryTransferred,
     describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
       `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
@@ -87,6 +92,7 @@ export const transfersFeature = [
   }),
   defineEvent("transferAdvanced", {
     ...unannounced,
+    audit: "none",
     evolve: evolveTransferAdvanced,
     describe: ({ childCount }) => `${childCount} items indexed under their new owner`,
   }),

@@ -62,4 +62,27 @@ export const secondLevelSampleEvents: readonly DomainEvent[] = [
   { kind: "attributesSet", entryId: 2400, propertyChanges: [], isExecutable: true },
   { kind: "nodeRemovalScheduled", nodeId: 1, isWithMachine: true },
   { kind: "offlinePolicySet", isOff: true },
+  { kind: "auditLogSet", entryId: 2400, includesAppData: true },
+  {
+    kind: "readsRecorded",
+    reads: [
+      {
+        atMs: 5,
+        userId: 1,
+        deviceId: 2,
+        sessionId: 3,
+        linkId: 4,
+        address: "192.0.2.1",
+        protocol: "webdav",
+        entryId: 2400,
+        versionId: 6,
+        isPreview: true,
+        failureCount: 7,
+      },
+    ],
+    gap: { count: 8, fromMs: 3, toMs: 4 },
+  },
+  { kind: "auditLinesWritten", position: 9, error: "The folder is full.", retryAtMs: 10 },
+  { kind: "auditQueueTidied" },
+  { kind: "auditGapsDismissed" },
 ];

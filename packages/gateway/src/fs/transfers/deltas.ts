@@ -11,7 +11,7 @@ export function requireWithinFile({ sizeBytes }: OpenFile, ranges: readonly Byte
   throw new HoldfastError("invalidArgument", `A range must end within the file, which has ${sizeBytes} bytes.`);
 }
 
-/** Implements `FileSystem.listBlocks`. */
+/** Implements `FileSystem.listBlocks`. It is recorded as a read, because the hash of a short range reveals its bytes. */
 export async function listBlocks(
   { crowdedReads }: FileSystemDeps,
   { file, range }: { readonly file: OpenFile; readonly range: ByteRange },

@@ -160,6 +160,7 @@ export class MultipartUpload {
   ): Promise<PartDigests | undefined> {
     const found = file.sizeBytes > tinyFileBytesMax ? wholeChunksOf(file.hashedRanges(), range) : undefined;
     if (found === undefined) return undefined;
+    file.record("read");
     const { first, chunks } = found;
     const digests = await describe(
       chunks.reduce((md5, { digest }) => md5.update(digest), createHash("md5")).digest("hex"),

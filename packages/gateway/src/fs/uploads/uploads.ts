@@ -193,6 +193,7 @@ export class Uploads {
       .execute("storeUploadPart", { uploadId, ...stored, shared })
       .catch(ignoringPrecondition("ChunksNotShareable"))
       .catch(ignoringKinds("invalidArgument"));
+    if (done !== undefined) base.record("read");
     return done && stored;
   }
 

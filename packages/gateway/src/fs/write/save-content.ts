@@ -73,7 +73,7 @@ async function isEqual(deps: FileSystemDeps, requester: Requester, question: Con
   try {
     const file = await openFile(deps, inner, { entryId: question.entryId, versionId: question.versionId });
     const verifier = new RangeVerifier(question.pieces);
-    for await (const bytes of file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, inner.scope)) {
+    for await (const bytes of file.readUnrecorded({ offsetBytes: 0, lengthBytes: file.sizeBytes }, inner.scope)) {
       verifier.update(bytes);
       if (verifier.hasMismatch) break;
     }

@@ -175,7 +175,7 @@ async function newChecksumRulesOf(
   const { checksum: own } = object.metadata;
   const type = "FULL_OBJECT";
   if (own?.algorithm === algorithm && own.type === type) return {};
-  const content = object.file?.read({ offsetBytes: 0, lengthBytes: object.sizeBytes }, scope) ?? [];
+  const content = object.file?.readUnrecorded({ offsetBytes: 0, lengthBytes: object.sizeBytes }, scope) ?? [];
   const checksum = { ...(await checksumOfStream(gateway.startHash, algorithm, content)), type };
   return { checksum, sourceConditions: { ifMatch: [object.etag] } };
 }

@@ -48,6 +48,7 @@ export function pushCapabilityOf({ request, info }: Exchange): OcsValue {
 export function createPushMount(gateway: Gateway, metrics: Metrics): Mount {
   const connections = new PushConnections(gateway, metrics);
   return {
+    protocol: "nextcloud",
     nameOf: () => "SyncPush",
     authenticate: async () => undefined,
     serve: (exchange) => connections.serve(exchange),
@@ -99,7 +100,7 @@ class PushConnections {
 
   async #authenticate(exchange: Exchange, { userName, password }: Credentials): Promise<Caller> {
     const authorization = `Basic ${Buffer.from(`${userName}:${password}`).toString("base64")}`;
-    const caller = await authenticateApp(this.#gateway.sessions, exchange, "read", authorization);
+    const caller = await authenticateApp(this.#gateway, exchange, "read", authorization);
     requireOwnUserName(userName, caller);
     return caller;
   }

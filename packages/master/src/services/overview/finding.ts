@@ -13,6 +13,8 @@ export const recoveryHelpPage = "administration/recover-from-a-failure";
 type FindingKind =
   | "access_suspended"
   | "alerts_failing"
+  | "audit_failing"
+  | "audit_gap"
   | "backup_damaged"
   | "backup_key"
   | "backup_key_damaged"

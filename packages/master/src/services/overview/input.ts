@@ -28,6 +28,7 @@ export interface OverviewInput {
   readonly offsite?: OffsiteView | undefined;
   readonly outboundProblems?: readonly Finding[];
   readonly webhookProblems?: readonly Finding[];
+  readonly auditProblems?: readonly Finding[];
   /** The current wall-clock time. */
   readonly nowMs: number;
 }

@@ -42,6 +42,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkLostBackupKey(view),
     ...offsite,
     ...(view.webhookProblems ?? []),
+    ...(view.auditProblems ?? []),
     ...checkMachines(view),
     ...checkGatewaysReachable(view),
     ...checkDuplicates(view),

@@ -3,6 +3,7 @@ import { t } from "../../lib/i18n.ts";
 import { pageTitle } from "../../ui/brand.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { AppPasswords } from "./app-passwords.tsx";
+import { AuditNotice } from "./audit-notice.tsx";
 import { Devices } from "./devices.tsx";
 import { ProtectionSummary } from "./protection-summary.tsx";
 import { RecentActivity } from "./recent-activity.tsx";
@@ -23,6 +24,7 @@ export function SecurityPage(): ReactNode {
             <AppPasswords kind="password" />
             <AppPasswords kind="s3Key" />
             <SignInMethods />
+            <AuditNotice />
           </div>
           <RecentActivity />
         </div>

@@ -49,7 +49,8 @@ export class OwnerFiles {
     const ports = { ...context, metrics: createMetrics() };
     // The feed is never started, because the job watches nothing.
     const feed = new ChangeFeed({ ...ports, limits: defaultGatewayConfig.changeFeed });
-    this.#deps = createFileSystemDeps(defaultGatewayConfig, { ...ports, feed, onStored: () => undefined });
+    const listeners = { onStored: () => undefined, onRead: () => undefined };
+    this.#deps = createFileSystemDeps(defaultGatewayConfig, { ...ports, feed, ...listeners });
     this.#signal = context.signal;
     this.#keepsAuthors = keepsAuthors;
     this.#caller = {

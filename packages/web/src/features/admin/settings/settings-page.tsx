@@ -8,6 +8,7 @@ import pages from "../parts/pages.module.css";
 import { notKnown, Properties } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
 import { AlertSetting } from "./alert-setting.tsx";
+import { AuditSetting } from "./audit-setting.tsx";
 import { BrandingSetting } from "./branding-setting.tsx";
 import { ByMachine } from "./by-machine.tsx";
 import { TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
@@ -27,6 +28,7 @@ export function GeneralSettings(): ReactNode {
       <AlertSetting />
       <TwoFactorSetting />
       <OfflineSetting />
+      <AuditSetting />
       <BrandingSetting />
       <OfficeSetting />
       <DirectorySetting />

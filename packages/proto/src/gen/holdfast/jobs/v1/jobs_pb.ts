@@ -28,7 +28,7 @@ export type GatewayJob = Message<"holdfast.jobs.v1.GatewayJob"> & {
   jobId: string;
 
   /**
-   * "offsite", "extraction", "webhook", "alerts" or "emails".
+   * "offsite", "extraction", "webhook", "alerts", "emails" or "audit".
    *
    * @generated from field: string kind = 2;
    */

@@ -257,7 +257,7 @@ export type PersonalListChanged = Message<"holdfast.master.v1.PersonalListChange
 
   /**
    * "starred", "recent", "notifications" or "appPasswords" (an app password was used). Gateways also receive
-   * "alertChannels", with the user id 0.
+   * "alertChannels" and "auditLog", with the user id 0.
    *
    * @generated from field: string list = 2;
    */

@@ -1,0 +1,2 @@
+export { auditWaitingSinceMs, findAuditFolder } from "./delivery.ts";
+export { readQueue as readAuditQueue } from "./queue.ts";

@@ -1,0 +1,51 @@
+import { errorMessageOf, normaliseEmail } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import type { AuditRecorder } from "../audit/recorder.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
+import { findUser } from "./account-lookup.ts";
+
+/** The kinds of secret that a client can get wrong. */
+type Credential = "password" | "code" | "passkey" | "app_password" | "link_password" | "s3_signature";
+
+interface KnownAccount {
+  readonly userId: bigint;
+  readonly email: string;
+}
+
+interface FailureDeps {
+  readonly masters: Masters;
+  readonly logger: Logger;
+  readonly audit: AuditRecorder;
+}
+
+/**
+ * Reports rejected secrets to the gateway's log, where fail2ban finds them, and to the audit log. A name is reported only
+ * if it is an account's, because people type their password into the wrong field.
+ */
+export class FailedSignIns {
+  readonly #deps: FailureDeps;
+
+  constructor(deps: FailureDeps) {
+    this.#deps = deps;
+  }
+
+  /** Reports a failure. `account` is undefined if the client has not named an existing account. */
+  note(credential: Credential, account: KnownAccount | undefined, { origin }: RequestScope): void {
+    const { address, protocol } = origin ?? {};
+    this.#deps.logger.warn("gateway.sign_in_failed", { address, protocol, credential, user: account?.email });
+    void this.#deps.audit.noteFailure(account?.userId ?? 0n, origin);
+  }
+
+  /**
+   * Like `note`, for a name that has not been looked up. The response does not wait for the lookup, whose duration could
+   * reveal whether the account exists.
+   */
+  noteByName(credential: Credential, name: string, scope: RequestScope): void {
+    if (!name.includes("@")) return this.note(credential, undefined, scope);
+    const { masters, logger } = this.#deps;
+    // A client that disconnects must not cancel the lookup. The master client applies its own deadline.
+    void findUser(masters, { email: normaliseEmail(name) }, { signal: new AbortController().signal })
+      .catch((error: unknown) => void logger.debug("gateway.account_lookup_failed", { reason: errorMessageOf(error) }))
+      .then((account) => this.note(credential, account, scope));
+  }
+}
