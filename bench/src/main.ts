@@ -6,6 +6,7 @@ import { separateProcesses, startLocalCluster } from "@holdfast/tests-harness";
 import manifest from "../package.json" with { type: "json" };
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureSignIns } from "./accounts/sign-ins.ts";
+import { measureAuditLog } from "./files/audit-log.ts";
 import { measureEncryption } from "./files/encryption.ts";
 import { measureExtract } from "./files/extract.ts";
 import { measureImport } from "./files/import.ts";
@@ -70,6 +71,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       isOnLoopback: values.loopback,
     }),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
+  "audit-log": () => measureAuditLog(values.loopback, numberOf(values.scale, "scale")),
   "web-upload": () => measureWebUpload(versusOptions()),
   sync: () => measureSync(versusOptions()),
   "sync-memory": () => measureSyncMemory(versusOptions()),
@@ -228,6 +230,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
                       "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 21 GB or more, multiplies its input
                       "extract", which needs zip, multiplies its 20,000 files, and also takes --loopback and --runs (at least 3)
                       "import", which needs .ci/install-s3-clients and also takes --runs and --loopback, multiplies its 20,000 objects
+                      "audit-log", which also takes --loopback, multiplies its 1,500 files
                       "web-upload", which needs Chromium and also takes --against, --runs and --loopback, multiplies its 2,000 files
                       "sync", which looks for syncthing and unison in PATH and also takes --against, --runs, --no-peers and
                       --loopback, multiplies its 10,000 files and its large file; "sync-memory" multiplies its 100,000 files

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
+import { AuditService } from "@holdfast/proto/audit/v1/audit";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
@@ -34,6 +35,7 @@ export interface EdgeClient {
   readonly rewinds: Client<typeof RewindService>;
   readonly warnings: Client<typeof WarningService>;
   readonly webhooks: Client<typeof WebhookService>;
+  readonly audit: Client<typeof AuditService>;
   readonly offsite: Client<typeof OffsiteService>;
   readonly extractions: Client<typeof ExtractionService>;
   readonly directory: Client<typeof DirectoryService>;
@@ -89,6 +91,7 @@ export async function signIn(
     rewinds: createClient(RewindService, transport),
     warnings: createClient(WarningService, transport),
     webhooks: createClient(WebhookService, transport),
+    audit: createClient(AuditService, transport),
     offsite: createClient(OffsiteService, transport),
     extractions: createClient(ExtractionService, transport),
     directory: createClient(DirectoryService, transport),

@@ -1,5 +1,6 @@
 import { create, type DescService, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
+import { AuditService } from "@holdfast/proto/audit/v1/audit";
 import { DirectoryService } from "@holdfast/proto/directory/v1/directory";
 import { SecurityService, AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
@@ -48,6 +49,7 @@ export type Api = Omit<
     ClientOf<typeof ExtractionService> &
     ClientOf<typeof DirectoryService> &
     ClientOf<typeof JobAdminService> &
+    ClientOf<typeof AuditService> &
     ClientOf<typeof TransferService> &
     ClientOf<typeof WebhookService>,
   "watch" | "watchStatus"
@@ -71,6 +73,7 @@ const methods = servedMethods.filter(({ method }) =>
     ExtractionService,
     DirectoryService,
     JobAdminService,
+    AuditService,
     TransferService,
     WebhookService,
   ].some((one) => one === method.parent),

@@ -8,6 +8,7 @@ import { followRealTime } from "@holdfast/runtime/sim";
 import { tarOf } from "../../../previews/src/testing/tar-archives.ts";
 import { once } from "../fs/limits/incoming-bytes.ts";
 import type { Message } from "../messages/messages.ts";
+import { readAuditLog } from "./audit-log.ts";
 import { apiOf, storeFile } from "./calls.ts";
 import type { MemoryDirectory } from "./memory-directory.ts";
 import type { MemoryProvider } from "./memory-provider.ts";
@@ -187,6 +188,18 @@ async function startProviderSync(scene: JobScene) {
   return async () => (await settle(api().listUsers({}))).users.flatMap((user) => (user.isDisabled ? user.email : []));
 }
 
+async function startAuditLog({ api, settle, files, scope, gate, runner }: JobScene) {
+  const { queries } = runner.masters;
+  runner.masters.queries = {
+    ...queries,
+    listAuditLines: (...call) => queries.listAuditLines(...call).finally(() => gate.pass()),
+  };
+  await settle(api().createFolder({ name: "private" }));
+  // The lines are written immediately when the log is turned off.
+  for (const path of ["/private", ""]) await settle(api().setAuditLog({ path }));
+  return async () => (await settle(readAuditLog(files(), "/private", scope()))).map(({ action }) => action);
+}
+
 const alert = "[Holdfast] Warning: node-1 is offline";
 
 /** One sample of each kind. All of the user's files and folders are named "private". */
@@ -198,4 +211,5 @@ export const sampleJobs: readonly SampleJob[] = [
   { kind: "emails", start: startEmail, done: ["e-mail"] },
   { kind: "directory", start: startDirectorySync, done: ["bo@example.org"], isIdle: isDirectoryIdle },
   { kind: "provider", start: startProviderSync, done: ["bo@example.org"], isIdle: isProviderIdle },
+  { kind: "audit", start: startAuditLog, done: ["audit.enabled", "audit.disabled"] },
 ];
