@@ -111,10 +111,11 @@ export default defineConfig(({ command }) => {
           "holdfast.sharing.v1.TeamAdminService",
           "holdfast.webhooks.v1.WebhookService",
           "holdfast.directory.v1.DirectoryService",
+          "holdfast.audit.v1.AuditService",
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Photo|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Photo|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction|Audit)Service$/,
       }),
       translations(),
       withoutJson(),

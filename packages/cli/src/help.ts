@@ -60,6 +60,7 @@ const nestedFamilies: readonly Row[] = [
   ["admin link", "manage the public links of all users"],
   ["admin directory", "synchronise accounts with LDAP or Active Directory"],
   ["admin webhook", "send bucket events to other services"],
+  ["admin audit", "turn the audit log on or off"],
   ["admin fault", "run failure drills"],
 ];
 

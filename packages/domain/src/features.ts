@@ -249,7 +249,8 @@ export function decide(
   const judged = judgeDecision(tables, decided.value, principal, context);
   if (!judged.ok || principal.kind !== "account") return judged;
   const { userId, deviceId = 0, actionId, sessionId } = principal;
-  const session = sessionId !== undefined && isAuditOn(tables) && { sessionId };
+  const isAudited = isAuditOn(tables) || command.kind === "setAuditLog";
+  const session = sessionId !== undefined && isAudited && { sessionId };
   const isActorEnough = deviceId === 0 && actionId === undefined && session === false;
   return isActorEnough ? judged : ok({ changer: { userId, deviceId, actionId, ...session }, ...judged.value });
 }

@@ -25,8 +25,8 @@ export function commandNamesOf(installation: Installation, program?: string): Co
 
 /** The words that can follow "holdfast" in a command. A test of the CLI compares them with its commands. */
 const firstWords =
-  `COMMAND activity admin app-password backup cat changes comment completion cp df du encrypt export extract folder get group
-  guest help import init jobs join link locks login logout ls master metadata mkdir mv node notifications put ready rewind rm s3
+  `COMMAND activity admin app-password audit backup cat changes comment completion cp df du encrypt export extract folder get
+  group guest help import init jobs join link locks login logout ls master metadata mkdir mv node notifications put ready rewind rm s3
   search service share sso star start stat storage-class suspended sync team trash undo unlock unstar user versions warnings
   whoami`.split(/\s+/);
 const commandPattern = new RegExp(

@@ -3,7 +3,6 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import { beforeEach, expect, test } from "vitest";
 import { decide } from "../features.ts";
-import { areReadsAudited } from "../kernel/audit.ts";
 import type { DomainCommand } from "../kernel/commands.ts";
 import { setCounter } from "../kernel/state.ts";
 import { moveEntry } from "../testing/domain-world.ts";
@@ -64,10 +63,16 @@ test("nothing is queued while the log is off, and it can be turned on only at th
   expect(setLog("/Audit")).toBe("precondition");
 });
 
-test("reads of application data are recorded only on request", () => {
-  const audited = () => [false, true].map((isAppData) => areReadsAudited(world.tables, isAppData));
+test("reads of application data are recorded only on request, or if the file was moved there", () => {
+  const movedId = world.file(ann, ann, "moved");
+  send({ kind: "setAppData", entryId: workId, isOn: true });
+  send(moveEntry({ userId: ann, entryId: movedId, targetParentId: workId }));
+  const audited = () =>
+    [fileId, movedId].map(
+      (id) => world.ask(asAccount(ann), "getFileLayout", { entryId: BigInt(id) }).isAudited ?? false,
+    );
   const states = [setLog("/Audit") && audited(), setLog("/Audit", true) && audited(), setLog("") && audited()];
-  expect(states.map(String)).toEqual(["true,false", "true,true", "false,false"]);
+  expect(states.map(String)).toEqual(["false,true", "true,true", "false,false"]);
 });
 
 test("a copy names each original, a moved or deleted folder is one line, and a late read has no path", () => {

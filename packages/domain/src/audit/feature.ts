@@ -5,7 +5,7 @@ import { auditSettingsTable, audited, isAuditOn } from "../kernel/audit.ts";
 import type { CommandOf } from "../kernel/commands.ts";
 import type { DecideResult } from "../kernel/decision.ts";
 import type { EventOf } from "../kernel/events.ts";
-import type { EvolveContext } from "../kernel/evolve-context.ts";
+import { dateOf, type EvolveContext } from "../kernel/evolve-context.ts";
 import {
   clusterChange,
   defineCommand,
@@ -126,7 +126,7 @@ function evolveAuditLogSet(tables: Tables, set: EventOf<"auditLogSet">, context:
   const { entryId, includesAppData } = set;
   const isOn = entryId !== 0;
   const folderId = entryId || (tables.get(auditSettingsTable, [])?.folderId ?? 0);
-  tables.set(auditSettingsTable, [], { isOn, folderId, includesAppData });
+  tables.set(auditSettingsTable, [], { isOn, folderId, includesAppData, changedAtMs: dateOf(context) });
   changeQueue(tables, withoutFailure);
   const enabled = { action: "audit.enabled", entryId, details: { includesAppData } } as const;
   recordAlways(tables, isOn ? enabled : { action: "audit.disabled" }, context);
@@ -134,19 +134,21 @@ function evolveAuditLogSet(tables: Tables, set: EventOf<"auditLogSet">, context:
 
 /**
  * Accepts as many reads as one step can find the paths of. They are accepted even if the log has just been turned off,
- * because gateways report only what happened while it was on.
+ * because they began while it was on. During an outage, a gateway reports failed sign-ins without knowing whether it is.
  */
 function decideRecordReads(tables: TableReader, { reads, gap }: CommandOf<"recordReads">): DecideResult {
-  if (tables.get(auditSettingsTable, []) === undefined)
-    return ok({ events: [], outcome: { recordedCount: reads.length } });
+  const settings = tables.get(auditSettingsTable, []);
+  if (settings === undefined) return ok({ events: [], outcome: { recordedCount: reads.length } });
   let recordedCount = 0;
   for (const { entryId } of reads) {
     chargePath(tables, entryId);
     recordedCount++;
     if (tables.meter.isSliceFull()) break;
   }
-  const recorded = { kind: "readsRecorded", reads: reads.slice(0, recordedCount), ...(gap && { gap }) } as const;
-  return ok({ events: [recorded], outcome: { recordedCount } });
+  const wanted = reads
+    .slice(0, recordedCount)
+    .filter(({ failureCount, atMs }) => settings.isOn || failureCount === 0 || atMs <= settings.changedAtMs);
+  return ok({ events: [{ kind: "readsRecorded", reads: wanted, ...(gap && { gap }) }], outcome: { recordedCount } });
 }
 
 function describeAuditLog(tables: TableReader) {

@@ -9,6 +9,8 @@ interface AuditSettings {
   /** The folder that receives the log. It is kept while the log is off, because lines may still be waiting. */
   readonly folderId: number;
   readonly includesAppData: boolean;
+  /** The date of the last change of these settings. */
+  readonly changedAtMs: number;
 }
 
 /** The settings of the audit log. The table has one row, or none if the log has never been on. */
@@ -16,18 +18,12 @@ export const auditSettingsTable = defineTable({
   name: "auditSettings",
   tag: 0xe5,
   keyParts: [],
-  value: record<AuditSettings>({ isOn: flag, folderId: uint, includesAppData: flag }),
+  value: record<AuditSettings>({ isOn: flag, folderId: uint, includesAppData: flag, changedAtMs: uint }),
 });
 
 /** Whether the audit log is on. If it is, the cluster has reached the feature level "second". */
 export function isAuditOn(tables: TableReader): boolean {
   return tables.get(auditSettingsTable, [])?.isOn === true;
-}
-
-/** Whether gateways must report the reads of a file. */
-export function areReadsAudited(tables: TableReader, isAppData = false): boolean {
-  const settings = tables.get(auditSettingsTable, []);
-  return settings?.isOn === true && (settings.includesAppData || !isAppData);
 }
 
 /** A name in a folder. */

@@ -170,13 +170,16 @@ export class AuditRecorder {
     if (hasRoom) {
       this.#waiting.push({ read, source });
       this.#waitingCounts.set(source, ownCount + 1);
-    } else {
-      const atMs = Number(read.atMs);
-      this.#gap = { count: (this.#gap?.count ?? 0) + 1, fromMs: this.#gap?.fromMs ?? atMs, toMs: atMs };
-    }
+    } else this.#noteGap(read);
     if (this.#waiting.length === batchReadsMax) this.#endPause?.();
     if (!this.#givenUp.signal.aborted) this.#sending ??= this.#sendAll();
     return hasRoom;
+  }
+
+  #noteGap(read: Read): void {
+    const atMs = Number(read.atMs);
+    const { count = 0, fromMs = atMs, toMs = atMs } = this.#gap ?? {};
+    this.#gap = { count: count + 1, fromMs: Math.min(fromMs, atMs), toMs: Math.max(toMs, atMs) };
   }
 
   async #sendAll(): Promise<void> {
@@ -210,8 +213,11 @@ export class AuditRecorder {
       } catch (error) {
         if (signal.aborted) return;
         if (!isPassing(error)) {
-          logger.error("audit.reads_lost", { count: reads.length + (gap?.count ?? 0), reason: errorMessageOf(error) });
-          return this.#forget(reads.length, gap);
+          // Refused reads become a gap. Only a gap that is refused on its own is given up.
+          logger.error("audit.reads_lost", { count: reads.length || gap?.count, reason: errorMessageOf(error) });
+          this.#forget(reads.length, reads.length === 0 ? gap : undefined);
+          for (const read of reads) this.#noteGap(read);
+          return;
         }
         await timers.sleep(batchIntervalMs, signal).catch(ignoringKinds("cancelled"));
       }
@@ -226,7 +232,7 @@ export class AuditRecorder {
     }
     if (sent === undefined || this.#gap === undefined) return;
     const count = this.#gap.count - sent.count;
-    this.#gap = count === 0 ? undefined : { ...this.#gap, count, fromMs: sent.toMs };
+    this.#gap = count === 0 ? undefined : { ...this.#gap, count };
   }
 }
 

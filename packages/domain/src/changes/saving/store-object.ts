@@ -1,3 +1,4 @@
+/** The decisions that store an S3 object's content or tags. */
 import { dayMs, keyNames, must, normaliseName, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
@@ -47,7 +48,6 @@ import {
 import { withObjectAcl } from "../objects/publish.ts";
 import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../objects/replaced-objects.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
-/** The decisions that store an S3 object's content or tags. */
 import { withCopySource } from "./copy-source.ts";
 import type { SaveContext } from "./save-space.ts";
 

@@ -4,7 +4,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { extentIn, type Extent } from "../../changes/content/version-content.ts";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { standingsIn } from "../../cluster/nodes/standing.ts";
-import { areReadsAudited } from "../../kernel/audit.ts";
+import { auditSettingsTable } from "../../kernel/audit.ts";
 import type { QueryContext, RankPlaces, Resource, Slices } from "../../kernel/feature.ts";
 import { absent, notFound } from "../../kernel/refusals.ts";
 import { mapInSlices } from "../../kernel/sequences.ts";
@@ -15,7 +15,8 @@ import { entryTable } from "../../tree/entries/entries.ts";
 import { entryKind, type VersionRecord } from "../../tree/entries/entry-record.ts";
 import { unreadableToWire } from "../../tree/listings/entry-message.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
-import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
+import { isUnprotected } from "../../tree/places/app-data.ts";
+import { hiddenIn, locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { modificationTimeOf, readVersion } from "../../tree/versions/versions.ts";
 
 /**
@@ -95,8 +96,16 @@ export function* layoutOf(
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     modifiedAtMs: BigInt(modificationTimeOf(version)),
     versionId: BigInt(versionId),
-    isAudited: areReadsAudited(tables, shown.isAppData) || undefined,
+    isAudited: areReadsAudited(tables, shown) || undefined,
   };
+}
+
+/** Documents that were moved among application data are still audited, so that a thief cannot read them there unseen. */
+function areReadsAudited(tables: TableReader, { entryId, isAppData }: Entry): boolean {
+  const settings = tables.get(auditSettingsTable, []);
+  if (settings?.isOn !== true) return false;
+  const found = isAppData === true && !settings.includesAppData ? locate(tables, Number(entryId)) : undefined;
+  return found === undefined || !isUnprotected(tables, found);
 }
 
 /** Returns the message for an extent, with the nodes to read it from. */

@@ -1,7 +1,7 @@
+/** The setting that restricts a folder (ADR 148). `judgeAccess` decides what it means. */
 import { phrase } from "@holdfast/base";
 import { actionOn } from "../../activity/log/actions.ts";
 import type { ActivityRule } from "../../kernel/activity.ts";
-/** The setting that restricts a folder (ADR 148). `judgeAccess` decides what it means. */
 import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";

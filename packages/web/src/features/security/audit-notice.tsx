@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
-import { audit } from "../../lib/audit-client.ts";
 import { t } from "../../lib/i18n.ts";
 import { useQuery } from "../../lib/query.ts";
+import { audit } from "./audit-client.ts";
 import styles from "./security-page.module.css";
 
 /** Tells users that their actions are recorded. It shows nothing while the audit log is off. */

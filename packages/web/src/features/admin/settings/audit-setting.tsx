@@ -1,11 +1,11 @@
 import { useState, type ReactNode } from "react";
-import { audit } from "../../../lib/audit-client.ts";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { HelpLink } from "../../../ui/help-link.tsx";
+import { audit } from "../../security/audit-client.ts";
 import { TextField } from "../actions/fields.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { showAdminToast } from "../admin-toast.ts";

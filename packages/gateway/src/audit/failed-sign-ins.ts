@@ -1,8 +1,9 @@
-import { errorMessageOf, normaliseEmail } from "@holdfast/base";
+import { create } from "@bufbuild/protobuf";
+import { ignoreHoldfastError, normaliseEmail } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { AuditRecorder } from "../audit/recorder.ts";
+import { GetUserRequestSchema } from "@holdfast/proto/master/v1/users";
 import type { Masters, RequestScope } from "../fs/ports.ts";
-import { findUser } from "./account-lookup.ts";
+import type { AuditRecorder } from "./recorder.ts";
 
 /** The kinds of secret that a client can get wrong. */
 type Credential = "password" | "code" | "passkey" | "app_password" | "link_password" | "s3_signature";
@@ -42,10 +43,13 @@ export class FailedSignIns {
    */
   noteByName(credential: Credential, name: string, scope: RequestScope): void {
     if (!name.includes("@")) return this.note(credential, undefined, scope);
-    const { masters, logger } = this.#deps;
-    // A client that disconnects must not cancel the lookup. The master client applies its own deadline.
-    void findUser(masters, { email: normaliseEmail(name) }, { signal: new AbortController().signal })
-      .catch((error: unknown) => void logger.debug("gateway.account_lookup_failed", { reason: errorMessageOf(error) }))
-      .then((account) => this.note(credential, account, scope));
+    const { masters } = this.#deps;
+    const request = create(GetUserRequestSchema, { email: normaliseEmail(name) });
+    // A client that disconnects must not cancel the lookup. The master client applies its own deadline. If the
+    // lookup fails, the failure is reported without an account.
+    void masters.queries
+      .getUser(request, { signal: new AbortController().signal })
+      .catch(ignoreHoldfastError)
+      .then((found) => this.note(credential, found?.user, scope));
   }
 }
