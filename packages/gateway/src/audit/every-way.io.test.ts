@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { servedMethods } from "../api/connect-routes.ts";
 import { apiRoutes } from "../api/routes/mount.ts";
 import { requestsNaming } from "../testing/abuse/requests-naming.ts";
+import { connectAssistant } from "../testing/assistant.ts";
 import { readAuditLog } from "../testing/audit-log.ts";
 import { apiOf } from "../testing/calls.ts";
 import { clientOf } from "../testing/connect-clients.ts";
@@ -108,6 +109,7 @@ test("only the reviewed modules read content without recording it", () => {
     "fs/uploads/verify-upload.ts",
     "fs/write/save-content.ts",
     "http/answer-thumbnail.ts",
+    "mcp/file-text.ts",
     "offsite/work/cluster-chunks.ts",
     "s3/operations/put-object.ts",
     "search/text-reader.ts",
@@ -125,7 +127,10 @@ test("each protocol records a read once, and a HEAD, a 304, a hash or a small th
   const s3 = await connectS3(edge, await edge.serveS3(), { name: "Key" });
   const links = clientOf(edge, LinkService, sessionToken());
   const link = must((await links.createLink({ entryId: idOf("link") })).link, "the link exists");
+  const assistant = await connectAssistant(edge, { caller: edge.caller, token: sessionToken() });
+  await assistant.use("write", { path: "note", text: secret });
   const lines = await linesOf(async () => {
+    await assistant.use("read", { path: "note" });
     for (const range of ["bytes=0-1", "bytes=2-3"]) await dav.send("GET", "/dav/work/dav", { Range: range });
     await dav.send("GET", "/remote.php/webdav/work/nextcloud", { "X-Forwarded-For": "192.0.2.7" });
     await s3.send("GET", "/work/s3");
@@ -148,6 +153,7 @@ test("each protocol records a read once, and a HEAD, a 304, a hash or a small th
     .map(({ action, path, protocol, device, user, address }) => [action, path, protocol, device ?? user, address]);
   expect(rows.map((row) => row.filter(Boolean).join(" ")).sort()).toEqual([
     "file.copied /work/copied Key",
+    `file.read /${assistant.name}/note mcp ${assistant.name}`,
     "file.read /work/dav webdav Laptop",
     "file.read /work/link link 192.0.2.8",
     "file.read /work/nextcloud nextcloud Laptop 192.0.2.7",

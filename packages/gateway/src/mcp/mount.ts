@@ -12,6 +12,7 @@ const bodyBytesMax = 4 * mebibyte;
 /** Serves the Model Context Protocol at `/mcp`, without sessions (ADR 166). */
 export function createMcpMount(gateway: Gateway, logger: Logger): Mount {
   return {
+    protocol: "mcp",
     isForPrograms: true,
     nameOf: () => "MCP",
     authenticate: (exchange) => authenticate(gateway, exchange),
@@ -42,7 +43,7 @@ async function authenticate(gateway: Gateway, exchange: Exchange): Promise<Calle
   const origin = header(request, "origin");
   if (origin !== undefined && origin !== URL.parse(info.webAppUrl)?.origin)
     throw new HoldfastError("denied", "This request came from another website and was blocked.");
-  const caller = await authenticateApp(gateway.sessions, exchange, "assistant");
+  const caller = await authenticateApp(gateway, exchange, "assistant");
   if (!caller.access.mayDeletePermanently) return caller;
   throw new HoldfastError(
     "denied",

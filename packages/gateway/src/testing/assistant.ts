@@ -18,7 +18,7 @@ interface ToolResult {
 }
 
 /** Gives a person a new folder, and connects an assistant that may change it. Paths start at that folder. */
-export async function connectAssistant(edge: HttpGateway, { caller, token }: Person) {
+export async function connectAssistant(edge: HttpGateway, { caller, token }: Pick<Person, "caller" | "token">) {
   const name = newName();
   const files = () => edge.gateway.files(caller, edge.scope());
   const { entryId: folderId } = await files().mkdir({ parent: { id: 0n }, name });
