@@ -25,7 +25,7 @@ async function showState(client: Awaited<ReturnType<typeof openAudit>>, { output
 
 export const adminAuditEnable = defineCommand({
   name: "admin audit enable",
-  summary: "record every change, sign-in and read in a folder",
+  summary: "start recording every change, sign-in and read",
   details:
     "Everybody who can read the folder can see the names of all users' files. Run the command again to choose another folder.",
   arguments: { folder: { value: remoteFolderPath, help: "an existing folder to which you can add files" } },

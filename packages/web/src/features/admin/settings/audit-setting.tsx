@@ -27,8 +27,8 @@ export function AuditSetting(): ReactNode {
       title="Audit log"
       text={
         <>
-          Record every change, sign-in and read in a folder. Everybody who can open that folder sees the names of all
-          users’ files. <HelpLink page="administration/keep-an-audit-log">Learn more</HelpLink>
+          Record every change, sign-in and read. The log is written to a folder, and everybody who can open it sees the
+          names of all users’ files. <HelpLink page="administration/keep-an-audit-log">Learn more</HelpLink>
         </>
       }
     >
