@@ -1,5 +1,5 @@
 import { counted, ok } from "@holdfast/base";
-import { GetAuditLogResponseSchema } from "@holdfast/proto/audit/v1/audit";
+import { GetAuditLogResponseSchema } from "@holdfast/proto/master/v1/audit";
 import { messageOf } from "@holdfast/proto/plain";
 import { auditSettingsTable, audited, isAuditOn } from "../kernel/audit.ts";
 import type { CommandOf } from "../kernel/commands.ts";

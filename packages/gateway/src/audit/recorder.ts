@@ -11,9 +11,8 @@ import {
   taskActors,
 } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { GetAuditLogRequestSchema } from "@holdfast/proto/audit/v1/audit";
 import type { AuditGap, RecordedRead } from "@holdfast/proto/events/v1/audit";
-import { RecordReadsSchema } from "@holdfast/proto/master/v1/audit";
+import { GetAuditLogRequestSchema, RecordReadsSchema } from "@holdfast/proto/master/v1/audit";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { createCache, type Cache, type Clock, type Random, type Timer, type Timers } from "@holdfast/runtime";

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { TOTP } from "otpauth";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import type { Message } from "../messages/messages.ts";
 import { apiOf } from "../testing/calls.ts";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
@@ -86,6 +86,12 @@ describe("an account that receives codes by e-mail or SMS", () => {
     expect(await resend(ticket, "sms")).toBe(60_000);
     expect(sent.at(-1)).toMatchObject({ channel: "sms", to: "+4915112345678" });
     expect(await enter(ticket, newestCode())).toHaveLength(43);
+  });
+
+  test("has a wrong code reported as a failed sign-in", async () => {
+    const note = vi.spyOn(edge.gateway.failedSignIns, "note");
+    await enter((await passwordGiven()).ticket, "A".repeat(24), { way: "recovery" });
+    expect(note.mock.calls).toMatchObject([["code", { email: bob.email }, {}]]);
   });
 
   test("gets at most five codes an hour, and invalid tickets are refused", async () => {
@@ -199,6 +205,7 @@ function sessionsElsewhere(): Sessions {
     masters,
     logger: silentLogger,
     directorySync: undefined,
+    failedSignIns: edge.gateway.failedSignIns,
     hasher: createMemoryPasswordHasher(),
     attempts: createAttempts({ masters, timers, random }),
     pace: new SignInPace(edge.gateway.config.signInPace, clock, () => false),

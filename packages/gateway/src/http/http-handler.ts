@@ -118,7 +118,7 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
       if (url === undefined || mount === undefined) throw badAddress();
       if (mount.isForPrograms !== true) site.requireOwnPage(request);
       const info = site.infoOf(request, response, requestId);
-      const origin = { protocol: mount.protocol ?? "api", address: info.ip };
+      const origin = originOf(mount, info.ip);
       const scope = { requestId, signal: signalOf(response), span, actionId: actionIdOf(request), origin };
       const usage = new RequestUsage(memory, response, connection, anonymousClient(info.ip));
       const exchange: Exchange = {
@@ -163,7 +163,7 @@ export function servePort(mountFor: MountSource<PortMount>, serving: Serving): H
     });
     try {
       const ip = site.clientAddressOf(request);
-      const origin = { protocol: mount.protocol, address: ip };
+      const origin = originOf(mount, ip);
       const scope = withLongRetries({ requestId, signal: signalOf(response), span, origin });
       const usage = new RequestUsage(memory, response, connection, anonymousClient(ip));
       await endOfTurn();
@@ -174,6 +174,10 @@ export function servePort(mountFor: MountSource<PortMount>, serving: Serving): H
       endUnreadBody(request, response);
     }
   });
+}
+
+function originOf({ protocol = "api" }: Pick<Mount, "protocol">, address: string | undefined): RequestOrigin {
+  return { protocol, address };
 }
 
 function handlerOf(

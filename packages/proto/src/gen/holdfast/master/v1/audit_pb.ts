@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/audit.proto.
  */
 export const file_holdfast_master_v1_audit: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvYXVkaXQucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSI2CgtTZXRBdWRpdExvZxIMCgRwYXRoGAEgASgJEhkKEWluY2x1ZGVzX2FwcF9kYXRhGAIgASgIIhIKEERpc21pc3NBdWRpdEdhcHMiaQoLUmVjb3JkUmVhZHMSLwoFcmVhZHMYASADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuUmVjb3JkZWRSZWFkEikKA2dhcBgCIAEoCzIcLmhvbGRmYXN0LmV2ZW50cy52MS5BdWRpdEdhcCIpChVMaXN0QXVkaXRMaW5lc1JlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkipAEKFkxpc3RBdWRpdExpbmVzUmVzcG9uc2USEQoJZm9sZGVyX2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEg0KBWVwb2NoGAMgASgEEhEKCWZpcnN0X3NlcRgEIAEoBBITCgtmaXJzdF9hdF9tcxgFIAEoBBIuCgZibG9ja3MYBiADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXVkaXRCbG9jayIwCgpBdWRpdEJsb2NrEgwKBHRleHQYASABKAwSFAoMZW5kX3Bvc2l0aW9uGAIgASgEIi4KC0F1ZGl0UmVwb3J0EhAKCHBvc2l0aW9uGAEgASgEEg0KBWVycm9yGAIgASgJYgZwcm90bzM", [file_holdfast_events_v1_audit]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvYXVkaXQucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSI2CgtTZXRBdWRpdExvZxIMCgRwYXRoGAEgASgJEhkKEWluY2x1ZGVzX2FwcF9kYXRhGAIgASgIIhIKEERpc21pc3NBdWRpdEdhcHMiaQoLUmVjb3JkUmVhZHMSLwoFcmVhZHMYASADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuUmVjb3JkZWRSZWFkEikKA2dhcBgCIAEoCzIcLmhvbGRmYXN0LmV2ZW50cy52MS5BdWRpdEdhcCIUChJHZXRBdWRpdExvZ1JlcXVlc3QiiQEKE0dldEF1ZGl0TG9nUmVzcG9uc2USDQoFaXNfb24YASABKAgSDAoEcGF0aBgCIAEoCRINCgVvd25lchgDIAEoCRIZChFpbmNsdWRlc19hcHBfZGF0YRgEIAEoCBIVCg13YWl0aW5nX2NvdW50GAUgASgEEhQKDG1pc3NlZF9jb3VudBgGIAEoBCIpChVMaXN0QXVkaXRMaW5lc1JlcXVlc3QSEAoIbGVhc2VfaWQYASABKAkipAEKFkxpc3RBdWRpdExpbmVzUmVzcG9uc2USEQoJZm9sZGVyX2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEg0KBWVwb2NoGAMgASgEEhEKCWZpcnN0X3NlcRgEIAEoBBITCgtmaXJzdF9hdF9tcxgFIAEoBBIuCgZibG9ja3MYBiADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXVkaXRCbG9jayIwCgpBdWRpdEJsb2NrEgwKBHRleHQYASABKAwSFAoMZW5kX3Bvc2l0aW9uGAIgASgEIi4KC0F1ZGl0UmVwb3J0EhAKCHBvc2l0aW9uGAEgASgEEg0KBWVycm9yGAIgASgJYgZwcm90bzM", [file_holdfast_events_v1_audit]);
 
 /**
  * See holdfast.audit.v1.SetAuditLogRequest.
@@ -81,6 +81,63 @@ export const RecordReadsSchema: GenMessage<RecordReads> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_audit, 2);
 
 /**
+ * @generated from message holdfast.master.v1.GetAuditLogRequest
+ */
+export type GetAuditLogRequest = Message<"holdfast.master.v1.GetAuditLogRequest"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetAuditLogRequest.
+ * Use `create(GetAuditLogRequestSchema)` to create a new message.
+ */
+export const GetAuditLogRequestSchema: GenMessage<GetAuditLogRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_audit, 3);
+
+/**
+ * See holdfast.audit.v1.GetAuditLogResponse.
+ *
+ * @generated from message holdfast.master.v1.GetAuditLogResponse
+ */
+export type GetAuditLogResponse = Message<"holdfast.master.v1.GetAuditLogResponse"> & {
+  /**
+   * @generated from field: bool is_on = 1;
+   */
+  isOn: boolean;
+
+  /**
+   * @generated from field: string path = 2;
+   */
+  path: string;
+
+  /**
+   * @generated from field: string owner = 3;
+   */
+  owner: string;
+
+  /**
+   * @generated from field: bool includes_app_data = 4;
+   */
+  includesAppData: boolean;
+
+  /**
+   * @generated from field: uint64 waiting_count = 5;
+   */
+  waitingCount: bigint;
+
+  /**
+   * @generated from field: uint64 missed_count = 6;
+   */
+  missedCount: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetAuditLogResponse.
+ * Use `create(GetAuditLogResponseSchema)` to create a new message.
+ */
+export const GetAuditLogResponseSchema: GenMessage<GetAuditLogResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_audit, 4);
+
+/**
  * @generated from message holdfast.master.v1.ListAuditLinesRequest
  */
 export type ListAuditLinesRequest = Message<"holdfast.master.v1.ListAuditLinesRequest"> & {
@@ -97,7 +154,7 @@ export type ListAuditLinesRequest = Message<"holdfast.master.v1.ListAuditLinesRe
  * Use `create(ListAuditLinesRequestSchema)` to create a new message.
  */
 export const ListAuditLinesRequestSchema: GenMessage<ListAuditLinesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_audit, 3);
+  messageDesc(file_holdfast_master_v1_audit, 5);
 
 /**
  * The oldest waiting lines, as many as belong in one file.
@@ -147,7 +204,7 @@ export type ListAuditLinesResponse = Message<"holdfast.master.v1.ListAuditLinesR
  * Use `create(ListAuditLinesResponseSchema)` to create a new message.
  */
 export const ListAuditLinesResponseSchema: GenMessage<ListAuditLinesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_audit, 4);
+  messageDesc(file_holdfast_master_v1_audit, 6);
 
 /**
  * Consecutive lines that are always written together.
@@ -175,7 +232,7 @@ export type AuditBlock = Message<"holdfast.master.v1.AuditBlock"> & {
  * Use `create(AuditBlockSchema)` to create a new message.
  */
 export const AuditBlockSchema: GenMessage<AuditBlock> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_audit, 5);
+  messageDesc(file_holdfast_master_v1_audit, 7);
 
 /**
  * The result of a job that writes a file of the audit log. See holdfast.events.v1.AuditLinesWritten.
@@ -201,5 +258,5 @@ export type AuditReport = Message<"holdfast.master.v1.AuditReport"> & {
  * Use `create(AuditReportSchema)` to create a new message.
  */
 export const AuditReportSchema: GenMessage<AuditReport> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_audit, 6);
+  messageDesc(file_holdfast_master_v1_audit, 8);
 
