@@ -1194,6 +1194,9 @@ importers:
       '@holdfast/text':
         specifier: workspace:*
         version: link:../text
+      '@holdfast/vault':
+        specifier: workspace:*
+        version: link:../vault
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.0

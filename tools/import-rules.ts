@@ -35,7 +35,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
     "offsite",
     "catalogue",
   ],
-  web: ["base", "proto", "text", "i18n"],
+  web: ["base", "proto", "text", "vault", "i18n"],
   // Only `holdfast export` uses the last three, because it reads stored data without a server.
   cli: [
     "base",

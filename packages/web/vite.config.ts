@@ -62,7 +62,7 @@ function proxied(): Plugin {
     },
     configureServer({ middlewares }) {
       middlewares.use((request, _response, next) => {
-        if (/^\/s\/[^/]+(\/f\/\d+)?\/?(\?|$)/.test(request.url ?? "")) request.url = "/link.html";
+        if (/^\/s\/[^/]+(\/f\/-?\d+)?\/?(\?|$)/.test(request.url ?? "")) request.url = "/link.html";
         next();
       });
     },

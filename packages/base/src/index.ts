@@ -232,6 +232,7 @@ export { directoryIssuer, parseId, safeInteger } from "./ids.ts";
 export type { Brand, ChunkId, EntryId, GrantId, NodeId, UserId, VersionId } from "./ids.ts";
 export { InFlightMap, InFlightSet } from "./collections/in-flight-map.ts";
 export { parseChecksummed, stringifyChecksummed } from "./formats/checksummed-json.ts";
+export { contentDisposition, inlinePolicyOf } from "./formats/file-headers.ts";
 export { parseObject } from "./json-object.ts";
 export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from "./formats/join-token.ts";
 export type { JoinToken } from "./formats/join-token.ts";

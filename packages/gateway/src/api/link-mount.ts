@@ -129,7 +129,7 @@ function ownRoutes(gateway: Gateway, config: HttpConfig, { clock }: HttpDeps, vi
     {
       name: "Page",
       methods: reads,
-      pattern: /^(\/f\/[0-9]+)?\/?$/,
+      pattern: /^(\/f\/-?[0-9]+)?\/?$/,
       serve: (exchange, { token }) => getLinkPage(gateway, exchange, { page, token }),
     },
     {

@@ -1,7 +1,7 @@
+import { contentDisposition } from "@holdfast/base";
 import type { OpenArchive } from "../fs/archive/archives.ts";
 import { answerContent } from "./answer-content.ts";
 import type { Exchange } from "./exchange.ts";
-import { contentDisposition } from "./headers/content-disposition.ts";
 import type { Reservation } from "./request-usage.ts";
 
 /**

@@ -1,10 +1,9 @@
-import { kindOf } from "@holdfast/base";
+import { inlinePolicyOf, kindOf } from "@holdfast/base";
 import { endSpanAfter } from "@holdfast/observability";
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/previews";
 import type { OpenFile } from "../fs/read-file.ts";
 import { header, type Exchange } from "./exchange.ts";
 import { clusterPartOf, isNotModified } from "./headers/conditional.ts";
-import { inlinePolicyOf } from "./headers/content-type.ts";
 
 /**
  * A request for a preview. The file must already be open, which ensures that the caller's permissions have been checked

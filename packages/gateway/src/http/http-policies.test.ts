@@ -1,9 +1,8 @@
-import { parseRange } from "@holdfast/base";
+import { contentDisposition, inlinePolicyOf, parseRange } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { evaluateConditions } from "./headers/conditional.ts";
-import { contentDisposition } from "./headers/content-disposition.ts";
-import { contentTypeOf, inlinePolicyOf } from "./headers/content-type.ts";
+import { contentTypeOf } from "./headers/content-type.ts";
 import { sessionCookies } from "./headers/cookies.ts";
 import { mayChangeState } from "./same-origin.ts";
 

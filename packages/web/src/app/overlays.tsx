@@ -73,6 +73,10 @@ const Extractions = lazy(() =>
   import("../features/files/extract/extractions.tsx").then((module) => ({ default: module.Extractions })),
 );
 
+const NewVaultDialog = lazy(() =>
+  import("../features/files/vault/vault-dialogs.tsx").then((module) => ({ default: module.NewVaultDialog })),
+);
+
 /** Menus, dialogs and tooltips. They are bundled separately, so that the file list appears sooner. */
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
@@ -108,6 +112,8 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
   switch (dialog.kind) {
     case "newFolder":
       return <NewFolderDialog parentId={dialog.parentId} />;
+    case "newVault":
+      return <NewVaultDialog parentId={dialog.parentId} />;
     case "newFile":
       return <NewFileDialog dialog={dialog} />;
     case "rename":

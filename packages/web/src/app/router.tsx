@@ -2,7 +2,6 @@ import {
   handledElsewhere,
   ignoringKinds,
   isHoldfastError,
-  parseId,
   sharedWithMeId,
   teamFoldersId,
   type PagePath,
@@ -29,6 +28,7 @@ import {
   useSession,
 } from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
+import { parseItemId } from "../features/files/model/entry.ts";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
 import { basePath } from "../lib/base-path.ts";
 import { isRetryable } from "../lib/failure.ts";
@@ -269,7 +269,7 @@ function FolderView(): ReactNode {
   if (folderId === String(teamFoldersId)) return <Navigate to="/teams" search replace />;
   if (folderId === String(sharedWithMeId) || (isGuest() && folderId === String(rootId)))
     return <Navigate to="/shared" search replace />;
-  const id = folderId === "0" ? rootId : parseId(folderId);
+  const id = folderId === "0" ? rootId : parseItemId(folderId);
   if (rootId === undefined) return null;
   return id === undefined ? <NotFoundPage /> : <DrivePage folderId={id} rootId={rootId} />;
 }

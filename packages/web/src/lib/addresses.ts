@@ -7,6 +7,8 @@ export interface FileVersion {
   readonly versionId: number;
   /** Set for a file in History, and for an offline copy. `query` is added to each of its URLs. */
   readonly past?: { readonly query: string; readonly keptUrl?: string };
+  /** Set while a viewer shows a file of a vault. If the whole content is in memory, `blob` has it. */
+  readonly decrypted?: { readonly url: string; readonly blob?: Blob };
 }
 
 const storageKey = "holdfast.cacheKey";
@@ -47,7 +49,11 @@ function fileUrl({ id, past }: FileVersion, route: string, query = ""): string {
 
 /** Returns the URL for downloading a file. With `isInline`, the browser displays the file instead. */
 export function contentUrl(entry: FileVersion, isInline = false): string {
-  return entry.past?.keptUrl ?? fileUrl(entry, "content", isInline ? `inline=1&version=${entry.versionId}` : "");
+  return (
+    entry.decrypted?.url ??
+    entry.past?.keptUrl ??
+    fileUrl(entry, "content", isInline ? `inline=1&version=${entry.versionId}` : "")
+  );
 }
 
 /** Returns the URL for downloading a specific version of a file. */

@@ -1,7 +1,11 @@
+/** Returns bytes from a cryptographically secure source. */
+export function randomBytes(length: number): Uint8Array<ArrayBuffer> {
+  return crypto.getRandomValues(new Uint8Array(length));
+}
+
 /** Returns random bytes as lower-case hex. Request ids and upload ids use the default length. */
 export function randomHex(byteCount = 16): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(byteCount));
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return Array.from(randomBytes(byteCount), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** Returns a uniformly distributed number in [0, 1). */

@@ -1,4 +1,4 @@
-import { Code, ConnectError, createClient } from "@connectrpc/connect";
+import { Code, ConnectError, createClient, type CallOptions } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-web";
 import { errorKindOfStatusCode, errorKinds, errorReasonOf, gatewaysHeader, HoldfastError } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
@@ -108,5 +108,30 @@ export const transport = createConnectTransport({
 
 /** The client for signing in and out. */
 export const sessions = translated(createClient(SessionService, transport), true);
-/** The client for files and folders. */
-export const drive = translated(createClient(DriveService, transport));
+/** The client for files and folders as the server stores them. It knows nothing about vaults, so prefer `drive`. */
+export const storedDrive = translated(createClient(DriveService, transport));
+
+/** Performs a call of `drive`. */
+export type DriveCall = (method: keyof typeof storedDrive, request: object, options?: CallOptions) => Promise<unknown>;
+
+/** Sends a call to the server as it is. */
+export const callStored: DriveCall = (method, request, options) =>
+  (storedDrive[method] as (request: object, options?: CallOptions) => Promise<unknown>)(request, options);
+
+let vaultGate: DriveCall;
+
+/** Registers the receiver of the calls that may concern a vault. */
+export function onVaultCall(gate: DriveCall): void {
+  vaultGate = gate;
+}
+
+/**
+ * The client for files and folders. A call that has a destination, or the negative id of an item in a vault, goes to
+ * the vaults' gate instead of the server (ADR 164). No client can encode a negative id, so other services refuse them.
+ */
+export const drive = new Proxy(storedDrive, {
+  get: (_client, method: keyof typeof storedDrive) => (request: object, options?: CallOptions) =>
+    Object.entries(request).some(([key, value]) => key.endsWith("arentId") || (key.endsWith("Id") && value < 0))
+      ? vaultGate(method, request, options)
+      : callStored(method, request, options),
+});

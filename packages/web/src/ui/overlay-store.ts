@@ -37,7 +37,7 @@ export interface OpenMenu {
 
 /** Describes the open dialog. It is plain data, because the dialog components are loaded after the first view. */
 export type OpenDialog =
-  | { readonly kind: "newFolder"; readonly parentId: number }
+  | { readonly kind: "newFolder" | "newVault"; readonly parentId: number }
   | { readonly kind: "newFile"; readonly parentId: number; readonly extension: "txt" | "md" | "docx" | "xlsx" | "pptx" }
   | { readonly kind: "editor"; readonly entryId: number; readonly encoding: Encoding }
   | { readonly kind: "wordEditor" | "officeEditor"; readonly entryId: number }

@@ -18,7 +18,7 @@ export interface Pictured extends FileVersion {
  */
 export function useThumbnail(entry: Pictured): string | undefined {
   const mayHaveOne = !/folder|archive|text|code|font|other/.test(kindOf(entry)) || mayBeTransportStream(entry);
-  const url = entry.sizeBytes > 0 && mayHaveOne ? thumbnailUrl(entry) : undefined;
+  const url = entry.sizeBytes > 0 && entry.id > 0 && mayHaveOne ? thumbnailUrl(entry) : undefined;
   return useThumbnailState(url) === "ready" ? url : undefined;
 }
 

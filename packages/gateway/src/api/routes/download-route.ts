@@ -1,7 +1,9 @@
 import {
+  contentDisposition,
   decodeFileTime,
   deltaLimits,
   HoldfastError,
+  inlinePolicyOf,
   isStoredRange,
   parseSegments,
   sliceRanges,
@@ -16,8 +18,7 @@ import type { Gateway } from "../../gateway.ts";
 import { answerContent, type Content } from "../../http/answer-content.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
 import { versionEtag } from "../../http/headers/conditional.ts";
-import { contentDisposition } from "../../http/headers/content-disposition.ts";
-import { contentTypeOf, inlinePolicyOf } from "../../http/headers/content-type.ts";
+import { contentTypeOf } from "../../http/headers/content-type.ts";
 import { httpDateOf } from "../../http/headers/date-text.ts";
 
 /** `GET|HEAD /api/v1/files/<entryId>/content`: downloads a file or a range of it. Source: RFC 9110. */

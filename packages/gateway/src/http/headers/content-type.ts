@@ -9,15 +9,3 @@ export function contentTypeOf(name: string): string {
   if (type === null) return "application/octet-stream";
   return type.startsWith("text/") ? `${type}; charset=utf-8` : type;
 }
-
-/**
- * Returns the `Content-Security-Policy` for showing a user's file in the browser. The file is served from the web app's
- * origin, so any scripts in the file must not run. Most files are therefore sandboxed. PDF, audio and video files are
- * exceptions, because the browsers' viewers do not work in a sandbox.
- */
-export function inlinePolicyOf(contentType: string): string {
-  if (/^(audio|video)\//.test(contentType))
-    return "default-src 'none'; media-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'self'";
-  if (contentType === "application/pdf") return "frame-ancestors 'self'";
-  return "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:; media-src 'self'; frame-ancestors 'self'";
-}

@@ -55,6 +55,7 @@ const mayExtract = (ids: readonly number[]): boolean =>
 
 const open = {
   label: t("Open"),
+  isForVaults: true,
   shortcut: "Enter",
   isForVisitors: true,
   isListOnly: true,
@@ -72,6 +73,7 @@ function details(label: string, isOpen: boolean): EntryAction {
     label,
     icon: Info,
     shortcut: "Alt+Enter",
+    isForVaults: true,
     isForVisitors: true,
     isListOnly: true,
     appliesTo: () => useSelection.getState().isDetailsOpen === isOpen,
@@ -87,6 +89,7 @@ export const openActions: readonly EntryAction[] = [
 
 export const downloadAction: EntryAction = {
   label: t("Download"),
+  isForVaults: true,
   isForPairs: true,
   icon: Download,
   barWord: t("Download"),
@@ -140,6 +143,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Rename"),
+    isForVaults: true,
     mayBeBlocked: true,
     needs: "change",
     icon: PencilLine,
@@ -151,6 +155,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Move to…"),
+    isForVaults: true,
     mayBeBlocked: true,
     isForPairs: true,
     icon: FolderInput,
@@ -171,6 +176,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Version history"),
+    isForVaults: true,
     isForOneHalf: true,
     startsGroup: true,
     icon: History,
@@ -248,6 +254,7 @@ export const entryActions: readonly EntryAction[] = [
   releaseAction,
   {
     label: t("Paste into this folder"),
+    isForVaults: true,
     isRare: true,
     icon: ClipboardPaste,
     needs: "add",
@@ -275,6 +282,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Upload a new version…"),
+    isForVaults: true,
     mayBeBlocked: true,
     isForOneHalf: true,
     isRare: true,
@@ -313,6 +321,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Move to trash"),
+    isForVaults: true,
     mayBeBlocked: true,
     isForPairs: true,
     needs: "change",
@@ -325,6 +334,7 @@ export const entryActions: readonly EntryAction[] = [
   },
   {
     label: t("Cut"),
+    isForVaults: true,
     mayBeBlocked: true,
     isForPairs: true,
     isKeyboardOnly: true,

@@ -6,7 +6,7 @@ import { after } from "../../lib/time.ts";
 import { pageTitle } from "../../ui/brand.tsx";
 import { IconButton } from "../../ui/button.tsx";
 import { Sheet } from "../../ui/sheet.tsx";
-import { useDrive } from "./drive-store.ts";
+import { isEncrypted, useDrive } from "./drive-store.ts";
 import { useOpenHistory } from "./folder-menu.ts";
 import styles from "./list/file-list.module.css";
 import { FileList, useIsTimeline, ViewButtons } from "./list/file-list.tsx";
@@ -20,6 +20,7 @@ const ShareButton = lazy(() =>
   import("../sharing/access-summary.tsx").then((module) => ({ default: module.ShareButton })),
 );
 const Timeline = lazy(() => import("../photos/timeline.tsx").then((module) => ({ default: module.Timeline })));
+const VaultList = lazy(() => import("./vault/vault-list.tsx").then((module) => ({ default: module.VaultList })));
 
 const firstScreenRows = 60;
 
@@ -44,15 +45,22 @@ export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): React
   if (isInTrash) return <Navigate to="/trash/$folderId" params={{ folderId: String(wantedId) }} search replace />;
   return (
     <Sheet
-      title={pageTitle(name)}
+      // Browsers store the titles of pages in their history.
+      title={pageTitle(folderId < 0 ? t("Folder") : name)}
       lead={<Breadcrumbs folderId={folderId} rootId={rootId} />}
       actions={
         <>
-          <Suspense>{folderId !== rootId && <ShareButton folderId={folderId} />}</Suspense>
-          <IconButton label={t("History")} className={styles.detailsButton ?? ""} onClick={() => openHistory(folderId)}>
-            <History size={18} />
-          </IconButton>
-          <ViewButtons viewKey={folderId} hasTimeline />
+          <Suspense>{folderId !== rootId && folderId > 0 && <ShareButton folderId={folderId} />}</Suspense>
+          {folderId > 0 && (
+            <IconButton
+              label={t("History")}
+              className={styles.detailsButton ?? ""}
+              onClick={() => openHistory(folderId)}
+            >
+              <History size={18} />
+            </IconButton>
+          )}
+          <ViewButtons viewKey={folderId} hasTimeline={!isEncrypted(folderId)} />
         </>
       }
     >
@@ -70,9 +78,11 @@ export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
     else if (id !== undefined) void navigate({ to: "/f/$folderId", params: { folderId: String(id) } });
   };
   const source = { ...useFolderSource(folderId), onUp };
-  return useIsTimeline() ? (
+  const isTimeline = useIsTimeline();
+  const Other = isEncrypted(folderId) ? VaultList : isTimeline && Timeline;
+  return Other ? (
     <Suspense>
-      <Timeline folderId={folderId} />
+      <Other folderId={folderId} source={source} />
     </Suspense>
   ) : (
     <FileList source={source} />

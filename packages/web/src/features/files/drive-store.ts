@@ -67,6 +67,17 @@ function initialState(): DriveState {
 /** All files and folders that this tab has loaded. Components subscribe to a single entry or folder. */
 export const useDrive = create<DriveState>(initialState);
 
+/** The ids of the folders that this tab has found to be vaults. */
+export const vaultIds = new Set<number>();
+
+/**
+ * Whether an id belongs to a known vault, or to an item in one. Such an item has the negated id of one of its stored
+ * files, and its entry has the decrypted name and size (ADR 164).
+ */
+export function isEncrypted(id: number): boolean {
+  return id < 0 || vaultIds.has(id);
+}
+
 /** Clears all loaded data. Call this when the session ends. */
 export function resetDrive(): void {
   useDrive.setState(initialState());

@@ -5,6 +5,7 @@ import {
   FilePlus2,
   FileText,
   FolderInput,
+  FolderLock,
   FolderPlus,
   FolderUp,
   History,
@@ -27,12 +28,13 @@ import { hideFromPhotos } from "../photos/hidden-folders.ts";
 import { copyItemLink } from "../sharing/copy-link.tsx";
 import { paste, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
-import { areStarred, entriesOf, folderName } from "./drive-store.ts";
+import { areStarred, entriesOf, folderName, isEncrypted } from "./drive-store.ts";
 import { noParentId } from "./model/entry.ts";
 import { clear, selectAll } from "./model/selection.ts";
 import { hasOfficeServer } from "./office/office-types.ts";
 import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
+import { needsServer } from "./vault/unlocked-vaults.ts";
 
 /** Returns the menu items that add something to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
@@ -43,14 +45,19 @@ export function newItems(parentId: number): readonly MenuItem[] {
     { label: t("New spreadsheet"), icon: Sheet, isRare: true, onSelect: newFile("xlsx") },
     { label: t("New presentation"), icon: Presentation, isRare: true, onSelect: newFile("pptx") },
   ];
-  return [
-    { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
-    { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
-    { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
+  const newVault = () => openDialog({ kind: "newVault", parentId });
+  const otherItems = [
     { label: t("New Word document"), icon: FileText, startsGroup: true, isRare: true, onSelect: newFile("docx") },
     ...(hasOfficeServer() ? officeItems : []),
     { label: t("New text file"), icon: TextAlignStart, isRare: true, onSelect: newFile("txt") },
     { label: t("New Markdown file"), icon: TextAlignStart, isRare: true, onSelect: newFile("md") },
+  ];
+  const vaultItem = { label: t("New encrypted folder"), icon: FolderLock, isRare: true, onSelect: newVault };
+  return [
+    { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
+    { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
+    { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
+    ...(isEncrypted(parentId) ? otherItems.map(needsServer) : [...otherItems, vaultItem]),
   ];
 }
 
@@ -72,13 +79,23 @@ export function showFolderMenu(
   const items = [
     ...(mayAdd ? newItems(folderId) : []),
     ...(useClipboard.getState().ids.size > 0 && mayAdd ? [pasting] : []),
-    { label: t("Download"), icon: Download, startsGroup: true, onSelect: () => void downloadEntries([folderId]) },
+    onServer(folderId, {
+      label: t("Download"),
+      icon: Download,
+      startsGroup: true,
+      onSelect: () => void downloadEntries([folderId]),
+    }),
     ...changeItems(folderId),
-    { label: t("History"), icon: History, onSelect: () => openHistory(folderId) },
+    onServer(folderId, { label: t("History"), icon: History, onSelect: () => openHistory(folderId) }),
     { label: t("Details"), icon: Info, onSelect: showFolderDetails },
     { ...all, isRare: true },
   ];
   openMenu({ label: t("This folder"), items, ...place });
+}
+
+/** Disables a menu item for a folder in a vault, which the server does not know. */
+function onServer(folderId: number, item: MenuItem): MenuItem {
+  return folderId < 0 ? needsServer(item) : item;
 }
 
 /** Clears the selection and opens the details panel, which then shows the open folder. */
@@ -123,5 +140,5 @@ function changeItems(entryId: number): readonly MenuItem[] {
       onSelect: () => void import("./stars.ts").then(({ setStars }) => setStars(ids, !isStarred)),
     },
     ...(may("add", entryId) ? [hide] : []),
-  ];
+  ].map((item) => (changes.some((change) => change === item) ? item : onServer(entryId, item)));
 }

@@ -3,7 +3,7 @@ import { useQuery } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
 import { ThumbnailImage, useThumbnail } from "../../ui/thumbnail.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
-import { storeEntries, useDrive } from "./drive-store.ts";
+import { isEncrypted, storeEntries, useDrive } from "./drive-store.ts";
 import styles from "./folder-picture.module.css";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
 
@@ -63,7 +63,7 @@ function useShownIds(folder: DriveEntry): readonly number[] {
       storeEntries(shown);
       return shown.map(({ id }) => id);
     },
-    enabled: folder.childCount > 0,
+    enabled: folder.childCount > 0 && !isEncrypted(folder.id),
     staleTime: Infinity,
     gcTime: cachedMs,
   });

@@ -1,11 +1,13 @@
 import { isVirtualFolder, safeInteger } from "@holdfast/base";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
-import { drive } from "../../lib/rpc.ts";
-import { folderPages, storeEntries, setFolderPages, useDrive } from "./drive-store.ts";
-import { entryFromWire } from "./model/entry.ts";
+import { drive, onVaultCall } from "../../lib/rpc.ts";
+import { folderPages, storeEntries, setFolderPages, useDrive, vaultIds } from "./drive-store.ts";
+import { entryFromWire, isVaultMark } from "./model/entry.ts";
 import { emptyFolderPages, pageRowsMax, pagesStillFailed, pagesToFetch, withPage } from "./model/folder-pages.ts";
 import { idsInRange, rowsOfPages } from "./model/rows.ts";
+
+onVaultCall(async (...call) => (await import("./vault/vault-gate.ts")).passCall(...call));
 
 /** The error to show when a shared folder can no longer be found, although this tab loaded it earlier. */
 export const accessLost: Failure = {
@@ -109,7 +111,11 @@ function loadWanted(): void {
 async function fetchPage(folderId: number, page: number): Promise<void> {
   try {
     const offset = page * pageRowsMax;
-    const answer = await drive.listFolder({ folderId: BigInt(folderId), offset, limit: pageRowsMax });
+    const list = (id: number) => drive.listFolder({ folderId: BigInt(id), offset, limit: pageRowsMax });
+    let answer = await list(folderId);
+    if (folderId > 0 && answer.entries.some(isVaultMark)) vaultIds.add(folderId);
+    // A vault's own id lists its stored files, and the negated id lists what the user sees in it.
+    if (vaultIds.has(folderId)) answer = await list(-folderId);
     const entries = answer.entries.map(entryFromWire);
     const ancestors = answer.ancestors.map(entryFromWire);
     const folder = answer.folder === undefined ? [] : [entryFromWire(answer.folder)];

@@ -40,9 +40,9 @@ export function useMay(action: Action, entryId: number | undefined): boolean {
   return useDrive(() => entryId !== undefined && may(action, entryId));
 }
 
-/** Like `useMay`, for the views that History uses too. A past entry can be neither edited nor commented on. */
+/** Like `useMay`, for the views that History uses too. Neither a past entry nor a file in a vault can be edited or commented on. */
 export function useMayAlter(action: "edit" | "comment", entry: DriveEntry | undefined): boolean {
-  return useMay(action, entry?.past === undefined ? entry?.id : undefined);
+  return useMay(action, entry && !entry.past && entry.id > 0 ? entry.id : undefined);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { ignoreHoldfastError, unreadableReason } from "@holdfast/base";
-import { contentUrl } from "../../lib/addresses.ts";
+import { contentUrl, versionUrl } from "../../lib/addresses.ts";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
@@ -14,6 +14,7 @@ import { missingContentText, requestFor } from "./model/past-entry.ts";
 /** Starts the download of a file or a zip. Call it through `downloadEntries`. Errors: notFound, unavailable. */
 export async function startDownload(ids: readonly number[], atMs: number | undefined): Promise<void> {
   const [file, ...others] = entriesOf(ids, atMs);
+  if (ids.some((id) => id < 0)) return (await import("./vault/vault-files.ts")).downloadDecrypted(entriesOf(ids));
   if (file?.kind !== "file" || others.length > 0) return saveUrl(await prepareArchive(ids, atMs));
   const detail = await obstacleOf(file);
   if (detail !== undefined) {
@@ -25,6 +26,12 @@ export async function startDownload(ids: readonly number[], atMs: number | undef
   // A file in History may have changed since it was listed, so its URL always includes the time.
   saveUrl(contentUrl(file.past === undefined ? file : { ...file, past: { query: `at=${file.past.atMs}&` } }));
   if (file.past === undefined) recordOpening(file.id);
+}
+
+/** Downloads the version of a file that `entry` describes. */
+export function downloadVersion(entry: DriveEntry): void {
+  if (entry.id > 0) saveUrl(versionUrl(entry));
+  else void import("./vault/vault-files.ts").then(({ downloadDecrypted }) => downloadDecrypted([entry]));
 }
 
 /**
@@ -40,5 +47,5 @@ async function obstacleOf({ id, past, unreadable }: DriveEntry): Promise<string 
 
 /** Adds a file to the Recent list in the background. A failure is ignored, because it affects only that list. */
 export function recordOpening(id: number): void {
-  if (!isLinkPage) drive.recordOpening({ entryId: BigInt(id) }).catch(ignoreHoldfastError);
+  if (!isLinkPage && id > 0) drive.recordOpening({ entryId: BigInt(id) }).catch(ignoreHoldfastError);
 }

@@ -1,10 +1,10 @@
-import { parseId } from "@holdfast/base";
 import { useParams } from "@tanstack/react-router";
 import { lazy, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { FolderList, useShownFolder } from "../files/drive-page.tsx";
-import { useDrive } from "../files/drive-store.ts";
+import { isEncrypted, useDrive } from "../files/drive-store.ts";
 import { ViewButtons } from "../files/list/file-list.tsx";
+import { parseItemId } from "../files/model/entry.ts";
 import { Breadcrumbs } from "../files/navigation/breadcrumbs.tsx";
 import { LinkButtons, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
@@ -16,10 +16,11 @@ const AddFiles = lazy(() => import("./add-files.tsx").then((module) => ({ defaul
 export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
   const rootId = link.entryId;
   const params: { readonly folderId?: string } = useParams({ strict: false });
-  const folderId = useShownFolder(parseId(params.folderId ?? "") ?? rootId);
+  const folderId = useShownFolder(parseItemId(params.folderId ?? "") ?? rootId);
   const folder = useDrive((state) => state.entries.get(folderId));
   const size = folder?.below && sizeWords({ ...folder.below, isFolder: true, sizeBytes: folder.sizeBytes });
-  const hasItems = folder !== undefined && folder.childCount > 0;
+  // The server cannot zip or copy a folder in a vault.
+  const hasItems = folder !== undefined && folder.childCount > 0 && folderId > 0;
   const label = folderId === rootId ? t("Download all") : t("Download this folder");
   return (
     <main className={styles.shown}>
@@ -27,7 +28,7 @@ export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
         {folder === undefined ? <h1>{link.name}</h1> : <Breadcrumbs folderId={folderId} rootId={rootId} />}
       </LinkHeading>
       <div className={styles.view}>
-        <ViewButtons viewKey={folderId} hasTimeline />
+        <ViewButtons viewKey={folderId} hasTimeline={!isEncrypted(folderId)} />
       </div>
       {(hasItems || link.allowsUploads) && (
         <LinkButtons link={link} download={hasItems ? { id: folderId, label } : undefined}>

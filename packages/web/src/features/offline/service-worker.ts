@@ -5,6 +5,7 @@
 import { ignoringInstancesOf } from "@holdfast/base";
 import { freeStorageBytes } from "../../lib/browser-storage.ts";
 import { delay, nowMs } from "../../lib/time.ts";
+import { answerDecrypted, type Page } from "./decrypted-files.ts";
 import {
   cacheName,
   isGatewayDown,
@@ -33,7 +34,7 @@ interface WorkerEvent {
 
 declare const self: {
   readonly registration: ServiceWorkerRegistration;
-  readonly clients: { claim(): Promise<void> };
+  readonly clients: { claim(): Promise<void>; matchAll(): Promise<readonly Page[]> };
   readonly InstallEvent?: { readonly prototype: object };
   addEventListener(type: string, listener: (event: WorkerEvent) => void): void;
 };
@@ -56,6 +57,7 @@ const answers: Record<RequestKind, (event: WorkerEvent) => Promise<Response>> = 
   asset: async ({ request }) =>
     (await caches.match(request.url, anyHeaders).catch(ignoringInstancesOf(DOMException))) ?? fetch(request),
   keptFile: answerKeptFile,
+  decrypted: async ({ request }) => answerDecrypted(request, await self.clients.matchAll()),
   storedAsset: answerStoredAsset,
   share: receiveShare,
 };
@@ -64,7 +66,7 @@ self.addEventListener("install", (event) =>
   event.waitUntil(Promise.all([event.addRoutes?.(routesOf(appPath)), install()])),
 );
 self.addEventListener("activate", (event) => event.waitUntil(activate()));
-// After a forced reload, a page has no worker until it asks for one.
+// After a forced reload, a page has no worker until it asks for one. Messages also keep the worker running.
 self.addEventListener("message", (event) => event.waitUntil(self.clients.claim()));
 self.addEventListener("fetch", (event) => {
   const kind = kindOfRequest(event.request, appUrl);

@@ -10,9 +10,12 @@ import styles from "../../ui/search-field.module.css";
 
 /**
  * `submitted` holds the search text after the user presses Enter or the down arrow in the search field. It is cleared
- * once the focus has moved to the results.
+ * once the focus has moved to the results. `obstacle` turns the field off, and says why.
  */
-export const useSearchField = create<{ readonly submitted: string | undefined }>(() => ({ submitted: undefined }));
+export const useSearchField = create<{
+  readonly submitted: string | undefined;
+  readonly obstacle?: string | undefined;
+}>(() => ({ submitted: undefined }));
 
 /** Cancels the pending move of the keyboard focus to the search results. */
 export function forgetSubmitted(): void {
@@ -31,6 +34,7 @@ export function SearchField(): ReactNode {
   const [typed, setTyped] = useState<string>();
   useEffect(() => setTyped((text) => (urlText === undefined || text === urlText ? undefined : text)), [urlText]);
   const input = useRef<HTMLInputElement>(null);
+  const { obstacle } = useSearchField();
   useSlashKey(input);
   const change = (q: string) => {
     forgetSubmitted();
@@ -61,7 +65,8 @@ export function SearchField(): ReactNode {
         onBlur={forgetSubmitted}
         type="search"
         aria-label={t("Search your files")}
-        placeholder={t("Search your files")}
+        placeholder={obstacle ?? t("Search your files")}
+        disabled={!!obstacle}
         autoComplete="off"
         spellCheck={false}
         maxLength={searchLengthMax}

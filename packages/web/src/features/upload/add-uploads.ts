@@ -1,14 +1,18 @@
 /** Reads dropped or selected files and folders, and adds them to the upload queue. */
-import { must } from "@holdfast/base";
+import { isHoldfastError, must } from "@holdfast/base";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { isTouchDevice } from "../../lib/pointer.ts";
 import { delay } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
 import { isOffline } from "../../ui/chrome-store.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { useSession } from "../auth/session.ts";
+import { requirePlainFolder } from "../files/vault/plain-folders.ts";
+import { vaultOf } from "../files/vault/unlocked-vaults.ts";
 import { formatNames } from "../sharing/model/names.ts";
+import { setTarget } from "./batch-targets.ts";
 import type { StoredCopies } from "./file-copies.ts";
 import { checkFreeSpace } from "./free-space.ts";
 import { droppedName, type BatchProgress } from "./model/batch-progress.ts";
@@ -27,6 +31,8 @@ import { addFile, fileOf, refreshView, runEffects, uploadQueue } from "./upload-
 import { useUploads } from "./upload-view.ts";
 import { chunkFiles, walkEntries, walkHandles, type WalkChunk } from "./walk-drop.ts";
 
+const refusalWithinMs = 2000;
+
 /** Uploads dropped or selected files. Resolves when all of them are in the queue. */
 export async function takeOffer(
   offer: UploadOffer,
@@ -38,6 +44,11 @@ export async function takeOffer(
       ? chunkFiles(offer.files ?? [])
       : walkEntries(offer.entries, (name) => unreadable.push(name));
   const target = { account, parentId: offer.parentId, folderName: offer.folderName };
+  if (vaultOf(offer.parentId) !== undefined) {
+    const open = { log: undefined, earlierCount: 0, isCounted: false, replaced: offer.replaced };
+    return queueFiles({ ...target, chunks, unreadable }, open, partSizeBytes);
+  }
+  if (await isRefused(offer.parentId)) return;
   const log = new BatchLog(target);
   if (offer.handles !== undefined) log.keepHandles(offer.handles);
   const added: UploadItem[] = [];
@@ -59,6 +70,18 @@ export async function takeOffer(
     ),
   );
   refreshView();
+}
+
+/** Refuses a locked vault before the browser stores any names. If the answer is unknown, `checkTarget` asks again. */
+async function isRefused(folderId: number): Promise<boolean> {
+  const asking = requirePlainFolder(folderId).then(
+    () => undefined,
+    (thrown: unknown) => thrown,
+  );
+  const refusal = await Promise.race([asking, delay(refusalWithinMs)]);
+  if (!isHoldfastError(refusal, "precondition")) return false;
+  showFailure(refusal);
+  return true;
 }
 
 /** Continues an interrupted upload from the copies of its files. */
@@ -106,6 +129,7 @@ async function queueFiles(
   const { account, parentId, chunks, unreadable } = batch;
   const target = uploadQueue(partSizeBytes);
   const batchId = target.openBatch(batch, open.replaced && "replace");
+  setTarget(batchId, parentId, open.log === undefined);
   useUploads.setState({ account });
   let found = 0;
   for await (const chunk of chunks) {

@@ -7,7 +7,8 @@ import type { BatchLog } from "./saved-batches.ts";
 
 /** A batch that is not complete. */
 export interface OpenBatch {
-  readonly log: BatchLog;
+  /** An upload into a vault has none, because the browser must not store its names or files. */
+  readonly log: BatchLog | undefined;
   /** The number of files that were uploaded before the page was reloaded. */
   readonly earlierCount: number;
   /** The files that the user must choose again, because the page was closed before they had been copied. */
@@ -37,10 +38,10 @@ export function saveBatches(queue: UploadQueue): void {
     const items = itemsByBatch.get(batchId) ?? [];
     const progress = progressOf(items, open);
     const unfinished = new Set(items.filter((item) => !isFinished(item)).map(({ id }) => id));
-    open.log.releaseCopies((itemId) => unfinished.has(itemId));
-    if (progress !== undefined && (unfinished.size > 0 || !open.isCounted)) open.log.save(progress, isClosed);
+    open.log?.releaseCopies((itemId) => unfinished.has(itemId));
+    if (progress !== undefined && (unfinished.size > 0 || !open.isCounted)) open.log?.save(progress, isClosed);
     else {
-      open.log.end(progress);
+      open.log?.end(progress);
       openBatches.delete(batchId);
     }
   }

@@ -5,6 +5,7 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { actionHeaderOf } from "./action-header.ts";
+import { checkTarget } from "./batch-targets.ts";
 import type { PutWhole, UploadItem } from "./model/upload-item.ts";
 import { openBatches } from "./open-batches.ts";
 import { putBytes } from "./put-bytes.ts";
@@ -51,7 +52,8 @@ export async function putGroup(puts: readonly PutWhole[], context: GroupContext)
     sha256: must(fromHex(sha256), "a hash is hex"),
   }));
   const { item: first } = must(puts[0], "a group is never empty");
-  await openBatches.get(first.batchId)?.log.sending(readable.map(({ put, sha256 }) => sentFileOf(put.item, sha256)));
+  await checkTarget(first.batchId);
+  await openBatches.get(first.batchId)?.log?.sending(readable.map(({ put, sha256 }) => sentFileOf(put.item, sha256)));
   const onProgress = (sentBytes: number) => {
     let remainingBytes = sentBytes;
     for (const { put } of readable) {

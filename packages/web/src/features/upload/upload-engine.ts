@@ -8,6 +8,7 @@ import { after, every, nowMs } from "../../lib/time.ts";
 import { defaultPartSizeBytes } from "../../lib/upload-port.ts";
 import { isOffline } from "../../ui/chrome-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
+import { checkTarget, encryptedBatchIds } from "./batch-targets.ts";
 import { warnIfAlsoReplaced } from "./concurrent-replace.ts";
 import { createFolder } from "./create-folder.ts";
 import type { ExistingFile } from "./existing-files.ts";
@@ -92,17 +93,19 @@ export function addFile(found: {
   const { file } = found;
   const target = uploadQueue();
   const identity = { parentId: found.parentId, path: found.folderPath, file };
-  const recalled = recallUpload(identity);
+  const isEncrypted = encryptedBatchIds.has(found.batchId);
+  const recalled = isEncrypted ? undefined : recallUpload(identity);
   const item = target.add(found.batchId, {
     name: file.name.normalize("NFC"),
     folderPath: found.folderPath,
     sizeBytes: file.size,
+    isEncrypted,
     requestId: found.requestId,
     ...(recalled === undefined || isInQueue(recalled.uploadId) ? {} : { resumedUploadId: recalled.uploadId }),
   });
   if (recalled?.replaced !== undefined) replacedEarlier.set(recalled.uploadId, recalled.replaced);
   files.set(item.id, file);
-  if (target.isInParts(item)) identities.set(item.id, identity);
+  if (target.isInParts(item) && !isEncrypted) identities.set(item.id, identity);
   return item;
 }
 
@@ -149,7 +152,9 @@ async function execute(effect: UploadEffect): Promise<void> {
     const onProgress = (bytes: number) => showProgress(item, bytes, part);
     const { bodyBytesMax } = uploadQueue();
     const context = { file: fileOf(item), signal: stop.signal, bodyBytesMax, onProgress };
-    const outcome = await sendRequest(effect, { ...context, replacedEarlier: replacedEarlier.get(item.uploadId) });
+    await checkTarget(item.batchId);
+    const send = item.isEncrypted ? (await import("./encrypted-requests.ts")).sendEncrypted : sendRequest;
+    const outcome = await send(effect, { ...context, replacedEarlier: replacedEarlier.get(item.uploadId) });
     if (!stop.signal.aborted) onOutcome(item, outcome);
   } catch (thrown) {
     if (!stop.signal.aborted) onFailure(effect, thrown);
@@ -210,7 +215,7 @@ function remember(item: UploadItem): void {
 }
 
 function finish(item: UploadItem, content?: SentContent): void {
-  openBatches.get(item.batchId)?.log.done(join(item.folderPath, item.name), content);
+  openBatches.get(item.batchId)?.log?.done(join(item.folderPath, item.name), content);
   const identity = identities.get(item.id);
   if (identity !== undefined) {
     identities.delete(item.id);

@@ -34,7 +34,7 @@ export interface RequestContext {
 }
 
 export type RequestOutcome =
-  | { readonly kind: "completed"; readonly content: SentContent }
+  | { readonly kind: "completed"; readonly content?: SentContent }
   | { readonly kind: "compared"; readonly existing: ExistingFile | undefined }
   | { readonly kind: "partStored"; readonly part: number }
   | { readonly kind: "started"; readonly partSizeBytes: number; readonly storedParts: readonly number[] };

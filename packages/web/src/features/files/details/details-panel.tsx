@@ -224,7 +224,7 @@ function fileSummary(entry: DriveEntry, { widthPx, heightPx, durationMs, pageCou
 }
 
 function folderSummary(folder: DriveEntry): string[] {
-  if (folder.past !== undefined) return [t("Folder")];
+  if (folder.past !== undefined || folder.id < 0) return [t("Folder")];
   if (folder.below === undefined) return [formatItemCount(folder.childCount), t("size unknown")];
   const { fileCount, folderCount } = folder.below;
   return [

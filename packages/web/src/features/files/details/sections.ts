@@ -11,7 +11,10 @@ export function sectionsOf(entry: DriveEntry) {
   const isFile = entry.kind === "file";
   const isRoot = entry.parentId === noParentId;
   // Most sections ask the server about the present entry, which the visitors of a link may not do.
-  const canQuery = !isLinkPage && !isPast(entry);
+  const isPresent = !isLinkPage && !isPast(entry);
+  // The server knows an item in a vault only by its versions.
+  const isPlain = entry.id > 0;
+  const canQuery = isPresent && isPlain;
   const isLive = canQuery && !isTrashed(entry);
   const isStored = isLive && !isVirtualFolder(entry.id);
   const isStoredFolder = isStored && !isFile;
@@ -19,12 +22,12 @@ export function sectionsOf(entry: DriveEntry) {
     replicas: isFile && canQuery && !isGuest(),
     locks: isLive,
     lifecycle: isStored,
-    download: !isRoot && !isTrashed(entry),
+    download: !isRoot && !isTrashed(entry) && (isPlain || isFile),
     folderButtons: isStoredFolder,
     access: isLive && !isRoot,
-    checksum: isFile && (!isPast(entry) || entry.sha256 !== ""),
+    checksum: isFile && isPlain && (!isPast(entry) || entry.sha256 !== ""),
     folderSettings: isStoredFolder && !isGuest() && includesRole(entry.role ?? roles.owner, roles.owner),
-    versions: isLive && isFile,
+    versions: isPresent && isFile && !isTrashed(entry),
     activity: isStored && !isGuest(),
   };
 }

@@ -44,6 +44,8 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
   const { title, rootId, disabledIds: ids, confirmLabel, isBusy = false, onConfirm } = props;
   const [targetId, setTargetId] = useState(props.initialId);
   const hasTarget = targetId !== undefined && targetId !== props.refusedId;
+  // The server would receive the names that the user types.
+  const isInVault = ids.some((id) => id < 0);
   const [typed, setTyped] = useState("");
   const field = useRef<HTMLInputElement>(null);
   const folders = useRef<HTMLDivElement>(null);
@@ -66,7 +68,7 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
       title={title}
       onClose={closeDialog}
       // On a touch screen, focusing the search field would open a keyboard that covers the tree.
-      initialFocus={matchMedia("(hover: none)").matches ? folders : field}
+      initialFocus={isInVault || matchMedia("(hover: none)").matches ? folders : field}
       footer={
         <>
           <Button onClick={closeDialog}>{t("Cancel")}</Button>
@@ -86,7 +88,8 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
         type="search"
         className={styles.input}
         aria-label={t("Search folders")}
-        placeholder={t("Search folders")}
+        placeholder={isInVault ? t("Encrypted folders can’t be searched") : t("Search folders")}
+        disabled={isInVault}
         maxLength={searchLengthMax}
         spellCheck={false}
         value={typed}

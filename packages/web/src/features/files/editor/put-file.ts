@@ -2,6 +2,7 @@ import { errorFromHttp, HoldfastError } from "@holdfast/base";
 import { gatewayUrl, pageMark } from "../../../lib/base-path.ts";
 import { t } from "../../../lib/i18n.ts";
 import { reportSignedOut } from "../../../lib/rpc.ts";
+import { requirePlainFolder } from "../vault/plain-folders.ts";
 
 const timeoutMs = 120_000;
 /** A large document gets additional time, so that it can be saved over a connection of this speed. */
@@ -34,6 +35,7 @@ export interface StoredFile {
  */
 export async function putFile({ parentId, name, ifTaken, editSession }: Destination, body: Blob): Promise<StoredFile> {
   const isReplacing = typeof ifTaken === "object";
+  if (!isReplacing) await requirePlainFolder(parentId);
   const query = `parent=${parentId}&name=${encodeURIComponent(name)}&conflict=${isReplacing ? "fail" : ifTaken}`;
   const headers = new Headers([[...pageMark]]);
   if (isReplacing) headers.set("If-Match", `"v${ifTaken.versionId}"`);

@@ -2,6 +2,8 @@ import { safeInteger } from "@holdfast/base";
 import { randomHex } from "../../../lib/random.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
+import { parentOf } from "../drive-store.ts";
+import { requirePlainFolder } from "../vault/plain-folders.ts";
 import { extractions } from "./extraction-client.ts";
 import { watchExtraction } from "./watched-extractions.ts";
 
@@ -15,6 +17,7 @@ export interface Destination {
 
 /** Starts to extract archives, and shows the progress. Without a destination, it extracts into their own folder. */
 export async function startExtraction(ids: readonly number[], destination?: Destination): Promise<void> {
+  await requirePlainFolder(destination?.folderId ?? parentOf(ids[0] ?? 0));
   const started = await extractions.startExtraction({
     ...destination,
     requestId: randomHex(),

@@ -6,7 +6,7 @@ import { ArchiveRestore } from "lucide-react";
 import { formatMoment } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { randomHex } from "../../../lib/random.ts";
-import { drive } from "../../../lib/rpc.ts";
+import { drive, storedDrive } from "../../../lib/rpc.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { runBulkAction } from "../bulk-action.ts";
@@ -88,7 +88,7 @@ async function restore(entry: PastEntry, consent: AccessConsent, untrashedIds: S
   if (versionId !== undefined) answer = await drive.restoreVersion({ ...request(), versionId: BigInt(versionId) });
   if (target !== undefined) {
     const place = { targetParentId: BigInt(target.parentId), targetName: target.name };
-    answer = await drive.moveEntry({ ...request(), ...place, conflict: ConflictPolicy.KEEP_BOTH });
+    answer = await storedDrive.moveEntry({ ...request(), ...place, conflict: ConflictPolicy.KEEP_BOTH });
   }
   return answer.entry?.name ?? entry.name;
 }

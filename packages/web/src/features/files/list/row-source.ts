@@ -138,6 +138,8 @@ export interface EntryAction {
   readonly toggle?: string;
   /** Whether visitors of a public link can use the action too. */
   readonly isForVisitors?: boolean;
+  /** Whether the action works on the items of a vault. */
+  readonly isForVaults?: boolean;
   /** Whether a timeline applies the action to both files of a pair. */
   readonly isForPairs?: boolean;
   /** Whether a timeline says that the action skips the second file of a pair. */

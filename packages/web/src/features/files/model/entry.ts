@@ -1,4 +1,4 @@
-import { modifiedTimeOf, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
+import { modifiedTimeOf, parseId, safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import {
   EntryKind,
   type Author,
@@ -7,6 +7,7 @@ import {
   type PastState,
   type Role,
 } from "@holdfast/proto/model/v1/model";
+import type { FileVersion } from "../../../lib/addresses.ts";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 
@@ -14,7 +15,8 @@ import { t } from "../../../lib/i18n.ts";
 export const noParentId = 0;
 
 /** A file or folder. Entries are immutable, so a change creates a new object. */
-export interface DriveEntry {
+export interface DriveEntry extends Pick<FileVersion, "decrypted"> {
+  /** Negative for an item in a vault. See `isEncrypted`. */
   readonly id: number;
   /** `noParentId` for the root folder. */
   readonly parentId: number;
@@ -99,8 +101,8 @@ interface FolderTotals {
 export function entryFromWire(wire: Entry): DriveEntry {
   const { treeFolderCount, treeRevision = 0n } = wire;
   return {
-    id: safeInteger(wire.entryId),
-    parentId: safeInteger(wire.parentId),
+    id: Number(wire.entryId),
+    parentId: Number(wire.parentId),
     name: wire.name,
     kind: wire.kind === EntryKind.FOLDER ? "folder" : "file",
     sizeBytes: safeInteger(wire.kind === EntryKind.FOLDER ? wire.treeBytes : wire.sizeBytes),
@@ -137,8 +139,18 @@ export function entryFromWire(wire: Entry): DriveEntry {
   };
 }
 
+/** Reads an id from a URL. It can be that of an item in a vault. */
+export function parseItemId(text: string): number | undefined {
+  return parseId(text.replace(/^-/, "")) && Number(text);
+}
+
 export function isPast(entry: DriveEntry): entry is PastEntry {
   return entry.past !== undefined;
+}
+
+/** Whether an entry makes its folder a vault. The name is repeated here to keep `@holdfast/vault` out of the first view. */
+export function isVaultMark({ name }: { readonly name: string }): boolean {
+  return name === "vault.cryptomator";
 }
 
 export function isTrashed({ trashedAtMs }: DriveEntry): boolean {
@@ -165,7 +177,7 @@ export function formatEntrySize({ kind, sizeBytes, below }: DriveEntry): string 
 let collator: Intl.Collator | undefined;
 
 /** Approximates the server's order: folders first, then by name, with numbers in numeric order. */
-export function compareEntries(left: DriveEntry, right: DriveEntry): number {
+export function compareEntries<Row extends Pick<DriveEntry, "id" | "name" | "kind">>(left: Row, right: Row): number {
   if (left.kind !== right.kind) return left.kind === "folder" ? -1 : 1;
   collator ??= new Intl.Collator("en", { numeric: true, sensitivity: "base" });
   return (

@@ -19,6 +19,7 @@ export function createFileFinder(fileId: number, atMs?: number): FindFile {
   const found = new Map<string, ReturnType<FindFile>>();
   let ancestors: readonly { readonly name: string }[] | undefined;
   const find: FindFile = async (relativePath) => {
+    if (fileId < 0) return (await import("../vault/vault-calls.ts")).findBeside(fileId, relativePath);
     const request = requestFor(fileId, atMs);
     ancestors ??= (await drive.getEntry(request)).ancestors;
     const folderNames = ancestors.slice(1).map(({ name }) => name);
@@ -49,8 +50,10 @@ const pageRows = 200;
 export async function entriesAround(file: DriveEntry, signal: AbortSignal): Promise<readonly DriveEntry[]> {
   if (file.parentId === noParentId) return [];
   if (isPast(file)) return pastEntriesAround(file, signal);
+  // Only the negated id of a vault lists its decrypted items.
+  const folderId = BigInt(file.id < 0 ? -Math.abs(file.parentId) : file.parentId);
   const list = async (offset: number, limit: number) => {
-    const page = await drive.listFolder({ folderId: BigInt(file.parentId), offset, limit }, { signal });
+    const page = await drive.listFolder({ folderId, offset, limit }, { signal });
     return { entries: page.entries.map(entryFromWire), totalCount: page.totalCount };
   };
   const first = await list(0, pageRows);

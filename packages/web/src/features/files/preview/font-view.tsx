@@ -14,12 +14,16 @@ export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const [state, setState] = useState<"loading" | "ready" | "refused">("loading");
   const [words, setWords] = useState(t("The quick brown fox jumps over the lazy dog"));
   const url = contentUrl(entry, true);
+  const blob = entry.decrypted?.blob;
   useEffect(() => {
-    const font = new FontFace(family, `url(${url})`);
+    let font: FontFace | undefined;
     let isMounted = true;
-    font.load().then(
-      () => {
+    // The page's policy forbids fonts from object URLs.
+    const load = async () => new FontFace(family, (await blob?.arrayBuffer()) ?? `url(${url})`).load();
+    load().then(
+      (loaded) => {
         if (!isMounted) return;
+        font = loaded;
         document.fonts.add(font);
         setState("ready");
       },
@@ -27,9 +31,9 @@ export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
     );
     return () => {
       isMounted = false;
-      document.fonts.delete(font);
+      if (font !== undefined) document.fonts.delete(font);
     };
-  }, [family, url]);
+  }, [family, url, blob]);
   if (state === "refused") return <NotShown entry={entry} reason={t("Your browser can’t read this font.")} />;
   return (
     <div className={textStyles.document}>

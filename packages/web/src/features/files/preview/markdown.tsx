@@ -8,6 +8,7 @@ import { t } from "../../../lib/i18n.ts";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { historyRoute } from "../history/history-address.ts";
+import type { DriveEntry } from "../model/entry.ts";
 import { entryAddress } from "../navigation/entry-link.tsx";
 import { createFileFinder, type FindFile } from "./files-beside.ts";
 import styles from "./markdown-view.module.css";
@@ -63,11 +64,17 @@ function useFollowLink(findFile: FindFile): FollowLink {
     if (entry === undefined) showToast(t("“{path}” doesn’t exist, or you don’t have access to it", { path }));
     // If the editor or the version viewer is open, it would hide the page that the link leads to. The link then opens
     // in a new tab.
-    else if (isNewTab || useOverlays.getState().dialog !== undefined) window.open(entryAddress(entry));
+    else if ((isNewTab && entry.id > 0) || useOverlays.getState().dialog !== undefined)
+      window.open(entryAddress(entry));
     else if (entry.kind === "folder" && entry.past !== undefined)
       await navigate(historyRoute(entry.id, { at: entry.past.atMs }));
     else if (entry.kind === "folder") await navigate({ to: "/f/$folderId", params: { folderId: String(entry.id) } });
-    else await navigate({ to: ".", search: (before) => ({ ...before, preview: entry.id }), hash });
+    else
+      await navigate({
+        to: ".",
+        search: (before) => ({ ...before, preview: entry.id }),
+        hash: entry.id > 0 ? hash : "",
+      });
   };
   return (...link) =>
     void follow(...link).catch((thrown: unknown) => showToast(explainFailure(thrown).title, { isError: true }));
@@ -112,6 +119,11 @@ function goToAnchor(article: HTMLElement, anchor: string): void {
   element?.scrollIntoView();
 }
 
+async function pictureUrl(entry: DriveEntry, signal: AbortSignal): Promise<string> {
+  if (entry.id < 0) return (await (await import("../vault/vault-files.ts")).showDecrypted(entry, signal)).url;
+  return viewerOf(entry) === "picture" ? contentUrl(entry, true) : thumbnailUrl(entry, "large");
+}
+
 function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSignal): void {
   const waiting: (readonly [HTMLImageElement, string])[] = [];
   for (const picture of article.querySelectorAll<HTMLImageElement>("img[data-source]")) {
@@ -129,7 +141,7 @@ function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSig
       try {
         const entry = await findFile(path);
         if (entry?.kind !== "file") replacePicture(picture, t("Image not found"));
-        else picture.src = viewerOf(entry) === "picture" ? contentUrl(entry, true) : thumbnailUrl(entry, "large");
+        else picture.src = await pictureUrl(entry, signal);
       } catch (error) {
         if (!isHoldfastError(error)) throw error;
         replacePicture(picture, t("Image could not be loaded"));

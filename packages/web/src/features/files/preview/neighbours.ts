@@ -29,7 +29,8 @@ export function useNeighbours(source: RowSource, openId: number): Neighbours {
     const entries = loadedEntries(atMs);
     for (const id of [nextId, previousId]) {
       const entry = id === undefined ? undefined : entries.get(id);
-      if (entry !== undefined && viewerOf(entry) === "picture") new Image().src = contentUrl(entry, true);
+      if (entry !== undefined && entry.id > 0 && viewerOf(entry) === "picture")
+        new Image().src = contentUrl(entry, true);
     }
   }, [nextId, previousId, atMs]);
   return { ids: [...before.toReversed(), openId, ...after], previousId, nextId };

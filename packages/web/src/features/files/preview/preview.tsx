@@ -53,6 +53,9 @@ const TableView = lazy(() => import("./table/table-view.tsx").then((module) => (
 const VideoView = lazy(() => import("./media/video-view.tsx").then((module) => ({ default: module.VideoView })));
 const VideoOrCode = lazy(() => import("./media/video-or-code.tsx").then((module) => ({ default: module.VideoOrCode })));
 const FontView = lazy(() => import("./font-view.tsx").then((module) => ({ default: module.FontView })));
+const DecryptedContent = lazy(() =>
+  import("../vault/decrypted-content.tsx").then((module) => ({ default: module.DecryptedContent })),
+);
 
 const DetailsPanel = lazy(() =>
   import("../details/details-panel.tsx").then((module) => ({ default: module.DetailsPanel })),
@@ -210,6 +213,15 @@ interface ContentProps {
 
 /** Shows a file's content in the viewer for its file type. */
 export function Content({ entry, sought }: ContentProps): ReactNode {
+  if (entry.id > 0) return <PlainContent entry={entry} sought={sought} />;
+  return (
+    <DecryptedContent key={`${entry.id}/${entry.versionId}`} entry={entry}>
+      {(decrypted) => <PlainContent entry={decrypted} />}
+    </DecryptedContent>
+  );
+}
+
+function PlainContent({ entry, sought }: ContentProps): ReactNode {
   const signature = useSignature(entry);
   const viewer = viewerOf(entry);
   const isText = viewer === "text" || viewer === "markdown" || viewer === "table";

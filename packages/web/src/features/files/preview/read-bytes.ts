@@ -8,6 +8,7 @@ export async function readBytes(
   { offsetBytes = 0, lengthBytes }: { readonly offsetBytes?: number; readonly lengthBytes: number },
   signal: AbortSignal | null = null,
 ): Promise<Uint8Array<ArrayBuffer>> {
+  if (file.id < 0) return (await import("../vault/vault-files.ts")).readDecrypted(file, offsetBytes, lengthBytes);
   const headers = { Range: `bytes=${offsetBytes}-${offsetBytes + lengthBytes - 1}` };
   const broken = (): never => {
     throw new HoldfastError("unavailable", t("The connection was interrupted."));

@@ -2,7 +2,6 @@ import { safeInteger, sumOf, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, Download, Ellipsis, Eye, Lock, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
-import { versionUrl } from "../../../lib/addresses.ts";
 import { formatExactDate, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { problemOf } from "../../../lib/query.ts";
@@ -11,13 +10,13 @@ import { Button, IconButton } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { useNow } from "../../../ui/hooks/use-now.ts";
 import { openDialog, openMenu, type MenuItem } from "../../../ui/overlay-store.ts";
-import { saveUrl } from "../../../ui/saving/save-file.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 import panelStyles from "../details/details-panel.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 import { may, useMay } from "../permissions.ts";
 import { useSelection } from "../selection-store.ts";
+import { downloadVersion } from "../start-download.ts";
 import {
   asOfVersion,
   authorAndSize,
@@ -164,14 +163,15 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
     !isLost(version) && {
       label: t("Download"),
       icon: Download,
-      onSelect: () => saveUrl(versionUrl(asOfVersion(entry, version))),
+      onSelect: () => downloadVersion(asOfVersion(entry, version)),
     },
-    may("edit", entry.id) && {
-      label: t("Name and pin…"),
-      icon: PencilLine,
-      startsGroup: true,
-      onSelect: () => openDialog({ kind: "versionName", entryId: entry.id, versionId, name }),
-    },
+    may("edit", entry.id) &&
+      entry.id > 0 && {
+        label: t("Name and pin…"),
+        icon: PencilLine,
+        startsGroup: true,
+        onSelect: () => openDialog({ kind: "versionName", entryId: entry.id, versionId, name }),
+      },
     may("edit", entry.id) && {
       label: isKept ? t("Unpin") : t("Pin"),
       icon: isKept ? PinOff : Pin,

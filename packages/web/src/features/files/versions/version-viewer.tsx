@@ -3,19 +3,18 @@ import type { Version } from "@holdfast/proto/model/v1/model";
 import { useRouter, useRouterState } from "@tanstack/react-router";
 import { ArrowLeft, Download, RotateCcw } from "lucide-react";
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
-import { versionUrl } from "../../../lib/addresses.ts";
 import { t } from "../../../lib/i18n.ts";
 import { problemOf } from "../../../lib/query.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { fields, isWithin, useCapturedKeys } from "../../../ui/hooks/use-window-event.ts";
 import { closeDialog, useOverlays } from "../../../ui/overlay-store.ts";
-import { saveUrl } from "../../../ui/saving/save-file.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { useDrive } from "../drive-store.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "../preview/preview.module.css";
 import { Content } from "../preview/preview.tsx";
 import { isMedia, viewerOf } from "../preview/viewer.ts";
+import { downloadVersion } from "../start-download.ts";
 import {
   asOfVersion,
   authorAndSize,
@@ -141,7 +140,7 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
         </p>
       </div>
       {version !== undefined && !isLost(version) && (
-        <IconButton label={t("Download this version")} onClick={() => saveUrl(versionUrl(asOfVersion(entry, version)))}>
+        <IconButton label={t("Download this version")} onClick={() => downloadVersion(asOfVersion(entry, version))}>
           <Download size={18} />
         </IconButton>
       )}

@@ -8,6 +8,7 @@ test.each([
   ["GET", "f/2?preview=7", "document", "page"],
   ["GET", "assets/de/abc.js", "script", "asset"],
   ["GET", "stored/files/7/9", "video", "keptFile"],
+  ["GET", "stored/decrypted/0a1b", "iframe", "decrypted"],
   ["GET", "stored/assets/frame-1/frame.html", "iframe", "storedAsset"],
   ["POST", "share-target", "document", "share"],
   ["POST", "share-target", "iframe", undefined],

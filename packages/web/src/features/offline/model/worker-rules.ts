@@ -7,6 +7,8 @@ import { isPagePath, pagePaths, parseRange } from "@holdfast/base";
 export const workerScript = "service-worker.js";
 /** The URLs below this path exist only in the worker. It answers them from its caches. */
 export const storedPath = "stored/";
+/** The worker serves the decrypted files of vaults below this path. */
+export const decryptedPath = `${storedPath}decrypted/`;
 /** The `action` of the manifest's `share_target`. */
 export const sharePath = "share-target";
 /** The header of a stored share that says when it arrived, in ms since 1970. */
@@ -31,7 +33,7 @@ export function keptPath({ id, versionId }: { readonly id: number; readonly vers
   return `${storedPath}files/${id}/${versionId}`;
 }
 
-export type RequestKind = "page" | "asset" | "keptFile" | "storedAsset" | "share";
+export type RequestKind = "page" | "asset" | "keptFile" | "decrypted" | "storedAsset" | "share";
 
 /** Returns how the worker answers a request, or undefined if it leaves the request to the browser. */
 export function kindOfRequest(
@@ -44,6 +46,7 @@ export function kindOfRequest(
   if (method === "POST" && path === sharePath && destination === "document") return "share";
   if (method !== "GET") return undefined;
   if (path.startsWith(`${storedPath}files/`)) return "keptFile";
+  if (path.startsWith(decryptedPath)) return "decrypted";
   if (path.startsWith(storedPath)) return "storedAsset";
   if (destination === "document") return isPagePath(path) ? "page" : undefined;
   return path.startsWith("assets/") ? "asset" : undefined;

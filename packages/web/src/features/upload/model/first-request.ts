@@ -29,7 +29,7 @@ function isLikelyStored(item: UploadItem, batch: UploadBatch): boolean {
 /** Whether a file may share a request. The last automatic retry is sent alone, so that one file cannot make others fail. */
 export function mayJoinGroup(request: FirstRequest): request is PutWhole {
   const { kind, item } = request;
-  return kind === "putWhole" && item.sizeBytes <= packedFileBytesMax && item.attempt < retriesMax;
+  return kind === "putWhole" && !item.isEncrypted && item.sizeBytes <= packedFileBytesMax && item.attempt < retriesMax;
 }
 
 /**

@@ -32,6 +32,8 @@ export interface UploadItem {
   /** The folder's path within the batch, such as "a/b". It is empty for the batch's target folder. */
   readonly folderPath: string;
   readonly sizeBytes: number;
+  /** Whether the file goes into a vault. Its name and content must then be neither sent nor stored as they are. */
+  readonly isEncrypted: boolean;
   /** 32 hex digits: the request id of a small file, or the upload id of a large one. */
   uploadId: string;
   /**
@@ -81,6 +83,7 @@ export interface NewUpload {
   readonly name: string;
   readonly folderPath: string;
   readonly sizeBytes: number;
+  readonly isEncrypted?: boolean;
   /** The id of an interrupted upload of the same file. */
   readonly resumedUploadId?: string;
   /** The id of an earlier attempt that may have succeeded. */
@@ -98,6 +101,7 @@ export function makeItem(
     name: upload.name,
     folderPath: upload.folderPath,
     sizeBytes: upload.sizeBytes,
+    isEncrypted: upload.isEncrypted ?? false,
     uploadId: upload.uploadId,
     isResumed: upload.resumedUploadId !== undefined,
     sent: undefined,

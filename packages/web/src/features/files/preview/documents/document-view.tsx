@@ -54,14 +54,15 @@ export function DocumentView({ entry, sought, signature }: Props & { readonly si
       </div>
     );
   if (format !== undefined && problem === undefined) {
-    const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
+    const source = sourceOf(entry);
     // A PDF needs no text view, because screen readers can already read its rendered pages.
-    const views = format === "pdf" ? {} : { onText, onPages: () => setWanted("pages") };
+    const views = format === "pdf" || entry.id < 0 ? {} : { onText, onPages: () => setWanted("pages") };
     return (
       <FramedDocument entry={entry} format={format} source={source} sought={sought} onProblem={setProblem} {...views} />
     );
   }
-  if (problem === "locked" || problem === "damaged") return <NotShown entry={entry} reason={reasons[problem]} />;
+  if (problem === "locked" || problem === "damaged" || entry.id < 0)
+    return <NotShown entry={entry} reason={reasons[problem ?? "unknown"]} />;
   // Converting the file with LibreOffice would not be any faster.
   if (problem === "tooLarge" || problem === "tookTooLong") return <OnlyText entry={entry} problem={problem} />;
   return <ConvertedPages entry={entry} sought={sought} problem={problem ?? "unknown"} onText={onText} />;
@@ -74,8 +75,12 @@ export function DrawingView({ entry }: Pick<Props, "entry">): ReactNode {
   );
   if (problem !== undefined)
     return <StoredPreview entry={entry} otherwise={<NotShown entry={entry} reason={reasons[problem]} />} />;
-  const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
+  const source = sourceOf(entry);
   return <FramedDocument entry={entry} format="dxf" source={source} sought={undefined} onProblem={setProblem} />;
+}
+
+function sourceOf(entry: DriveEntry) {
+  return entry.decrypted?.blob ?? { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
 }
 
 interface FallbackProps {

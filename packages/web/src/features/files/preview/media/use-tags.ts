@@ -33,7 +33,7 @@ export function useTags(entry: DriveEntry): Tags {
       const answer = await fetch(url, { signal });
       return answer.ok ? ((await answer.json()) as Tags) : {};
     },
-    enabled: isMedia(viewerOf(entry)) || viewerOf(entry) === "pdf" || mayBeTransportStream(entry),
+    enabled: entry.id > 0 && (isMedia(viewerOf(entry)) || viewerOf(entry) === "pdf" || mayBeTransportStream(entry)),
     staleTime: Infinity,
   });
   return data;

@@ -51,7 +51,11 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const lacksVideo = !hasPicture && !isOnlySound;
   const lacksAudio = audioCodec !== undefined && (isSilent || !mayPlay(audioCodec));
   const needsConversion = isRefused || lacksVideo || lacksAudio;
-  const { failure, isPreparing } = useConvertedVideo(video, needsConversion ? readingUrl(entry, "video") : undefined);
+  const convertedUrl = needsConversion && entry.id > 0 ? readingUrl(entry, "video") : undefined;
+  const {
+    failure = needsConversion && entry.id < 0 ? t("Download the video and play it in another app.") : undefined,
+    isPreparing,
+  } = useConvertedVideo(video, convertedUrl);
   const isConverted = needsConversion && failure === undefined;
   const isUnplayable = isRefused && !isConverted;
   useSource(video, isConverted ? undefined : contentUrl(entry, true));

@@ -1,0 +1,23 @@
+/** Decides for each batch whether it is encrypted, and keeps the other batches out of vaults. */
+import { requirePlainFolder } from "../files/vault/plain-folders.ts";
+
+/** The batches that are uploaded into an unlocked vault. */
+export const encryptedBatchIds = new Set<number>();
+/** The folders of plain batches that have not been checked yet, by batch id. */
+const uncheckedFolderIds = new Map<number, number>();
+
+/** Records where a new batch goes. */
+export function setTarget(batchId: number, folderId: number, isEncrypted: boolean): void {
+  if (isEncrypted) encryptedBatchIds.add(batchId);
+  else uncheckedFolderIds.set(batchId, folderId);
+}
+
+/**
+ * Must succeed before each request of a batch, because a batch can begin without a connection or resume after a reload.
+ * A folder is checked only once, so that the files of an existing vault can be uploaded. Errors: precondition, unavailable.
+ */
+export async function checkTarget(batchId: number): Promise<void> {
+  const folderId = uncheckedFolderIds.get(batchId);
+  if (folderId !== undefined) await requirePlainFolder(folderId);
+  uncheckedFolderIds.delete(batchId);
+}
