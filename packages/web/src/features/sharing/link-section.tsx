@@ -6,6 +6,7 @@ import { demandsOf, isStopped, obstacleOf } from "../../lib/link-words.ts";
 import { randomHex } from "../../lib/random.ts";
 import { Button } from "../../ui/button.tsx";
 import { afterUnsavedInput } from "../../ui/unsaved-input.ts";
+import { requireRequestable } from "../files/vault/plain-folders.ts";
 import { CopyLinkRow } from "./copy-link.tsx";
 import { LinkAccessMenu } from "./link-access-menu.tsx";
 import { LinkAddress } from "./link-address.tsx";
@@ -141,6 +142,7 @@ function accessOf({ isUploadOnly, allowsComments, allowsUploads }: Link): string
 function useNewLink(entry: Linked, policy: LinkPolicy, onCreated: (link: Link | undefined) => void) {
   const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement | null }>();
   const create = useLinkChange(async (requestId, settings: { isUploadOnly: boolean; password?: string }) => {
+    if (settings.isUploadOnly) await requireRequestable(entry.id);
     const expiresAtMs = BigInt(policy.requiresExpiry ? defaultEndMs(policy) : 0);
     const { link } = await links.createLink({ requestId, entryId: BigInt(entry.id), expiresAtMs, ...settings });
     onCreated(link);

@@ -22,6 +22,15 @@ export async function requirePlainFolder(folderId: number): Promise<void> {
   );
 }
 
+/** Refuses a vault as the folder of a file request, whose visitors cannot see that it is one. Errors: as above. */
+export async function requireRequestable(folderId: number): Promise<void> {
+  if (await belongsToVault(folderId))
+    throw new HoldfastError(
+      "precondition",
+      t("An encrypted folder can’t receive files through an upload-only link, because they would not be encrypted."),
+    );
+}
+
 async function belongsToVault(folderId: number): Promise<boolean> {
   if (isEncrypted(folderId)) return true;
   const { folders, ancestors } = useDrive.getState();
