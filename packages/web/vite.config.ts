@@ -10,6 +10,7 @@ import { fallbacks } from "./build/classic-scripts.ts";
 import { compressFiles } from "./build/compress.ts";
 import { documentFrame } from "./build/document-frame.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
+import { withoutRarePreloads } from "./build/rare-imports.ts";
 import { serviceWorker } from "./build/service-worker.ts";
 import { translations } from "./build/translations.ts";
 import { withoutJson } from "./build/without-json.ts";
@@ -120,6 +121,7 @@ export default defineConfig(({ command }) => {
       translations(),
       withoutJson(),
       withoutScrollRestoration(),
+      withoutRarePreloads(),
       withoutImportCycles(),
       adminPreloads(),
       documentFrame(),

@@ -10,7 +10,6 @@ import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dropFiles, launchProfile, mustSkipBrowser, rowOf, signInByCookie } from "../src/browser.ts";
-import { chooseFromMore } from "../src/choose-action.ts";
 import { seedAccount, startClusterPage, type ClusterPage } from "../src/cluster-page.ts";
 import { makeLink } from "../src/links.ts";
 
@@ -44,7 +43,7 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     shown = await startClusterPage();
     subscribe("http.server.request.start", record);
     profile = await mkdtemp(join(tmpdir(), "holdfast-profile-"));
-    context = await launchProfile(profile, { url: shown.cluster.origin, hasServiceWorker: true });
+    context = await launchProfile(profile, { url: shown.cluster.origin, hasServiceWorker: true, isOptimised: true });
     page = must(context.pages()[0], "a new browser has a tab");
     page.on("pageerror", ({ message }) => problems.push(message));
     await signInByCookie({ context }, seedAccount);
@@ -72,7 +71,7 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
 
   test("files are uploaded, viewed, renamed, moved, deleted and restored", async () => {
     await button("New").first().click();
-    await chooseFromMore(page, "New encrypted folder");
+    await page.getByRole("menuitem", { name: "New encrypted folder" }).click();
     await page.getByLabel("Folder name").fill("Safe");
     await page.getByLabel("Folder password").fill(password);
     await page.getByLabel("Repeat the password").fill(password);
@@ -91,7 +90,9 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await choose(`${marker}.md`, "Rename");
     await page.getByRole("textbox", { name: /^New name/ }).fill(`${marker} notes.md`);
     await page.keyboard.press("Enter");
-    await rowOf(page, `${marker} notes.md`).dragTo(rowOf(page, `${marker} folder`));
+    await rowOf(page, `${marker} notes.md`)
+      .getByRole("link")
+      .dragTo(rowOf(page, `${marker} folder`));
     await rowOf(page, `${marker} notes.md`).waitFor({ state: "detached" });
     await choose(`${marker} folder`, "Move to trash");
     await page.getByText(`Moved ${marker} folder to the trash`).waitFor();

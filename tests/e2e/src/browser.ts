@@ -84,6 +84,8 @@ export interface BrowserOptions {
    * passkeys.
    */
   readonly isWhole?: boolean;
+  /** Keeps the JavaScript optimiser on. Deriving a key from a password takes many seconds without it. */
+  readonly isOptimised?: boolean;
   /** The home folder, where Chromium looks for trusted certificate authorities. */
   readonly home?: string;
 }
@@ -99,9 +101,12 @@ export function launchBrowser(options: BrowserOptions = {}): Promise<Browser> {
  */
 export async function launchProfile(
   folder: string,
-  options: VisitorOptions & { readonly hasServiceWorker?: boolean },
+  options: VisitorOptions & Pick<BrowserOptions, "isOptimised"> & { readonly hasServiceWorker?: boolean },
 ): Promise<BrowserContext> {
-  const context = await chromium.launchPersistentContext(folder, { ...launchOptionsOf({}), ...settingsOf(options) });
+  const context = await chromium.launchPersistentContext(folder, {
+    ...launchOptionsOf(options),
+    ...settingsOf(options),
+  });
   if (options.isTouch === true) await context.addInitScript(clickLikeIos);
   if (options.hasServiceWorker !== true) await context.addInitScript(removeServiceWorkers);
   return context;
@@ -112,14 +117,14 @@ function removeServiceWorkers(): void {
   Reflect.deleteProperty(Navigator.prototype, "serviceWorker");
 }
 
-function launchOptionsOf({ localNames = [], localPort, isWhole = false, home }: BrowserOptions) {
+function launchOptionsOf({ localNames = [], localPort, isWhole = false, isOptimised = false, home }: BrowserOptions) {
   const isShell = !isWhole && process.env["HOLDFAST_CHROMIUM"] === undefined && existsSync(headlessShell);
   const executablePath = isShell ? headlessShell : must(findChromium(), "there is a Chromium on this machine");
   const rules = localNames
     .map((name) => `MAP ${name} 127.0.0.1${localPort === undefined ? "" : `:${localPort}`}`)
     .join(",");
   const args = [...flags];
-  if (isShortLived) args.push("--js-flags=--max-opt=1 --no-flush-bytecode");
+  if (isShortLived && !isOptimised) args.push("--js-flags=--max-opt=1 --no-flush-bytecode");
   if (rules !== "") args.push(`--host-resolver-rules=${rules}`);
   if (!isShell) args.push(`--disable-features=${[...unusedFeatures, ...disturbingFeatures].join()}`);
   return { executablePath, headless: true, args, ...(home === undefined ? {} : { env: { HOME: home } }) };

@@ -52,7 +52,13 @@ export function newItems(parentId: number): readonly MenuItem[] {
     { label: t("New text file"), icon: TextAlignStart, isRare: true, onSelect: newFile("txt") },
     { label: t("New Markdown file"), icon: TextAlignStart, isRare: true, onSelect: newFile("md") },
   ];
-  const vaultItem = { label: t("New encrypted folder"), icon: FolderLock, isRare: true, onSelect: newVault };
+  const vaultItem = {
+    label: t("New encrypted folder"),
+    icon: FolderLock,
+    startsGroup: true,
+    isRare: true,
+    onSelect: newVault,
+  };
   return [
     { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
     { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },

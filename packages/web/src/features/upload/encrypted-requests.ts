@@ -89,9 +89,14 @@ function changesOf(parentId: number, item: UploadItem): VaultChanges {
   return new VaultChanges(requireVault(parentId), gatewayStore(actionHeaderOf(item)));
 }
 
-/** Runs `attempt` with the file's name. The server cannot number an encrypted name, so "Keep both" is done here. */
-function withName<Result>(item: UploadItem, attempt: (name: string) => Promise<Result>): Promise<Result> {
-  return item.sent?.choice === "keepBoth" ? withFreeName(item.name, false, attempt) : attempt(item.name);
+/** Returns a name that is not listed. The server cannot number an encrypted name, so "Keep both" is done here. */
+async function freeNameOf(parentId: number, { name, sent }: UploadItem): Promise<string> {
+  const items = await requireVault(parentId).list(keyOf(parentId));
+  const requireFree = async (one: string) => {
+    if (items.some((item) => item.name === one && item.kind !== "stray")) throw new HoldfastError("nameTaken", "");
+    return one;
+  };
+  return sent?.choice === "keepBoth" ? withFreeName(name, false, requireFree) : requireFree(name);
 }
 
 /** Returns the stored file that the user has chosen to replace, if it still exists. */
@@ -111,8 +116,9 @@ async function putWhole(parentId: number, item: UploadItem, context: RequestCont
       headers,
     });
   const replaced = await replacedBy(parentId, item);
-  if (replaced !== undefined) await write(replaced, "replace");
-  else await withName(item, (name) => changesOf(parentId, item).addFile(keyOf(parentId), name, write));
+  if (replaced !== undefined) return void (await write(replaced, "replace"));
+  const name = item.sent?.choice === "keepBoth" ? await freeNameOf(parentId, item) : item.name;
+  await changesOf(parentId, item).addFile(keyOf(parentId), name, write);
 }
 
 async function start(parentId: number, item: UploadItem, context: RequestContext): Promise<PartedUpload> {
@@ -131,10 +137,7 @@ async function start(parentId: number, item: UploadItem, context: RequestContext
   };
   const replaced = await replacedBy(parentId, item);
   // An upload id can be refused only once, so the name is chosen from a listing.
-  const taken = new Set(replaced ? [] : (await vault.list(keyOf(parentId))).filter(isNamed).map(({ name }) => name));
-  const name = await withName(item, (one) =>
-    taken.has(one) ? Promise.reject(new HoldfastError("nameTaken", "")) : Promise.resolve(one),
-  );
+  const name = replaced ? item.name : await freeNameOf(parentId, item);
   // A long name needs a wrapper, which an abandoned upload would leave empty. Visitors cannot rename, though.
   const isRenamed = !replaced && !isLinkPage && encryptName(vault.keys, "", name).fullName !== undefined;
   const firstName = isRenamed ? `${item.uploadId.slice(0, 8)} ${name.slice(-32).toWellFormed()}`.normalize() : name;
@@ -149,10 +152,6 @@ async function start(parentId: number, item: UploadItem, context: RequestContext
     finalName: isRenamed ? name : undefined,
     sent: new Map(),
   };
-}
-
-function isNamed({ kind }: { readonly kind: string }): boolean {
-  return kind !== "stray";
 }
 
 /** Returns the parts that the server has as they were sent, and whose range of the file has not changed since. */

@@ -21,6 +21,7 @@ export function NotDecoded({ entry, otherwise }: NotDecodedProps): ReactNode {
       const answer = await fetch(url, { signal });
       return answer.status === 422 ? ((await answer.json()) as { readonly message: string }).message : null;
     },
+    enabled: entry.id > 0,
     staleTime: Infinity,
   });
   return <NotShown entry={entry} reason={damage ?? otherwise} />;

@@ -33,11 +33,11 @@ export function gatewayStore(headers = newAction()): VaultStore {
   return {
     list,
     read: (file) => retrying(() => read(file)),
-    async write({ parentId, name }, bytes, { isReplacing, modifiedAtMs = 0 } = {}) {
+    async write({ parentId, name }, bytes, { isReplacing, modifiedAtMs } = {}) {
       const query = `parent=${parentId}&name=${encodeURIComponent(name)}&conflict=${isReplacing ? "replace" : "fail"}`;
       const facts = {
         "X-Content-SHA256": await sha256Of(bytes.slice().buffer),
-        "X-Modified-At-Ms": String(keptModifiedAtMs(modifiedAtMs)),
+        ...(modifiedAtMs !== undefined && { "X-Modified-At-Ms": String(keptModifiedAtMs(modifiedAtMs)) }),
       };
       await retrying((requestId) =>
         putBytes(gatewayUrl(`api/v1/files?${query}`), bytes, {

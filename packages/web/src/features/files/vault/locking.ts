@@ -8,7 +8,7 @@ import { isFinished } from "../../upload/model/upload-item.ts";
 import { changeUploads, uploadQueue } from "../../upload/upload-engine.ts";
 import { clearClipboard } from "../clipboard.ts";
 import { folderPages, forgetFolder, setFolderPages, useDrive, vaultIds } from "../drive-store.ts";
-import { loadPage } from "../load-folder.ts";
+import { loadPage, retryFolder } from "../load-folder.ts";
 import { withAllStale } from "../model/folder-pages.ts";
 import { useVaults, vaultOf } from "./unlocked-vaults.ts";
 import type { Vault } from "./vault.ts";
@@ -24,6 +24,7 @@ useDrive.subscribe(({ changeCount }, before) => {
     isReloadDue = false;
     for (const [id, pages] of useDrive.getState().folders)
       if (vaultOf(id) !== undefined) setFolderPages(id, withAllStale(pages));
+    for (const id of useDrive.getState().failures.keys()) if (vaultOf(id) !== undefined) void retryFolder(id);
   });
 });
 

@@ -2,7 +2,7 @@
  * Answers the calls of `drive` about the items in a vault, as the server does for other items. The list, the folder
  * tree, the dialogs and their undo therefore work in a vault without knowing it. All other methods are refused.
  */
-import { HoldfastError, must } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { plainSizeOf } from "@holdfast/vault";
@@ -36,6 +36,8 @@ type Answer = (request: Request, changesOf: (vault: Vault) => VaultChanges) => P
 /** Like the server, the page treats changes of one kind as one action until there is a pause of this length. */
 const actionPauseMs = 2000;
 let lastAction = { method: "", atMs: 0, headers: newAction() };
+/** The end of the last call about each item that has a running call. */
+const lastCalls = new Map<bigint, Promise<void>>();
 /** The items that the user can restore with Undo, by their keys. */
 const trashed = new WeakMap<Vault, Map<bigint, TrashedItem>>();
 
@@ -93,7 +95,15 @@ export const answerCall: DriveCall = (method, request, options) => {
     lastAction = { method, atMs: nowMs(), headers: goesOn ? lastAction.headers : newAction() };
     return new VaultChanges(vault, gatewayStore((options?.headers as Record<string, string>) ?? lastAction.headers));
   };
-  return (answers[method] ?? refuse)(request as Request, changesOf);
+  const answer = () => (answers[method] ?? refuse)(request as Request, changesOf);
+  const { entryId } = request as Partial<Request>;
+  if (entryId === undefined) return answer();
+  // A change takes several requests, and the next change of the same item must start from its result.
+  const answering = (lastCalls.get(entryId) ?? Promise.resolve()).then(answer);
+  const ended = answering.then(() => undefined, handledElsewhere);
+  lastCalls.set(entryId, ended);
+  void ended.then(() => lastCalls.get(entryId) === ended && lastCalls.delete(entryId));
+  return answering;
 };
 
 /** Looks up a path relative to a file, within its vault. The server must not see the path. */
@@ -119,6 +129,8 @@ async function listFolder({ folderId, offset = 0, limit = Infinity }: Request): 
   const vault = vaultOf(folderId);
   const key = keyOf(folderId);
   if (vault === undefined) return listLocked(key, { offset, limit });
+  // The list already shows the result of a running change, and must not go back to the state before it.
+  await Promise.all(lastCalls.values());
   const top = await pathToTop(vault);
   const rows = (await vault.list(key)).map((item) => ({ item, ...orderOf(item) })).sort(compareEntries);
   const path = [...top.entries, ...entriesDownTo(vault, key)];
