@@ -102,6 +102,14 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     expect(await page.title()).not.toContain(marker);
   });
 
+  test("an image that can contain scripts is not given the app's origin", async () => {
+    const text = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><rect width="9" height="9"/></svg>';
+    await dropFiles(page, [{ name: `${marker}.svg`, text }]);
+    await rowOf(page, `${marker}.svg`).dblclick();
+    expect(await page.getByRole("img", { name: `${marker}.svg` }).getAttribute("src")).toMatch(/^data:/);
+    await button("Back to the list").click();
+  });
+
   test("a large file with a long name is uploaded in parts, and the worker decrypts it", async () => {
     await button("New").first().click();
     const [chooser] = await Promise.all([

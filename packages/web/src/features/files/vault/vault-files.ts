@@ -3,6 +3,7 @@ import { extensionOf, HoldfastError, ignoringInstancesOf } from "@holdfast/base"
 import { headerBytes, plainSizeOf, readHeader, VaultError, type Bytes } from "@holdfast/vault";
 import type { FileVersion } from "../../../lib/addresses.ts";
 import { appPath } from "../../../lib/base-path.ts";
+import { dataUrlOf } from "../../../lib/data-url.ts";
 import { explainFailure, failureText } from "../../../lib/failure.ts";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -104,6 +105,8 @@ export async function showDecrypted(
     return { url: offer({ ...file, type }, signal, (end) => end === "damaged" && onDamage?.(damage())) };
   }
   const blob = await readAll(file, 0, file.plainBytes, type);
+  // A `blob:` URL has the app's origin, in which the scripts of an image would run if it were opened in a tab.
+  if (type === "image/svg+xml") return { url: await dataUrlOf(blob), blob };
   const url = URL.createObjectURL(blob);
   whenAborted(signal, () => URL.revokeObjectURL(url));
   return { url, blob };

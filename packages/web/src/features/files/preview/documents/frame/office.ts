@@ -6,6 +6,7 @@ import { chartEx } from "@silurus/ooxml/chart-ex";
 import { math } from "@silurus/ooxml/math";
 import { threeD } from "@silurus/ooxml/three-d";
 import { tiff } from "@silurus/ooxml/tiff";
+import { dataUrlOf } from "../../../../../lib/data-url.ts";
 import type { Format, Problem, ZoomStep } from "../messages.ts";
 import { reportHiddenContent } from "./hidden-content.ts";
 import { reportOmissions } from "./omissions.ts";
@@ -44,18 +45,9 @@ async function loadOptions(page: Page, format: Format) {
   // MathJax is 4 MB, so only documents with equations load it.
   const loadMathJax = () => (mathLoaded ??= scriptUrl(page, "math.js").then(runScript));
   const mathMLToSvg = (mathMl: string) => loadMathJax().then(() => math.mathMLToSvg(mathMl));
-  const wasmUrl = await dataUrl(await page.asset(`${format}.wasm`));
+  // The library's worker decodes a data URL without a network request.
+  const wasmUrl = await dataUrlOf(new Blob([await page.asset(`${format}.wasm`)], { type: "application/wasm" }));
   return { wasmUrl, chartEx, threeD, tiff, math: { loadMathJax, mathMLToSvg } };
-}
-
-/** Encodes WebAssembly as a data URL, which the library's worker decodes without a network request. */
-function dataUrl(bytes: ArrayBuffer): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const reader = new FileReader();
-    reader.addEventListener("load", () => resolve(reader.result as string));
-    reader.addEventListener("error", () => reject(reader.error ?? new Error("The WebAssembly could not be read.")));
-    reader.readAsDataURL(new Blob([bytes], { type: "application/wasm" }));
-  });
 }
 
 /**
