@@ -99,14 +99,14 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await page.keyboard.press("Control+z");
     await rowOf(page, `${marker} folder`).dblclick();
     await rowOf(page, `${marker} notes.md`).waitFor();
-    expect(await page.title()).not.toContain(marker);
+    await expect.poll(() => page.title()).not.toContain(marker);
   });
 
   test("an image that can contain scripts is not given the app's origin", async () => {
     const text = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><rect width="9" height="9"/></svg>';
     await dropFiles(page, [{ name: `${marker}.svg`, text }]);
     await rowOf(page, `${marker}.svg`).dblclick();
-    expect(await page.getByRole("img", { name: `${marker}.svg` }).getAttribute("src")).toMatch(/^data:/);
+    await expect.poll(() => page.getByRole("img", { name: `${marker}.svg` }).getAttribute("src")).toMatch(/^data:/);
     await button("Back to the list").click();
   });
 

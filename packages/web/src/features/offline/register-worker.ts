@@ -6,13 +6,15 @@ import { readChosenIds } from "./offline-store.ts";
 /** The folder of this script, such as "assets/de/". */
 const assets = new URL(import.meta.url).pathname.slice(appPath.length).replace(/[^/]*$/, "");
 
+/** The browser's service workers. There are none over plain HTTP, and in some private windows. */
+export const { serviceWorker }: Partial<Navigator> = navigator;
+
 /**
  * Registers the service worker, and waits until it has stored the app or failed to. Returns whether there is a worker.
  * Browsers have none over plain HTTP, and refuse one if they do not trust the certificate.
  */
 export async function registerWorker(): Promise<boolean> {
-  if (import.meta.env.DEV || !("serviceWorker" in navigator)) return false;
-  const { serviceWorker } = navigator;
+  if (import.meta.env.DEV || serviceWorker === undefined) return false;
   const url = `${appPath}${workerScript}?assets=${assets}${readChosenIds().length > 0 ? "&viewers" : ""}`;
   const ignoreFailure = ignoringInstancesOf(TypeError, DOMException);
   const registration =

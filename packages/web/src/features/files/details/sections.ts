@@ -22,7 +22,7 @@ export function sectionsOf(entry: DriveEntry) {
     replicas: isFile && canQuery && !isGuest(),
     locks: isLive,
     lifecycle: isStored,
-    download: !isRoot && !isTrashed(entry) && (isPlain || isFile),
+    download: !isRoot && canDownload(entry),
     folderButtons: isStoredFolder,
     access: isLive && !isRoot,
     checksum: isFile && isPlain && (!isPast(entry) || entry.sha256 !== ""),
@@ -30,4 +30,9 @@ export function sectionsOf(entry: DriveEntry) {
     versions: isPresent && isFile && !isTrashed(entry),
     activity: isStored && !isGuest(),
   };
+}
+
+/** The server cannot zip a folder in a vault. */
+function canDownload(entry: DriveEntry): boolean {
+  return !isTrashed(entry) && (entry.id > 0 || entry.kind === "file");
 }

@@ -1,13 +1,13 @@
 import { encodingNames, type Encoding } from "@holdfast/text";
 import { lazy, memo, Suspense, useDeferredValue, useImperativeHandle, useRef, useState } from "react";
 import type { ReactNode } from "react";
-import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useMedia } from "../../../ui/hooks/use-media.ts";
 import { Modal } from "../../../ui/modal.tsx";
 import { Switch } from "../../../ui/switch.tsx";
+import { encodingLabel } from "../model/encoding-label.ts";
 import articleStyles from "../preview/markdown-view.module.css";
 import { viewerOf } from "../preview/viewer.ts";
 import { draftOf, type Draft } from "./draft.ts";

@@ -2,8 +2,8 @@
 import { HoldfastError } from "@holdfast/base";
 import { encodingNames, type Encoding } from "@holdfast/text";
 import { versionUrl } from "../../../lib/addresses.ts";
-import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
+import { encodingLabel } from "../model/encoding-label.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { fetchFromGateway } from "../preview/documents/fetch-from-gateway.ts";
 import type { Draft } from "./draft.ts";

@@ -1,9 +1,9 @@
 import { encodingNames } from "@holdfast/text";
 import { lazy, Suspense, useState, type ReactNode } from "react";
-import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { saveFile } from "../../../ui/saving/save-file.ts";
+import { encodingLabel } from "../model/encoding-label.ts";
 import type { Draft } from "./draft.ts";
 import { explainSaveProblem, ProblemBanner } from "./editor-window.tsx";
 import styles from "./editor.module.css";

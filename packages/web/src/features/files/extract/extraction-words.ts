@@ -6,9 +6,9 @@ import {
   type ExtractionNotice,
 } from "@holdfast/proto/extraction/v1/model";
 import { encodingNames } from "@holdfast/text";
-import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
+import { encodingLabel } from "../model/encoding-label.ts";
 
 const labels: Readonly<Record<NameEncoding, string>> = {
   ...encodingNames,

@@ -1,8 +1,8 @@
 import { encodingNames, encodings, type Encoding } from "@holdfast/text";
 import type { ReactNode } from "react";
-import { encodingLabel } from "../../../lib/encoding-label.ts";
 import { t } from "../../../lib/i18n.ts";
 import { EditButton } from "../editor/edit-button.tsx";
+import { encodingLabel } from "../model/encoding-label.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { NotShown } from "./not-shown.tsx";
 import styles from "./text-frame.module.css";

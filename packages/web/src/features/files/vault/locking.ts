@@ -1,5 +1,5 @@
-import { t } from "../../../lib/i18n.ts";
 /** Unlocks and locks vaults, and keeps the loaded folders in step with them. */
+import { t } from "../../../lib/i18n.ts";
 import { queryClient } from "../../../lib/query.ts";
 import { after } from "../../../lib/time.ts";
 import { showToast, useToasts } from "../../../ui/toast-store.ts";

@@ -32,7 +32,7 @@ export function UnlockForm({ folderId }: { readonly folderId: number }): ReactNo
   });
   const { mutate, reset, error, isPending } = useMutation({
     mutationFn: async ({ locked, secret }: { readonly locked: LockedVault; readonly secret: string }) =>
-      addUnlocked(await locked.unlock(secret, isRecovering)),
+      addUnlocked(await locked.open(secret, isRecovering)),
   });
   const explain = (thrown: Error | null) => {
     if (!(thrown instanceof VaultError)) return problemOf(thrown);

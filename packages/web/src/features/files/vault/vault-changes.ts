@@ -25,7 +25,7 @@ import {
   type MasterKeys,
 } from "@holdfast/vault";
 import { t } from "../../../lib/i18n.ts";
-import { randomBytes } from "../../../lib/random.ts";
+import { randomBytes, randomUuid } from "../../../lib/random.ts";
 import type { StoredPlace, VaultStore } from "./vault-store.ts";
 import { bodiesAmong, type Vault, type VaultItem } from "./vault.ts";
 
@@ -104,7 +104,7 @@ export class VaultChanges {
       throw nameTaken(name);
     };
     if (existing !== undefined) return adopt(existing);
-    const folderId = crypto.randomUUID();
+    const folderId = randomUuid();
     const contentId = await createContent(this.#store, vault.topKey, vault.keys, folderId);
     vault.contentIds.set(folderId, contentId);
     try {

@@ -13,7 +13,7 @@ import { saveFile, saveUrl } from "../../../ui/saving/save-file.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import type { OfferedFile, TransferEnd } from "../../offline/decrypted-files.ts";
 import { decryptedPath } from "../../offline/model/worker-rules.ts";
-import { registerWorker } from "../../offline/register-worker.ts";
+import { registerWorker, serviceWorker } from "../../offline/register-worker.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { decryptRange, fetchRange, type EncryptedFile } from "./decrypted-stream.ts";
 import { storedUrl } from "./gateway-store.ts";
@@ -166,7 +166,7 @@ async function isStreamed({ plainBytes }: EncryptedFile): Promise<boolean> {
 
 /** The worker of an earlier version may still be active, so it is asked whether it can decrypt. */
 async function hasWorker(): Promise<boolean> {
-  if (!("serviceWorker" in navigator) || navigator.serviceWorker.controller === null) return false;
+  if (!serviceWorker?.controller) return false;
   return (await fetch(appPath + decryptedPath).catch(ignoringInstancesOf(TypeError)))?.status === 204;
 }
 
@@ -186,7 +186,7 @@ function whenAborted(signal: AbortSignal, action: () => void): void {
 
 function listenToWorker(): void {
   isListening = true;
-  navigator.serviceWorker.addEventListener("message", ({ data, ports: [port] }) => {
+  serviceWorker?.addEventListener("message", ({ data, ports: [port] }) => {
     const offered = offers.get(String(data));
     if (offered === undefined || port === undefined) return;
     const count = (step: number) => {
@@ -201,6 +201,6 @@ function listenToWorker(): void {
     };
     port.postMessage(offered.file);
   });
-  every(keepAliveMs, () => transfers > 0 && navigator.serviceWorker.controller?.postMessage("keep running"));
+  every(keepAliveMs, () => transfers > 0 && serviceWorker?.controller?.postMessage("keep running"));
   addEventListener("beforeunload", (event) => downloads > 0 && event.preventDefault());
 }

@@ -10,7 +10,7 @@ export const passCall: DriveCall = async (method, request, options) => {
   const { parentId, targetParentId } = request as { readonly parentId?: bigint; readonly targetParentId?: bigint };
   const folderId = Number(parentId ?? targetParentId ?? 0);
   const namesItem = Object.entries(request).some(
-    ([key, id]) => key !== "targetParentId" && Number(id) < 0 && /Id$/.test(key),
+    ([key, id]) => key !== "targetParentId" && Number(id) < 0 && key.endsWith("Id"),
   );
   if (namesItem || (method === "createFolder" && vaultOf(folderId) !== undefined))
     return (await import("./vault-calls.ts")).answerCall(method, request, options);

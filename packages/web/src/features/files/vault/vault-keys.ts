@@ -16,7 +16,7 @@ import {
   writeConfig,
   writeKeyFile,
 } from "@holdfast/vault";
-import { randomBytes } from "../../../lib/random.ts";
+import { randomBytes, randomUuid } from "../../../lib/random.ts";
 import { createContent } from "./vault-changes.ts";
 import type { VaultStore } from "./vault-store.ts";
 import { Vault } from "./vault.ts";
@@ -25,7 +25,7 @@ import { Vault } from "./vault.ts";
 export interface LockedVault {
   readonly hasRecoveryCode: boolean;
   /** Throws a `VaultError`. It writes nothing. */
-  readonly unlock: (secret: string, isRecoveryCode: boolean) => Promise<Vault>;
+  readonly open: (secret: string, isRecoveryCode: boolean) => Promise<Vault>;
 }
 
 /** Key files and configurations have a few hundred bytes, so a larger file is not downloaded. */
@@ -40,7 +40,7 @@ export async function createVault(store: VaultStore, topKey: bigint, password: s
   await createContent(store, topKey, keys, rootFolderId);
   await write(keyFileName, await writeKeyFile(keys, password, randomBytes));
   await write(recoveryFileName, await writeKeyFile(keys, recoveryCode, randomBytes));
-  await write(configFileName, await writeConfig(keys, crypto.randomUUID()));
+  await write(configFileName, await writeConfig(keys, randomUuid()));
   return { vault: new Vault(store, topKey, { ...keys, ...defaultConfig }), recoveryCode };
 }
 
@@ -55,7 +55,7 @@ export async function inspectVault(store: VaultStore, topKey: bigint): Promise<L
   const verify = readConfig(await read(configFileName));
   return {
     hasRecoveryCode: (await store.list({ entryId: topKey })).some(({ name }) => name === recoveryFileName),
-    async unlock(secret, isRecoveryCode) {
+    async open(secret, isRecoveryCode) {
       const keys = isRecoveryCode
         ? await unlockKeyFile(await read(recoveryFileName), normaliseRecoveryCode(secret))
         : await unlockKeyFile(await read(keyFileName), secret);

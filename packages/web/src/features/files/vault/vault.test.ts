@@ -251,8 +251,8 @@ test("a new password replaces every copy of the key file, and the recovery code 
   expect(await changePassword(store, vault, "second password")).toBe(true);
   const copies = [...store.rows.values()].filter(({ name }) => name.startsWith("masterkey.cryptomator"));
   expect(copies.flatMap(({ versions }) => versions)).toHaveLength(1);
-  const { unlock } = await inspectVault(store, topKey);
-  await expect(unlock("first password", false)).rejects.toMatchObject({ problem: "wrongPassword" });
-  expect((await unlock("second password", false)).keys).toEqual(vault.keys);
-  expect((await unlock(recoveryCode.toLowerCase(), true)).keys).toEqual(vault.keys);
+  const { open } = await inspectVault(store, topKey);
+  await expect(open("first password", false)).rejects.toMatchObject({ problem: "wrongPassword" });
+  expect((await open("second password", false)).keys).toEqual(vault.keys);
+  expect((await open(recoveryCode.toLowerCase(), true)).keys).toEqual(vault.keys);
 }, 30_000);

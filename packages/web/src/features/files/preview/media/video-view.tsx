@@ -51,11 +51,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const lacksVideo = !hasPicture && !isOnlySound;
   const lacksAudio = audioCodec !== undefined && (isSilent || !mayPlay(audioCodec));
   const needsConversion = isRefused || lacksVideo || lacksAudio;
-  const convertedUrl = needsConversion && entry.id > 0 ? readingUrl(entry, "video") : undefined;
-  const {
-    failure = needsConversion && entry.id < 0 ? t("Download the video and play it in another app.") : undefined,
-    isPreparing,
-  } = useConvertedVideo(video, convertedUrl);
+  const { failure, isPreparing } = useConversion(video, entry, needsConversion);
   const isConverted = needsConversion && failure === undefined;
   const isUnplayable = isRefused && !isConverted;
   useSource(video, isConverted ? undefined : contentUrl(entry, true));
@@ -156,4 +152,13 @@ function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
       </select>
     </label>
   );
+}
+
+/** Plays the gateway's conversion of a video if it is needed. The gateway cannot read a video in a vault. */
+function useConversion(video: RefObject<HTMLVideoElement | null>, entry: DriveEntry, isNeeded: boolean) {
+  const isInVault = entry.id < 0;
+  const conversion = useConvertedVideo(video, isNeeded && !isInVault ? readingUrl(entry, "video") : undefined);
+  return isNeeded && isInVault
+    ? { failure: t("Download the video and play it in another app."), isPreparing: false }
+    : conversion;
 }

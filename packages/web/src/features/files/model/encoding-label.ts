@@ -1,4 +1,4 @@
-import { t } from "./i18n.ts";
+import { t } from "../../../lib/i18n.ts";
 
 /** Translates the words before the brackets in an encoding's English name, such as "Greek (DOS 737)". */
 export function encodingLabel(englishName: string): string {
