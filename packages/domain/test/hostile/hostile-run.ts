@@ -247,8 +247,9 @@ function drawSender(random: SeededRandom, world: DomainWorld, census: Census, li
     const ownRole = isUploadOnly ? "uploader" : "viewer";
     // Some visitors pretend to have come the other way: with a token instead of through S3, or the reverse.
     const role = (link.bucket !== undefined) === random.chance(0.9) ? "anonymous" : ownRole;
-    // The visitor claims that the link allows comments, whether or not it does.
-    const visitor = { visitorId: 1, senderName: "Kim", allowsComments: true, commentAuthorId: random.pick([1, 2]) };
+    // The visitor claims that the link allows comments and uploads, whether or not it does.
+    const claims = { allowsComments: true, allowsUploads: true };
+    const visitor = { visitorId: 1, senderName: "Kim", ...claims, commentAuthorId: random.pick([1, 2]) };
     const principal = { kind: "link", linkId, entryId, passwordRevision, role, ...visitor } as const;
     return { principal, userId: 0, isRestricted: true };
   }

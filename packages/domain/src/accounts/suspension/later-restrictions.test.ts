@@ -195,6 +195,17 @@ test("keeps lowered roles, earlier expiry dates and the limits of links", () => 
   expect(tables.get(linkTable, [linkId])).toMatchObject(limits);
 });
 
+test.each([false, true])("keeps a link closed to uploads (deleted permanently: %s)", (isPurged) => {
+  const { world, run, link, mark, userId, feesId: entryId } = begin();
+  const [closedId, openId] = [link(entryId), link(entryId)];
+  for (const linkId of [closedId, openId]) run({ kind: "updateLink", linkId, allowsUploads: true });
+  const restore = mark();
+  run({ kind: "updateLink", linkId: closedId, allowsUploads: false });
+  if (isPurged) run({ kind: "purgeEntry", userId, entryId });
+  const { tables } = restore();
+  expect([closedId, openId].map((id) => tables.get(linkTable, [id])?.allowsUploads === true)).toEqual([false, true]);
+});
+
 test.each([false, true])("counts the later visitors of links with a limit (deleted permanently: %s)", (isPurged) => {
   const { world, run, link, mark, userId, planId: entryId } = begin();
   const [onceId, thriceId] = [link(entryId), link(entryId)];

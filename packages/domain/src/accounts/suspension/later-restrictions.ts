@@ -221,6 +221,7 @@ function* keepLink(tables: TableReader, later: LaterState, linkId: number): Narr
     visitorsMax: stricter(link.visitorsMax, placesLeft === undefined ? 0 : link.visitorCount + Math.max(0, placesLeft)),
     uploadBytesMax: stricter(link.uploadBytesMax, laterLink.uploadBytesMax),
     allowsComments: link.allowsComments && laterLink.allowsComments === true,
+    allowsUploads: link.allowsUploads && laterLink.allowsUploads === true,
   };
   // Setting an expiry date again would restart the lifetime that the link policy allows.
   const expiresAtMs = kept.expiresAtMs === link.expiresAtMs ? undefined : kept.expiresAtMs;
@@ -246,6 +247,7 @@ function lastLink({ eventsByEntry }: LaterState, linkId: number, restored: LinkR
         visitorsMax: event.visitorsMax ?? link.visitorsMax,
         uploadBytesMax: event.uploadBytesMax ?? link.uploadBytesMax,
         allowsComments: event.allowsComments ?? link.allowsComments,
+        allowsUploads: event.allowsUploads ?? link.allowsUploads,
       };
   }
   return link;
