@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 
 const namespaces = ["--user", "--map-root-user", "--pid", "--fork"];
 const canCreateNamespaces = spawnSync("unshare", [...namespaces, "true"]).status === 0;
+if (!canCreateNamespaces) console.log("skipped: the first process of a container (needs user namespaces)");
 
 /** Runs `script` as process 1 with the loader, sends it SIGTERM, and returns the exit code. */
 function exitCodeAfterSigterm(script: string): number | null {

@@ -26,10 +26,10 @@ export interface Step {
 }
 
 /**
- * Runs a command and resolves with its exit code. Its output is passed through by default. With `output: "atEnd"`, the
- * output is printed when the command exits, so that it is not interleaved with another command's output.
+ * Runs a command and resolves with its exit code. Its output is passed through by default. If `output` is a function, it
+ * receives the whole output when the command exits, so that the outputs of several commands are not interleaved.
  */
-export function runStep(step: Step, output: "live" | "atEnd" | "never" = "live"): Promise<number> {
+export function runStep(step: Step, output: "live" | "never" | ((text: string) => void) = "live"): Promise<number> {
   const { logFile } = step;
   const isLogged = logFile !== undefined;
   if (isLogged) writeFileSync(logFile, "");
@@ -50,11 +50,11 @@ export function runStep(step: Step, output: "live" | "atEnd" | "never" = "live")
     const collect = (chunk: Buffer): void => {
       if (isLogged) appendFileSync(logFile, chunk);
       if (output === "live") process.stdout.write(chunk);
-      if (output === "atEnd") held.push(chunk);
+      if (typeof output === "function") held.push(chunk);
     };
     const end = (code: number): void => {
       process.off("exit", stop);
-      process.stdout.write(Buffer.concat(held));
+      if (typeof output === "function") output(Buffer.concat(held).toString());
       resolve(code);
     };
     process.once("exit", stop);

@@ -5,6 +5,7 @@ import {
   addTallies,
   describeBudget,
   describeCosts,
+  describeSkips,
   describeTally,
   tallyReport,
   type TestReport,
@@ -65,9 +66,21 @@ describe("the summary of npm test", () => {
   });
 
   it("adds up projects, failures in order", () => {
-    const one = { passed: 1, failed: 1, skipped: 0, failures: ["a"] };
-    const two = { passed: 2, failed: 1, skipped: 3, failures: ["b"] };
-    expect(addTallies([one, two])).toEqual({ passed: 3, failed: 2, skipped: 3, failures: ["a", "b"] });
+    const one = { passed: 1, failed: 1, skipped: 0, failures: ["a"], skipNotices: [] };
+    const two = { passed: 2, failed: 1, skipped: 3, failures: ["b"], skipNotices: ["c"] };
+    expect(addTallies([one, two])).toEqual({
+      passed: 3,
+      failed: 2,
+      skipped: 3,
+      failures: ["a", "b"],
+      skipNotices: ["c"],
+    });
+  });
+
+  it("lists each reason for skipped tests once", () => {
+    const output = "stdout | a.test.ts\nskipped: videos (needs ffmpeg)\n ✓ nothing is skipped: ever\n".repeat(2);
+    expect(describeSkips(tallyReport(empty, 0, output)).slice(1)).toEqual(["  - videos (needs ffmpeg)"]);
+    expect(describeSkips(tallyReport(empty, 0, ""))).toEqual([]);
   });
 
   it("compares a tier's processor time with its budget on two cores", () => {

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { root } from "./run-steps.ts";
 import { budgetCores, type Tier } from "./test-tiers.ts";
 
@@ -9,6 +10,8 @@ export interface TestTally {
   readonly skipped: number;
   /** Describes each failure with its file, its test name and the first lines of its message. */
   readonly failures: readonly string[];
+  /** Each of these says which tests could not run on this machine, and what they need. */
+  readonly skipNotices: readonly string[];
 }
 
 /** The cost of a test file, measured from before its imports until after its last hook. */
@@ -42,8 +45,9 @@ const linesMax = 12;
 
 /**
  * Counts the results in a report. A file that fails to load counts as one failure, as does an unexplained exit code.
+ * A test explains why it is skipped by printing a line that begins with "skipped: ", which is then part of `output`.
  */
-export function tallyReport(report: TestReport, exitCode: number): TestTally {
+export function tallyReport(report: TestReport, exitCode: number, output = ""): TestTally {
   const failures: string[] = [];
   for (const file of report.testResults) {
     const name = path.relative(root, file.name);
@@ -57,6 +61,10 @@ export function tallyReport(report: TestReport, exitCode: number): TestTally {
     failed: Math.max(failures.length, report.numFailedTests),
     skipped: report.numPendingTests + report.numTodoTests,
     failures,
+    skipNotices: Array.from(
+      stripVTControlCharacters(output).matchAll(/^skipped: (.+)$/gm),
+      ([, notice = ""]) => notice,
+    ),
   };
 }
 
@@ -95,9 +103,19 @@ export function addTallies(tallies: readonly TestTally[]): TestTally {
       failed: sum.failed + tally.failed,
       skipped: sum.skipped + tally.skipped,
       failures: [...sum.failures, ...tally.failures],
+      skipNotices: [...sum.skipNotices, ...tally.skipNotices],
     }),
-    { passed: 0, failed: 0, skipped: 0, failures: [] },
+    { passed: 0, failed: 0, skipped: 0, failures: [], skipNotices: [] },
   );
+}
+
+/** Lists the tests that could not run on this machine. Returns no lines if there are none. */
+export function describeSkips({ skipNotices }: TestTally): readonly string[] {
+  if (skipNotices.length === 0) return [];
+  return [
+    "These tests were skipped. To enable them, provide what they need. As root on Debian, .ci/run installs everything.",
+    ...[...new Set(skipNotices)].sort().map((notice) => `  - ${notice}`),
+  ];
 }
 
 /** Describes a tally in words. */

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import { ensurePageBuilt } from "../packages/supervisor/src/page-build.ts";
@@ -9,6 +9,7 @@ import {
   addTallies,
   describeBudget,
   describeCosts,
+  describeSkips,
   describeTally,
   tallyReport,
   type FileCost,
@@ -32,6 +33,9 @@ const systemStages = [[["network"]], [["browser"], ["process"]]];
 
 /** The projects that only compute. None of their tests depends on timing, so they run at a low priority. */
 const computingProjects = ["sim", "unit", "defect"];
+
+/** The folder in the repository that receives the output of each project. */
+const logFolder = ".holdfast/test";
 
 /** The longest project of each tier often waits, so with one worker it would finish long after all others. */
 function hasTwoWorkers(project: string, { tierName, isAlone }: TestRun): boolean {
@@ -74,11 +78,13 @@ async function runProject(name: string, run: TestRun): Promise<TestTally> {
       ...run.filters,
     ],
   };
-  if (!run.isAlone) console.log(`${name}: started; its output is printed when it finishes`);
-  const code = await runStep(step, run.isAlone ? "live" : "atEnd");
-  const tally = await readTally(name, report, code);
+  let output = "";
+  const code = await runStep(step, run.isAlone ? "live" : (text) => (output = text));
+  const tally = await readTally(name, report, code, output);
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(0);
-  if (existsSync(costsFile)) console.log(describeCosts(await readCosts(costsFile)));
+  if (existsSync(costsFile)) output += `${describeCosts(await readCosts(costsFile))}\n`;
+  await writeFile(path.join(root, logFolder, `${name}.log`), output);
+  if (run.isAlone || tally.failed > 0) process.stdout.write(output);
   console.log(`${name}: ${describeTally(tally)} in ${seconds} s`);
   return tally;
 }
@@ -93,11 +99,11 @@ interface TestRun {
   readonly isAlone: boolean;
 }
 
-async function readTally(name: string, report: string, code: number): Promise<TestTally> {
-  if (existsSync(report)) return tallyReport(JSON.parse(await readFile(report, "utf8")) as TestReport, code);
+async function readTally(name: string, report: string, code: number, output: string): Promise<TestTally> {
+  if (existsSync(report)) return tallyReport(JSON.parse(await readFile(report, "utf8")) as TestReport, code, output);
   // If vitest exits with code 0 and writes no report, no test matched the filters.
   const failures = code === 0 ? [] : [`FAILED ${name}: vitest ended with exit code ${code} and no report, see above`];
-  return { passed: 0, failed: failures.length, skipped: 0, failures };
+  return { passed: 0, failed: failures.length, skipped: 0, failures, skipNotices: [] };
 }
 
 async function readCosts(file: string): Promise<readonly FileCost[]> {
@@ -125,6 +131,9 @@ async function main(): Promise<number> {
   let total = addTallies([]);
   try {
     await ensurePageBuilt(root, process.execPath, console.log);
+    await mkdir(path.join(root, logFolder), { recursive: true });
+    if (!run.isAlone)
+      console.log(`Running the tests. Each project is listed when it ends, and its output goes to ${logFolder}.`);
     const startedAtMs = performance.now();
     const endMeasurement = measureProcessorTime({ isSampled: isWholeTier });
     for (const stage of tierName === "system" ? systemStages : [lanes]) {
@@ -136,6 +145,7 @@ async function main(): Promise<number> {
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+  for (const line of describeSkips(total)) console.log(line);
   // Repeat the failures at the end, because people and CI systems keep only the last lines of a long output.
   for (const failure of total.failures) console.log(failure);
   console.log(describeTally(total));

@@ -21,6 +21,8 @@ import { openThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
 const thumbnails = await openThumbnailsForTest();
 afterAll(async () => thumbnails.stop());
 const capabilities = await thumbnails.capabilities();
+if (!capabilities.pages) console.log("skipped: converting documents (needs libreoffice-writer and libreoffice-draw)");
+if (!capabilities.ocr) console.log("skipped: recognising the text of scans (needs tesseract-ocr)");
 
 async function made(bytes: Uint8Array, wanted: Wanted): Promise<Uint8Array> {
   const outcome = await thumbnails.ask(sourceOf("file", bytes), wanted);

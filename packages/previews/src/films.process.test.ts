@@ -31,7 +31,10 @@ const moreFilms: typeof films = [
   ["bare.h264", "-pix_fmt yuv420p", "160x120"],
 ];
 
-describe.runIf(spawnSync("ffmpeg", ["-version"]).status === 0)("with ffmpeg", () => {
+const hasFfmpeg = spawnSync("ffmpeg", ["-version"]).status === 0;
+if (!hasFfmpeg) console.log("skipped: previews and conversions of videos (needs ffmpeg)");
+
+describe.runIf(hasFfmpeg)("with ffmpeg", () => {
   let thumbnails: ThumbnailsForTest;
   beforeAll(async () => {
     thumbnails = await openThumbnailsForTest();

@@ -76,8 +76,10 @@ function canMount(): boolean {
 }
 
 describe("FileChunkStore on a small file system", () => {
-  // Without root the test is skipped; a test on the simulated disk covers the same behaviour.
-  it.skipIf(!canMount())(
+  // A test on the simulated disk covers the same behaviour.
+  const isMountable = canMount();
+  if (!isMountable) console.log("skipped: a node on a full disk (needs root, to mount a small one)");
+  it.skipIf(!isMountable)(
     "fills it, answers noSpace, keeps all acknowledged chunks, and accepts chunks again when there is space",
     () =>
       inDirectory(async (directory) => {

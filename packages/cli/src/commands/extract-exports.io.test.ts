@@ -132,6 +132,7 @@ test("a DOS attribute is enough to mark a folder", async () => {
 });
 
 const hasTools = process.platform === "linux" && spawnSync("which", ["tar", "bsdtar", "pzstd", "zip"]).status === 0;
+if (!hasTools) console.log("skipped: extracting the archives of real tools (needs libarchive-tools, zstd and zip)");
 
 describe.skipIf(!hasTools)("an archive from a real tool", () => {
   const shell = (line: string) => execFileSync("sh", ["-ec", line], { cwd: local, maxBuffer: 2 ** 24, stdio: "pipe" });

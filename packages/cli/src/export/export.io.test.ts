@@ -240,7 +240,10 @@ test("with a wrong key, nothing is written and the message names the key", async
 test("a full disk ends the export without partial files, and it resumes when there is space", async ({ skip }) => {
   const folder = newFolder();
   const mount = (options: string) => spawnSync("mount", ["-t", "tmpfs", "-o", options, "tmpfs", folder]).status;
-  if (mount("size=300k") !== 0) skip("mounting a small disk requires root");
+  if (mount("size=300k") !== 0) {
+    console.log("skipped: an export to a full disk (needs root, to mount a small one)");
+    skip();
+  }
   onTestFinished(() => void spawnSync("umount", [folder]));
   const { code, message } = await exportTo(folder, `--owner ${mia}`);
   expect({ code, message }).toEqual({ code: 6, message: expect.stringContaining("no space is left") as string });

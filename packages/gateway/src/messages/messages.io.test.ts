@@ -147,7 +147,10 @@ describe("e-mail", () => {
     expect(server.mails[0]?.clientName.toLowerCase()).toBe(name);
   });
 
-  test.skipIf(!existsSync("/usr/bin/openssl"))("implicit TLS works on any port", async () => {
+  const hasOpenssl = existsSync("/usr/bin/openssl");
+  if (!hasOpenssl) console.log("skipped: sending e-mail over TLS (needs openssl)");
+
+  test.runIf(hasOpenssl)("implicit TLS works on any port", async () => {
     const { key, cert } = await certificateFor("localhost");
     const server = await mailServer({ key, cert, secure: true });
     await messagesTo(server.port, { host: "localhost", authority: cert, isImplicitTls: true }).messages.sendNow(code);
@@ -163,41 +166,35 @@ describe("e-mail", () => {
     });
   });
 
-  test.skipIf(!existsSync("/usr/bin/openssl"))(
-    "with its authority the server is trusted and signed in to",
-    async () => {
-      const { key, cert } = await certificateFor("localhost");
-      const server = await mailServer({
-        key,
-        cert,
-        disabledCommands: [],
-        authOptional: false,
-        onAuth: ({ username, password }, _session, done) =>
-          password === "secret" ? done(null, { user: username }) : done(new Error("Wrong password")),
-      });
-      const settings = { host: "localhost", authority: cert, login: { user: "files", password: "secret" } };
-      await messagesTo(server.port, settings).messages.sendNow(code);
-      expect(server.mails).toMatchObject([{ isEncrypted: true, user: "files" }]);
-      const wrong = messagesTo(server.port, { ...settings, login: { user: "files", password: "other" } });
-      await expect(wrong.messages.sendNow(code)).rejects.toMatchObject({
-        kind: "precondition",
-        message: expect.stringContaining("Wrong password"),
-      });
-    },
-  );
+  test.runIf(hasOpenssl)("with its authority the server is trusted and signed in to", async () => {
+    const { key, cert } = await certificateFor("localhost");
+    const server = await mailServer({
+      key,
+      cert,
+      disabledCommands: [],
+      authOptional: false,
+      onAuth: ({ username, password }, _session, done) =>
+        password === "secret" ? done(null, { user: username }) : done(new Error("Wrong password")),
+    });
+    const settings = { host: "localhost", authority: cert, login: { user: "files", password: "secret" } };
+    await messagesTo(server.port, settings).messages.sendNow(code);
+    expect(server.mails).toMatchObject([{ isEncrypted: true, user: "files" }]);
+    const wrong = messagesTo(server.port, { ...settings, login: { user: "files", password: "other" } });
+    await expect(wrong.messages.sendNow(code)).rejects.toMatchObject({
+      kind: "precondition",
+      message: expect.stringContaining("Wrong password"),
+    });
+  });
 
-  test.skipIf(!existsSync("/usr/bin/openssl"))(
-    "with a user nothing is sent to a server that offers no sign-in",
-    async () => {
-      const { key, cert } = await certificateFor("localhost");
-      const server = await mailServer({ key, cert, disabledCommands: ["AUTH"] });
-      const settings = { host: "localhost", authority: cert, login: { user: "files", password: "secret" } };
-      await expect(messagesTo(server.port, settings).messages.sendNow(code)).rejects.toMatchObject({
-        kind: "precondition",
-      });
-      expect(server.mails).toEqual([]);
-    },
-  );
+  test.runIf(hasOpenssl)("with a user nothing is sent to a server that offers no sign-in", async () => {
+    const { key, cert } = await certificateFor("localhost");
+    const server = await mailServer({ key, cert, disabledCommands: ["AUTH"] });
+    const settings = { host: "localhost", authority: cert, login: { user: "files", password: "secret" } };
+    await expect(messagesTo(server.port, settings).messages.sendNow(code)).rejects.toMatchObject({
+      kind: "precondition",
+    });
+    expect(server.mails).toEqual([]);
+  });
 
   test("an address with ü before the @ arrives unchanged, also at a server without SMTPUTF8", async () => {
     const server = await mailServer({ hideSMTPUTF8: true });

@@ -82,10 +82,10 @@ const written: readonly (readonly [string, string, object])[] = [
   ["film.mp4", "Keys:CreationDate=2024:05:01T12:00:00+09:00", withZone],
 ];
 
-test.skipIf(spawnSync("exiftool", ["-ver"]).status !== 0).each(written)(
-  "%s has what ExifTool wrote as %s",
-  async (name, tags, expected) => {
-    const options = ["-m", "-q", "-q", ...tags.split(" ").map((tag) => `-${tag}`), "-"];
-    expect(await tagsOf(execFileSync("exiftool", options, { input: await sample(name) }))).toMatchObject(expected);
-  },
-);
+const hasExiftool = spawnSync("exiftool", ["-ver"]).status === 0;
+if (!hasExiftool) console.log("skipped: reading the tags that ExifTool writes (needs libimage-exiftool-perl)");
+
+test.runIf(hasExiftool).each(written)("%s has what ExifTool wrote as %s", async (name, tags, expected) => {
+  const options = ["-m", "-q", "-q", ...tags.split(" ").map((tag) => `-${tag}`), "-"];
+  expect(await tagsOf(execFileSync("exiftool", options, { input: await sample(name) }))).toMatchObject(expected);
+});

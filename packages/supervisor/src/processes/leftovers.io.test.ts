@@ -60,6 +60,7 @@ test("a leftover that exits just before it is killed does not fail the start", a
 });
 
 const hasPs = spawnSync("ps").error === undefined;
+if (!hasPs) console.log("skipped: finding leftover processes without /proc (needs procps)");
 
 test.skipIf(!hasPs)("without /proc, only a process that `ps` identifies is ours", async () => {
   const { dataPath, claim, pid } = await startGateway();

@@ -7,6 +7,8 @@ import { runValidator, validatorFolder } from "./validator.ts";
 const groups =
   "CheckFileInfoSchema BaseWopiViewing Locks GetLock ExtendedLockLength EditFlows FileVersion PutRelativeFileUnsupported";
 
+if (!existsSync(validatorFolder)) console.log("skipped: the WOPI validator's cases (set WOPI_VALIDATOR_TESTDATA)");
+
 test.skipIf(!existsSync(validatorFolder))("37 of the WOPI validator's 38 cases pass through two gateways", async () => {
   const office = await startOfficeServer();
   onTestFinished(office.stop);

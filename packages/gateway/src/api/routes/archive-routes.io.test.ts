@@ -96,6 +96,7 @@ describe("a folder as one zip", () => {
   // stream, and the others read its central directory.
   for (const [program, words, isPiped] of inject("isSoak") ? readers : readers.slice(0, -2)) {
     const isThere = spawnSync(program, [program === "go" ? "version" : "--help"]).error === undefined;
+    if (!isThere) console.log(`skipped: unpacking a zip with another program (needs ${program})`);
     test.skipIf(!isThere)(
       `is unpacked by ${program}${isThere ? "" : " (not installed)"}`,
       { timeout: 120_000 },

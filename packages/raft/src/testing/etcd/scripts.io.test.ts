@@ -24,6 +24,8 @@ describe("our own scripts", () => {
   }
 });
 
+if (!existsSync(etcd)) console.log("skipped: the test scripts of etcd's Raft (set ETCD_RAFT_TESTDATA)");
+
 describe.skipIf(!existsSync(etcd))("scripts of etcd-io/raft", () => {
   for (const kind of ["interaction", "confchange", "quorum"] as const) {
     for (const path of scriptsIn(etcd, kind)) {

@@ -14,7 +14,10 @@ test("a folder misses the disk that it was on, but not the bind mount of a sandb
     rmSync(root, { recursive: true });
   });
   for (const folder of [bound, disk]) mkdirSync(folder);
-  skip(spawnSync("mount", ["-t", "tmpfs", "tmpfs", disk]).status !== 0, "this user cannot mount file systems");
+  if (spawnSync("mount", ["-t", "tmpfs", "tmpfs", disk]).status !== 0) {
+    console.log("skipped: recognising mounted disks (needs root, to mount one)");
+    skip();
+  }
   execFileSync("mount", ["--bind", bound, bound]);
   const explain = () => Promise.all([bound, disk].map(explainUnmounted));
   for (const folder of [bound, disk]) await rememberMountPoint(folder);

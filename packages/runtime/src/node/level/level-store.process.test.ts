@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 const canTrace = spawnSync("strace", ["true"]).status === 0;
+if (!canTrace) console.log("skipped: the system calls of a durable write (needs strace)");
 
 const script = `
   const { openLevelStore } = await import(${JSON.stringify(join(import.meta.dirname, "level-store.ts"))});
