@@ -100,6 +100,52 @@ describe.each([
     expect(result).toEqual({ ...structure, ...files, [`${longFile}/contents.c9r`]: "2" });
   });
 
+  test("a folder that is replaced by another one keeps its new file", async () => {
+    const other = { [`v/d/CC/${"C".repeat(30)}/dirid.c9r`]: "id2" };
+    const result = await merged((sides) => {
+      sides[deleting].remove(at(sides[deleting], "v/d/BB"));
+      for (const [path, text] of Object.entries({ ...other, [`${folder}/dir.c9r`]: "id2" }))
+        write(sides[deleting], path, text);
+      addFile(sides[changing]);
+    });
+    const ids = Object.entries(result).flatMap(([path, text]) => (path.endsWith("/dir.c9r") ? [text] : []));
+    expect(ids.sort()).toEqual(["id", "id2"]);
+    expect(result).toMatchObject({ ...added, ...other, [`${below}/dirid.c9r`]: "id" });
+  });
+
+  const rename = (tree: MemoryTree, path: string, name: string) => tree.move(at(tree, path), at(tree, top), name);
+
+  test("a renamed folder can still be opened", async () => {
+    const result = await merged((sides) => {
+      deleteFolder(sides[deleting]);
+      rename(sides[changing], folder, `${stem("r")}.c9r`);
+    });
+    expect(result).toMatchObject({ [`${top}/${stem("r")}.c9r/dir.c9r`]: "id", [`${below}/dirid.c9r`]: "id" });
+  });
+
+  test("a renamed file with a long name keeps its contents", async () => {
+    const renamed = `${top}/${stem("r", 28)}.c9s`;
+    const result = await merged((sides) => {
+      sides[deleting].remove(at(sides[deleting], longFile));
+      rename(sides[changing], longFile, `${stem("r", 28)}.c9s`);
+    });
+    expect(result).toMatchObject({ [`${renamed}/contents.c9r`]: "1", [`${renamed}/name.c9s`]: "name" });
+  });
+
+  test("a folder that gets a short and a long name leaves no empty entry", async () => {
+    let server: MemoryTree | undefined;
+    await merged((sides) => {
+      const tree = sides[deleting];
+      write(tree, `${top}/${stem("m", 28)}.c9s/name.c9s`, "name2");
+      tree.move(at(tree, `${folder}/dir.c9r`), at(tree, `${top}/${stem("m", 28)}.c9s`), "dir.c9r");
+      tree.remove(at(tree, folder));
+      rename(sides[changing], folder, `${stem("r")}.c9r`);
+      ({ server } = sides);
+    });
+    expect(server?.find(`${top}/${stem("m", 28)}.c9s/dir.c9r`)).toBeDefined();
+    expect(server?.find(`${top}/${stem("r")}.c9r`)).toBeUndefined();
+  });
+
   test("a folder is deleted if the change is in another one", async () => {
     const result = await merged((sides) => {
       deleteFolder(sides[deleting]);

@@ -18,7 +18,7 @@ import {
   type TreeNode,
 } from "./nodes.ts";
 import type { NodeRow, Trees } from "./trees.ts";
-import { neededByVaults } from "./vaults.ts";
+import { isWrapper, neededByVaults } from "./vaults.ts";
 
 /** `side` is the side that an operation changes. */
 export type Operation = { readonly id: number } & (
@@ -74,14 +74,21 @@ export function plan(trees: Trees, isIgnored: IsIgnored): Plan {
   return { operations: withVaultsKept(trees, allowed), problems, waitingCount: waiting.size };
 }
 
-/** Postpones all deletions until the files that a vault needs count as new, which then keeps their folders too. */
+/**
+ * Postpones all deletions until the files that a vault needs count as new, which then keeps their folders too. The
+ * replacement of such a file becomes a conflict.
+ */
 function withVaultsKept(trees: Trees, operations: readonly Operation[]): readonly Operation[] {
   const others = operations.filter(({ kind }) => kind !== "delete" && kind !== "keep");
   if (others.length === operations.length) return operations;
+  const needs = { local: neededByVaults(trees, "local"), remote: neededByVaults(trees, "remote") };
   const kept = (["local", "remote"] as const).flatMap((side) =>
-    neededByVaults(trees, side).map(({ id }): Operation => ({ kind: "keep", side, id })),
+    needs[side].kept.map(({ id }): Operation => ({ kind: "keep", side, id })),
   );
-  return kept.length === 0 ? operations : [...others.filter(({ id }) => !kept.some((one) => one.id === id)), ...kept];
+  if (kept.length === 0) return operations;
+  const withoutReplacing = (one: Operation): Operation =>
+    one.kind === "update" && needs[one.side].isIrreplaceable(one.id) ? { kind: "pair", id: one.id, localId: one.id } : one;
+  return [...others.filter(({ id }) => !kept.some((one) => one.id === id)).map(withoutReplacing), ...kept];
 }
 
 /** Finds the circles of nodes that wait for each other, and parks one node of each. */
@@ -229,7 +236,9 @@ class Planner {
   #hasChanged(node: TreeNode, side: Side): boolean {
     const { synced } = this.#trees.rowOf(node.id);
     const isOnBothSides = this.#trees[otherSide[side]].get(node.id) !== undefined;
-    return synced === undefined || isOnBothSides || !isSamePlace(node, synced) || node.content !== synced.content[side];
+    if (synced === undefined || isOnBothSides || node.content !== synced.content[side]) return true;
+    // A moved wrapper is kept only by its file, which `withVaultsKept` keeps unless it has moved elsewhere.
+    return !isSamePlace(node, synced) && !isWrapper(node);
   }
 
   #isExcluded(id: number): boolean {
