@@ -237,8 +237,12 @@ function versionCommitted(
   ids: { readonly entryId: number; readonly versionId: number },
 ): EventOf<"versionCommitted"> {
   const author = restrictedWriterId === undefined ? { authorId } : { authorId, restrictedWriterId };
-  return { kind: "versionCommitted", modifiedAtMs: content.modifiedAtMs, ...author, ...contentOf(content), ...ids };
+  // Nobody would recognise the stored files of a vault in Recent.
+  const facts = { modifiedAtMs: content.modifiedAtMs, ...(vaultFileName.test(content.name) && { skipsRecent: true }) };
+  return { kind: "versionCommitted", ...facts, ...author, ...contentOf(content), ...ids };
 }
+
+const vaultFileName = /\.(c9r|c9s|cryptomator)$/;
 
 function targetOf({ parent, name, conflict, ifVersionId }: Content): WriteTarget {
   return { parentId: parent.entryId, name, conflict, ifVersionId };

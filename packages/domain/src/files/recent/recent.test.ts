@@ -27,6 +27,12 @@ test("Recent lists the files that the person worked on, if they are still access
   expect(listed()).toEqual(["b changed", "c uploaded"]);
 });
 
+test("the stored files of an encrypted folder are not listed", () => {
+  const { world, userId, rootId, listed } = setUp();
+  for (const name of ["masterkey.cryptomator", "dir.c9r", "name.c9s", "a"]) world.file(userId, rootId, name);
+  expect(listed()).toEqual(["a uploaded"]);
+});
+
 test("the files of a copied folder are not listed", () => {
   const { world, userId, rootId, listed } = setUp();
   const folderId = world.folder(userId, rootId, "Trips");
