@@ -94,7 +94,8 @@ function checkScryptSettings(scryptCostParam: unknown, scryptBlockSize: unknown)
     Math.log2(scryptCostParam) % 1 !== 0
   )
     throw new VaultError("damaged", "The key file has invalid settings for scrypt.");
-  if (128 * scryptCostParam * scryptBlockSize > scryptBytesMax)
+  // Besides its table, scrypt needs a few blocks, which matters if they are huge.
+  if (128 * Math.max(scryptCostParam, 1024) * scryptBlockSize > scryptBytesMax)
     throw new VaultError("unsupported", "The key file needs more than 256 MiB of memory.");
   return { scryptCostParam, scryptBlockSize };
 }

@@ -36,6 +36,16 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await page.getByLabel(label, { exact: true }).fill(secret);
     await button("Unlock folder").click();
   }
+  /** Drops a file on the locked folder, which must refuse it. */
+  async function dropOnSafe(): Promise<void> {
+    const transfer = await page.evaluateHandle((text) => {
+      const data = new DataTransfer();
+      data.items.add(new File([text], text));
+      return data;
+    }, marker);
+    await rowOf(page, "Safe").dispatchEvent("drop", { dataTransfer: transfer });
+    await page.getByText("The destination is an encrypted folder.").waitFor();
+  }
   const download = async (name: string) =>
     (await Promise.all([page.waitForEvent("download"), choose(name, "Download")]))[0];
 
@@ -77,6 +87,8 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await page.getByLabel("Repeat the password").fill(password);
     await button("Create folder").click();
     recoveryCode = await page.getByTestId("secret").innerText();
+    // Only the button may close this dialog.
+    await page.keyboard.press("Escape");
     await button("I have saved the code").click();
     await rowOf(page, "Safe").dblclick();
     await button("New folder").click();
@@ -128,13 +140,7 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await unlock("Folder password", `${marker} is wrong`);
     await page.getByText("The password is incorrect.").waitFor();
     await page.goto("/");
-    const transfer = await page.evaluateHandle((text) => {
-      const data = new DataTransfer();
-      data.items.add(new File([text], text));
-      return data;
-    }, marker);
-    await rowOf(page, "Safe").dispatchEvent("drop", { dataTransfer: transfer });
-    await page.getByText("The destination is an encrypted folder.").waitFor();
+    await dropOnSafe();
     await rowOf(page, "Safe").dblclick();
     await button("Use the recovery code").click();
     await unlock("Recovery code", recoveryCode);
@@ -162,6 +168,23 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await rowOf(page, `${marker} folder`).dblclick();
     expect(await (await download(longName)).failure()).not.toBeNull();
     await page.getByText("This file is damaged").waitFor();
+  });
+
+  test("an undo works while the folder has a link, and other items cannot hide that it is encrypted", async () => {
+    await page.goto("/");
+    await rowOf(page, "Safe").dblclick();
+    await unlock("Folder password", password);
+    await choose(`${marker} folder`, "Move to trash");
+    await page.getByText(`Moved ${marker} folder to the trash`).waitFor();
+    await page.keyboard.press("Control+z");
+    await rowOf(page, `${marker} folder`).waitFor();
+    await button("Find missing items").click();
+    await page.getByText("No missing items were found").waitFor();
+
+    const parent = String(must(await shown.find("/Safe"), "it exists").entryId);
+    await Promise.all(Array.from({ length: 200 }, (_, number) => shown.cluster.put(`a${number}`, "", { parent })));
+    await page.goto("/");
+    await dropOnSafe();
   });
 
   test("neither the server nor the browser's storage has received a name, a content or the password", async () => {

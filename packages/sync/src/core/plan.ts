@@ -87,7 +87,9 @@ function withVaultsKept(trees: Trees, operations: readonly Operation[]): readonl
   );
   if (kept.length === 0) return operations;
   const withoutReplacing = (one: Operation): Operation =>
-    one.kind === "update" && needs[one.side].isIrreplaceable(one.id) ? { kind: "pair", id: one.id, localId: one.id } : one;
+    one.kind === "update" && needs[one.side].isIrreplaceable(one.id)
+      ? { kind: "pair", id: one.id, localId: one.id }
+      : one;
   return [...others.filter(({ id }) => !kept.some((one) => one.id === id)).map(withoutReplacing), ...kept];
 }
 

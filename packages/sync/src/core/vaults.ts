@@ -22,7 +22,8 @@ const folderIdFile = "dir.c9r";
  * must then become the copy.
  */
 export function definesItsFolder({ local, remote }: Trees, { name, parentId }: TreeNode): boolean {
-  if ((name !== folderIdFile && name !== "symlink.c9r") || !isEncryptedName(local.get(parentId)?.name ?? "")) return false;
+  if ((name !== folderIdFile && name !== "symlink.c9r") || !isEncryptedName(local.get(parentId)?.name ?? ""))
+    return false;
   return local.childrenOf(parentId).length === 1 && remote.childrenOf(parentId).length === 1;
 }
 
@@ -58,7 +59,8 @@ export function neededByVaults(trees: Trees, side: Side): VaultNeeds {
   const vaultPaths = new Set(
     deleted.flatMap((node) => {
       const isFolderFile = node.name === folderIdFile;
-      const path = isFolderFile || node.name.length === 30 ? inContentFolder.exec(tree.pathOf(node.id))?.[1] : undefined;
+      const path =
+        isFolderFile || node.name.length === 30 ? inContentFolder.exec(tree.pathOf(node.id))?.[1] : undefined;
       return path !== undefined && (isInMovedWrapper(node) || tree.subtreeOf(node).some(isChanged)) ? [path] : [];
     }),
   );

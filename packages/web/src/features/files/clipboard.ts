@@ -18,7 +18,8 @@ let hintToastId: number | undefined;
 export function putOnClipboard(ids: readonly number[], mode: Clipboard["mode"]): void {
   if (ids.length === 0) return;
   useClipboard.setState({ ids: new Set(ids), mode });
-  const names = entriesOf(ids).map(({ name }) => name);
+  // The names in a vault must not reach a history of the clipboard.
+  const names = entriesOf(ids).map(({ id, name }) => (id < 0 ? " " : name));
   // Overwrite the system clipboard, because an image in it would otherwise be pasted instead of the entries.
   void copyText(names.join("\n"), document.querySelector("main") ?? document.body);
   closeHint();

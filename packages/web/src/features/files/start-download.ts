@@ -7,7 +7,7 @@ import { saveFile, saveUrl } from "../../ui/saving/save-file.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
 import { prepareArchive } from "./archive.ts";
-import { entriesOf } from "./drive-store.ts";
+import { entriesOf, isEncrypted } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { missingContentText, requestFor } from "./model/past-entry.ts";
 
@@ -15,6 +15,7 @@ import { missingContentText, requestFor } from "./model/past-entry.ts";
 export async function startDownload(ids: readonly number[], atMs: number | undefined): Promise<void> {
   const [file, ...others] = entriesOf(ids, atMs);
   if (ids.some((id) => id < 0)) return (await import("./vault/vault-files.ts")).downloadDecrypted(entriesOf(ids));
+  if (ids.some(isEncrypted)) showToast(t("The zip file stays encrypted. Open it with Cryptomator."));
   if (file?.kind !== "file" || others.length > 0) return saveUrl(await prepareArchive(ids, atMs));
   const detail = await obstacleOf(file);
   if (detail !== undefined) {

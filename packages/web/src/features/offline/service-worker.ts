@@ -57,7 +57,7 @@ const answers: Record<RequestKind, (event: WorkerEvent) => Promise<Response>> = 
   asset: async ({ request }) =>
     (await caches.match(request.url, anyHeaders).catch(ignoringInstancesOf(DOMException))) ?? fetch(request),
   keptFile: answerKeptFile,
-  decrypted: async ({ request }) => answerDecrypted(request, await self.clients.matchAll()),
+  decrypted: ({ request }) => answerDecrypted(request, () => self.clients.matchAll()),
   storedAsset: answerStoredAsset,
   share: receiveShare,
 };

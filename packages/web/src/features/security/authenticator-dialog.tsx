@@ -34,6 +34,7 @@ export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogPr
         )}
         lines={data.recoveryCodes}
         done={t("I have saved them")}
+        mustBeSaved
         onClose={onClose}
       />
     );

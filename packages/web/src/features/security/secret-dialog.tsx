@@ -13,12 +13,15 @@ interface SecretDialogProps {
   /** The label of the button that closes the dialog. */
   readonly done: string;
   readonly onClose: () => void;
+  /** If set, only the button closes the dialog, because losing the secret can lock the user out. */
+  readonly mustBeSaved?: boolean;
   /** Shown below the secret. */
   readonly children?: ReactNode;
 }
 
 /** Shows a new secret, which can't be seen again, with a button that copies it. */
-export function SecretDialog({ title, text, lines, done, onClose, children }: SecretDialogProps): ReactNode {
+export function SecretDialog(props: SecretDialogProps): ReactNode {
+  const { title, text, lines, done, onClose, mustBeSaved = false, children } = props;
   const [isCopied, setCopied] = useState<boolean | undefined>(undefined);
   const copyButton = useRef<HTMLButtonElement>(null);
   const copy = async (button: Element) => setCopied(await copyText(lines.join("\n"), button));
@@ -26,7 +29,7 @@ export function SecretDialog({ title, text, lines, done, onClose, children }: Se
     <Modal
       title={title}
       text={text}
-      onClose={onClose}
+      onClose={() => mustBeSaved || onClose()}
       initialFocus={copyButton}
       footer={
         <Button look="primary" onClick={onClose}>

@@ -1,5 +1,7 @@
 /** Decides for each batch whether it is encrypted, and keeps the other batches out of vaults. */
+import { isHoldfastError } from "@holdfast/base";
 import { requirePlainFolder } from "../files/vault/plain-folders.ts";
+import { forgetOpenBatch } from "./open-batches.ts";
 
 /** The batches that are uploaded into an unlocked vault. */
 export const encryptedBatchIds = new Set<number>();
@@ -18,6 +20,12 @@ export function setTarget(batchId: number, folderId: number, isEncrypted: boolea
  */
 export async function checkTarget(batchId: number): Promise<void> {
   const folderId = uncheckedFolderIds.get(batchId);
-  if (folderId !== undefined) await requirePlainFolder(folderId);
+  try {
+    if (folderId !== undefined) await requirePlainFolder(folderId);
+  } catch (thrown) {
+    // The browser must not keep the names and files that were meant for a vault.
+    if (isHoldfastError(thrown, "precondition")) forgetOpenBatch(batchId);
+    throw thrown;
+  }
   uncheckedFolderIds.delete(batchId);
 }

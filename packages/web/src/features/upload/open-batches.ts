@@ -30,6 +30,12 @@ export function setClosed(queue: UploadQueue, isClosedNow: boolean): void {
   saveBatches(queue);
 }
 
+/** Deletes everything that the browser has stored about a batch. */
+export function forgetOpenBatch(batchId: number): void {
+  openBatches.get(batchId)?.log?.end(undefined);
+  openBatches.delete(batchId);
+}
+
 /** Saves the progress of open batches, and deletes the records of complete ones. */
 export function saveBatches(queue: UploadQueue): void {
   if (openBatches.size === 0) return;

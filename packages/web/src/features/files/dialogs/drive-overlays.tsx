@@ -90,6 +90,7 @@ export function NameDialog({ title, text, verb, entry, save }: NameDialogProps):
           aria-label={entry.kind === "folder" ? t("Folder name") : t("File name")}
           aria-invalid={problem !== undefined}
           aria-describedby="name-problem"
+          autoComplete="off"
           spellCheck={false}
           onFocus={({ target }) =>
             target.setSelectionRange(0, entry.kind === "file" ? stemLength(target.value) : target.value.length)

@@ -42,6 +42,7 @@ export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNod
         defaultValue={entry.name}
         aria-label={t("New name for {name}", { name: entry.name })}
         aria-invalid={problem !== undefined}
+        autoComplete="off"
         spellCheck={false}
         onKeyDown={onKeyDown}
         onBlur={() => close(nameProblem(input.current?.value ?? "") === undefined)}

@@ -10,8 +10,8 @@ export interface EncryptedFile extends FileKey {
   readonly plainBytes: number;
 }
 
-/** This much is requested and decrypted at a time. */
-const stepBytes = 128 * plainChunkBytes;
+/** This much is requested and decrypted at a time. The first step is small, so that videos and downloads start soon. */
+const stepBytes = { first: 8 * plainChunkBytes, later: 128 * plainChunkBytes };
 const attemptsMax = 4;
 const retryMs = 1000;
 
@@ -37,7 +37,7 @@ export async function fetchRange(url: string, start: number, end: number) {
 export async function* decryptRange(file: EncryptedFile, start: number, end: number): AsyncGenerator<Bytes, void> {
   let at = start;
   do {
-    const next = Math.min(end, at - (at % plainChunkBytes) + stepBytes);
+    const next = Math.min(end, at - (at % plainChunkBytes) + stepBytes[at === start ? "first" : "later"]);
     const range = storedRangeOf(at, next);
     // A last chunk without content must be checked too, because a file that was cut off can look like that.
     const storedEnd = next === file.plainBytes ? file.storedBytes : Math.min(range.end, file.storedBytes);

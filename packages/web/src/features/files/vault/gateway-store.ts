@@ -1,6 +1,6 @@
 import { errorFromHttp, keptModifiedAtMs, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, type Entry } from "@holdfast/proto/model/v1/model";
 import { gatewayUrl } from "../../../lib/base-path.ts";
 import { isRetryable } from "../../../lib/failure.ts";
 import { randomHex } from "../../../lib/random.ts";
@@ -58,8 +58,11 @@ export function gatewayStore(headers = newAction()): VaultStore {
     async trash(entryId) {
       await retrying((requestId) => storedDrive.trashEntry({ requestId, entryId }, options));
     },
-    restore: (entryId) =>
-      retrying((requestId) => storedDrive.restoreEntry({ requestId, entryId }, options)).then(entryOf),
+    restore(entryId) {
+      // An undo only returns to a public link what was there a moment ago, and the question would quote stored names.
+      const request = { entryId, consent: AccessConsent.PUBLIC };
+      return retrying((requestId) => storedDrive.restoreEntry({ requestId, ...request }, options)).then(entryOf);
+    },
     async purge({ entryId, revision }) {
       await retrying((requestId) => storedDrive.trashEntry({ requestId, entryId, ifRevision: revision }, options));
       await retrying((requestId) => storedDrive.purgeEntry({ requestId, entryId, onlyIfTrashed: true }, options));

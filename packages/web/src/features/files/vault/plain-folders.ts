@@ -3,12 +3,14 @@ import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import { t } from "../../../lib/i18n.ts";
 import { storedDrive } from "../../../lib/rpc.ts";
 import { after } from "../../../lib/time.ts";
-import { entriesOf, isEncrypted, useDrive } from "../drive-store.ts";
-import { isVaultMark, noParentId } from "../model/entry.ts";
+import { entriesOf, isEncrypted, useDrive, vaultIds } from "../drive-store.ts";
+import { compareEntries, entryFromWire, isVaultMark, noParentId, type DriveEntry } from "../model/entry.ts";
+import { pageRowsMax } from "../model/folder-pages.ts";
 import { vaultOf } from "./unlocked-vaults.ts";
 
 /** An action on many items asks about their destination only once. */
 const rememberedMs = 5000;
+const dataFolder = { name: "d", kind: "folder" } as const;
 const answers = new Map<number, Promise<boolean>>();
 
 /** Refuses a vault, or one of its stored folders, as the destination of plain data. Errors: precondition, unavailable. */
@@ -36,7 +38,7 @@ async function belongsToVault(folderId: number): Promise<boolean> {
   const { folders, ancestors } = useDrive.getState();
   const firstPage = folders.get(folderId)?.pages.get(0);
   const path = entriesOf([...(ancestors.get(folderId) ?? []), folderId]);
-  if (firstPage?.isStale === false && !path.some(isDataFolder)) return entriesOf(firstPage.ids).some(isVaultMark);
+  if (firstPage?.isStale === false && !path.some(isDataFolder) && isPastData(entriesOf(firstPage.ids))) return false;
   const known = answers.get(folderId);
   if (known !== undefined) return known;
   const answer = askServer(BigInt(folderId));
@@ -47,16 +49,37 @@ async function belongsToVault(folderId: number): Promise<boolean> {
 }
 
 async function askServer(folderId: bigint): Promise<boolean> {
-  // The visitors of a file request may not list its folder.
-  const list = (id: bigint) => storedDrive.listFolder({ folderId: id }).catch(ignoringKinds("denied", "notFound"));
-  const { entries = [], ancestors = [], folder } = (await list(folderId)) ?? {};
-  if (entries.some(isVaultMark)) return true;
-  for (const { parentId } of [...ancestors, folder ?? []].flat().filter(isDataFolder))
-    if (parentId !== 0n && (await list(parentId))?.entries.some(isVaultMark)) return true;
+  const { isVault, path } = await examine(folderId);
+  if (isVault) return true;
+  for (const { parentId } of path.filter(isDataFolder)) if (parentId && (await examine(parentId)).isVault) return true;
   return false;
+}
+
+/** Lists as much of a folder as it takes, because anyone who can add items can push the mark off the first page. */
+async function examine(folderId: bigint) {
+  const listed: DriveEntry[] = [];
+  for (let cursor: Uint8Array = new Uint8Array(); ;) {
+    // The visitors of a file request may not list its folder.
+    const page = await storedDrive.listFolder({ folderId, cursor }).catch(ignoringKinds("denied", "notFound"));
+    if (page === undefined) return { isVault: false, path: [] };
+    listed.push(...page.entries.map(entryFromWire));
+    const isVault = page.entries.some(isVaultMark);
+    if (isVault) vaultIds.add(Number(folderId));
+    ({ cursor } = page);
+    if (isVault || cursor.length === 0 || isPastData(listed))
+      return { isVault, path: [...page.ancestors, page.folder ?? []].flat() };
+  }
+}
+
+/** Whether the start of a listing shows that its folder has no subfolder `d`, and is therefore not a vault. */
+function isPastData(entries: readonly DriveEntry[]): boolean {
+  const last = entries.at(-1);
+  const isPast =
+    last === undefined || entries.length < pageRowsMax || compareEntries(last, { ...last, ...dataFolder }) > 0;
+  return isPast && !entries.some(isDataFolder);
 }
 
 /** A vault stores everything that is encrypted below a folder with this name. */
 function isDataFolder({ name }: { readonly name: string }): boolean {
-  return name === "d";
+  return name === dataFolder.name;
 }

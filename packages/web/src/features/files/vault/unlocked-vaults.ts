@@ -38,6 +38,6 @@ export const needsServerText = t(
 
 /** Disables a menu item or an action that needs the server, and gives the reason. */
 export function needsServer<Item extends object>(item: Item) {
-  const explain = () => void showToast(needsServerText);
+  const explain = () => void showToast(needsServerText, { isError: true });
   return { ...item, obstacle: needsServerText, onSelect: explain, run: explain };
 }

@@ -8,7 +8,7 @@ import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { plainSizeOf } from "@holdfast/vault";
 import { t } from "../../../lib/i18n.ts";
 import { storedDrive, type DriveCall } from "../../../lib/rpc.ts";
-import { nowMs } from "../../../lib/time.ts";
+import { delay, nowMs } from "../../../lib/time.ts";
 import { storeEntries, vaultIds } from "../drive-store.ts";
 import { compareEntries, entryFromWire, isVaultMark, type DriveEntry } from "../model/entry.ts";
 import { resolvePath } from "../preview/relative-path.ts";
@@ -35,6 +35,8 @@ type Answer = (request: Request, changesOf: (vault: Vault) => VaultChanges) => P
 
 /** Like the server, the page treats changes of one kind as one action until there is a pause of this length. */
 const actionPauseMs = 2000;
+/** A deletion is reported after this time, even if its contents are still on their way to the trash. */
+const contentsWaitMs = 2000;
 let lastAction = { method: "", atMs: 0, headers: newAction() };
 /** The end of the last call about each item that has a running call. */
 const lastCalls = new Map<bigint, Promise<void>>();
@@ -69,6 +71,7 @@ const answers: Partial<Record<Parameters<DriveCall>[0], Answer>> = {
     const vault = requireVault(entryId);
     const item = await changesOf(vault).trash(keyOf(entryId));
     trashed.set(vault, (trashed.get(vault) ?? new Map<bigint, TrashedItem>()).set(keyOf(entryId), item));
+    await Promise.race([item.contents, delay(contentsWaitMs)]);
     return {};
   },
   async restoreEntry({ entryId }, changesOf) {
@@ -143,7 +146,7 @@ async function listLocked(folderId: bigint, page: { offset: number; limit: numbe
   const id = Number(folderId);
   if (!vaultIds.has(id)) requireVault(-id);
   const stored = await storedDrive.listFolder({ folderId, ...page });
-  if (page.offset === 0 && !stored.entries.some(isVaultMark)) vaultIds.delete(id);
+  if (stored.entries.length === stored.totalCount && !stored.entries.some(isVaultMark)) vaultIds.delete(id);
   if (!vaultIds.has(id) || useVaults.getState().storedIds.includes(id)) return stored;
   return { ...stored, entries: [], totalCount: 0 };
 }

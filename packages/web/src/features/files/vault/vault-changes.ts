@@ -34,9 +34,12 @@ export interface TrashedItem {
   readonly item: VaultItem;
   /** The item's wrapper, or else its body. */
   readonly entry: Entry;
-  readonly contentIds: readonly bigint[];
+  /** The content folders that follow the item to the trash. They do so in the background, and this never rejects. */
+  readonly contents: Promise<readonly Entry[]>;
 }
 
+/** The length of the name of a content folder. */
+export const contentNameLength = 30;
 const bodyNames = { file: structureNames.contents, folder: structureNames.folderId, link: structureNames.linkTarget };
 const numberMax = 1000;
 const encoder = new TextEncoder();
@@ -61,6 +64,25 @@ export async function createContent(store: VaultStore, topKey: bigint, keys: Mas
     throw thrown;
   }
   return parentId;
+}
+
+/** Empties a content folder whose name has got a number into the folder with the proper name. */
+export async function mergeContent(store: VaultStore, copy: Entry): Promise<void> {
+  const target = await store.createFolder({ parentId: copy.parentId, name: copy.name.slice(0, contentNameLength) });
+  const present = new Map((await store.list({ entryId: target.entryId })).map((child) => [child.name, child]));
+  const folderIdIn = async (wrapper: Entry) => {
+    const children = wrapper.kind === EntryKind.FOLDER ? await store.list(wrapper) : [];
+    const file = children.find(({ name }) => name === structureNames.folderId);
+    return file && new TextDecoder().decode(await store.read(file));
+  };
+  for (const child of await store.list({ entryId: copy.entryId })) {
+    const namesake = present.get(child.name);
+    const folderId = namesake && (await folderIdIn(namesake));
+    if (namesake && child.name === structureNames.folderIdBackup) continue;
+    if (folderId !== undefined && folderId === (await folderIdIn(child))) continue;
+    await withFreeName(child.name, false, (name) => store.move(child.entryId, { parentId: target.entryId, name }));
+  }
+  await store.trash(copy.entryId);
 }
 
 /** Runs `attempt` with a name, and with a numbered one for as long as it fails with `nameTaken`. */
@@ -90,6 +112,7 @@ export class VaultChanges {
 
   /** Prepares the place of a new file, where `write` must store it without replacing anything. Errors: nameTaken. */
   async addFile<Result>(parentKey: bigint, name: string, write: (place: StoredPlace) => Promise<Result>) {
+    requireValidName(name);
     return (await this.#place(parentKey, name, "file", write)).result;
   }
 
@@ -108,13 +131,7 @@ export class VaultChanges {
     const contentId = await createContent(this.#store, vault.topKey, vault.keys, folderId);
     vault.contentIds.set(folderId, contentId);
     try {
-      const write = async (place: StoredPlace) => {
-        await this.#store.write(place, encoder.encode(folderId));
-        return (await this.#store.list({ entryId: place.parentId })).find((child) => child.name === place.name);
-      };
-      const { result, wrapper } = await this.#place(parentKey, name, "folder", write);
-      const body = must(result, "the folder's id has just been stored");
-      return this.#remember({ key: body.entryId, parentKey, name, kind: "folder", body, wrapper });
+      return await this.addFolder(parentKey, name, folderId);
     } catch (thrown) {
       // A request can succeed although its answer is lost, so only a new listing shows whether the id is in use.
       const found = await vault.find(parentKey, name);
@@ -125,18 +142,98 @@ export class VaultChanges {
     }
   }
 
+  /** Adds the item that leads to an existing content folder. Errors: nameTaken. */
+  async addFolder(parentKey: bigint, name: string, folderId: string): Promise<VaultItem> {
+    const write = async (place: StoredPlace) => {
+      await this.#store.write(place, encoder.encode(folderId));
+      return (await this.#store.list({ entryId: place.parentId })).find((child) => child.name === place.name);
+    };
+    const { result, wrapper } = await this.#place(parentKey, name, "folder", write);
+    const body = must(result, "the folder's id has just been stored");
+    return this.#remember({ key: body.entryId, parentKey, name, kind: "folder", body, wrapper });
+  }
+
   /** Renames an item, moves it, or both. Errors: nameTaken, wouldCycle, precondition. */
   async move(key: bigint, parentKey: bigint, name: string): Promise<VaultItem> {
     const item = this.#vault.item(key);
-    const { kind, body, wrapper } = item;
+    // Other apps allow longer names, which an item may keep.
+    if (name !== item.name) requireValidName(name);
+    if (item.kind !== "folder" || parentKey === item.parentKey) return this.#put(item, parentKey, name);
+    await this.#requireOutside(key, parentKey);
+    const moved = await this.#put(item, parentKey, name);
+    try {
+      // Somebody else may have moved the destination into this folder at the same time.
+      await this.#requireOutside(key, parentKey);
+    } catch (thrown) {
+      if (!isHoldfastError(thrown, "notFound", "wouldCycle", "precondition")) return moved;
+      await withFreeName(item.name, true, (former) => this.#put(moved, item.parentKey, former));
+      throw thrown;
+    }
+    return moved;
+  }
+
+  /**
+   * Moves an item to the trash. For a folder, the contents that nothing else leads to follow. If that fails, they only
+   * use space, so the item stays deleted.
+   */
+  async trash(key: bigint): Promise<TrashedItem> {
+    const vault = this.#vault;
+    const item = vault.item(key);
+    const { body, wrapper } = item;
+    const folderId =
+      item.kind === "folder" ? await vault.folderIdOf(key).catch(ignoringKinds("precondition")) : undefined;
+    const isAlone = wrapper && (await this.#bodiesIn(wrapper)).every(({ entryId }) => entryId === key);
+    const entry = isAlone === true ? wrapper : body;
+    await this.#store.trash(entry.entryId);
+    if (isAlone === false) await this.#tidy(must(wrapper, "the item shares its wrapper"));
+    const contents = folderId === undefined ? Promise.resolve([]) : vault.inTurn(() => this.#trashContents(folderId));
+    return { item, entry, contents };
+  }
+
+  /** Undoes `trash`. The item gets a number if its name is in use. */
+  restore({ item, entry, contents }: TrashedItem): Promise<VaultItem> {
+    const vault = this.#vault;
+    return vault.inTurn(async () => {
+      await vault.requireContent(await vault.folderIdOf(item.parentKey));
+      for (const { entryId, name } of await contents) {
+        const content = await this.#store.restore(entryId).catch(ignoringKinds("notFound"));
+        // A sync client has created the folder again, for a file that was added to it on a computer.
+        if (content !== undefined && content.name !== name) await mergeContent(this.#store, content);
+      }
+      const namesake = item.kind === "folder" ? await vault.find(item.parentKey, item.name) : undefined;
+      if (namesake?.kind === "folder" && (await vault.folderIdOf(namesake.key)) === (await vault.folderIdOf(item.key)))
+        return namesake;
+      const restored = await this.#store.restore(entry.entryId);
+      const back = this.#remember({ ...item, [entry === item.body ? "body" : "wrapper"]: restored });
+      if (restored.name === entry.name || item.kind === "stray" || item.kind === "damaged") return back;
+      // The server has added a number to the encrypted name, which other apps would take for a conflict.
+      return withFreeName(item.name, item.kind === "folder", (name) => this.move(item.key, item.parentKey, name));
+    });
+  }
+
+  /**
+   * Stores an encrypted copy of a stray file, and then deletes the original permanently. Returns false if the original
+   * could only be moved to its owner's trash.
+   */
+  async encryptStray(key: bigint): Promise<boolean> {
+    const { kind, parentKey, name: wanted, body } = this.#vault.item(key);
+    if (kind !== "stray" || body.kind !== EntryKind.FILE) return true;
+    const stored = await encryptFile(this.#vault.keys, await this.#store.read(body));
+    const write = (place: StoredPlace) => this.#store.write(place, stored, { modifiedAtMs: modifiedTimeOf(body) });
+    await withFreeName(wanted, false, (name) => this.addFile(parentKey, name, write));
+    return (await this.#store.purge(body).then(() => true, ignoringKinds("denied"))) ?? false;
+  }
+
+  /** Gives an existing item another place. */
+  async #put(item: VaultItem, parentKey: bigint, name: string): Promise<VaultItem> {
+    const { key, kind, body, wrapper } = item;
     if (kind === "stray" || kind === "damaged")
       throw new HoldfastError("precondition", t("Only encrypted items can be renamed or moved here."));
-    if (kind === "folder" && parentKey !== item.parentKey) await this.#requireOutside(key, parentKey);
     const { contentId, encrypted } = await this.#encrypt(parentKey, name);
     const isOneStep = wrapper?.name.endsWith(".c9r") === true && encrypted.fullName === undefined && kind !== "file";
     if (isOneStep && body.name === bodyNames[kind] && (await this.#bodiesIn(wrapper)).length === 1) {
       const place = { parentId: contentId, name: encrypted.storedName };
-      const moved = await this.#store.move(wrapper.entryId, place).catch(rethrowFor(name));
+      const moved = await this.#claim(place, name, () => this.#store.move(wrapper.entryId, place));
       return this.#remember({ ...item, parentKey, name, wrapper: moved });
     }
     try {
@@ -147,46 +244,17 @@ export class VaultChanges {
     }
   }
 
-  /** Moves an item to the trash, together with the content folders of all folders in it. */
-  async trash(key: bigint): Promise<TrashedItem> {
-    const item = this.#vault.item(key);
-    const { body, wrapper } = item;
-    const contentIds = item.kind === "folder" ? await this.#contentIdsBelow(item) : [];
-    const isAlone = wrapper && (await this.#bodiesIn(wrapper)).every(({ entryId }) => entryId === key);
-    const entry = isAlone === true ? wrapper : body;
-    const begun: bigint[] = [];
+  /** Runs `put`, which fills a place. A wrapper without an item is invisible, so it must not keep that place. */
+  async #claim<Result>(place: StoredPlace, name: string, put: () => Promise<Result>): Promise<Result> {
     try {
-      for (const entryId of [entry.entryId, ...contentIds]) {
-        begun.unshift(entryId);
-        await this.#store.trash(entryId);
-      }
+      return await put();
     } catch (thrown) {
-      for (const entryId of begun) await this.#store.restore(entryId).catch(ignoreHoldfastError);
-      throw thrown;
+      const children = isHoldfastError(thrown, "nameTaken") ? await this.#store.list({ entryId: place.parentId }) : [];
+      const holder = children.find((child) => child.name === place.name);
+      if (holder?.kind !== EntryKind.FOLDER || holder.childCount > 0) return rethrowFor(name)(thrown);
+      await this.#store.trash(holder.entryId);
+      return put().catch(rethrowFor(name));
     }
-    if (isAlone === false) await this.#tidy(must(wrapper, "the item shares its wrapper"));
-    return { item, entry, contentIds };
-  }
-
-  /** Undoes `trash`. The item gets a number if its name is in use. */
-  async restore({ item, entry, contentIds }: TrashedItem): Promise<VaultItem> {
-    await this.#vault.requireContent(await this.#vault.folderIdOf(item.parentKey));
-    for (const entryId of contentIds) await this.#store.restore(entryId);
-    const restored = await this.#store.restore(entry.entryId);
-    const back = this.#remember({ ...item, [entry === item.body ? "body" : "wrapper"]: restored });
-    if (restored.name === entry.name || item.kind === "stray" || item.kind === "damaged") return back;
-    // The server has added a number to the encrypted name, which other apps would take for a conflict.
-    return withFreeName(item.name, item.kind === "folder", (name) => this.move(item.key, item.parentKey, name));
-  }
-
-  /** Stores an encrypted copy of a stray file, and then deletes the original permanently. */
-  async encryptStray(key: bigint): Promise<void> {
-    const { kind, parentKey, name: wanted, body } = this.#vault.item(key);
-    if (kind !== "stray" || body.kind !== EntryKind.FILE) return;
-    const stored = await encryptFile(this.#vault.keys, await this.#store.read(body));
-    const write = (place: StoredPlace) => this.#store.write(place, stored, { modifiedAtMs: modifiedTimeOf(body) });
-    await withFreeName(wanted, false, (name) => this.addFile(parentKey, name, write));
-    await this.#store.purge(body);
   }
 
   #remember(item: VaultItem): VaultItem {
@@ -195,7 +263,6 @@ export class VaultChanges {
   }
 
   async #encrypt(parentKey: bigint, name: string): Promise<{ contentId: bigint; encrypted: EncryptedName }> {
-    requireValidName(name);
     const { folderId, contentId } = await this.#vault.open(parentKey);
     return { contentId, encrypted: encryptName(this.#vault.keys, folderId, name) };
   }
@@ -210,7 +277,7 @@ export class VaultChanges {
     const { contentId, encrypted } = await this.#encrypt(parentKey, name);
     const place = { parentId: contentId, name: encrypted.storedName };
     if (kind === "file" && encrypted.fullName === undefined)
-      return { result: await put(place).catch(rethrowFor(name)) };
+      return { result: await this.#claim(place, name, () => put(place)) };
     const wrapper = await this.#store.createFolder(place).catch(rethrowFor(name));
     const parentId = wrapper.entryId;
     if (wrapper.childCount > 0 && (await this.#bodiesIn(wrapper)).length > 0) throw nameTaken(name);
@@ -251,25 +318,20 @@ export class VaultChanges {
     }
   }
 
-  /** Skips the contents that a folder above or beside this one also leads to, as it can after a conflict. */
-  async #contentIdsBelow(top: VaultItem): Promise<bigint[]> {
-    const vault = this.#vault;
-    const isFolder = ({ kind }: VaultItem) => kind === "folder";
-    const idOf = ({ key }: VaultItem) => vault.folderIdOf(key).catch(ignoringKinds("precondition"));
-    const seen = new Set<string | undefined>([rootFolderId, undefined]);
-    for (const other of [...vault.pathOf(top.parentKey), ...(await vault.list(top.parentKey)).filter(isFolder)])
-      if (other.key !== top.key) seen.add(await idOf(other));
-    const contentIds: bigint[] = [];
-    const folders = [top];
-    for (const folder of folders) {
-      const folderId = await idOf(folder);
-      const content = seen.has(folderId) ? undefined : await vault.findContent(folderId ?? "");
-      seen.add(folderId);
-      if (content === undefined) continue;
-      contentIds.push(content.entryId);
-      folders.push(...(await vault.list(folder.key)).filter(isFolder));
-    }
-    return contentIds;
+  /** After a conflict, another folder can lead to the same contents, so the whole vault is read first. */
+  async #trashContents(folderId: string): Promise<Entry[]> {
+    const begun: Entry[] = [];
+    const trash = async () => {
+      const { contents } = await this.#vault.foldersBelow(folderId);
+      const reached = (await this.#vault.foldersBelow(rootFolderId)).contents;
+      for (const [id, content] of contents) {
+        if (reached.has(id)) continue;
+        begun.push(content);
+        await this.#store.trash(content.entryId);
+      }
+    };
+    await trash().catch(ignoreHoldfastError);
+    return begun;
   }
 }
 

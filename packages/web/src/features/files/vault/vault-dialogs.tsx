@@ -66,6 +66,7 @@ export function NewVaultDialog({ parentId }: { readonly parentId: number }): Rea
         )}
         lines={[created.recoveryCode]}
         done={t("I have saved the code")}
+        mustBeSaved
         onClose={() => {
           closeDialog();
           revealEntry(created.id, !isTouchDevice());
@@ -107,7 +108,7 @@ export function VaultPasswordDialog({
     onSuccess: (isOldOneGone) => {
       onClose();
       const detail = t(
-        "The old password still opens older copies of the key file, which could not be deleted. Ask the folder’s owner to change the password.",
+        "The old password still opens older copies of the key file, which could not be deleted. Ask the folder’s owner to change the password, and to delete any conflicted copies of that file.",
       );
       showToast(t("The folder’s password has been changed"), isOldOneGone ? {} : { detail, isError: true });
     },

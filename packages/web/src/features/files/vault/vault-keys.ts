@@ -72,11 +72,13 @@ export async function changePassword(store: VaultStore, { topKey, keys }: Vault,
   const text = await writeKeyFile(keys, password, randomBytes);
   await store.write({ parentId: topKey, name: keyFileName }, encoder.encode(text), { isReplacing: true });
   try {
-    for (const file of await store.list({ entryId: topKey }))
+    const files = await store.list({ entryId: topKey });
+    for (const file of files)
       if (file.name === keyFileName) await store.purgeOlderVersions(file.entryId);
       else if (/^masterkey\.cryptomator\.\w+\.bkup$/.test(file.name))
         await store.purge(file).catch(ignoringKinds("notFound"));
-    return true;
+    // A conflicted copy is not deleted, because it may have the only keys of a vault that was created at the same time.
+    return !files.some(({ name }) => /^masterkey[^.].*\.cryptomator$/s.test(name));
   } catch (thrown) {
     if (isHoldfastError(thrown)) return false;
     throw thrown;

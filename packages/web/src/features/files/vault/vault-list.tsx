@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import { plainSizeOf } from "@holdfast/vault";
 import { Navigate, useNavigate } from "@tanstack/react-router";
-import { FileLock, KeyRound, Lock, LockOpen, TriangleAlert } from "lucide-react";
+import { FileLock, FolderSearch, KeyRound, Lock, LockOpen, TriangleAlert } from "lucide-react";
 import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { formatSize } from "../../../lib/format.ts";
@@ -9,6 +9,8 @@ import { t } from "../../../lib/i18n.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { storedDrive } from "../../../lib/rpc.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
+import { showFailure } from "../../../ui/failure-toast.ts";
+import { closeToast, showToast } from "../../../ui/toast-store.ts";
 import { useSearchField } from "../../search/search-field.tsx";
 import { runBulkAction } from "../bulk-action.ts";
 import { entriesOf, folderName, parentOf } from "../drive-store.ts";
@@ -17,8 +19,10 @@ import { ListFailure } from "../list/list-states.tsx";
 import type { EntryAction, RowInfo, RowSource } from "../list/row-source.ts";
 import { loadedIds } from "../model/rows.ts";
 import { useMay } from "../permissions.ts";
+import { resetSelection } from "../selection-store.ts";
 import { gatewayStore } from "./gateway-store.ts";
 import { lock, showStoredFiles } from "./locking.ts";
+import { recoverLostItems } from "./lost-items.ts";
 import { UnlockForm } from "./unlock-form.tsx";
 import { keyOf, needsServer, requireVault, useVaults, vaultOf } from "./unlocked-vaults.ts";
 import { VaultChanges } from "./vault-changes.ts";
@@ -45,14 +49,17 @@ const encryptAction: EntryAction = {
     const tooLarge = t("Files over {size} can’t be encrypted here. Download the file and upload it again.", {
       size: formatSize(memoryBytesMax),
     });
+    resetSelection();
     return runBulkAction(entriesOf(ids), {
       done: (subject) => t("{count, plural, one {Encrypted {name}} other {Encrypted # files}}", subject),
       refused: (subject) =>
         t("{count, plural, one {{name} could not be encrypted} other {# files could not be encrypted}}", subject),
-      act: ({ id, sizeBytes }) =>
-        sizeBytes > memoryBytesMax
-          ? Promise.reject(new HoldfastError("precondition", tooLarge))
-          : changes.encryptStray(keyOf(id)),
+      async act({ id, name, sizeBytes }) {
+        if (sizeBytes > memoryBytesMax) throw new HoldfastError("precondition", tooLarge);
+        if (await changes.encryptStray(keyOf(id))) return;
+        const detail = t("Ask the folder’s owner to delete it permanently.");
+        showToast(t("The unencrypted original of “{name}” is in the trash", { name }), { detail, isError: true });
+      },
     });
   },
 };
@@ -84,7 +91,7 @@ export function VaultList({ folderId, source }: VaultListProps): ReactNode {
 function UnlockedList({ vault, source }: { readonly vault: Vault; readonly source: RowSource }): ReactNode {
   const navigate = useNavigate();
   const topId = Number(vault.topKey);
-  const mayChangePassword = useMay("edit", topId) && !isLinkPage;
+  const mayEdit = useMay("edit", topId) && !isLinkPage;
   const [isChanging, setChanging] = useState(false);
   const actions = useMemo(
     () => [
@@ -102,16 +109,35 @@ function UnlockedList({ vault, source }: { readonly vault: Vault; readonly sourc
       <div className={styles.bar}>
         <LockOpen size={16} aria-hidden />
         <p>{t("End-to-end encrypted")}</p>
-        {mayChangePassword && (
-          <IconButton label={t("Change the folder’s password")} onClick={() => setChanging(true)}>
-            <KeyRound size={18} />
-          </IconButton>
+        {mayEdit && (
+          <>
+            <IconButton label={t("Find missing items")} onClick={() => void findMissingItems(vault)}>
+              <FolderSearch size={18} />
+            </IconButton>
+            <IconButton label={t("Change the folder’s password")} onClick={() => setChanging(true)}>
+              <KeyRound size={18} />
+            </IconButton>
+          </>
         )}
         <Button onClick={lockNow}>{t("Lock folder")}</Button>
       </div>
-      <FileList source={{ ...source, actions, ...(hasWarnings && { infoOf }) }} />
+      <FileList source={{ ...source, actions, ...(hasWarnings && { infoOf, showsAuthors: false }) }} />
       {isChanging && <VaultPasswordDialog vault={vault} onClose={() => setChanging(false)} />}
     </>
+  );
+}
+
+async function findMissingItems(vault: Vault): Promise<void> {
+  const toastId = showToast(t("Looking for missing items…"), { isBusy: true });
+  const count = await recoverLostItems(vault, gatewayStore()).catch(showFailure);
+  closeToast(toastId);
+  if (count === undefined) return;
+  const detail = t("Files have returned to their folders, and lost folders are at the top of the encrypted folder.");
+  showToast(
+    t("{count, plural, =0 {No missing items were found} one {Recovered # folder} other {Recovered # folders}}", {
+      count,
+    }),
+    count === 0 ? {} : { detail },
   );
 }
 

@@ -19,7 +19,7 @@ export interface VaultStore {
   /** Errors: nameTaken. */
   move(entryId: bigint, place: StoredPlace): Promise<Entry>;
   trash(entryId: bigint): Promise<void>;
-  /** Restores an entry from the trash. It gets a number if its name is in use. */
+  /** Restores an entry from the trash. It gets a number if its name is in use. Errors: notFound. */
   restore(entryId: bigint): Promise<Entry>;
   /** Deletes a file permanently, unless it has changed since it was listed. Errors: denied, versionConflict. */
   purge(file: Entry): Promise<void>;

@@ -1,5 +1,5 @@
 /** Reads the folders of an unlocked vault. Source: https://docs.cryptomator.org/security/vault/. */
-import { HoldfastError, ignoringKinds } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, ignoringKinds } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import {
   contentFolderPath,
@@ -29,6 +29,14 @@ export interface VaultItem {
   readonly wrapper?: Entry | undefined;
 }
 
+/** The folders at and below one folder, by their ids. */
+export interface FolderTree {
+  /** The stored folder that has the children of each folder. */
+  readonly contents: Map<string, Entry>;
+  /** The item that leads to each folder. Its `parentKey` is 0. The top folder has one only if it contains itself. */
+  readonly items: Map<string, VaultItem>;
+}
+
 /** The files that Cryptomator and Holdfast keep beside the encrypted contents. */
 const ownNames = /^(d|c|IMPORTANT\.rtf|(vault|masterkey)\b.*\.cryptomator\b.*)$/;
 /** Matches the file that makes a stored folder an item, and the text that marks a conflicted copy of that file. */
@@ -56,6 +64,7 @@ export class Vault {
   readonly #listings = new Map<bigint, readonly VaultItem[]>();
   readonly #texts = new Map<string, string>();
   readonly #names = new Map<string, DecryptedName | undefined>();
+  #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(store: VaultStore, topKey: bigint, keys: MasterKeys & VaultConfig) {
     this.#store = store;
@@ -119,18 +128,46 @@ export class Vault {
   async list(key: bigint): Promise<readonly VaultItem[]> {
     const folderId = await this.#followedIdOf(key);
     const top = await this.#listTop();
-    const children = await this.#store.list(await this.requireContent(folderId, top));
+    const content = await this.requireContent(folderId, top);
     const strays = key === this.topKey ? top.filter(({ name }) => !ownNames.test(name)) : [];
+    const children = await this.#store.list(content);
     const items = strays.map((body) => unreadableItem(key, body, "stray"));
-    const wrappers = children.filter(({ kind }) => kind === EntryKind.FOLDER);
     for (const file of children) if (file.kind === EntryKind.FILE) items.push(...this.#readFile(key, folderId, file));
-    for (let first = 0; first < wrappers.length; first += requestsMax) {
-      const some = wrappers.slice(first, first + requestsMax);
-      items.push(...(await Promise.all(some.map((one) => this.#readWrapper(key, folderId, one)))).flat());
-    }
+    items.push(...(await this.#readWrappers(key, folderId, children)));
     for (const item of items) this.items.set(item.key, item);
     this.#listings.set(key, items);
     return items;
+  }
+
+  /** Follows the ids of folders from one folder downwards, which need not be reachable from the top any more. */
+  async foldersBelow(topId: string): Promise<FolderTree> {
+    const top = await this.#listTop();
+    const tree: FolderTree = { contents: new Map(), items: new Map() };
+    const ids = [topId];
+    const follow = async (item: VaultItem) => {
+      const id = await this.#textOf(item.body).catch(ignoringKinds("precondition"));
+      if (id === undefined || tree.items.has(id)) return;
+      tree.items.set(id, item);
+      if (id !== topId) ids.push(id);
+    };
+    await mapInGroups(ids, async (folderId) => {
+      const content = await this.findContent(folderId, top);
+      if (content === undefined) return;
+      tree.contents.set(folderId, content);
+      const items = await this.#readWrappers(0n, folderId, await this.#store.list(content));
+      await mapInGroups(
+        items.filter(({ kind }) => kind === "folder"),
+        follow,
+      );
+    });
+    return tree;
+  }
+
+  /** Runs work that reads the whole vault after the earlier work of that kind, whose listings it can then reuse. */
+  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#lastTurn.then(work);
+    this.#lastTurn = result.catch(handledElsewhere);
+    return result;
   }
 
   /** Returns the last listing of a folder, which may be outdated, or lists the folder if there is none. */
@@ -165,6 +202,11 @@ export class Vault {
       return [{ key: body.entryId, parentKey, name: shownName(decrypted, "", "file"), kind: "file", body }];
     if (/^dirid\b.*\.c9r$/s.test(body.name)) return [];
     return [unreadableItem(parentKey, body, body.name.endsWith(".c9r") ? "damaged" : "stray")];
+  }
+
+  async #readWrappers(parentKey: bigint, folderId: string, children: readonly Entry[]): Promise<VaultItem[]> {
+    const wrappers = children.filter(({ kind }) => kind === EntryKind.FOLDER);
+    return (await mapInGroups(wrappers, (one) => this.#readWrapper(parentKey, folderId, one))).flat();
   }
 
   async #readWrapper(parentKey: bigint, folderId: string, wrapper: Entry): Promise<VaultItem[]> {
@@ -210,6 +252,14 @@ export class Vault {
     this.#texts.set(key, text);
     return text;
   }
+}
+
+/** Maps a few values at a time. `map` may append to `values`. */
+async function mapInGroups<Value, Result>(values: readonly Value[], map: (value: Value) => Promise<Result>) {
+  const results: Result[] = [];
+  while (results.length < values.length)
+    results.push(...(await Promise.all(values.slice(results.length, results.length + requestsMax).map(map))));
+  return results;
 }
 
 function unreadableItem(parentKey: bigint, body: Entry, kind: "stray" | "damaged"): VaultItem {
