@@ -1,6 +1,7 @@
 /** Reads and writes files as text, so that writing back what was read gives the same bytes. */
 import { equalBytes, HoldfastError, joinBytes, kindOf, mebibyte } from "@holdfast/base";
 import { parseDocumentText, searchableText } from "@holdfast/previews";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { createDecoder, detectEncoding, encodeText, encodingNames, type Encoding } from "@holdfast/text";
 import { collect, once } from "../fs/limits/incoming-bytes.ts";
 import type { OpenFile } from "../fs/read-file.ts";
@@ -33,25 +34,29 @@ export async function readFile({ path, offset }: { path: string; offset: number 
 }
 
 /**
- * Creates a text file in UTF-8, or replaces the given version of one in its own encoding. Errors: nameTaken,
+ * Creates a text file in UTF-8, or replaces the given version of one in its own encoding. Errors: nameTaken, notFound,
  * versionConflict, invalidArgument, tooLarge, and those of `changeableAt` and `FileSystem.write`.
  */
 export async function writeFile(
-  { path, text, version }: { path: string; text: string; version?: string | undefined },
+  { path, text, versionId }: { path: string; text: string; versionId: bigint | undefined },
   context: ToolContext,
 ) {
   const { files } = context;
   const { existing, ...target } = await changeableAt(context, path);
   if (isDocument(target.name)) throw notText();
+  if (existing?.kind === EntryKind.FILE && versionId === undefined)
+    throw new HoldfastError("nameTaken", "This file already exists. To replace it, read it and pass its version.");
+  if (existing === undefined && versionId !== undefined)
+    throw new HoldfastError("notFound", "This file does not exist. To create it, omit the version.");
   const { encoding, mark } =
-    version === undefined || existing === undefined
+    versionId === undefined || existing === undefined
       ? ({ encoding: "utf-8", mark: "" } as const)
       : await formatOf(await files.open({ id: existing.entryId }), context);
   const bytes = encodeText(text.startsWith(mark) ? text : mark + text, encoding);
   if (bytes === undefined)
     throw invalid(`The file's encoding is ${encodingNames[encoding]}, which cannot represent this text.`);
   if (bytes.length > blockBytes) throw tooLarge();
-  const rules = version === undefined ? { createParents: true } : { ifVersionId: BigInt(version) };
+  const rules = versionId === undefined ? { createParents: true } : { ifVersionId: versionId };
   const stored = await files.write(target, { source: once(bytes), lengthBytes: bytes.length }, rules);
   return { version: String(stored.versionId) };
 }

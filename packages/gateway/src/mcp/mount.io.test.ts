@@ -45,6 +45,8 @@ test("the official client works although each request reaches another gateway", 
       ["trash", false, true],
     ],
   );
+  // Some providers of models, or their libraries, reject these keywords.
+  expect(JSON.stringify(tools)).not.toMatch(/"(additionalProperties|format|contentEncoding)"/);
   await client.callTool({ name: "write", arguments: { path: "new/a.txt", text: "one" } });
   const read = await client.callTool({ name: "read", arguments: { path: "/new/a.txt" } });
   expect(read.structuredContent).toEqual({ text: "one", version: expect.any(String) });

@@ -46,6 +46,20 @@ test.each<[string, Buffer, string]>([
   expect(await bytesOf(path)).toEqual(bytes);
 });
 
+test("a model may fill in every optional argument, but may not make up a cursor or another argument", async () => {
+  const { use, refusal, paths } = await connectAssistant(edge, person);
+  for (const version of [null, "", "0"]) await use("write", { path: `/${version}.txt`, text: "a", version });
+  const { version } = await use("read", { path: "/0.txt", offset: null });
+  await use("write", { path: "/0.txt", text: "b", version: Number(version) });
+  expect((await use("list", { path: null, cursor: null }))["entries"]).toHaveLength(3);
+  expect(await refusal("list", { cursor: "null" })).toContain("only a cursor that list has returned");
+  expect(await refusal("write", { path: "/0.txt", text: "c", version: "0" })).toContain("pass its version");
+  expect(await refusal("write", { path: "/new.txt", text: "c", version })).toContain("omit the version");
+  expect(await refusal("move", { from: "/0.txt", to: "/folder/" })).toContain("must end with the item's name");
+  expect(await refusal("trash", { path: "/0.txt", isPermanent: true })).toContain("isPermanent");
+  expect(await paths()).toEqual(["/.txt", "/0.txt", "/null.txt"]);
+});
+
 test("pages split no character, wherever an offset or a block ends", async () => {
   const { save, use, refusal } = await connectAssistant(edge, person);
   const whole = `a${"😀".repeat(270_000)}`;

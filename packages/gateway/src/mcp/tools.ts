@@ -22,9 +22,29 @@ interface Tool<Schema extends z.ZodObject = z.ZodObject> {
 
 const defineTool = <Schema extends z.ZodObject>(tool: Tool<Schema>): Tool => tool;
 
-const anyPath = z.string().describe('A path such as "/Notes/todo.md"');
-const folderPath = z.string().default("/").describe('The path of a folder. The default is "/".');
-const transferSchema = z.strictObject({ from: anyPath, to: z.string().describe("The new path, including the name") });
+/**
+ * Unknown arguments are refused, but the schema does not say so, because google-genai 3.12.0 fails on
+ * `additionalProperties: false`. Optional arguments must allow null, because some clients make the model fill in all of
+ * them (findings/langchain-strict-requires-optional-arguments.sh). Providers also reject most values of `format`.
+ */
+const argumentsOf = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z.strictObject(shape).meta({ additionalProperties: undefined });
+
+const anyPath = z.string().describe('A path such as "/todo.md"');
+/** A path with a final slash would otherwise become the item's name. */
+const newPath = anyPath.refine(
+  (path) => !path.endsWith("/"),
+  "The path must end with the item's name, not with a slash",
+);
+const folderPath = z.string().nullish().describe('The path of a folder. The default is "/".');
+const transferSchema = argumentsOf({ from: anyPath, to: newPath.describe("The new path, including the name") });
+/** A cursor that a model has made up would otherwise make a folder look empty. */
+const cursorPrefix = "page-";
+const cursorArgument = z
+  .string()
+  .refine((text) => text === "" || text.startsWith(cursorPrefix), "Pass only a cursor that list has returned")
+  .nullish()
+  .describe("The cursor that list returned. Omit it for the first page.");
 const transferRules = { consent: AccessConsent.NONE, createParents: true };
 
 /** Covers a block of a file, its text and its encoded form. */
@@ -35,11 +55,11 @@ export const tools: Readonly<Record<string, Tool>> = {
   list: defineTool({
     description: "Lists up to 200 files and folders in a folder. If the result has a cursor, pass it to get more.",
     effect: "reads",
-    inputSchema: z.strictObject({ path: folderPath, cursor: z.base64url().optional() }),
-    async run({ path, cursor = "" }, { files }) {
+    inputSchema: argumentsOf({ path: folderPath, cursor: cursorArgument }),
+    async run({ path, cursor }, { files }) {
       const page = await files.listPage(
-        { path: absolutePath(path) },
-        { limit: 200, cursor: Buffer.from(cursor, "base64url") },
+        { path: absolutePath(path ?? "/") },
+        { limit: 200, cursor: Buffer.from(cursor?.slice(cursorPrefix.length) ?? "", "base64url") },
       );
       const entries = page.entries.map(({ name, kind, sizeBytes, treeBytes, modifiedAtMs }) => ({
         name,
@@ -47,7 +67,8 @@ export const tools: Readonly<Record<string, Tool>> = {
         sizeBytes: Number(kind === EntryKind.FOLDER ? treeBytes : sizeBytes),
         modifiedAt: new Date(Number(modifiedAtMs)).toJSON(),
       }));
-      return { entries, ...(page.cursor.length > 0 && { cursor: Buffer.from(page.cursor).toString("base64url") }) };
+      const next = Buffer.from(page.cursor).toString("base64url");
+      return { entries, ...(next !== "" && { cursor: cursorPrefix + next }) };
     },
   }),
 
@@ -55,9 +76,9 @@ export const tools: Readonly<Record<string, Tool>> = {
     description:
       "Finds up to 20 files and folders whose name or text contains every word of the query. Put a phrase in quotes. If isIndexIncomplete is true, the text of some files was not searched.",
     effect: "reads",
-    inputSchema: z.strictObject({ query: z.string(), path: folderPath }),
+    inputSchema: argumentsOf({ query: z.string(), path: folderPath }),
     async run({ query, path }, { gateway, files, requester }) {
-      const below = absolutePath(path);
+      const below = absolutePath(path ?? "/");
       const filter = below === "/" ? {} : { filter: { folderId: (await files.stat({ path: below })).entry.entryId } };
       const request = create(SearchRequestSchema, { text: query, limit: 20, ...filter });
       const { entries, cursor, isIncomplete, indexState } = await searchFiles(gateway.indexer, requester, request);
@@ -76,33 +97,37 @@ export const tools: Readonly<Record<string, Tool>> = {
     description:
       "Returns up to 50,000 characters of a file, and its version. If the result has a nextOffset, pass it as the offset to get more. A text file is returned exactly. For a document such as a PDF, the result is its extracted text. An image is returned as an image.",
     effect: "reads",
-    inputSchema: z.strictObject({ path: anyPath, offset: z.int().min(0).default(0) }),
-    run: (input, context) =>
-      context.usage.withMemory(textMemory, context.requester.scope.signal, () => readFile(input, context)),
+    inputSchema: argumentsOf({ path: anyPath, offset: z.int().min(0).nullish() }),
+    run: ({ path, offset }, context) =>
+      context.usage.withMemory(textMemory, context.requester.scope.signal, () =>
+        readFile({ path, offset: offset ?? 0 }, context),
+      ),
   }),
 
   write: defineTool({
     description:
       "Stores a text file of up to 1 MiB, and creates missing folders. To replace a file, read all of it first, and pass its version with the complete new text.",
     effect: "alters",
-    inputSchema: z.strictObject({
-      path: anyPath,
+    inputSchema: argumentsOf({
+      path: newPath,
       text: z.string(),
-      // The version 0 would match any version.
       version: z
-        .string()
-        .regex(/^[1-9]\d{0,14}$/)
-        .optional()
+        .union([z.string(), z.int()])
+        .refine((version) => /^\d{0,15}$/.test(String(version)), "Pass only a version that read or write has returned")
+        .nullish()
         .describe("The version that read or write returned. Omit it for a new file."),
     }),
-    run: (input, context) =>
-      context.usage.withMemory(textMemory, context.requester.scope.signal, () => writeFile(input, context)),
+    run({ path, text, version }, context) {
+      // The version 0 would match any version, so it counts as none.
+      const input = { path, text, versionId: BigInt(version ?? 0) || undefined };
+      return context.usage.withMemory(textMemory, context.requester.scope.signal, () => writeFile(input, context));
+    },
   }),
 
   create_folder: defineTool({
     description: "Creates a folder, and any missing folders above it. Fails if the name is in use.",
     effect: "adds",
-    inputSchema: z.strictObject({ path: anyPath }),
+    inputSchema: argumentsOf({ path: anyPath }),
     async run({ path }, context) {
       await context.files.mkdir(await changeableAt(context, path), { createParents: true });
       return { path: absolutePath(path) };
@@ -137,7 +162,7 @@ export const tools: Readonly<Record<string, Tool>> = {
   trash: defineTool({
     description: "Moves a file, or a folder with everything in it, to the trash. The user can restore it.",
     effect: "alters",
-    inputSchema: z.strictObject({ path: anyPath }),
+    inputSchema: argumentsOf({ path: anyPath }),
     async run({ path }, context) {
       await changeableAt(context, path);
       await context.files.remove({ path: absolutePath(path) });
