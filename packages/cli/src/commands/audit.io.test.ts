@@ -42,13 +42,17 @@ async function run(...words: string[]) {
 test.for([
   ["--user ADA@example.org --since 2020-01-02T00:00Z", [3, 4]],
   ["--until 2020-01-02T00:00Z", [2]],
-  ["--device Laptop", [2, 3]],
+  ["--device laptop", [2, 3]],
   ["--device 7", [4]],
   ["--path /Work", [2, 4]],
   ["--action file,audit.gap", [2, 3, 5, 10]],
 ] as const)("%s selects the lines %j", async ([words, numbers]) => {
   const { documents } = await run(...words.split(" "));
   expect(documents).toMatchObject(numbers.map((seq) => ({ seq })));
+});
+
+test("a search by path names the item's former path", async () => {
+  expect((await run("--path", "/Work/b/c")).notes[0]).toContain("also search for /b/c.");
 });
 
 test("gaps and missing lines are reported whatever the filter, and control characters are escaped", async () => {

@@ -63,6 +63,7 @@ export const audit = defineCommand({
         last = { epoch, seq: line.seq };
         if (line.action === "audit.gap") noteGap(line, { since, until }, output);
         const atMs = Date.parse(line.at);
+        if (filters.path !== undefined && atMs >= since) noteFormerPath(line, normaliseName(filters.path), output);
         if (!isWanted(line) || atMs < since || atMs > until) continue;
         shownCount++;
         output.record(line);
@@ -121,7 +122,8 @@ function matcherOf({ user, device, path, action }: Filters): (line: AuditLine) =
   const deviceIds = new Set<number | undefined>([Number(device)]);
   const prefix = path === "/" ? "/" : `${normaliseName(path ?? "")}/`;
   return (line) => {
-    if (line.device !== undefined && line.device === device) deviceIds.add(line.deviceId ?? Number.NaN);
+    if (line.device !== undefined && line.device.toLowerCase() === device?.toLowerCase())
+      deviceIds.add(line.deviceId ?? Number.NaN);
     return (
       (user === undefined || emailKey(line.user ?? "") === emailKey(user)) &&
       (device === undefined || deviceIds.has(line.deviceId) || deviceIds.has(line.sessionId)) &&
@@ -137,6 +139,13 @@ function noteGap({ details = {} }: AuditLine, period: { since: number; until: nu
   if (untilMs < period.since || fromMs > period.until) return;
   const times = `${formatExactTime(fromMs)} and ${formatExactTime(untilMs)}`;
   output.note(`warning: Some actions between ${times} were not recorded (${Number(details["count"])} in total).`);
+}
+
+/** Lines have the paths of their time, so a search by path misses what happened before a move. */
+function noteFormerPath({ at, path, to }: AuditLine, wanted: string, output: Output): void {
+  if (path === undefined || to === undefined || path === to || !`${wanted}/`.startsWith(`${to}/`)) return;
+  const former = printable(path + wanted.slice(to.length));
+  output.note(`warning: For the actions before ${formatExactTime(Date.parse(at))}, also search for ${former}.`);
 }
 
 function rowOf(line: AuditLine): string {

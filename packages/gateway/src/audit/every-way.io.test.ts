@@ -183,6 +183,10 @@ test("every rejected secret is logged with its address, and names only an accoun
     () => dav.send("GET", "/remote.php/webdav/", { ...headers, Authorization: basic("my@password", "guess") }),
     () => visitorOf(must(link, "the link exists"), { ip: "192.0.2.9" }).begin({ password: "wrong" }),
     () => new S3Client(s3.origin, { ...s3.key, secretAccessKey: "x" }).send("GET", "/", { unsignedHeaders: headers }),
+    () =>
+      fetch(new URL(new S3Client(s3.origin, { ...s3.key, secretAccessKey: "x" }).presign("GET", "/"), s3.origin), {
+        headers,
+      }),
   ];
   const logged = () => logger.records.filter(({ event }) => event === "gateway.sign_in_failed");
   await fetch(`${edge.origin}/dav/`);
@@ -198,6 +202,7 @@ test("every rejected secret is logged with its address, and names only an accoun
     { address, protocol: "nextcloud", credential: "app_password" },
     { address, protocol: "link", credential: "link_password" },
     { address, protocol: "s3", credential: "s3_signature", user: ada.email },
+    { address, protocol: "s3", credential: "s3_presigned", user: ada.email },
   ]);
   // Nothing was queued while the log was off, so this is the address's first line.
   const lines = await linesOf(async () => {

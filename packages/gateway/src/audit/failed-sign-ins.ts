@@ -6,7 +6,7 @@ import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { AuditRecorder } from "./recorder.ts";
 
 /** The kinds of secret that a client can get wrong. */
-type Credential = "password" | "code" | "passkey" | "app_password" | "link_password" | "s3_signature";
+type Credential = "password" | "code" | "passkey" | "app_password" | "link_password" | "s3_signature" | "s3_presigned";
 
 interface KnownAccount {
   readonly userId: bigint;

@@ -120,7 +120,9 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
 function noteRejectedSignature(exchange: S3Exchange, thrown: unknown): void {
   if (!(thrown instanceof S3Error) || !["SignatureDoesNotMatch", "InvalidAccessKeyId"].includes(thrown.code)) return;
   const { s3Keys, failedSignIns } = exchange.gateway;
-  failedSignIns.note("s3_signature", s3Keys.cached(claimedKeyIdOf(exchange) ?? "")?.caller, exchange.scope);
+  // Any website can make its visitors send a signed URL or form, so these must not get an address banned.
+  const credential = exchange.request.headers.authorization === undefined ? "s3_presigned" : "s3_signature";
+  failedSignIns.note(credential, s3Keys.cached(claimedKeyIdOf(exchange) ?? "")?.caller, exchange.scope);
 }
 
 async function verifySignature(exchange: S3Exchange): Promise<S3Request> {
