@@ -1,5 +1,5 @@
 /** Reads and writes files as text, so that writing back what was read gives the same bytes. */
-import { equalBytes, HoldfastError, joinBytes, kindOf, mebibyte } from "@holdfast/base";
+import { equalBytes, HoldfastError, isHoldfastError, joinBytes, kindOf, mebibyte } from "@holdfast/base";
 import { parseDocumentText, searchableText } from "@holdfast/previews";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { createDecoder, detectEncoding, encodeText, encodingNames, type Encoding } from "@holdfast/text";
@@ -20,7 +20,12 @@ const byteOrderMark = "\ufeff";
  * invalidArgument (a folder, or a file without text), dataLoss.
  */
 export async function readFile({ path, offset }: { path: string; offset: number }, context: ToolContext) {
-  const file = await context.files.open({ path: absolutePath(path) });
+  const ref = { path: absolutePath(path) };
+  const file = await context.files.open(ref).catch(async (thrown: unknown) => {
+    if (!isHoldfastError(thrown, "notFound") || (await context.files.stat(ref)).entry.kind !== EntryKind.FOLDER)
+      throw thrown;
+    throw new HoldfastError("invalidArgument", "This is a folder. Use the tool list instead.");
+  });
   const version = String(file.versionId);
   const start = await readBlock(file, 0, context);
   const encoding = isDocument(file.entry.name) ? undefined : await encodingOf(start);
@@ -122,6 +127,8 @@ async function previewOf(file: OpenFile, wanted: "large" | "text", { gateway, re
       ? undefined
       : await gateway.thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal);
   if (outcome?.kind === "made") return outcome.bytes;
+  if (outcome?.kind === "failed" && outcome.reason === "locked")
+    throw new HoldfastError("invalidArgument", "This file is protected by a password, so it cannot be read.");
   const reason = outcome?.kind === "failed" ? ` The reason is "${outcome.reason}".` : "";
   throw new HoldfastError("invalidArgument", `This file cannot be read as text or as an image.${reason}`);
 }

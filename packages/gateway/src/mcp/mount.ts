@@ -43,6 +43,11 @@ async function authenticate(gateway: Gateway, exchange: Exchange): Promise<Calle
   const origin = header(request, "origin");
   if (origin !== undefined && origin !== URL.parse(info.webAppUrl)?.origin)
     throw new HoldfastError("denied", "This request came from another website and was blocked.");
+  if (!/^(bearer|basic) /i.test(header(request, "authorization") ?? ""))
+    throw new HoldfastError(
+      "unauthenticated",
+      'Send a header with the name "Authorization", and "Bearer " followed by the assistant\'s password as its value.',
+    );
   const caller = await authenticateApp(gateway, exchange, "assistant");
   if (!caller.access.mayDeletePermanently) return caller;
   throw new HoldfastError(

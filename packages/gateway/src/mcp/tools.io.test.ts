@@ -129,7 +129,7 @@ test("wrong arguments, conflicts, locks and a full quota are reported as tool er
   for (const [tool, input, message] of [
     ["read", {}, /path/],
     ["read", { path: "a.txt", offset: -1 }, /offset/],
-    ["read", { path: "/" }, /not exist/],
+    ["read", { path: "/" }, /is a folder/],
     ["list", { cursor: "?" }, /cursor/],
     ["write", { path: "a.txt", text: "", version: "0" }, /version/],
     ["write", { path: "a.txt", text: "", version: old }, /changed/],

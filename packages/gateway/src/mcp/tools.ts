@@ -74,7 +74,7 @@ export const tools: Readonly<Record<string, Tool>> = {
 
   search: defineTool({
     description:
-      "Finds up to 20 files and folders whose name or text contains every word of the query. Put a phrase in quotes. If isIndexIncomplete is true, the text of some files was not searched.",
+      "Finds up to 20 files and folders whose name or text contains every word of the query. Put a phrase in quotes. If isIndexIncomplete is true, the text of some files was not searched. If hasMore is true, add words or choose a path.",
     effect: "reads",
     inputSchema: argumentsOf({ query: z.string(), path: folderPath }),
     async run({ query, path }, { gateway, files, requester }) {
@@ -95,7 +95,7 @@ export const tools: Readonly<Record<string, Tool>> = {
 
   read: defineTool({
     description:
-      "Returns up to 50,000 characters of a file, and its version. If the result has a nextOffset, pass it as the offset to get more. A text file is returned exactly. For a document such as a PDF, the result is its extracted text. An image is returned as an image.",
+      "Returns up to 50,000 characters of a file, and its version. If the result has a nextOffset, pass it as the offset to get more. A text file is returned exactly. For a document such as a PDF, the result is its extracted text, and isIncomplete means that the document is very long or has scanned pages. An image is returned as an image.",
     effect: "reads",
     inputSchema: argumentsOf({ path: anyPath, offset: z.int().min(0).nullish() }),
     run: ({ path, offset }, context) =>
