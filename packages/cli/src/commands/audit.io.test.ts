@@ -11,6 +11,8 @@ const gap = { count: 3, from: at(2), until: at(3) };
 const files = {
   "0-10.jsonl.gz": [
     { seq: 10, at: at(5), action: "file.read", user: "bo@example.org", path: "/Works\n\u001b[2J\u202e" },
+    { seq: 11, at: at(6), action: "audit.disabled" },
+    { seq: 12, at: at(8), action: "audit.enabled" },
   ],
   "0-2.jsonl.gz": [
     { seq: 2, at: at(1), action: "file.read", user: "ada@example.org", device: "Laptop", deviceId: 4, path: "/Work/a" },
@@ -44,6 +46,7 @@ test.for([
   ["--until 2020-01-02T00:00Z", [2]],
   ["--device laptop", [2, 3]],
   ["--device 7", [4]],
+  ["--action file.preview --action item", [3, 4]],
   ["--path /Work", [2, 4]],
   ["--action file,audit.gap", [2, 3, 5, 10]],
 ] as const)("%s selects the lines %j", async ([words, numbers]) => {
@@ -52,15 +55,26 @@ test.for([
 });
 
 test("a search by path names the item's former path", async () => {
-  expect((await run("--path", "/Work/b/c")).notes[0]).toContain("also search for /b/c.");
+  expect((await run("--path", "/Work/b/c")).notes.join()).toContain("also search for /b/c.");
+});
+
+test("an empty result says why it may not mean that nothing has happened", async () => {
+  const { notes } = await run("--device", "Lapto", "--since", "2019-12-01T00:00Z", "--until", "2020-01-02T00:00Z");
+  expect(notes.join("\n")).toMatch(/The log begins at .*does not name that device. It names Laptop/s);
+  expect(notes.join()).not.toMatch(/turned off|ends at/);
+  await expect(run("--since", "1h", "--until", "2h")).rejects.toThrow("must be earlier");
+  await cluster.gateway.files(cluster.caller, cluster.scope()).mkdir({ parent: { id: 0n }, name: "Other" });
+  await expect(audit.run(["/Other"], recordedContext())).rejects.toThrow("contains no audit log");
 });
 
 test("gaps and missing lines are reported whatever the filter, and control characters are escaped", async () => {
   const { lines, notes } = await run("--user", "bo@example.org");
   expect(lines).toEqual([expect.stringContaining(String.raw`/Works\u000a\u001b[2J\u202e`)]);
-  expect(notes).toEqual([expect.stringContaining("(3 in total)"), expect.stringContaining("6 to 9")]);
+  expect(notes).toEqual(
+    ["(3 in total)", "6 to 9", "turned off between", "ends at"].map((part) => expect.stringContaining(part)),
+  );
   await expect(run("--action", "read")).rejects.toThrow("is not an action");
-  await cluster.store("0-11.jsonl.gz", gzipSync("null\n"));
+  await cluster.store("0-13.jsonl.gz", gzipSync("null\n"));
   await expect(run()).rejects.toThrow();
 });
 

@@ -1,6 +1,15 @@
 import { Writable } from "node:stream";
 import { gunzipSync } from "node:zlib";
-import { auditActions, auditFilePattern, dayMs, emailKey, normaliseName, type AuditLine } from "@holdfast/base";
+import {
+  auditActions,
+  auditFilePattern,
+  dayMs,
+  emailKey,
+  HoldfastError,
+  listFewWords,
+  normaliseName,
+  type AuditLine,
+} from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -37,20 +46,26 @@ export const audit = defineCommand({
     user: { value: anyText("EMAIL"), help: "only the actions of this user" },
     device: { value: anyText("DEVICE"), help: "the name of an app password or S3 key, a deviceId or a sessionId" },
     path: { value: { name: "PATH", parse: remotePath }, help: "only actions at or below this path of a file's owner" },
-    action: { value: actionList, help: 'only these actions, such as "file.read,file.preview" or "share"' },
+    action: {
+      value: actionList,
+      isRepeated: true,
+      help: 'only these actions, such as "file.read,file.preview" or "share"',
+    },
   },
   examples: [
     'holdfast audit "/Team folders/Audit" --device Laptop --since 7d --action file',
     'holdfast audit "/Team folders/Audit" --path /Work/plan.txt --json',
   ],
   async run({ folder, ...filters }, { output, signal }) {
-    const session = await openSession();
     const { since = 0, until = Infinity } = filters;
+    if (since > until) throw new UsageError("The time of --since must be earlier than the time of --until.");
+    const session = await openSession();
     const files = await listLogFiles(session, folder, since);
-    const isWanted = matcherOf(filters);
+    const isWanted = matcherOf({ ...filters, action: filters.action?.flat() });
+    const coverage = new Coverage({ since, until }, output);
+    const names = { user: new Set<string | undefined>(), device: new Set<string | undefined>() };
     stdoutUntilClosed();
     let [shownCount, problemCount] = [0, 0];
-    let last: { readonly epoch: number; readonly seq: number } | undefined;
     for (const { path, entry, epoch } of files) {
       const lines = parseLines(await download(session, entry, signal));
       if (lines === undefined) {
@@ -58,10 +73,9 @@ export const audit = defineCommand({
         problemCount++;
       }
       for (const line of lines ?? []) {
-        if (last?.epoch === epoch && line.seq > last.seq + 1)
-          output.note(`warning: The lines ${last.seq + 1} to ${line.seq - 1} are not in this folder.`);
-        last = { epoch, seq: line.seq };
-        if (line.action === "audit.gap") noteGap(line, { since, until }, output);
+        coverage.add(line, epoch);
+        names.user.add(line.user);
+        names.device.add(line.device);
         const atMs = Date.parse(line.at);
         if (filters.path !== undefined && atMs >= since) noteFormerPath(line, normaliseName(filters.path), output);
         if (!isWanted(line) || atMs < since || atMs > until) continue;
@@ -70,20 +84,31 @@ export const audit = defineCommand({
         output.line(rowOf(line));
       }
     }
-    if (shownCount === 0) output.line("The audit log has no matching lines.");
+    coverage.end();
+    if (shownCount === 0) explainNoMatches(filters, names, output);
     requireNoProblems(problemCount);
   },
 });
 
-/** Lists the files in the order of their lines, without those that were complete well before `sinceMs`. */
+/**
+ * Lists the files in the order of their lines. Of those that were complete well before `sinceMs`, it keeps only the last
+ * one, which tells whether the log was on. Errors: notFound.
+ */
 async function listLogFiles(session: Session, folder: string, sinceMs: number) {
   const files = [];
   for await (const { path, entry } of walk(session, (await folderAt(session, folder)).entryId)) {
     const [, epoch, firstSeq] = auditFilePattern.exec(entry.name) ?? [];
-    if (epoch !== undefined && !isFolder(entry) && Number(entry.createdAtMs) >= sinceMs - dayMs)
+    if (epoch !== undefined && !isFolder(entry))
       files.push({ path, entry, epoch: Number(epoch), firstSeq: Number(firstSeq) });
   }
-  return files.sort((one, other) => one.epoch - other.epoch || one.firstSeq - other.firstSeq);
+  if (files.length === 0)
+    throw new HoldfastError(
+      "notFound",
+      `${printable(folder)} contains no audit log. The first file is written five minutes after the log is turned on. An administrator can find the folder with: holdfast admin audit show`,
+    );
+  files.sort((one, other) => one.epoch - other.epoch || one.firstSeq - other.firstSeq);
+  const firstNeeded = files.findIndex(({ entry }) => Number(entry.createdAtMs) >= sinceMs - dayMs);
+  return files.slice(firstNeeded < 0 ? -1 : Math.max(0, firstNeeded - 1));
 }
 
 async function download(session: Session, entry: Entry, signal: AbortSignal): Promise<Buffer> {
@@ -119,7 +144,7 @@ type Filters = { readonly [Name in "user" | "device" | "path"]: string | undefin
 /** Returns a function that tests lines. Call it for every line, in order. */
 function matcherOf({ user, device, path, action }: Filters): (line: AuditLine) => boolean {
   // The last reads of a revoked device may have only its id.
-  const deviceIds = new Set<number | undefined>([Number(device)]);
+  const deviceIds = new Set<number | undefined>([Number(device?.replace(/^session /, ""))]);
   const prefix = path === "/" ? "/" : `${normaliseName(path ?? "")}/`;
   return (line) => {
     if (line.device !== undefined && line.device.toLowerCase() === device?.toLowerCase())
@@ -128,17 +153,81 @@ function matcherOf({ user, device, path, action }: Filters): (line: AuditLine) =
       (user === undefined || emailKey(line.user ?? "") === emailKey(user)) &&
       (device === undefined || deviceIds.has(line.deviceId) || deviceIds.has(line.sessionId)) &&
       (path === undefined || [line.path, line.to].some((one) => one !== undefined && `${one}/`.startsWith(prefix))) &&
-      (action === undefined || action.includes(line.action))
+      (!action?.length || action.includes(line.action))
     );
   };
 }
 
-/** A gap is reported whatever the other filters are, because the missing actions might have matched them. */
-function noteGap({ details = {} }: AuditLine, period: { since: number; until: number }, output: Output): void {
-  const [fromMs, untilMs] = [Date.parse(String(details["from"])), Date.parse(String(details["until"]))];
-  if (untilMs < period.since || fromMs > period.until) return;
-  const times = `${formatExactTime(fromMs)} and ${formatExactTime(untilMs)}`;
-  output.note(`warning: Some actions between ${times} were not recorded (${Number(details["count"])} in total).`);
+/**
+ * Warns about the parts of a period that the log does not cover. It does so whatever the other filters are, because the
+ * missing actions might have matched them.
+ */
+class Coverage {
+  readonly #period: { readonly since: number; readonly until: number };
+  readonly #output: Output;
+  #last: { readonly epoch: number; readonly seq: number; readonly atMs: number } | undefined;
+  #disabledAtMs: number | undefined;
+
+  constructor(period: { readonly since: number; readonly until: number }, output: Output) {
+    this.#period = period;
+    this.#output = output;
+  }
+
+  /** Call this for every line, in order. */
+  add({ seq, at, action, details = {} }: AuditLine, epoch: number): void {
+    const [last, atMs] = [this.#last, Date.parse(at)];
+    if (last === undefined && this.#period.since > 0)
+      this.#warn(0, atMs, (_from, until) => `The log begins at ${until}.`);
+    if (last?.epoch === epoch && seq > last.seq + 1)
+      this.#output.note(`warning: The lines ${last.seq + 1} to ${seq - 1} are not in this folder.`);
+    this.#last = { epoch, seq, atMs };
+    if (action === "audit.gap") {
+      const [fromMs, untilMs] = [Date.parse(String(details["from"])), Date.parse(String(details["until"]))];
+      const total = `${Number(details["count"])} in total`;
+      this.#warn(
+        fromMs,
+        untilMs,
+        (from, until) => `Some actions between ${from} and ${until} were not recorded (${total}).`,
+      );
+    }
+    if (action === "audit.enabled" && this.#disabledAtMs !== undefined)
+      this.#warn(this.#disabledAtMs, atMs, (from, until) => `The log was turned off between ${from} and ${until}.`);
+    if (action === "audit.enabled" || action === "audit.disabled")
+      this.#disabledAtMs = action === "audit.disabled" ? atMs : undefined;
+  }
+
+  /** Call this after the last line. */
+  end(): void {
+    const atMs = this.#disabledAtMs ?? this.#last?.atMs;
+    if (atMs === undefined || atMs >= this.#period.until) return;
+    this.#output.note(
+      this.#disabledAtMs === undefined
+        ? `The log ends at ${formatExactTime(atMs)}. The actions of the last five minutes may not have been written yet.`
+        : `warning: The log was turned off at ${formatExactTime(atMs)}.`,
+    );
+  }
+
+  #warn(fromMs: number, untilMs: number, describe: (from: string, until: string) => string): void {
+    if (untilMs < this.#period.since || fromMs > this.#period.until) return;
+    this.#output.note(`warning: ${describe(formatExactTime(fromMs), formatExactTime(untilMs))}`);
+  }
+}
+
+/** A mistyped name must not look as if that user or device had done nothing. */
+function explainNoMatches(
+  filters: Pick<Filters, "user" | "device">,
+  names: Readonly<Record<"user" | "device", ReadonlySet<string | undefined>>>,
+  output: Output,
+): void {
+  output.line("The audit log has no matching lines.");
+  for (const kind of ["user", "device"] as const) {
+    const wanted = filters[kind]?.toLowerCase();
+    const known = [...names[kind]].filter((name) => name !== undefined).map(printable);
+    if (wanted === undefined || /^(session )?\d+$/.test(wanted) || known.some((name) => name.toLowerCase() === wanted))
+      continue;
+    const others = known.length === 0 ? "" : ` It names ${listFewWords(known)}.`;
+    output.note(`warning: This part of the log does not name that ${kind}.${others}`);
+  }
 }
 
 /** Lines have the paths of their time, so a search by path misses what happened before a move. */
