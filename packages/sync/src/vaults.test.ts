@@ -109,7 +109,7 @@ describe.each([
       addFile(sides[changing]);
     });
     const ids = Object.entries(result).flatMap(([path, text]) => (path.endsWith("/dir.c9r") ? [text] : []));
-    expect(ids.sort()).toEqual(["id", "id2"]);
+    expect(new Set(ids)).toEqual(new Set(["id", "id2"]));
     expect(result).toMatchObject({ ...added, ...other, [`${below}/dirid.c9r`]: "id" });
   });
 

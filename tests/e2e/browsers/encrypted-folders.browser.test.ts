@@ -182,7 +182,9 @@ describe.skipIf(mustSkipBrowser("encrypted folders"))("an encrypted folder", { t
     await page.getByText("No missing items were found").waitFor();
 
     const parent = String(must(await shown.find("/Safe"), "it exists").entryId);
-    await Promise.all(Array.from({ length: 200 }, (_, number) => shown.cluster.put(`a${number}`, "", { parent })));
+    await Promise.all(
+      Array.from({ length: 200 }, (_, number) => shown.cluster.put(`a${number}`, new Uint8Array(), { parent })),
+    );
     await page.goto("/");
     await dropOnSafe();
   });

@@ -196,7 +196,7 @@ test("keeps lowered roles, earlier expiry dates and the limits of links", () => 
 });
 
 test.each([false, true])("keeps a link closed to uploads (deleted permanently: %s)", (isPurged) => {
-  const { world, run, link, mark, userId, feesId: entryId } = begin();
+  const { run, link, mark, userId, feesId: entryId } = begin();
   const [closedId, openId] = [link(entryId), link(entryId)];
   for (const linkId of [closedId, openId]) run({ kind: "updateLink", linkId, allowsUploads: true });
   const restore = mark();

@@ -101,9 +101,11 @@ function AssistantForm({ problem, onSubmit }: AssistantFormProps): ReactNode {
       </Field>
       <fieldset className={form.group}>
         <legend>
-          {hasFolder ? t("Can access only {folder}", { folder: folderName(folderId) }) : t("Choose a folder")}
+          {hasFolder
+            ? t("Can access only {folder}", { folder: folderName(folderId) })
+            : t("Choose a subfolder, because an assistant can’t access all your files")}
         </legend>
-        <div className={form.tree}>
+        <div className={form.tree} tabIndex={-1}>
           <FolderTree rootId={rootId} currentId={folderId} onChoose={setFolderId} />
         </div>
         <label className={form.choice}>
