@@ -5,7 +5,7 @@
 export const featureLevels = {
   /** Version 0.2.0. */
   first: 11,
-  /** The version after 0.2.0. */
+  /** Version 0.3.0. */
   second: 12,
 } as const;
 

@@ -20,12 +20,17 @@ export function commandsOf({ origin, token }: EdgeClient, folder: string) {
   return (...words: readonly string[]) => new CommandLine(folder).ok(words, { environment });
 }
 
-/** Stores files with two versions, a trashed file, a comment, a share, a restriction, a link and a locked object. */
+/**
+ * Stores files with two versions, a trashed file, a comment, a share, a restriction, a link and a locked object. Since
+ * version 0.3.0, it also turns on the audit log and creates a link that allows uploads.
+ */
 export async function storeContents(machine: LocalMachine, folder: string): Promise<void> {
   const ada = await signIn(machine.origin);
   const holdfast = commandsOf(ada, folder);
   await ada.admin.createUser(colleague);
-  await holdfast("mkdir", "-p", "/Project/Restricted", "/vault");
+  await holdfast("mkdir", "-p", "/Project/Restricted", "/vault", "/Audit", "/Inbox");
+  await holdfast("admin", "audit", "enable", "/Audit");
+  await holdfast("link", "create", "/Inbox", "--allow-uploads");
   const parentId = await idOf(ada, "/Project");
   for (const version of ["first", "second"])
     for (const size of sizesBytes)
@@ -43,7 +48,7 @@ export async function storeContents(machine: LocalMachine, folder: string): Prom
 }
 
 /** Throws unless everything that `storeContents` stored is there, and a new file can be stored. */
-export async function checkContents(machine: LocalMachine, folder: string): Promise<void> {
+export async function checkContents(machine: LocalMachine, folder: string, release: string): Promise<void> {
   const ada = await signIn(machine.origin);
   const holdfast = commandsOf(ada, folder);
   // A restore without the log archive suspends the other accounts, and all shares and links.
@@ -74,6 +79,10 @@ export async function checkContents(machine: LocalMachine, folder: string): Prom
   assert.deepEqual(object.bytes, contentOf(100, "held"));
   assert.equal(object.headers["x-amz-object-lock-legal-hold"], "ON");
   assert.ok((await ada.put("new.txt", contentOf(300_000, "new"))).ok);
+
+  if (release === "0.2.0") return;
+  assert.match(String((await holdfast("admin", "audit", "show")).stdout), /\/Audit/);
+  assert.equal((await ada.links.listLinks({ entryId: await idOf(ada, "/Inbox") })).links[0]?.allowsUploads, true);
 }
 
 async function idOf(client: EdgeClient, path: string): Promise<bigint> {

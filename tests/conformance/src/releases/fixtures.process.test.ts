@@ -35,6 +35,6 @@ describe.each(fixtures)("%s", (fixture) => {
     const machine = destroyAfterTest(await prepareLocalMachine(options));
     await machine.start().untilReady();
     if (source === "offsite") await machine.untilPrinted("The restore is complete");
-    await checkContents(machine, folder);
+    await checkContents(machine, folder, path.basename(fixture, ".tar.gz"));
   });
 });
