@@ -1,5 +1,6 @@
 import { mebibyte } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
+import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -168,8 +169,29 @@ test.each(["application data", "vault"])("nothing can be changed inside %s", asy
   ] as const)
     expect.soft(await refusal(tool, input)).toContain(kind);
   expect(await tree()).toEqual(before);
-  expect(await refusal("write", { path: "vault.cryptomator", text: "" })).toContain("reserved");
+  for (const path of ["vault.cryptomator", "vault.cryptomator/a", "special/vault.cryptomator"])
+    expect(await refusal("write", { path, text: "" })).toContain("reserved");
   if (kind === "vault") await use("move", { from: "special", to: "renamed" });
+});
+
+test("a folder with application data in it stays where it is", async () => {
+  const { save, use, refusal, idOf } = await connectAssistant(edge, person);
+  await save("/outer/app/a.txt", "one");
+  await clientOf(edge, DeviceService, person.token).setAppData({ entryId: await idOf("/outer/app"), isOn: true });
+  expect(await refusal("move", { from: "outer", to: "renamed" })).toContain("application data");
+  expect(await refusal("trash", { path: "outer" })).toContain("application data");
+  await use("write", { path: "outer/b.txt", text: "" });
+});
+
+test("nothing can be moved to where a lifecycle rule would delete it", async () => {
+  const { save, use, refusal, folderId } = await connectAssistant(edge, person);
+  await save("/keep/old/a.txt", "one");
+  const configuration = { rules: [{ id: "a", isEnabled: true, prefix: "tmp/old/", expirationDays: 1 }] };
+  await clientOf(edge, LifecycleService, person.token).setLifecycle({ entryId: folderId, configuration });
+  expect(await refusal("move", { from: "keep", to: "tmp" })).toContain("lifecycle rule");
+  await use("write", { path: "tmp/new/b.txt", text: "" });
+  expect(await refusal("move", { from: "keep/old/a.txt", to: "tmp/old/a.txt" })).toContain("lifecycle rule");
+  await use("move", { from: "keep/old/a.txt", to: "tmp/a.txt" });
 });
 
 test("a move or copy that would change who has access is refused", async () => {

@@ -92,6 +92,7 @@ export const appDataFeature = [
       messageOf(GetAppDataResponseSchema, {
         isOn: folder.appDataId === folder.entryId,
         isInherited: holdsAppData(tables, folder.entry.parentId),
+        mayContainMarked: folder.entry.mayContainAppData === true,
       }),
     files: "none",
   }),
