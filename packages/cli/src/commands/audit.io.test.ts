@@ -13,6 +13,7 @@ const files = {
     { seq: 10, at: at(5), action: "file.read", user: "bo@example.org", path: "/Works\n\u001b[2J\u202e" },
     { seq: 11, at: at(6), action: "audit.disabled" },
     { seq: 12, at: at(8), action: "audit.enabled" },
+    { seq: 12, at: at(9), action: "cluster.restored", details: { lostSince: at(8) } },
   ],
   "0-2.jsonl.gz": [
     { seq: 2, at: at(1), action: "file.read", user: "ada@example.org", device: "Laptop", deviceId: 4, path: "/Work/a" },
@@ -71,11 +72,21 @@ test("gaps and missing lines are reported whatever the filter, and control chara
   const { lines, notes } = await run("--user", "bo@example.org");
   expect(lines).toEqual([expect.stringContaining(String.raw`/Works\u000a\u001b[2J\u202e`)]);
   expect(notes).toEqual(
-    ["(3 in total)", "6 to 9", "turned off between", "ends at"].map((part) => expect.stringContaining(part)),
+    ["begins at", "(3 in total)", "6 to 9", "turned off between", "out of order", "was restored", "ends at"].map(
+      (part) => expect.stringContaining(part),
+    ),
   );
   await expect(run("--action", "read")).rejects.toThrow("is not an action");
   await cluster.store("0-13.jsonl.gz", gzipSync("null\n"));
   await expect(run()).rejects.toThrow();
+});
+
+test("a file that has been replaced is reported, and its original is read", async () => {
+  const forged = gzipSync(`${JSON.stringify({ seq: 2, at: at(1), action: "file.read" })}\n`);
+  await cluster.put("0-2.jsonl.gz", forged, { conflict: "replace" });
+  const context = recordedContext();
+  await expect(audit.run(["/", "--device", "Laptop"], context)).rejects.toThrow();
+  expect([context.notes[0], context.documents.length]).toEqual([expect.stringContaining("has replaced 0-2"), 2]);
 });
 
 test("the reference lists exactly the actions of the audit log", () => {

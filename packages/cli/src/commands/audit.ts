@@ -6,6 +6,7 @@ import {
   dayMs,
   emailKey,
   HoldfastError,
+  ignoringKinds,
   listFewWords,
   normaliseName,
   type AuditLine,
@@ -18,6 +19,7 @@ import { folderAt, isFolder, remoteFolderPath, remotePath, walk } from "../remot
 import { openSession, type Session } from "../session.ts";
 import { pastTime, timeHelp } from "../time-value.ts";
 import { contentOf, streamFile } from "../transfer/download-file.ts";
+import { withRetries } from "../transfer/retry.ts";
 import { requireNoProblems } from "../transfer/transfer-report.ts";
 import { anyText, commaList, type Value } from "../values.ts";
 
@@ -67,7 +69,12 @@ export const audit = defineCommand({
     stdoutUntilClosed();
     let [shownCount, problemCount] = [0, 0];
     for (const { path, entry, epoch } of files) {
-      const lines = parseLines(await download(session, entry, signal));
+      const original = await firstVersionOf(session, entry, signal);
+      if (original !== entry) {
+        output.note(`warning: Somebody has replaced ${printable(path)}. Its oldest version was read instead.`);
+        problemCount++;
+      }
+      const lines = parseLines(await download(session, original, signal));
       if (lines === undefined) {
         output.note(`warning: ${printable(path)} was skipped, because it is not a valid file of the audit log.`);
         problemCount++;
@@ -109,6 +116,14 @@ async function listLogFiles(session: Session, folder: string, sinceMs: number) {
   files.sort((one, other) => one.epoch - other.epoch || one.firstSeq - other.firstSeq);
   const firstNeeded = files.findIndex(({ entry }) => Number(entry.createdAtMs) >= sinceMs - dayMs);
   return files.slice(firstNeeded < 0 ? -1 : Math.max(0, firstNeeded - 1));
+}
+
+/** Holdfast never replaces a file of the log. Object Lock allows that, but keeps the original as an older version. */
+async function firstVersionOf(session: Session, entry: Entry, signal: AbortSignal): Promise<Entry> {
+  const list = () => session.drive.listVersions({ entryId: entry.entryId }, { signal });
+  const oldest = (await withRetries(list, signal).catch(ignoringKinds("denied")))?.versions.at(-1);
+  if (oldest === undefined || oldest.versionId === entry.versionId) return entry;
+  return { ...entry, versionId: oldest.versionId, sizeBytes: oldest.sizeBytes, sha256: oldest.sha256 };
 }
 
 async function download(session: Session, entry: Entry, signal: AbortSignal): Promise<Buffer> {
@@ -176,11 +191,19 @@ class Coverage {
   /** Call this for every line, in order. */
   add({ seq, at, action, details = {} }: AuditLine, epoch: number): void {
     const [last, atMs] = [this.#last, Date.parse(at)];
-    if (last === undefined && this.#period.since > 0)
+    if (last === undefined && (this.#period.since > 0 || action !== "audit.enabled"))
       this.#warn(0, atMs, (_from, until) => `The log begins at ${until}.`);
     if (last?.epoch === epoch && seq > last.seq + 1)
       this.#output.note(`warning: The lines ${last.seq + 1} to ${seq - 1} are not in this folder.`);
+    if (last?.epoch === epoch && seq <= last.seq)
+      this.#output.note(`warning: The line ${seq} is out of order, so somebody may have added a file to the log.`);
     this.#last = { epoch, seq, atMs };
+    if (action === "cluster.restored" && details["lostSince"] !== undefined)
+      this.#warn(
+        Date.parse(String(details["lostSince"])),
+        atMs,
+        (from, until) => `The cluster was restored, so the actions between ${from} and ${until} may be missing.`,
+      );
     if (action === "audit.gap") {
       const [fromMs, untilMs] = [Date.parse(String(details["from"])), Date.parse(String(details["until"]))];
       const total = `${Number(details["count"])} in total`;

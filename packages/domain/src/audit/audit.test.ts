@@ -1,11 +1,11 @@
-import { asAccount, decodeUtf8, featureLevels, must, userActor, type AuditLine } from "@holdfast/base";
+import { asAccount, decodeUtf8, deviceIdOf, featureLevels, must, userActor, type AuditLine } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import { beforeEach, expect, test } from "vitest";
 import { decide } from "../features.ts";
 import type { DomainCommand } from "../kernel/commands.ts";
 import { setCounter } from "../kernel/state.ts";
-import { moveEntry } from "../testing/domain-world.ts";
+import { commitFile, moveEntry } from "../testing/domain-world.ts";
 import { JobWorld } from "../testing/job-world.ts";
 import { blockAt, changeQueue, linesMax, readLinesMax, readQueue, sourceLinesMax } from "./queue.ts";
 
@@ -63,16 +63,35 @@ test("nothing is queued while the log is off, and it can be turned on only at th
   expect(setLog("/Audit")).toBe("precondition");
 });
 
-test("reads of application data are recorded only on request, or if the file was moved there", () => {
-  const movedId = world.file(ann, ann, "moved");
+test("in application data, only an app's reads of its own files are skipped, unless those are included too", () => {
+  const [app, otherApp] = [1, 2].map((byte) => ({
+    ...asAccount(ann),
+    deviceId: deviceIdOf(new Uint8Array(32).fill(byte)),
+  }));
   send({ kind: "setAppData", entryId: workId, isOn: true });
-  send(moveEntry({ userId: ann, entryId: movedId, targetParentId: workId }));
+  const stored = decide(
+    world.tables,
+    commitFile({ userId: ann, parentId: workId, name: "pack" }),
+    must(app, "it exists"),
+    world.context,
+  );
+  const decision = must(stored.ok ? stored.value : undefined, "the app may store a file");
+  const { outcome } = decision;
+  world.apply(decision);
+  const reads = [
+    [app, outcome.entryId],
+    [otherApp, outcome.entryId],
+    [asAccount(ann), outcome.entryId],
+    [app, fileId],
+  ] as const;
   const audited = () =>
-    [fileId, movedId].map(
-      (id) => world.ask(asAccount(ann), "getFileLayout", { entryId: BigInt(id) }).isAudited ?? false,
-    );
+    reads
+      .map(([reader = asAccount(ann), id = 0]) =>
+        Number(world.ask(reader, "getFileLayout", { entryId: BigInt(id) }).isAudited ?? false),
+      )
+      .join("");
   const states = [setLog("/Audit") && audited(), setLog("/Audit", true) && audited(), setLog("") && audited()];
-  expect(states.map(String)).toEqual(["false,true", "true,true", "false,false"]);
+  expect(states).toEqual(["0111", "1111", "0000"]);
 });
 
 test("a copy names each original, a moved or deleted folder is one line, and a late read has no path", () => {

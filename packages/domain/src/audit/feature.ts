@@ -96,8 +96,9 @@ export const auditFeature = [
   // Only after the event has the new epoch begun.
   defineReaction("audit-epoch", {
     events: ["clusterRecovered"],
-    after(tables, _event, context) {
-      if (isAuditOn(tables)) recordAlways(tables, { action: "cluster.restored" }, context);
+    after(tables, { lostSinceMs }, context) {
+      const lost = lostSinceMs === undefined ? {} : { details: { lostSince: new Date(lostSinceMs).toISOString() } };
+      if (isAuditOn(tables)) recordAlways(tables, { action: "cluster.restored", ...lost }, context);
     },
   }),
 ];
@@ -152,11 +153,12 @@ function decideRecordReads(tables: TableReader, { reads, gap }: CommandOf<"recor
 }
 
 function describeAuditLog(tables: TableReader) {
-  const { position, endPosition, missed } = readQueue(tables);
+  const { position, endPosition, missed, lastError } = readQueue(tables);
   return messageOf(GetAuditLogResponseSchema, {
     ...tables.get(auditSettingsTable, []),
     ...new Names(tables).pathOf(findAuditFolder(tables)?.entryId ?? 0),
     waitingCount: endPosition - position,
     missedCount: missed.count,
+    lastError,
   });
 }

@@ -12,14 +12,15 @@ async function openAudit() {
 
 async function showState(client: Awaited<ReturnType<typeof openAudit>>, { output, signal }: CommandContext) {
   const state = await withRetries(() => client.getAuditLog({}, { signal }), signal);
-  const { isOn, path, owner, includesAppData } = state;
+  const { isOn, path, owner, includesAppData, lastError } = state;
   const [waitingCount, missedCount] = [Number(state.waitingCount), Number(state.missedCount)];
-  output.document({ isOn, path, owner, includesAppData, waitingCount, missedCount });
+  output.document({ isOn, path, owner, includesAppData, waitingCount, missedCount, lastError });
   const folder =
     path === "" ? "a folder that has been deleted" : printable(owner === "" ? path : `${path} of ${owner}`);
   output.line(isOn ? `The audit log is on, and is written to ${folder}.` : "The audit log is off.");
   if (isOn && includesAppData) output.line("It includes reads of application data.");
-  if (waitingCount > 0) output.line(`${counted(waitingCount, "line")} will be written shortly.`);
+  const outlook = lastError === "" ? "will be written shortly." : `could not be written. ${printable(lastError)}`;
+  if (waitingCount > 0) output.line(`${counted(waitingCount, "line")} ${outlook}`);
   if (missedCount > 0) output.line(`It has missed ${counted(missedCount, "action")}.`);
 }
 
@@ -29,7 +30,7 @@ export const adminAuditEnable = defineCommand({
   details:
     "Everybody who can read the folder can see the names of all users' files. Run the command again to choose another folder.",
   arguments: { folder: { value: remoteFolderPath, help: "an existing folder to which you can add files" } },
-  options: { includeAppData: { help: "also record reads in folders that are marked as application data" } },
+  options: { includeAppData: { help: "also record an app's reads of its own application data" } },
   examples: ['holdfast admin audit enable "/Team folders/Audit"'],
   async run({ folder: path, includeAppData: includesAppData }, context) {
     const client = await openAudit();

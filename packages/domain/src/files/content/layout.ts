@@ -1,4 +1,4 @@
-import { HoldfastError, ok, phrase, safeInteger } from "@holdfast/base";
+import { HoldfastError, ok, phrase, safeInteger, type Principal } from "@holdfast/base";
 import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { extentIn, type Extent } from "../../changes/content/version-content.ts";
@@ -15,7 +15,7 @@ import { entryTable } from "../../tree/entries/entries.ts";
 import { entryKind, type VersionRecord } from "../../tree/entries/entry-record.ts";
 import { unreadableToWire } from "../../tree/listings/entry-message.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
-import { isUnprotected } from "../../tree/places/app-data.ts";
+import { changerOfVersion } from "../../tree/past/past.ts";
 import { hiddenIn, locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { modificationTimeOf, readVersion } from "../../tree/versions/versions.ts";
 
@@ -73,15 +73,24 @@ export function* getFileLayout(
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("version");
   const shown = shownEntry(tables, options.view, options.found);
-  return yield* layoutOf(tables, { shown, versionId, version }, options);
+  return yield* layoutOf(tables, { shown, versionId, version, reader: options.view.principal }, options);
 }
 
-/** Returns the layout of a version that the principal may read. `shown` is the message of its file. */
+/** A version that is being read. `shown` is the message of its file. Without a `reader`, every read is audited. */
+interface ReadVersion {
+  readonly shown: Entry;
+  readonly versionId: number;
+  readonly version: VersionRecord;
+  readonly reader?: Principal;
+}
+
+/** Returns the layout of a version that the principal may read. */
 export function* layoutOf(
   tables: TableReader,
-  { shown, versionId, version }: { readonly shown: Entry; readonly versionId: number; readonly version: VersionRecord },
+  read: ReadVersion,
   options: QueryContext,
 ): Slices<GetFileLayoutResponse> {
+  const { shown, versionId, version } = read;
   // This code runs for every download, so it builds the message as an object literal, which is several times faster
   // than calling `create`.
   return {
@@ -96,16 +105,19 @@ export function* layoutOf(
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     modifiedAtMs: BigInt(modificationTimeOf(version)),
     versionId: BigInt(versionId),
-    isAudited: areReadsAudited(tables, shown) || undefined,
+    isAudited: isReadAudited(tables, read) || undefined,
   };
 }
 
-/** Documents that were moved among application data are still audited, so that a thief cannot read them there unseen. */
-function areReadsAudited(tables: TableReader, { entryId, isAppData }: Entry): boolean {
+/**
+ * In application data, only an app's reads of its own versions are skipped. A thief could otherwise mark a folder, or
+ * move documents into a marked one, and read them unseen.
+ */
+function isReadAudited(tables: TableReader, { shown, version, reader }: ReadVersion): boolean {
   const settings = tables.get(auditSettingsTable, []);
   if (settings?.isOn !== true) return false;
-  const found = isAppData === true && !settings.includesAppData ? locate(tables, Number(entryId)) : undefined;
-  return found === undefined || !isUnprotected(tables, found);
+  if (shown.isAppData !== true || settings.includesAppData || reader?.kind !== "account") return true;
+  return !reader.deviceId || reader.deviceId !== changerOfVersion(version, 0).deviceId;
 }
 
 /** Returns the message for an extent, with the nodes to read it from. */

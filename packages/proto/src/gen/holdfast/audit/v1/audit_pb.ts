@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/audit/v1/audit.proto.
  */
 export const file_holdfast_audit_v1_audit: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9hdWRpdC92MS9hdWRpdC5wcm90bxIRaG9sZGZhc3QuYXVkaXQudjEiFQoTSXNBdWRpdExvZ09uUmVxdWVzdCIlChRJc0F1ZGl0TG9nT25SZXNwb25zZRINCgVpc19vbhgBIAEoCCIUChJHZXRBdWRpdExvZ1JlcXVlc3QiiQEKE0dldEF1ZGl0TG9nUmVzcG9uc2USDQoFaXNfb24YASABKAgSDAoEcGF0aBgCIAEoCRINCgVvd25lchgDIAEoCRIZChFpbmNsdWRlc19hcHBfZGF0YRgEIAEoCBIVCg13YWl0aW5nX2NvdW50GAUgASgEEhQKDG1pc3NlZF9jb3VudBgGIAEoBCJRChJTZXRBdWRpdExvZ1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIMCgRwYXRoGAIgASgJEhkKEWluY2x1ZGVzX2FwcF9kYXRhGAMgASgIIhUKE1NldEF1ZGl0TG9nUmVzcG9uc2UiLQoXRGlzbWlzc0F1ZGl0R2Fwc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCSIaChhEaXNtaXNzQXVkaXRHYXBzUmVzcG9uc2UymAMKDEF1ZGl0U2VydmljZRJfCgxJc0F1ZGl0TG9nT24SJi5ob2xkZmFzdC5hdWRpdC52MS5Jc0F1ZGl0TG9nT25SZXF1ZXN0GicuaG9sZGZhc3QuYXVkaXQudjEuSXNBdWRpdExvZ09uUmVzcG9uc2USXAoLR2V0QXVkaXRMb2cSJS5ob2xkZmFzdC5hdWRpdC52MS5HZXRBdWRpdExvZ1JlcXVlc3QaJi5ob2xkZmFzdC5hdWRpdC52MS5HZXRBdWRpdExvZ1Jlc3BvbnNlElwKC1NldEF1ZGl0TG9nEiUuaG9sZGZhc3QuYXVkaXQudjEuU2V0QXVkaXRMb2dSZXF1ZXN0GiYuaG9sZGZhc3QuYXVkaXQudjEuU2V0QXVkaXRMb2dSZXNwb25zZRJrChBEaXNtaXNzQXVkaXRHYXBzEiouaG9sZGZhc3QuYXVkaXQudjEuRGlzbWlzc0F1ZGl0R2Fwc1JlcXVlc3QaKy5ob2xkZmFzdC5hdWRpdC52MS5EaXNtaXNzQXVkaXRHYXBzUmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("Ch1ob2xkZmFzdC9hdWRpdC92MS9hdWRpdC5wcm90bxIRaG9sZGZhc3QuYXVkaXQudjEiFQoTSXNBdWRpdExvZ09uUmVxdWVzdCIlChRJc0F1ZGl0TG9nT25SZXNwb25zZRINCgVpc19vbhgBIAEoCCIUChJHZXRBdWRpdExvZ1JlcXVlc3QinQEKE0dldEF1ZGl0TG9nUmVzcG9uc2USDQoFaXNfb24YASABKAgSDAoEcGF0aBgCIAEoCRINCgVvd25lchgDIAEoCRIZChFpbmNsdWRlc19hcHBfZGF0YRgEIAEoCBIVCg13YWl0aW5nX2NvdW50GAUgASgEEhQKDG1pc3NlZF9jb3VudBgGIAEoBBISCgpsYXN0X2Vycm9yGAcgASgJIlEKElNldEF1ZGl0TG9nUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEgwKBHBhdGgYAiABKAkSGQoRaW5jbHVkZXNfYXBwX2RhdGEYAyABKAgiFQoTU2V0QXVkaXRMb2dSZXNwb25zZSItChdEaXNtaXNzQXVkaXRHYXBzUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJIhoKGERpc21pc3NBdWRpdEdhcHNSZXNwb25zZTKYAwoMQXVkaXRTZXJ2aWNlEl8KDElzQXVkaXRMb2dPbhImLmhvbGRmYXN0LmF1ZGl0LnYxLklzQXVkaXRMb2dPblJlcXVlc3QaJy5ob2xkZmFzdC5hdWRpdC52MS5Jc0F1ZGl0TG9nT25SZXNwb25zZRJcCgtHZXRBdWRpdExvZxIlLmhvbGRmYXN0LmF1ZGl0LnYxLkdldEF1ZGl0TG9nUmVxdWVzdBomLmhvbGRmYXN0LmF1ZGl0LnYxLkdldEF1ZGl0TG9nUmVzcG9uc2USXAoLU2V0QXVkaXRMb2cSJS5ob2xkZmFzdC5hdWRpdC52MS5TZXRBdWRpdExvZ1JlcXVlc3QaJi5ob2xkZmFzdC5hdWRpdC52MS5TZXRBdWRpdExvZ1Jlc3BvbnNlEmsKEERpc21pc3NBdWRpdEdhcHMSKi5ob2xkZmFzdC5hdWRpdC52MS5EaXNtaXNzQXVkaXRHYXBzUmVxdWVzdBorLmhvbGRmYXN0LmF1ZGl0LnYxLkRpc21pc3NBdWRpdEdhcHNSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.audit.v1.IsAuditLogOnRequest
@@ -98,6 +98,13 @@ export type GetAuditLogResponse = Message<"holdfast.audit.v1.GetAuditLogResponse
    * @generated from field: uint64 missed_count = 6;
    */
   missedCount: bigint;
+
+  /**
+   * Why the last attempt to write the waiting lines failed. Empty if it succeeded.
+   *
+   * @generated from field: string last_error = 7;
+   */
+  lastError: string;
 };
 
 /**
@@ -126,7 +133,7 @@ export type SetAuditLogRequest = Message<"holdfast.audit.v1.SetAuditLogRequest">
   path: string;
 
   /**
-   * Whether to record reads in folders that are marked as application data.
+   * Whether to record an app's reads of its own files in folders that are marked as application data.
    *
    * @generated from field: bool includes_app_data = 3;
    */
