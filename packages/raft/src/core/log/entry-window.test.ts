@@ -1,3 +1,4 @@
+import { queryObjects } from "node:v8";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { LogIndex, Term } from "../types.ts";
@@ -44,6 +45,17 @@ describe("EntryWindow", () => {
         }
       }),
     );
+  });
+
+  it("does not keep the entries that it has dropped in memory", () => {
+    class Data extends Uint8Array {}
+    const window = new EntryWindow([], at(1));
+    for (let index = 1; index <= 100; index++) {
+      window.push({ ...entry(index), payload: { kind: "application", data: new Data(1000) } });
+      window.shrink(10_500, at(index));
+    }
+    expect(queryObjects(Data, { format: "count" })).toBe(10);
+    expect(window.count).toBe(10);
   });
 
   it("reads at least one entry, and no more than the limit", () => {

@@ -8,8 +8,8 @@ const unusedSlotsMax = 1024;
 
 /** The newest entries of the log in memory, without gaps. Older ones are only in the log store. */
 export class EntryWindow {
-  /** Slots before `#head` are unused. */
-  #slots: Entry[] = [];
+  /** Slots before `#head` are empty, so that the entries that were dropped can be freed. */
+  #slots: (Entry | undefined)[] = [];
   #head = 0;
   #bytes = 0;
   /** Index of the next entry if the window is empty. */
@@ -77,7 +77,8 @@ export class EntryWindow {
     if (fromIndex === this.nextIndex) return;
     const keep = Math.max(0, fromIndex - this.firstIndex);
     const first = this.firstIndex;
-    for (const entry of this.#slots.splice(this.#head + keep)) this.#bytes -= entryBytes(entry);
+    for (const entry of this.#slots.splice(this.#head + keep))
+      if (entry !== undefined) this.#bytes -= entryBytes(entry);
     if (keep === 0) this.restart(Math.min(first, fromIndex) as LogIndex);
   }
 
@@ -107,7 +108,7 @@ export class EntryWindow {
     const entry = this.#slots[this.#head];
     if (entry === undefined) return;
     this.#bytes -= entryBytes(entry);
-    this.#head++;
+    this.#slots[this.#head++] = undefined;
     this.#emptyNext = (entry.index + 1) as LogIndex;
     if (this.#head > unusedSlotsMax && this.#head * 2 > this.#slots.length) {
       this.#slots = this.#slots.slice(this.#head);
@@ -124,6 +125,6 @@ export class EntryWindow {
 
   /** All entries in the window. */
   list(): readonly Entry[] {
-    return this.#slots.slice(this.#head);
+    return this.#slots.filter((entry) => entry !== undefined);
   }
 }
