@@ -1,3 +1,4 @@
+import { queryObjects } from "node:v8";
 import { describe, expect, it } from "vitest";
 import type { AppendRequest, HeartbeatRequest, VoteRequest } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
@@ -35,6 +36,19 @@ describe("PeerQueue", () => {
     expect(first).toEqual(Array.from({ length: 10 }, (_, round) => heartbeat(round)));
     expect(queue.take(1e9)).toEqual(Array.from({ length: 290 }, (_, round) => heartbeat(round + 10)));
     expect(queue.take(1e9)).toEqual([]);
+  });
+
+  it("does not keep the messages that have been taken in memory", () => {
+    class Data extends Uint8Array {}
+    const queue = new PeerQueue({ messagesMax: 1000, bytesMax: 1e6 });
+    const add = (index: number) => {
+      const payload = { kind: "application", data: new Data(1000) } as const;
+      queue.push({ ...append(index, 1), entries: [{ term: header.term, index: index as LogIndex, payload }] });
+    };
+    for (let index = 1; index <= 10; index++) add(index);
+    while (queue.length > 1) queue.take(0);
+    expect(queryObjects(Data, { format: "count" })).toBe(1);
+    expect(queue.length).toBe(1);
   });
 
   it("returns a message that is larger than a frame alone", () => {

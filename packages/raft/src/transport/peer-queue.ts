@@ -23,7 +23,8 @@ const unusedSlotsMax = 64;
  */
 export class PeerQueue {
   readonly #limits: PeerQueueLimits;
-  #messages: QueuedMessage[] = [];
+  /** Slots before `#head` are empty, so that the messages that have left the queue can be freed. */
+  #messages: (QueuedMessage | undefined)[] = [];
   #head = 0;
   #bytes = 0;
   #isConnected = true;
@@ -85,17 +86,17 @@ export class PeerQueue {
   /** Replaces the waiting messages of the same kind. Returns how many messages were dropped. */
   #keepNewest(message: Message): number {
     const before = this.length;
-    const others = this.#messages.slice(this.#head).filter((queued) => queued.message.kind !== message.kind);
+    const others = this.#messages.filter((queued) => queued !== undefined && queued.message.kind !== message.kind);
     const isKept = !(message.kind === "appendRequest" && message.entries.length > 0);
     this.#messages = isKept ? [...others, { message, bytes: estimateMessageBytes(message) }] : others;
     this.#head = 0;
-    this.#bytes = sumOf(this.#messages, (queued) => queued.bytes);
+    this.#bytes = sumOf(this.#messages, (queued) => queued?.bytes ?? 0);
     return before + 1 - this.length;
   }
 
   #shift(): void {
     this.#bytes -= this.#messages[this.#head]?.bytes ?? 0;
-    this.#head++;
+    this.#messages[this.#head++] = undefined;
     if (this.#head > unusedSlotsMax && this.#head * 2 > this.#messages.length) {
       this.#messages = this.#messages.slice(this.#head);
       this.#head = 0;
