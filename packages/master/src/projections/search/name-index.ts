@@ -69,7 +69,7 @@ export class NameIndex {
       leftCount -= this.#loadPage(tables, ownerId);
       if (tables.meter.isSliceFull()) yield;
     }
-    this.#loading ??= this.#loadRest().finally(() => (this.#loading = undefined));
+    this.#loadInBackground();
     return false;
   }
 
@@ -93,6 +93,8 @@ export class NameIndex {
       const [entryId] = key;
       if (this.#has(entryId) || this.#has(entry?.parentId ?? 0)) this.#set(entryId, entry);
     }
+    // The next search may never come, and until then even deleted folders would stay in the queue.
+    if (this.#pending.size > 0) this.#loadInBackground();
   }
 
   /** Returns the blocks in descending order of their ids. */
@@ -109,7 +111,11 @@ export class NameIndex {
     return this.blockOf(entryId)?.hasName(entryId % blockEntries) === true || this.#rootIds.has(entryId);
   }
 
-  /** Loads all waiting folders. The owners take turns. If the store fails, the next search tries again. */
+  #loadInBackground(): void {
+    this.#loading ??= this.#loadRest().finally(() => (this.#loading = undefined));
+  }
+
+  /** Loads all waiting folders. The owners take turns. If the store fails, the next search or change tries again. */
   async #loadRest(): Promise<void> {
     const { store, pause, logger } = this.#options;
     try {

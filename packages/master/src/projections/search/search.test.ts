@@ -247,6 +247,16 @@ test("a search loads only its own account, and later the folders that arrive in 
   expect(paths("deep")).toEqual(["/given/inner/deep"]);
 });
 
+test("folders that come and go after a search do not pile up until the next search", async () => {
+  const { ask, apply } = await open([], { awaitedEntriesMax: 10 });
+  ask("first");
+  for (let id = 10; id < 210; id += 2) {
+    await apply(folder(id, `outer-${id}`), folder(id + 1, "inner", id));
+    await apply(trashed(id));
+  }
+  expect(ask("second").isIncomplete).toBe(false);
+});
+
 test("after any renames, the pages hold exactly the names that contain all words", async () => {
   const word = (maxLength: number) => fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength });
   const writes = fc.uniqueArray(fc.tuple(fc.integer({ min: 120, max: 135 }), word(8)), {
