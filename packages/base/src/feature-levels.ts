@@ -1,3 +1,5 @@
+import { phrase } from "./wording/phrase.ts";
+
 /**
  * The feature levels that this build supports. A master stops when it reads an event or field that it does not know, so
  * the events and fields of a later level are written only after the cluster has reached that level (ADR 26).
@@ -28,3 +30,8 @@ export const newestFeatureLevel = Math.max(...Object.values(featureLevels));
 export function describeTooOldData(source: string): string {
   return `${source} has not been fully upgraded to feature level ${oldestFeatureLevel}, so this version of Holdfast cannot read it. Nothing was changed. Start or restore the cluster with commit b56f2c7a of Holdfast, wait until \`holdfast admin status\` shows feature level ${oldestFeatureLevel}, leave it running for ten more minutes, and then upgrade again.`;
 }
+
+/** Explains why a feature of a higher level is refused. */
+export const awaitsUpgradeMessage = phrase(
+  "This feature is not available until an administrator has upgraded every machine in the cluster.",
+);

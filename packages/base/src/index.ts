@@ -298,6 +298,7 @@ export { targetLimits } from "./limits/target-limits.ts";
 export { trashDaysMax } from "./limits/trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./bytes/utf8.ts";
 export {
+  awaitsUpgradeMessage,
   describeTooOldData,
   featureLevels,
   newestFeatureLevel,

@@ -34,6 +34,7 @@ import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
 import type { Clock, Rest } from "@holdfast/runtime";
 import { CommandCaller } from "./command-caller.ts";
+import { dependsOnNewerField, explainUnknownCommand, requireNewerLeader } from "./older-leader.ts";
 import { isFollowerQuery, OwnMaster } from "./own-master.ts";
 import type { RequestScope } from "./request-scope.ts";
 import { watchChanges } from "./watch-changes.ts";
@@ -137,14 +138,15 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     return { timeoutMs, requestId, signal, span };
   };
   const commandCaller = new CommandCaller(caller);
+  const atLeader = leaderQueries(QueryService, caller, timeoutMs);
   let stagedBytesMax = tinyFileBytesMax;
   return {
     async execute(command, scope) {
       const request = requestOf(command, scope);
-      const done = await commandCaller.call(
-        (client, attempt, call) => client.execute({ ...request, attempt }, call),
-        commandCall(scope),
-      );
+      if (dependsOnNewerField(command)) await requireNewerLeader(atLeader, scope.signal);
+      const done = await commandCaller
+        .call((client, attempt, call) => client.execute({ ...request, attempt }, call), commandCall(scope))
+        .catch(explainUnknownCommand);
       stagedBytesMax = done.stagedBytesMax ?? stagedBytesMax;
       return done;
     },
@@ -162,7 +164,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         if (answer.case === "done") stagedBytesMax = answer.value.stagedBytesMax ?? stagedBytesMax;
       return answers.map(resultOf);
     },
-    queries: ownQueriesFirst(leaderQueries(QueryService, caller, timeoutMs), own, options),
+    queries: ownQueriesFirst(atLeader, own, options),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
     control: leaderQueries(FleetControlService, caller, timeoutMs),
     history: leaderQueries(HistoryService, caller, timeoutMs),

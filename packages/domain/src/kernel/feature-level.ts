@@ -1,4 +1,4 @@
-import { phrase, requiredFeatureLevel } from "@holdfast/base";
+import { awaitsUpgradeMessage, requiredFeatureLevel } from "@holdfast/base";
 import type { TableReader, Tables } from "../store/tables.ts";
 import type { EventOf } from "./events.ts";
 import { refuse, type Refused } from "./refusals.ts";
@@ -60,10 +60,7 @@ export function hasLevel(tables: TableReader, level: number): boolean {
 /** Refuses a command that requires a feature level that the cluster has not reached. Returns undefined otherwise. */
 export function checkFeatureLevel(tables: TableReader, level: number): Refused | undefined {
   if (level <= requiredFeatureLevel || hasLevel(tables, level)) return undefined;
-  return refuse(
-    "precondition",
-    phrase("This feature is not available until an administrator has upgraded every machine in the cluster."),
-  );
+  return refuse("precondition", awaitsUpgradeMessage);
 }
 
 /** Returns the last entry id that was issued below feature level 10. It is 0 if the cluster was created at that level. */

@@ -1,4 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { newestFeatureLevel } from "@holdfast/base";
+import type { FeatureLevel } from "@holdfast/proto/machines/v1/machines";
 import { fleetDocument, fleetSentences, readFleet } from "../../admin/fleet-view.ts";
 import {
   filesSentence,
@@ -54,7 +56,7 @@ export const adminStatus = defineCommand({
       diskSpaceSentence(status),
       freeSpaceSentence(overview),
       ...fleetSentences(fleet, status),
-      overview.featureLevel?.sentence ?? "",
+      featureLevelSentence(overview.featureLevel),
       ...problemLines(overview),
     ];
     output.line(`${sentences.filter((line) => line !== "").join("\n")}\n`);
@@ -106,3 +108,9 @@ export const adminMetricsToken = defineCommand({
     output.line(token);
   },
 });
+
+/** A leader that is older than this command does not know that newer features exist. */
+function featureLevelSentence(state: FeatureLevel | undefined): string {
+  if (state === undefined || state.newestLevel >= newestFeatureLevel) return state?.sentence ?? "";
+  return `New features will be enabled once you have upgraded every machine (feature level ${state.level} of ${newestFeatureLevel}).`;
+}
