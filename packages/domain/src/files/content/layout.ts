@@ -16,7 +16,7 @@ import { entryKind, type VersionRecord } from "../../tree/entries/entry-record.t
 import { unreadableToWire } from "../../tree/listings/entry-message.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
 import { changerOfVersion } from "../../tree/past/past.ts";
-import { hiddenIn, locate, type LocatedEntry } from "../../tree/places/locate.ts";
+import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
 import { modificationTimeOf, readVersion } from "../../tree/versions/versions.ts";
 
 /**
