@@ -81,7 +81,7 @@ The value of a setting as Holdfast reads it. It takes a list of the name and the
 off, yes and no into booleans, so they are turned back. Without toJson, Helm would write a large number as 4e+09.
 */}}
 {{- define "holdfast.settingText" -}}
-{{- $words := dict "https=false" "off" "ocr=false" "off" "master=true" "yes" "master=false" "no" -}}
+{{- $words := dict "https=false" "off" "ocr=false" "off" "mcp=true" "on" "mcp=false" "off" "master=true" "yes" "master=false" "no" -}}
 {{- $value := last . -}}
 {{- if kindIs "slice" $value -}}
 {{ join "," $value }}
