@@ -36,8 +36,13 @@ import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
 import { needsServer } from "./vault/unlocked-vaults.ts";
 
-/** Returns the menu items that add something to a folder. */
+/** Returns the items of the New menu, which shows all of them without a submenu. */
 export function newItems(parentId: number): readonly MenuItem[] {
+  return addingItems(parentId).map((item) => ({ ...item, isRare: false }));
+}
+
+/** Returns the menu items that add something to a folder. */
+function addingItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
   const newFile = (extension: "txt" | "md" | "docx" | "xlsx" | "pptx") => () =>
     openDialog({ kind: "newFile", parentId, extension });
@@ -83,7 +88,7 @@ export function showFolderMenu(
   const pasting = { label: t("Paste"), icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
   const mayAdd = may("add", folderId);
   const items = [
-    ...(mayAdd ? newItems(folderId) : []),
+    ...(mayAdd ? addingItems(folderId) : []),
     ...(useClipboard.getState().ids.size > 0 && mayAdd ? [pasting] : []),
     onServer(folderId, {
       label: t("Download"),
