@@ -32,7 +32,9 @@ async function innerServices(): Promise<readonly Service[]> {
     // Gateways serve these to people, over HTTP.
     if (
       !file.endsWith(".proto") ||
-      /^holdfast.(drive|sharing|devices|directory|extraction|imports|jobs|office|offsite|rewind|webhooks)\b/.test(file)
+      /^holdfast.(audit|drive|sharing|devices|directory|extraction|imports|jobs|office|offsite|rewind|webhooks)\b/.test(
+        file,
+      )
     )
       continue;
     const text = await readFile(path.join(folder, file), "utf8");
