@@ -9,6 +9,8 @@ import { openNetwork } from "../versus/network.ts";
 import { makeScratchFolder } from "../versus/store.ts";
 
 const fileCount = 1500;
+/** A request can have at most 1 MiB, and JSON encodes the contents in Base64. */
+const batchFilesMax = 40;
 const roundCount = 9;
 const warmUpRoundCount = 3;
 /** A gateway reports its last reads after a second. */
@@ -22,7 +24,9 @@ export async function measureAuditLog(isOnLoopback: boolean, scale: number): Pro
   const { audit } = site.admin;
   await createFolder(site.admin, "Audit");
   const names = nameFiles(await createFolder(site.owner, "Files"), Math.ceil(fileCount * scale));
-  const files = await putInBatches(site, names, 16 * 1024);
+  const files: Awaited<ReturnType<typeof putInBatches>>[number][] = [];
+  for (let first = 0; first < names.length; first += batchFilesMax)
+    files.push(...(await putInBatches(site, names.slice(first, first + batchFilesMax), 16 * 1024)));
   const turn = async (round: number, isOn: boolean): Promise<number> => {
     // A new app password makes every download a first read, which gets a line.
     const { password } = await site.owner.security.createAppPassword({ name: `${round} ${isOn}` });
