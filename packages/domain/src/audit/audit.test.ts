@@ -94,6 +94,22 @@ test("in application data, only an app's reads of its own files are skipped, unl
   expect(states).toEqual(["0111", "1111", "0000"]);
 });
 
+test("an app's reads of its own files are recorded if it has moved them into application data", () => {
+  const app = { ...asAccount(ann), deviceId: deviceIdOf(new Uint8Array(32).fill(1)) };
+  const sendAsApp = (command: DomainCommand) => {
+    const result = decide(world.tables, command, app, world.context);
+    const decision = must(result.ok ? result.value : undefined, "the app may change its files");
+    world.apply(decision);
+    return decision.outcome;
+  };
+  const documentsId = world.folder(ann, ann, "Documents");
+  const { entryId = 0 } = sendAsApp(commitFile({ userId: ann, parentId: documentsId, name: "contract" }));
+  send({ kind: "setAppData", entryId: workId, isOn: true });
+  setLog("/Audit");
+  sendAsApp(moveEntry({ userId: ann, entryId: documentsId, targetParentId: workId }));
+  expect(world.ask(app, "getFileLayout", { entryId: BigInt(entryId) }).isAudited).toBe(true);
+});
+
 test("a copy names each original, a moved or deleted folder is one line, and a late read has no path", () => {
   setLog("/Audit");
   const target = { targetParentId: ann, targetName: "Copy", conflict: ConflictPolicy.FAIL };

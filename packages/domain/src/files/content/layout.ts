@@ -16,6 +16,7 @@ import { entryKind, type VersionRecord } from "../../tree/entries/entry-record.t
 import { unreadableToWire } from "../../tree/listings/entry-message.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
 import { changerOfVersion } from "../../tree/past/past.ts";
+import { isUnprotected } from "../../tree/places/app-data.ts";
 import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
 import { modificationTimeOf, readVersion } from "../../tree/versions/versions.ts";
 
@@ -73,7 +74,8 @@ export function* getFileLayout(
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("version");
   const shown = shownEntry(tables, options.view, options.found);
-  return yield* layoutOf(tables, { shown, versionId, version, reader: options.view.principal }, options);
+  const reader = { principal: options.view.principal, found: options.found };
+  return yield* layoutOf(tables, { shown, versionId, version, reader }, options);
 }
 
 /** A version that is being read. `shown` is the message of its file. Without a `reader`, every read is audited. */
@@ -81,7 +83,7 @@ interface ReadVersion {
   readonly shown: Entry;
   readonly versionId: number;
   readonly version: VersionRecord;
-  readonly reader?: Principal;
+  readonly reader?: { readonly principal: Principal; readonly found: LocatedEntry };
 }
 
 /** Returns the layout of a version that the principal may read. */
@@ -110,14 +112,15 @@ export function* layoutOf(
 }
 
 /**
- * In application data, only an app's reads of its own versions are skipped. A thief could otherwise mark a folder, or
- * move documents into a marked one, and read them unseen.
+ * In application data, only an app's reads of its own versions are skipped, and only if the file has not been moved there.
+ * A thief could otherwise mark a folder, or move documents into a marked one, and read them unseen.
  */
-function isReadAudited(tables: TableReader, { shown, version, reader }: ReadVersion): boolean {
+function isReadAudited(tables: TableReader, { version, reader }: ReadVersion): boolean {
   const settings = tables.get(auditSettingsTable, []);
   if (settings?.isOn !== true) return false;
-  if (shown.isAppData !== true || settings.includesAppData || reader?.kind !== "account") return true;
-  return !reader.deviceId || reader.deviceId !== changerOfVersion(version, 0).deviceId;
+  if (settings.includesAppData || reader?.principal.kind !== "account") return true;
+  const { deviceId } = reader.principal;
+  return !deviceId || deviceId !== changerOfVersion(version, 0).deviceId || !isUnprotected(tables, reader.found);
 }
 
 /** Returns the message for an extent, with the nodes to read it from. */
