@@ -96,22 +96,32 @@ export class Names {
 
   /** Returns the fields of a line in their documented order. */
   fieldsOf(facts: AuditFacts, actor: AuditActor): NewLine["fields"] {
-    const { action, entryId = 0, targetId = 0, details = {} } = facts;
-    const who = this.#actorFields(actor);
+    const { action, entryId = 0, targetId = 0, details } = facts;
+    const { userId = 0, deviceId = 0 } = actor;
+    const user = this.#nameOf(userId);
     const { path, owner } = facts.place === undefined ? this.pathOf(entryId) : this.#pathAt(facts.place);
     const to = facts.to && this.#pathAt(facts.to);
+    // Every master runs this for every download, and spreading objects into this one would make it several times slower.
     return {
       action,
-      ...who,
+      user,
+      userId: userId || undefined,
+      device: this.#deviceName(userId, deviceId),
+      deviceId: deviceId || undefined,
+      sessionId: actor.sessionId || undefined,
+      linkId: actor.linkId || undefined,
+      task: actor.task,
+      address: actor.address || undefined,
+      protocol: actor.protocol || undefined,
       entryId: entryId || undefined,
       versionId: facts.versionId || undefined,
-      owner: owner === who.user ? undefined : owner,
+      owner: owner === user ? undefined : owner,
       path,
-      toOwner: to?.owner === who.user ? undefined : to?.owner,
+      toOwner: to?.owner === user ? undefined : to?.owner,
       to: to?.path,
       target: this.#nameOf(targetId),
       targetId: targetId || undefined,
-      details: Object.values(details).some((value) => value !== undefined) ? details : undefined,
+      details: details && Object.values(details).some((value) => value !== undefined) ? details : undefined,
     };
   }
 
@@ -125,20 +135,10 @@ export class Names {
     return this.#pathAt({ folderId, name: [...between, entry].map(({ name }) => name).join("/") });
   }
 
-  #actorFields({ userId = 0, deviceId = 0, sessionId, linkId, task, address, protocol }: AuditActor) {
+  #deviceName(userId: number, deviceId: number): string | undefined {
     if (deviceId !== 0 && !this.#devices.has(deviceId))
       this.#devices.set(deviceId, deviceNameOf(this.#tables, { userId, deviceId }));
-    return {
-      user: this.#nameOf(userId),
-      userId: userId || undefined,
-      device: this.#devices.get(deviceId) || undefined,
-      deviceId: deviceId || undefined,
-      sessionId: sessionId || undefined,
-      linkId: linkId || undefined,
-      task,
-      address: address || undefined,
-      protocol: protocol || undefined,
-    };
+    return this.#devices.get(deviceId) || undefined;
   }
 
   #nameOf(id: number): string | undefined {
@@ -153,7 +153,10 @@ export class Names {
     if (folder.path === undefined) return {};
     const path = `${folder.path === "/" ? "" : folder.path}/${name}`;
     const half = pathLengthMax / 2;
-    return { ...folder, path: path.length > pathLengthMax ? `${path.slice(0, half)}…${path.slice(-half)}` : path };
+    return {
+      owner: folder.owner,
+      path: path.length > pathLengthMax ? `${path.slice(0, half)}…${path.slice(-half)}` : path,
+    };
   }
 
   #folderPath(folderId: number): OwnedPath {

@@ -176,7 +176,8 @@ export function storeLines(tables: Tables, lines: readonly NewLine[], { atMs: qu
     const counts = new Map<string, number>();
     let [joined, lineCount] = ["", 0];
     for (let line = lines[next]; line !== undefined && joined.length < blockLengthMax; line = lines[++next]) {
-      joined += `${JSON.stringify({ seq: firstSeq + lineCount++, at: timeText(line.atMs), ...line.fields })}\n`;
+      // The fields follow without their opening brace, because copying them to another object costs more than the JSON.
+      joined += `{"seq":${firstSeq + lineCount++},"at":"${timeText(line.atMs)}",${JSON.stringify(line.fields).slice(1)}\n`;
       if (line.source !== undefined) counts.set(line.source, (counts.get(line.source) ?? 0) + 1);
     }
     const sources = Array.from(counts, ([source, count]) => ({ source, count }));

@@ -86,17 +86,25 @@ export class AuditRecorder {
   }
 
   /** Notes a read of a file whose layout has `isAudited`. */
-  noteRead(caller: Caller, { origin, ...file }: ReadNote): void {
+  noteRead(caller: Caller, { entryId, versionId, isPreview, origin }: ReadNote): void {
     const { userId, visitor, access, tokenSha256 } = caller;
     const credentialId = visitor === undefined ? deviceIdOf(tokenSha256) : 0;
-    const key = `${userId} ${credentialId} ${origin?.address} ${file.versionId} ${file.isPreview}`;
+    const key = `${userId} ${credentialId} ${origin?.address} ${versionId} ${isPreview}`;
     if (this.#recentReads.has(key)) return;
-    const reader =
-      visitor === undefined
-        ? { userId, [access.isApp ? "deviceId" : "sessionId"]: BigInt(credentialId) }
-        : { linkId: visitor.linkId };
+    const read = {
+      atMs: this.#nowMs(),
+      userId: visitor === undefined ? userId : 0n,
+      deviceId: BigInt(access.isApp ? credentialId : 0),
+      sessionId: BigInt(access.isApp ? 0 : credentialId),
+      linkId: visitor?.linkId,
+      address: origin?.address,
+      protocol: origin?.protocol,
+      entryId,
+      versionId,
+      isPreview,
+    };
     const source = visitor === undefined ? `user:${userId}` : `visitors:${visitor.sharerId}`;
-    if (this.#add({ atMs: this.#nowMs(), ...reader, ...origin, ...file }, source)) this.#recentReads.set(key, true);
+    if (this.#add(read, source)) this.#recentReads.set(key, true);
   }
 
   /** Notes a failed sign-in, unless the log is off. `userId` is 0 if it names no account. It never rejects. */
