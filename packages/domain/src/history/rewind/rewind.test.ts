@@ -145,6 +145,15 @@ test("rewinding one device keeps a vault's keys, and a long name only as long as
   ]);
 });
 
+test("rewinding one device keeps the long name of another device's conflicted copy in a vault", () => {
+  world.mark();
+  const wrapperId = world.as(annId, 7).folder(annId, topId, "long.c9s");
+  for (const name of ["contents.c9r", "name.c9s"]) world.save(wrapperId, name, 1);
+  world.as(annId).save(wrapperId, "contents (conflict).c9r", 2);
+  world.rewind({ changer: laptop });
+  expect(world.tree()).toEqual(["long.c9s/", "long.c9s/contents (conflict).c9r=2", "long.c9s/name.c9s=1"]);
+});
+
 test("a preview says when a vault gets its earlier password back", () => {
   world.save(topId, "masterkey.cryptomator", 1);
   world.mark();
