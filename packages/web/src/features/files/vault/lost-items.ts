@@ -12,6 +12,8 @@ import type { Vault } from "./vault.ts";
 
 /** An encrypted folder id is much shorter than this, so a larger file is not downloaded. */
 const idBytesMax = 1024n;
+/** The length of the name of a group, which is a folder in `d` that has content folders. */
+const groupNameLength = 2;
 
 /**
  * Returns lost files to their folders, and adds each lost folder to the top of the vault. Returns the number of folders
@@ -19,12 +21,17 @@ const idBytesMax = 1024n;
  */
 export function recoverLostItems(vault: Vault, store: VaultStore): Promise<number> {
   return vault.inTurn(async () => {
-    const copies = (await listContents(vault, store)).filter(({ name }) => name.length > contentNameLength);
-    for (const copy of copies) await mergeContent(store, copy);
+    const copies = (await listContents(vault, store)).filter(
+      ({ content, group }) => content.name.length > contentNameLength || group.name.length > groupNameLength,
+    );
+    for (const { content, group } of copies) {
+      const proper = await store.createFolder({ parentId: group.parentId, name: group.name.slice(0, groupNameLength) });
+      await mergeContent(store, content, proper.entryId);
+    }
     const reached = (await vault.foldersBelow(rootFolderId)).contents;
     const reachedIds = new Set([...reached.values()].map(({ entryId }) => entryId));
     const lost = [];
-    for (const content of await listContents(vault, store)) {
+    for (const { content } of await listContents(vault, store)) {
       const folderId = reachedIds.has(content.entryId) ? undefined : await idOfUsed(vault, store, content);
       if (folderId !== undefined) lost.push({ folderId, ...(await vault.foldersBelow(folderId)) });
     }
@@ -47,13 +54,14 @@ export function recoverLostItems(vault: Vault, store: VaultStore): Promise<numbe
 }
 
 /** Returns the stored folders two levels below `d`, each of which has the children of one folder. */
-async function listContents({ topKey }: Vault, store: VaultStore): Promise<Entry[]> {
+async function listContents({ topKey }: Vault, store: VaultStore) {
   const foldersIn = async (parent: Pick<Entry, "entryId" | "treeRevision">) =>
     (await store.list(parent)).filter(({ kind }) => kind === EntryKind.FOLDER);
   const data = (await foldersIn({ entryId: topKey })).find(({ name }) => name === "d");
-  const contents: Entry[] = [];
-  for (const group of data ? await foldersIn(data) : []) contents.push(...(await foldersIn(group)));
-  return contents.filter(({ name }) => /^[A-Z2-7]{30}/.test(name));
+  const contents: { readonly content: Entry; readonly group: Entry }[] = [];
+  for (const group of data ? await foldersIn(data) : [])
+    contents.push(...(await foldersIn(group)).map((content) => ({ content, group })));
+  return contents.filter(({ content, group }) => /^[A-Z2-7]{2}/.test(group.name) && /^[A-Z2-7]{30}/.test(content.name));
 }
 
 /** Reads the id of a content folder from its backup. Returns undefined if the folder is empty or has no intact backup. */

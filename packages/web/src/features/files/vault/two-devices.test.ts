@@ -1,6 +1,6 @@
 /** What happens to a vault when another browser, a sync client or the server changes it too. */
 import { HoldfastError, must } from "@holdfast/base";
-import { encryptName } from "@holdfast/vault";
+import { contentFolderPath, encryptName } from "@holdfast/vault";
 import { expect, test } from "vitest";
 import { recoverLostItems } from "./lost-items.ts";
 import { bytesOf, readHealthy, startVault, topKey } from "./testing/memory-vault.ts";
@@ -106,6 +106,18 @@ test("contents that the server has restored with a number are found", async () =
   for (const { entryId } of contents) await store.restore(entryId);
   expect(await recoverLostItems(vault, store)).toBe(1);
   expect(await readHealthy(started)).toEqual([...original, "/D/a=a"].sort());
+});
+
+test("contents are found if the server has restored the folder above them with a number", async () => {
+  const started = await start();
+  const { store, keys, vault, d } = started;
+  const folderId = await vault.folderIdOf(d.key);
+  const [data = "", name = ""] = contentFolderPath(keys, folderId);
+  const parentId = must(store.at({ parentId: topKey, name: data }), "the vault has a data folder");
+  await store.move(must(store.at({ parentId, name }), "D has contents"), { parentId, name: `${name} (2)` });
+  await createContent(store, topKey, keys, folderId);
+  expect(await recoverLostItems(vault, store)).toBeGreaterThan(0);
+  expect(await readHealthy(started)).toEqual(original);
 });
 
 test("a folder that nothing leads to is found, with the folders in it", async () => {

@@ -66,9 +66,9 @@ export async function createContent(store: VaultStore, topKey: bigint, keys: Mas
   return parentId;
 }
 
-/** Empties a content folder whose name has got a number into the folder with the proper name. */
-export async function mergeContent(store: VaultStore, copy: Entry): Promise<void> {
-  const target = await store.createFolder({ parentId: copy.parentId, name: copy.name.slice(0, contentNameLength) });
+/** Empties a content folder that has got a number, or whose parent has, into the proper folder in `parentId`. */
+export async function mergeContent(store: VaultStore, copy: Entry, parentId = copy.parentId): Promise<void> {
+  const target = await store.createFolder({ parentId, name: copy.name.slice(0, contentNameLength) });
   const present = new Map((await store.list({ entryId: target.entryId })).map((child) => [child.name, child]));
   const folderIdIn = async (wrapper: Entry) => {
     const children = wrapper.kind === EntryKind.FOLDER ? await store.list(wrapper) : [];
