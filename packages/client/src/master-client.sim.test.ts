@@ -6,7 +6,7 @@ import type { ExecuteRequest } from "@holdfast/proto/master/v1/commands";
 import { GetEntryRequestSchema, GetEntryResponseSchema } from "@holdfast/proto/master/v1/entries";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { SetSharesSchema } from "@holdfast/proto/master/v1/shares";
-import { EndSessionSchema } from "@holdfast/proto/master/v1/sign_in";
+import { EndSessionSchema, StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { GetMasterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { WatchResponseSchema, WatchService } from "@holdfast/proto/master/v1/watch";
 import { serve } from "@holdfast/rpc";
@@ -181,6 +181,8 @@ it("a feature that a leader of version 0.2.0 does not know, or would ignore, wai
     const dismissal = { case: "dismissAuditGaps", value: create(DismissAuditGapsSchema) } as const;
     await expect(client.execute(dismissal, options)).rejects.toMatchObject(refusal);
     await expect(share("Please read this.")).rejects.toMatchObject(refusal);
+    const login = create(StartSessionSchema, { approverSha256: new Uint8Array(32) });
+    await expect(client.execute({ case: "startSession", value: login }, options)).rejects.toMatchObject(refusal);
     await share();
     expect(executed).toHaveLength(1);
   }));

@@ -13,6 +13,8 @@ import type { ServiceClient } from "@holdfast/rpc";
 export function dependsOnNewerField(command: Command["command"]): boolean {
   if (command.case === "setShares" || command.case === "inviteGuests") return Boolean(command.value.message);
   if (command.case === "createLink" || command.case === "updateLink") return command.value.allowsUploads === true;
+  if (command.case === "startSession" || command.case === "confirmSession")
+    return command.value.approverSha256 !== undefined;
   const fleet = command.case === "fleet" ? command.value.command : undefined;
   return fleet?.case === "issueJoinToken" && fleet.value.readmitsNodeId !== 0;
 }

@@ -63,8 +63,10 @@ export function gatewayStore(headers = newAction()): VaultStore {
       const request = { entryId, consent: AccessConsent.PUBLIC };
       return retrying((requestId) => storedDrive.restoreEntry({ requestId, ...request }, options)).then(entryOf);
     },
-    async purge({ entryId, revision }) {
-      await retrying((requestId) => storedDrive.trashEntry({ requestId, entryId, ifRevision: revision }, options));
+    async purge({ entryId, revision, tag }) {
+      // A leader of version 0.2.0 checks only the tag.
+      const request = { entryId, ifRevision: revision, ifTag: tag };
+      await retrying((requestId) => storedDrive.trashEntry({ requestId, ...request }, options));
       await retrying((requestId) => storedDrive.purgeEntry({ requestId, entryId, onlyIfTrashed: true }, options));
     },
     async purgeOlderVersions(entryId) {
