@@ -99,7 +99,7 @@ function controlFiles(tree: ReleaseTree, installed: readonly ReleaseFile[]): rea
  */
 function compress(tar: Iterable<Buffer>, isQuick: boolean): Promise<Buffer> {
   const params = {
-    [constants.ZSTD_c_compressionLevel]: isQuick ? 1 : 16,
+    [constants.ZSTD_c_compressionLevel]: isQuick ? 1 : 18,
     [constants.ZSTD_c_enableLongDistanceMatching]: 1,
     [constants.ZSTD_c_windowLog]: 27,
     [constants.ZSTD_c_checksumFlag]: 1,
