@@ -50,6 +50,20 @@ test("a client sees only the deleted folders that its user could open", async ()
     expect(await foldersIn(viewer, shared, { "User-Agent": other })).toEqual([]);
 });
 
+test("a client that keeps unsent files itself cannot create a deleted restricted folder again as an open one", async () => {
+  const account = await SyncAccount.create(edge);
+  const headers = { ...(await beginRun(account)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
+  for (const path of ["/closed", "/outer/closed", "/open"]) await account.store(`${path}/file`, "a");
+  for (const path of ["/closed", "/outer/closed"])
+    await account.api.setRestriction({ entryId: (await account.files.stat({ path })).entry.entryId, isOn: true });
+  const statuses = [];
+  for (const path of ["/closed", "/outer", "/open"]) {
+    await account.files.remove({ path });
+    statuses.push(await account.status("MKCOL", `${account.root}${path}`, { headers }));
+  }
+  expect(statuses).toEqual([403, 403, 201]);
+});
+
 test("a deletion is not held back by a listed folder that merely has a similar id", async () => {
   const account = await SyncAccount.create(edge);
   await (await account.withPassword({})).store("/A/never downloaded", "a");

@@ -141,3 +141,14 @@ export function refuseMarker({ exchange: { request } }: DavRequest, { target }: 
 export function mayWriteToDeleted({ exchange }: DavRequest): boolean {
   return hasFlag(exchange, "shown") && !hasFlag(exchange, "restricted");
 }
+
+/**
+ * Stops a client that is not shown deleted folders from creating a restricted one again, or a folder that had one. Such a
+ * client sends MKCOL for the folders of its unsent files. Errors: 403.
+ */
+export async function refuseRestricted({ exchange, files, caller }: DavRequest, { path }: Place): Promise<void> {
+  if (!caller.access.isApp || !isDesktopClient(exchange.request) || isUnsafeNextcloud(exchange.request)) return;
+  const answer = await files.sync.deletedFolders(path, pairingKeyOf(exchange));
+  if (answer?.isDeleted === true && answer.hasRestricted)
+    throw new DavError(403, "A restricted folder was deleted here. Move your changes to another folder.");
+}
