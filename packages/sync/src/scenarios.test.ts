@@ -82,6 +82,31 @@ test("a conflict on an open file creates one copy once it is closed, and the res
   expect(server.snapshot()).toEqual({ open: "theirs", "open (conflicted copy, test)": "mine", other: "1" });
 });
 
+test.each(["a", "a/closed"])("changes in a restricted folder stay on the computer if %s is deleted", async (path) => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/closed": null, "a/closed/fees": "1" });
+  server.restrict(at(server, "a/closed"));
+  await computer.sync();
+  disk.write(at(disk, "a/closed/fees"), "2");
+  server.remove(at(server, path));
+  const stuck = [{ path: "a/closed/", reason: expect.stringContaining("restricted folder") }];
+  expect(await computer.sync()).toMatchObject({ isUpToDate: false, stuck });
+  expect([server.snapshot(), disk.snapshot()["a/closed/fees"]]).toEqual([{ a: null }, "2"]);
+  disk.move(at(disk, "a/closed/fees"), disk.root, "fees");
+  expect(await computer.sync()).toMatchObject({ isUpToDate: true });
+  expect([server.snapshot(), disk.snapshot()]).toEqual([1, 2].map(() => ({ a: null, fees: "2" })));
+});
+
+test("restoring a large deletion does not upload a restricted folder", async () => {
+  const files = Object.fromEntries(Array.from({ length: 30 }, (_, number) => [`closed/${number}`, "1"]));
+  const { server, computer, disk } = await syncedWith({ closed: null, ...files });
+  server.restrict(at(server, "closed"));
+  await computer.sync();
+  server.remove(at(server, "closed"));
+  computer.answer = "restore";
+  expect(await computer.sync()).toMatchObject({ held: [], stuck: [{ path: "closed/" }] });
+  expect([server.snapshot(), disk.snapshot()]).toEqual([{}, { closed: null, ...files }]);
+});
+
 test("a new file in a read-only share stays and is reported, even if its folder is deleted", async () => {
   const { server, computer, disk } = await syncedWith({ a: null, "a/x": "1" });
   server.create = () => {

@@ -259,6 +259,7 @@ function itemOf(entry: Entry): RemoteItem {
     sizeBytes: Number(entry.sizeBytes),
     modifiedAtMs: isFile ? encodeFileTime(modifiedTimeOf(entry)) : 0,
     isExecutable: isFile ? entry.isExecutable === true : undefined,
+    isRestricted: entry.isRestricted || undefined,
     revision: Number(entry.revision),
     tag: entry.tag,
     sha256: toHex(entry.sha256),

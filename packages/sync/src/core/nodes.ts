@@ -48,6 +48,8 @@ export interface RemoteNode extends TreeNode {
   readonly tag: string;
   /** The SHA-256 in hex, or an empty string if the server has not computed it. */
   readonly sha256: string;
+  /** Set for a folder that fewer people can open than its parent. */
+  readonly isRestricted?: true | undefined;
 }
 
 /** The last state of a node on which both sides agreed. */
@@ -57,6 +59,7 @@ export interface SyncedNode extends Place {
   readonly identity: Readonly<Record<Side, string>>;
   readonly content: Readonly<Record<Side, string>>;
   readonly isExecutable?: true | undefined;
+  readonly isRestricted?: true | undefined;
 }
 
 /** Whether a node has the executable bit of its synced state, or cannot have one. */

@@ -53,6 +53,9 @@ export type IsIgnored = (path: string, kind: TreeNode["kind"]) => boolean;
 type Outcome = Operation | { readonly kind: "wait"; readonly forId?: number; readonly movesOn?: Side } | string;
 
 const twinProblem = "Another item in this folder has a name that this disk cannot tell apart. Rename one of them.";
+/** Uploading the changes would create the folder again without its restriction. */
+const restrictedProblem =
+  "This restricted folder is no longer on the server. Move your changes out of it, or ask for it to be restored.";
 
 /** Plans the next operations. Its cost depends on the number of unsettled nodes, and not on the size of the trees. */
 export function plan(trees: Trees, isIgnored: IsIgnored): Plan {
@@ -231,7 +234,9 @@ class Planner {
     const below = tree.subtreeOf(node, (child) => other.get(child.parentId) === undefined);
     const leaving = below.filter((one) => other.get(one.id) !== undefined && !this.#stays(one));
     if (below.some((one) => this.#isFrozen(one.id) || (!leaving.includes(one) && this.#hasChanged(one, side))))
-      return { kind: "keep", side, id };
+      return side === "local" && this.#trees.rowOf(id).synced?.isRestricted === true
+        ? restrictedProblem
+        : { kind: "keep", side, id };
     return leaving[0] === undefined ? { kind: "delete", side, id } : { kind: "wait", forId: leaving[0].id };
   }
 

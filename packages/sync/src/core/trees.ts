@@ -76,6 +76,7 @@ export class Trees {
       identity: { local: local.identity, remote: remote.identity },
       content: { local: local.content, remote: remote.content },
       isExecutable: (bitsDiffer(local, remote) ? synced : remote)?.isExecutable || undefined,
+      isRestricted: remote.isRestricted,
     });
   }
 
@@ -117,7 +118,8 @@ export class Trees {
     this.unsavedIds.add(id);
     const { local, remote, synced } = this.rowOf(id);
     const isGone = local === undefined && remote === undefined && synced === undefined;
-    if (id === rootId || isGone || (isAsSynced(local, synced, "local") && isAsSynced(remote, synced, "remote")))
+    const isSettled = isAsSynced(local, synced, "local") && isAsSynced(remote, synced, "remote");
+    if (id === rootId || isGone || (isSettled && remote?.isRestricted === synced?.isRestricted))
       this.unsettledIds.delete(id);
     else this.unsettledIds.add(id);
   }

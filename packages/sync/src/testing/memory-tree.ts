@@ -7,6 +7,7 @@ export interface Item {
   parent: Item | undefined;
   name: string;
   isExecutable?: boolean;
+  isRestricted?: true;
   /** The contents that the file has had, each with the number of the change that stored it. */
   readonly versions: { readonly number: number; readonly text: string }[];
   /** The number of the last change of the item, and of the last change below it. */
@@ -79,6 +80,11 @@ export class MemoryTree {
   setExecutable(file: Item, isExecutable: boolean): void {
     file.isExecutable = isExecutable;
     this.#touch(file);
+  }
+
+  restrict(folder: Item): void {
+    folder.isRestricted = true;
+    this.#touch(folder);
   }
 
   move(item: Item, folder: Item | undefined, name: string): void {

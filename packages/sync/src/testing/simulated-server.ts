@@ -85,5 +85,6 @@ function remoteItemOf(item: Item): RemoteItem {
   const sha256 = !children && Number(content) % 2 === 0 ? sha256Of(textOf(item) ?? "") : "";
   const [kind, tag] = children ? (["folder", `f${treeRevision}`] as const) : (["file", `v${content}`] as const);
   const isExecutable = children ? undefined : item.isExecutable === true;
-  return { name, kind, isExecutable, identity: `${id}`, content, sizeBytes: 1, modifiedAtMs: 0, revision, tag, sha256 };
+  const flags = { isExecutable, isRestricted: item.isRestricted };
+  return { name, kind, ...flags, identity: `${id}`, content, sizeBytes: 1, modifiedAtMs: 0, revision, tag, sha256 };
 }

@@ -1,6 +1,7 @@
 /** Tests what `holdfast sync` does with the mistakes and habits that its trials have found. */
 import { appendFileSync, cpSync, linkSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
+import { openSession } from "../../session.ts";
 import { Laptop, startSyncServer, syncInTurn } from "../../testing/laptops.ts";
 import { recordedContext } from "../../testing/recorded-context.ts";
 import { syncRm } from "./sync-add.ts";
@@ -43,6 +44,18 @@ test("a running sync notices that its remote folder is in the trash, and a copy 
   expect((await copy.run(syncStatus)).text).toContain("is not syncing now");
   await drive.trashEntry({ entryId: (await entryIdOf(one, "")) ?? 0n });
   expect([(await running).code, one.files()]).toEqual([3, { a: "a" }]);
+});
+
+test("an edit does not bring a deleted restricted folder back as an open one", async () => {
+  const [one] = await laptopsWith({ "closed/fees": "1" });
+  const entryId = (await entryIdOf(one, "closed")) ?? 0n;
+  await (await openSession()).shares.setRestriction({ entryId, isOn: true });
+  await syncInTurn(one);
+  one.write({ "closed/fees": "2" });
+  await drive.trashEntry({ entryId });
+  expect((await one.syncOnce()).text).toContain("This restricted folder is no longer on the server.");
+  expect(one.files()).toEqual({ "closed/fees": "2" });
+  await expect(entryIdOf(one, "closed")).rejects.toMatchObject({ kind: "notFound" });
 });
 
 test("an edit through a second hard link is no conflict with the replaced first one", async () => {
