@@ -147,7 +147,10 @@ it("a new local process replaces a node and takes over its name", async () => {
   await world.holdsAs(before);
   await world.admin("node", "stop", "node-2", "--yes");
   expect(await world.cluster.isRunning("node-5")).toBe(false);
-  expect(await world.cluster.isRunning("node-2")).toBe(true);
+  // The machine stops the old node's process itself, as soon as it learns of the removal.
+  const stopped = "node-2 was removed from the cluster and stopped";
+  await waitFor("the old node to be stopped", async () => world.cluster.output().includes(stopped));
+  expect(await world.cluster.isRunning("node-2")).toBe(false);
   // The node has already joined, so the join token is deleted and the node restarts with its stored identity.
   await world.admin("node", "start", "node-2");
   expect(await readdir(world.cluster.dataPath)).not.toContain("node-5.join");
