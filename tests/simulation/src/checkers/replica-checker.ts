@@ -255,7 +255,8 @@ export class ReplicaChecker implements ReplicaHarm {
     for (const member of chunk.stripe === undefined ? [chunk] : membersOf(chunk.stripe)) {
       const others = [...member.confirmed].filter((nodeId) => counts(member, nodeId));
       const whole = others.filter((nodeId) => this.#isDurableOn(nodeId, member));
-      if (whole.length < others.length)
+      // Another member may still have surplus replicas that nobody has read. Its own trims check the one that stays.
+      if (whole.length < (member === chunk ? others.length : Math.min(1, others.length)))
         this.#report(
           `chunk ${chunk.chunkId} was marked for removal from node ${event.nodeId} while ${whole.length} others were whole of chunk ${member.chunkId}`,
         );

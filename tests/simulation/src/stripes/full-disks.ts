@@ -1,6 +1,6 @@
 /** Scenarios in which the disks are full, or would become full. */
 import { Readable } from "node:stream";
-import { isHoldfastError, sumOf } from "@holdfast/base";
+import { dayMs, isHoldfastError, sumOf } from "@holdfast/base";
 import { awaitSearch, backUp, emptyTrash } from "./earlier-states.ts";
 import { check, type StripeScenario, type StripeScene } from "./scene.ts";
 
@@ -63,6 +63,18 @@ async function deleteScattered(scene: StripeScene): Promise<void> {
   for (const file of longest.map((chunk) => scene.fileOf(chunk))) await scene.delete(file);
 }
 
+/**
+ * A wide stripe with one deleted chunk is dissolved at once only while a node is low on space (ADR 110). Checks that this
+ * ends, and lets the 30 days of the other stripes pass.
+ */
+async function awaitRemainingStripes(scene: StripeScene): Promise<void> {
+  await scene.until("every disk has room again", () =>
+    scene.cluster.nodes.every(({ running }) => running?.status().diskState === "ok"),
+  );
+  await scene.moveClocks(31 * dayMs);
+  await scene.signIn();
+}
+
 async function untilDissolvingStops(scene: StripeScene): Promise<void> {
   await scene.until("stripes are dissolved", () => scene.events("stripesDissolved").length > 0);
   for (let count = 0; count < scene.events("replicaPlaced").length; await scene.sleep(4000))
@@ -104,6 +116,7 @@ export const fullDiskScenarios: readonly StripeScenario[] = [
       await fillUp(scene);
       const before = fill(scene);
       await deleteScattered(scene);
+      if (storageClass === "parity-2") await awaitRemainingStripes(scene);
       await untilFill(scene, leftShare * before);
       await scene.untilProtected();
     },

@@ -63,15 +63,18 @@ async function compareFigures(scene: StripeScene): Promise<void> {
     await convertFully(scene, storageClass);
     const usage = await scene.administrator.call((_, files) => files.usage());
     const { freeBytes = 0n, roomBytes = 0n } = (await readOverview(scene)).capacity ?? {};
+    const { nodes } = await scene.status();
+    // If every file needs all three machines, the fullest one sets the limit. Their trash makes them differ.
+    const evenBytes = nodes.length * Math.min(...nodes.map((node) => Number(node.freeBytes)));
     const figures = {
       "the used quota": [usage.usedBytes, fileBytes],
       "the disk use of the class": [(await readStorage(scene)).storedBytes, factor * fileBytes],
-      "the disk use of the nodes": [
-        sumOf((await scene.status()).nodes, (node) => Number(node.usedBytes)),
-        factor * fileBytes,
+      "the disk use of the nodes": [sumOf(nodes, (node) => Number(node.usedBytes)), factor * fileBytes],
+      "the free space for files": [roomBytes, evenBytes / factor],
+      "the free space for uploads": [
+        usage.freeBytes,
+        (replicaCount < nodes.length ? Number(freeBytes) : evenBytes) / replicaCount,
       ],
-      "the free space for files": [roomBytes, Number(freeBytes) / factor],
-      "the free space for uploads": [usage.freeBytes, Number(freeBytes) / replicaCount],
     } as const;
     for (const [name, [found, expected]] of Object.entries(figures))
       check(
