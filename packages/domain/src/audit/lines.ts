@@ -78,6 +78,11 @@ function actorOf({ actor, changer }: EvolveContext): AuditActor {
   return userId === changer?.userId ? { ...changer, task } : { userId, task };
 }
 
+/** A line leaves out a field whose value is 0 or empty. */
+function ifSet<Value>(value: Value): Value | undefined {
+  return value || undefined;
+}
+
 /** The owner's path of an entry. `owner` is undefined for a team folder, whose name is part of the path. */
 interface OwnedPath {
   readonly path?: string;
@@ -105,22 +110,22 @@ export class Names {
     return {
       action,
       user,
-      userId: userId || undefined,
+      userId: ifSet(userId),
       device: this.#deviceName(userId, deviceId),
-      deviceId: deviceId || undefined,
-      sessionId: actor.sessionId || undefined,
-      linkId: actor.linkId || undefined,
+      deviceId: ifSet(deviceId),
+      sessionId: ifSet(actor.sessionId),
+      linkId: ifSet(actor.linkId),
       task: actor.task,
-      address: actor.address || undefined,
-      protocol: actor.protocol || undefined,
-      entryId: entryId || undefined,
-      versionId: facts.versionId || undefined,
+      address: ifSet(actor.address),
+      protocol: ifSet(actor.protocol),
+      entryId: ifSet(entryId),
+      versionId: ifSet(facts.versionId),
       owner: owner === user ? undefined : owner,
       path,
       toOwner: to?.owner === user ? undefined : to?.owner,
       to: to?.path,
       target: this.#nameOf(targetId),
-      targetId: targetId || undefined,
+      targetId: ifSet(targetId),
       details: details && Object.values(details).some((value) => value !== undefined) ? details : undefined,
     };
   }

@@ -112,7 +112,7 @@ test("contents are found if the server has restored the folder above them with a
   const started = await start();
   const { store, keys, vault, d } = started;
   const folderId = await vault.folderIdOf(d.key);
-  const [data = "", name = ""] = contentFolderPath(keys, folderId);
+  const [data, name] = contentFolderPath(keys, folderId);
   const parentId = must(store.at({ parentId: topKey, name: data }), "the vault has a data folder");
   await store.move(must(store.at({ parentId, name }), "D has contents"), { parentId, name: `${name} (2)` });
   await createContent(store, topKey, keys, folderId);
