@@ -78,11 +78,22 @@ function holdingsOf({ all }: Census, ownerId: number): { readonly entryCount: nu
   };
 }
 
+/** Whether the sender has undone their own move to another owner, and the entry was theirs when it was created. */
+function isTakenBack({ world, sender, command }: Step, { entryId, ownerId }: Census["all"][number]): boolean {
+  if (command.kind !== "moveEntry" || ownerId !== sender.userId) return false;
+  const transfers = world.history.filter((event) => event.kind === "entryTransferred");
+  const [given, taken] = transfers.filter((event) => event.entryId === transfers.at(-1)?.entryId).slice(-2);
+  if (taken === undefined || given?.isReversible !== true || given.formerOwnerId !== ownerId) return false;
+  const first = world.history.find((event) => "entryId" in event && event.entryId === entryId);
+  return entryId === taken.entryId || (first !== undefined && "ownerId" in first && first.ownerId === ownerId);
+}
+
 /**
  * Only somebody who may share or move an existing file or folder can give others more access to it. Editors who may
  * create links can also give access to guests.
  */
-export function* checkAccess({ world, sender, command, before, after }: Step): Generator<string> {
+export function* checkAccess(step: Step): Generator<string> {
+  const { world, sender, command, before, after } = step;
   if (sender.isAdministrator === true) return;
   // The owner agreed to this when they offered the transfer.
   if (command.kind === "acceptTransfer") return;
@@ -90,7 +101,7 @@ export function* checkAccess({ world, sender, command, before, after }: Step): G
     const former = before.byId.get(entry.entryId);
     if (former === undefined) continue;
     const senderRole = roleOn(former, sender.userId);
-    if (entry.ownerId !== former.ownerId && !includesRole(senderRole, roles.owner))
+    if (entry.ownerId !== former.ownerId && !includesRole(senderRole, roles.owner) && !isTakenBack(step, entry))
       yield `entry ${entry.entryId} was taken from its owner`;
     // Editors can restore the items that they deleted, and can move any item that they could also copy.
     if (former.isInTrash) continue;

@@ -226,7 +226,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
   test("refuses a disk that is not mounted, and one that is read-only", async () => {
     const starting = "! holdfast start --data /mnt/data; find /mnt -mindepth 1";
     const unmounted = await machine.run(`echo 'none /mnt tmpfs noauto,ro' >>/etc/fstab; ${starting}`);
-    expect(unmounted).toMatch(/mounts at \/mnt, but that disk is not mounted\. Nothing was changed\..*$/);
+    expect(unmounted).toMatch(/mounts at \/mnt, but that disk is not mounted\. .*Nothing was changed\.$/);
     expect(await machine.run(`mount /mnt; ${starting}; umount /mnt`)).toContain("its file system is read-only");
   });
 

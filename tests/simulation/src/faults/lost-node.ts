@@ -46,7 +46,7 @@ export async function loseNode(
     until: ({ nodes }) => nodes.some((node) => node.nodeId === nodeId && node.liveness === livenessDead),
   });
   if (!isDead.isReached) report(`${host.name} was killed and nobody noticed`);
-  if (random.chance(0.5)) killLeader(world, cluster, random.between(0, 3_000));
+  const leaderBackAtMs = random.chance(0.5) ? killLeader(world, cluster, random.between(0, 3_000)) : 0;
   const shortage = await awaitFullReplicas(world, { ...options, without: host.name });
   if (shortage !== undefined)
     report(`without ${host.name} not every chunk got its full number of replicas: ${shortage}`);
@@ -66,15 +66,19 @@ export async function loseNode(
       });
       const { over = 0n, under = 0n } = latest?.chunks ?? {};
       if (!isReached) report(`after ${host.name} was back ${over} chunks had too many replicas and ${under} too few`);
+      // The checks that follow expect all masters to keep running.
+      if (world.nowMs() <= leaderBackAtMs) await world.runFor(leaderBackAtMs - world.nowMs() + 1);
     },
   };
 }
 
-function killLeader(world: SimWorld, cluster: SimulatedCluster, afterMs: number): void {
+/** Returns the time at which the leader is started again. */
+function killLeader(world: SimWorld, cluster: SimulatedCluster, afterMs: number): number {
   world.scheduler.schedule(afterMs, "fault kill leader", () => {
     const leader = cluster.views().find((view) => view.isLeader);
     const host = cluster.masters.find((master) => master.name === leader?.name);
     host?.kill();
     world.scheduler.schedule(leaderAwayMs, "undo kill leader", () => host?.start());
   });
+  return world.nowMs() + afterMs + leaderAwayMs;
 }
