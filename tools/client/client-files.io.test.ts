@@ -76,7 +76,10 @@ test("a truncated script runs nothing", () => {
   expect(traces.join("")).not.toMatch(/^\+ /m);
 });
 
-test.runIf(process.platform === "linux").each([
+const canDownload = ["curl", "wget"].some((program) => existsSync(`/usr/bin/${program}`));
+if (!canDownload) console.log("skipped: the refusals of the client's install script (needs curl or wget)");
+
+test.runIf(process.platform === "linux" && canDownload).each([
   ["a download with another hash", {}, "does not have the expected hash"],
   ["musl", { getconf: "exit 1" }, "Systems with musl"],
   ["another system", { uname: "echo FreeBSD" }, "but not FreeBSD"],
