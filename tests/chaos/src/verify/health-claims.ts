@@ -27,6 +27,12 @@ export interface HealthClaimsOptions {
 export async function findFalseClaims(options: HealthClaimsOptions): Promise<readonly string[]> {
   const { session, walk, timeoutMs, report } = options;
   await setPaused(session, { isBalancePaused: true });
+  // A fault may have deleted replicas that no client has read since. They must be repaired before the count begins.
+  await poll(
+    () => runFsck(options),
+    (count) => count === 0,
+    timeoutMs,
+  );
   const before = await poll(() => readHealth(session), isSettled, timeoutMs);
   if (!isSettled(before)) return [`all replicas are on the disks, but health says ${JSON.stringify(before)}`];
   await setPaused(session, { isRepairPaused: true });
