@@ -27,9 +27,14 @@ export function findEarlyRest(node: RestingMember["node"]): string | undefined {
 
 /**
  * Checks a healthy and idle group, and returns the first violation. The group must come to rest, keep its leader when the
- * followers' machines wake, and replace a frozen leader promptly although only one of them wakes.
+ * followers' machines wake, and replace a frozen leader promptly although only one of them wakes. `awakeMsMax` is the
+ * time that it has for coming to rest.
  */
-export async function checkWaking(members: readonly RestingMember[], runUntil: RunUntil): Promise<string | undefined> {
+export async function checkWaking(
+  members: readonly RestingMember[],
+  runUntil: RunUntil,
+  awakeMsMax = 60_000,
+): Promise<string | undefined> {
   const isLeader = ({ node }: RestingMember): boolean => node.status().isReadyLeader;
   // Just after a heartbeat, the next one cannot hide a missed wake-up.
   const hasJustSent = ({ process }: RestingMember): boolean =>
@@ -37,7 +42,7 @@ export async function checkWaking(members: readonly RestingMember[], runUntil: R
   const isResting = (): boolean =>
     members.every(({ node }) => node.rest.isResting) && members.filter(isLeader).some(hasJustSent);
   const wake = ({ process, rest }: RestingMember): void => process.enter(() => rest.keepAwake());
-  if (!(await runUntil(isResting, 60_000))) return "rest: an idle group does not come to rest";
+  if (!(await runUntil(isResting, awakeMsMax))) return "rest: an idle group does not come to rest";
   const followers = (): readonly RestingMember[] => members.filter((member) => !isLeader(member));
   const woken = followers();
   woken.forEach(wake);
@@ -46,7 +51,7 @@ export async function checkWaking(members: readonly RestingMember[], runUntil: R
   // Earlier faults may have extended the timeouts, so a slow election is repeated once they have been forgotten.
   for (const waitMs of [0, delayRetentionMs]) {
     await runUntil(() => false, 1.2 * waitMs);
-    if (!(await runUntil(isResting, 60_000))) return "rest: the group does not return to its rest";
+    if (!(await runUntil(isResting, awakeMsMax))) return "rest: the group does not return to its rest";
     const [frozen, others] = [members.filter(isLeader), followers()];
     for (const { machine } of frozen) machine.pause();
     others.slice(0, 1).forEach(wake);

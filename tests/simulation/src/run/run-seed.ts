@@ -1,3 +1,4 @@
+import { alertDelayMs } from "@holdfast/base";
 import type { Caller } from "@holdfast/gateway";
 import { checkWaking, findEarlyRest } from "@holdfast/raft/testing";
 import { createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
@@ -217,7 +218,13 @@ class SeedRun {
     const members = this.#cluster.masters.flatMap(({ running, process, machine, rest }) =>
       running && process ? [{ node: running.raft, process, machine, rest }] : [],
     );
-    const violation = await checkWaking(members, (isDone, limitMs) => this.#world.runUntil(isDone, limitMs));
+    // A leader stays awake until it has sent the alert for a problem that remains, such as a wrong clock.
+    const awakeMsMax = alertDelayMs + 60_000;
+    const violation = await checkWaking(
+      members,
+      (isDone, limitMs) => this.#world.runUntil(isDone, limitMs),
+      awakeMsMax,
+    );
     if (violation !== undefined) this.report(violation);
     this.#cluster.endRests();
   }
