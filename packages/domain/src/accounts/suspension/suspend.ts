@@ -5,13 +5,14 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToCounter, clusterEpoch, readCounter } from "../../kernel/state.ts";
 import { isCopy, suspensionTable } from "../../kernel/suspension.ts";
-import { isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
+import { isAccountSuspended, isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
 import { endAllOffers } from "../../sharing/transfers/offers.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, later, listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
 import { beginLostSharesPeriod, endLostSharesPeriod } from "../../tree/access/lost-shares.ts";
 import { notificationCounter } from "../../tree/notifications.ts";
+import { renewRecoveryLinks } from "../users/links.ts";
 
 /** A point in the history of a cluster. Every recovery begins a higher epoch. */
 export interface LogPosition {
@@ -87,21 +88,21 @@ export function descendsFrom(tables: TableReader, { epoch, index }: LogPosition)
  * are easy to create again.
  */
 export function suspendAccess(tables: TableReader, reason: SuspensionReason): readonly DomainEvent[] {
-  return [
-    { kind: "accessSuspended", reason, exemptUserId: oldestAdminId(tables) },
-    ...revokeJoinTokens(tables),
-    ...endAllOffers(tables),
-  ];
+  // A second suspension must not let in an administrator whom `--recover-account` has locked out of the first one.
+  const exemptUserId = adminIds(tables).find((userId) => !isAccountSuspended(tables, userId)) ?? oldestAdminId(tables);
+  return [{ kind: "accessSuspended", reason, exemptUserId }, ...revokeJoinTokens(tables), ...endAllOffers(tables)];
 }
 
 /** Returns the enabled administrator whose account was created first, or 0 if there is none. */
 export function oldestAdminId(tables: TableReader): number {
-  const isAdmin = (userId: number) => isEnabledPerson(tables, userId) && personOf(tables, userId)?.isAdmin === true;
-  return (
-    idsIn(tables, usersSet)
-      .toSorted((left, right) => left - right)
-      .find(isAdmin) ?? 0
-  );
+  return adminIds(tables)[0] ?? 0;
+}
+
+/** Returns the enabled administrators, oldest account first. */
+function adminIds(tables: TableReader): readonly number[] {
+  return idsIn(tables, usersSet)
+    .filter((userId) => isEnabledPerson(tables, userId) && personOf(tables, userId)?.isAdmin === true)
+    .toSorted((left, right) => left - right);
 }
 
 /** Returns the events that revoke every unused join token. */
@@ -130,7 +131,12 @@ export function compareRecords(
   const wasSkipped =
     isUnverified && positions.some((kept) => kept.epoch === recorded.epoch && kept.index < recorded.index);
   if (wasSkipped || isLater(recorded, known))
-    return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
+    return [
+      { kind: "recordsCompared", secretSha256, areNewer: true },
+      ...suspendAccess(tables, "recordsNewer"),
+      // A link that works during the recovery's suspension is newer than the lost changes, which cannot have revoked it.
+      ...(isUnverified ? renewRecoveryLinks(tables) : []),
+    ];
   // A machine that has lost its current archive reports an older one from before an earlier recovery. Such a report
   // says nothing about whether changes were lost, so it is ignored.
   if (recorded.epoch < known.epoch) return [];

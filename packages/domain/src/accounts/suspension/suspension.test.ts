@@ -1,6 +1,6 @@
 import { asAccount, isConfirmedWithAll, must, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { decide } from "../../features.ts";
 import { personOf } from "../../kernel/users.ts";
 import { decideReviewLinks } from "../../sharing/links/review.ts";
@@ -8,7 +8,7 @@ import { DomainWorld } from "../../testing/domain-world.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { ownerOfSuspendedShare } from "../../tree/access/held-shares.ts";
 import { awaitsAdministrator } from "./list-suspended.ts";
-import { suspendAccess } from "./suspend.ts";
+import { compareRecords, suspendAccess } from "./suspend.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
 const [teamRootId, folderId] = [4, 5] as const;
@@ -68,15 +68,56 @@ test("every administrator except the oldest is suspended, and demoting one does 
   expect(maySignIn(cy)).toBe(false);
 });
 
+/** Issues the link of `--recover-account`. The returned function uses the link, and says whether that has worked. */
+function issueRecoveryLink(userId: number): () => boolean {
+  const tokenSha256 = world.token();
+  world.must({ kind: "issuePasswordLink", userId, tokenSha256, lifetimeMs: 1000, isHanded: false, isRecovery: true });
+  const { passwordHash } = must(personOf(world.tables, ann), "Ann has an account");
+  return () => typeof world.run({ kind: "setPasswordByLink", tokenSha256, passwordHash }) !== "string";
+}
+
 test("a recovery link for an administrator locks out the oldest one and all passwords from the backup", () => {
   world.must({ kind: "changeUser", userId: bob, isAdmin: true });
   suspend();
-  const link = { tokenSha256: world.token(), lifetimeMs: 1000, isHanded: false, isRecovery: true };
-  world.must({ kind: "issuePasswordLink", userId: bob, ...link });
+  const useLink = issueRecoveryLink(bob);
   expect([ann, bob].map(maySignIn)).toEqual([false, false]);
-  const { passwordHash } = must(personOf(world.tables, ann), "Ann has an account");
-  world.must({ kind: "setPasswordByLink", tokenSha256: link.tokenSha256, passwordHash });
+  useLink();
   expect([ann, bob].map(maySignIn)).toEqual([false, true]);
+});
+
+describe("when a machine with a newer log archive starts after a restore", () => {
+  const machine = Uint8Array.of(1);
+  const startMachine = () => world.fold(compareRecords(world.tables, machine, { epoch: 0, index: 6 }));
+  const noteRecovery = () => world.fold([{ kind: "recoveryNoted", idFloor: 0, changeNumber: 5, witnesses: [machine] }]);
+  function restore(): void {
+    world.must({ kind: "changeUser", userId: bob, isAdmin: true });
+    world.fold(suspendAccess(world.tables, "unverified"));
+    noteRecovery();
+  }
+
+  test("the recovery link of that restore still works, but an earlier one does not", () => {
+    const useEarlierLink = issueRecoveryLink(cy);
+    restore();
+    const useLink = issueRecoveryLink(bob);
+    startMachine();
+    expect([ann, bob].map(maySignIn)).toEqual([false, false]);
+    expect([useEarlierLink(), useLink()]).toEqual([false, true]);
+    expect([ann, bob, cy].map(maySignIn)).toEqual([false, true, false]);
+  });
+
+  test("the recovered administrator can still sign in, and the oldest one stays locked out", () => {
+    restore();
+    issueRecoveryLink(bob)();
+    startMachine();
+    expect([ann, bob].map(maySignIn)).toEqual([false, true]);
+  });
+
+  test("a recovery link stops working if the lost changes may have used it", () => {
+    const useLink = issueRecoveryLink(bob);
+    noteRecovery();
+    startMachine();
+    expect(useLink()).toBe(false);
+  });
 });
 
 test("the list of accounts marks suspended accounts, and counts neither expired nor suspended sessions", () => {

@@ -4,8 +4,9 @@ import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound, refuseVerbatim } from "../../kernel/refusals.ts";
 import { accessEpochField, currentEpoch, endExemption, isSuspended, type Credential } from "../../kernel/suspension.ts";
-import { isAccountSuspended, personOf, usersTable } from "../../kernel/users.ts";
+import { isAccountSuspended, personOf, usersSet, usersTable } from "../../kernel/users.ts";
 import { idPart, isSha256, sha256Part, textPart } from "../../store/key-codec.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
 import { endTwoFactor } from "../sign-in/factors.ts";
@@ -145,6 +146,16 @@ function recoverAccount(tables: TableReader, userId: number): readonly DomainEve
     ...leaveDirectory(tables, userId),
     ...(isAccountSuspended(tables, userId) ? [{ kind: "credentialsConfirmed", ...confirmed } as const] : []),
   ];
+}
+
+/** Returns the events that keep the links of `--recover-account` working after a new suspension, until they expire. */
+export function renewRecoveryLinks(tables: TableReader): readonly DomainEvent[] {
+  return idsIn(tables, usersSet).flatMap((userId): readonly DomainEvent[] => {
+    const tokenSha256 = tables.get(linkOfUserTable, [userId, "recovery"])?.tokenSha256;
+    const link = linkOfUser(tables, userId, "recovery");
+    if (tokenSha256 === undefined || link === undefined || isSuspended(tables, link)) return [];
+    return [{ kind: "accountLinkIssued", userId, linkKind: "recovery", tokenSha256, expiresAtMs: link.expiresAtMs }];
+  });
 }
 
 /** Returns the events that revoke all password links of an account. */
