@@ -73,12 +73,13 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
     site.line("holdfast start --restore data/node-1 --restore-key-file holdfast.key --recover-account ada@example.org"),
   );
   const token = /\/reset#(?:token=)?(\S+)/.exec(attic.server.output())?.[1];
-  const body = JSON.stringify({ token, password: testUser.password });
-  await site.users.ask("/holdfast.drive.v1.SessionService/SetPasswordByLink", {
+  // The link works only once, so the request is not repeated at another gateway.
+  const answer = await fetch(`http://${attic.address}:8080/holdfast.drive.v1.SessionService/SetPasswordByLink`, {
     method: "POST",
     headers: { "Content-Type": "application/json" },
-    body,
+    body: JSON.stringify({ token, password: testUser.password }),
   });
+  assert(answer.ok, await answer.text());
   await site.signIn(attic);
   await site.admin("holdfast admin health --wait");
   await site.untilAnyCanFail();
