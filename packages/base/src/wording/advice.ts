@@ -82,7 +82,7 @@ export function describeSuspension(reason: SuspensionReason): Advice {
       : "Recent changes to administrators, groups and passwords may have been lost.";
   return {
     title: "Accounts, shares, links, app passwords and S3 keys were suspended, and everyone was signed out",
-    cause: `${suspensionCauses[reason]}, so access that was revoked could have been restored. Only the administrator with the oldest account can sign in. If that person is unavailable or must not have access, restart with --recover-account and the e-mail address of another administrator. ${loss}`,
+    cause: `${suspensionCauses[reason]}, so access that was revoked could have been restored. Only one administrator can sign in: the one with the oldest account, or the one whom --recover-account has named. If that person is unavailable or must not have access, restart with --recover-account and the e-mail address of another administrator. ${loss}`,
     action: `${automatic}Confirm the accounts that should still have access, and check on the People page that the right people are administrators. Afterwards, each user must confirm their own shares, links and keys. You can confirm on the Security page. To list what is suspended, run:`,
     command: "holdfast suspended ls",
     helpPage: "administration/recover-from-a-failure",

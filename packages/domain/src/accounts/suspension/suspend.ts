@@ -89,13 +89,18 @@ export function descendsFrom(tables: TableReader, { epoch, index }: LogPosition)
  */
 export function suspendAccess(tables: TableReader, reason: SuspensionReason): readonly DomainEvent[] {
   // A second suspension must not let in an administrator whom `--recover-account` has locked out of the first one.
-  const exemptUserId = adminIds(tables).find((userId) => !isAccountSuspended(tables, userId)) ?? oldestAdminId(tables);
+  const exemptUserId = oldestActiveAdminId(tables) ?? oldestAdminId(tables);
   return [{ kind: "accessSuspended", reason, exemptUserId }, ...revokeJoinTokens(tables), ...endAllOffers(tables)];
 }
 
 /** Returns the enabled administrator whose account was created first, or 0 if there is none. */
 export function oldestAdminId(tables: TableReader): number {
   return adminIds(tables)[0] ?? 0;
+}
+
+/** Returns the oldest administrator who can sign in. After `--recover-account`, there is none until its link is used. */
+function oldestActiveAdminId(tables: TableReader): number | undefined {
+  return adminIds(tables).find((userId) => !isAccountSuspended(tables, userId));
 }
 
 /** Returns the enabled administrators, oldest account first. */
@@ -134,8 +139,8 @@ export function compareRecords(
     return [
       { kind: "recordsCompared", secretSha256, areNewer: true },
       ...suspendAccess(tables, "recordsNewer"),
-      // A link that works during the recovery's suspension is newer than the lost changes, which cannot have revoked it.
-      ...(isUnverified ? renewRecoveryLinks(tables) : []),
+      // The link is then the only way in. It is newer than the lost changes, which therefore cannot have revoked it.
+      ...(isUnverified && oldestActiveAdminId(tables) === undefined ? renewRecoveryLinks(tables) : []),
     ];
   // A machine that has lost its current archive reports an older one from before an earlier recovery. Such a report
   // says nothing about whether changes were lost, so it is ignored.

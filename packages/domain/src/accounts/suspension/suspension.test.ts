@@ -108,6 +108,8 @@ describe("when a machine with a newer log archive starts after a restore", () =>
   test("the recovered administrator can still sign in, and the oldest one stays locked out", () => {
     restore();
     issueRecoveryLink(bob)();
+    // A restart with the same flags issues a link that nobody uses.
+    issueRecoveryLink(bob);
     startMachine();
     expect([ann, bob].map(maySignIn)).toEqual([false, true]);
   });
