@@ -83,17 +83,51 @@ test("a conflict on an open file creates one copy once it is closed, and the res
 });
 
 test.each(["a", "a/closed"])("changes in a restricted folder stay on the computer if %s is deleted", async (path) => {
-  const { server, computer, disk } = await syncedWith({ a: null, "a/closed": null, "a/closed/fees": "1" });
+  const folders = { a: null, "a/closed": null, "a/closed/b": null };
+  const { server, computer, disk } = await syncedWith({ ...folders, "a/closed/b/fees": "1", "a/closed/same": "1" });
   server.restrict(at(server, "a/closed"));
   await computer.sync();
-  disk.write(at(disk, "a/closed/fees"), "2");
+  disk.write(at(disk, "a/closed/b/fees"), "2");
   server.remove(at(server, path));
-  const stuck = [{ path: "a/closed/", reason: expect.stringContaining("restricted folder") }];
+  const stuck = [{ path: "a/closed/", reason: expect.stringContaining("was restricted") }];
   expect(await computer.sync()).toMatchObject({ isUpToDate: false, stuck });
-  expect([server.snapshot(), disk.snapshot()["a/closed/fees"]]).toEqual([{ a: null }, "2"]);
-  disk.move(at(disk, "a/closed/fees"), disk.root, "fees");
+  expect([server.snapshot(), disk.snapshot()]).toEqual([{ a: null }, { ...folders, "a/closed/b/fees": "2" }]);
+  disk.move(at(disk, "a/closed/b/fees"), disk.root, "fees");
   expect(await computer.sync()).toMatchObject({ isUpToDate: true });
   expect([server.snapshot(), disk.snapshot()]).toEqual([1, 2].map(() => ({ a: null, fees: "2" })));
+});
+
+test.each(["the folder", "its parent", "its restriction"])(
+  "if a restore has lost %s, the files of a restricted folder wait until it is restricted again",
+  async (lost) => {
+    const files = { a: null, "a/closed": null, "a/closed/fees": "1" };
+    const { server, computer, disk } = await syncedWith(files);
+    server.restrict(at(server, "a/closed"));
+    await computer.sync();
+    server.remove(at(server, lost === "its parent" ? "a" : "a/closed"));
+    if (lost === "its restriction") server.create(at(server, "a"), "closed");
+    for (const _ of ["a restore", "another restore"]) {
+      server.epoch++;
+      computer.cutPower();
+      expect(await computer.sync()).toMatchObject({ isUpToDate: false, stuck: [{ path: "a/closed/" }] });
+      expect([server.snapshot()["a/closed/fees"], disk.snapshot()]).toEqual([undefined, files]);
+    }
+    server.restrict(lost === "its restriction" ? at(server, "a/closed") : server.create(at(server, "a"), "closed"));
+    expect(await computer.sync()).toMatchObject({ isUpToDate: true });
+    expect([server.snapshot(), disk.snapshot()]).toEqual([files, files]);
+  },
+);
+
+test("a folder whose restriction was removed is uploaded again after a restore", async () => {
+  const { server, computer } = await syncedWith({ a: null, "a/fees": "1" });
+  for (const isOn of [true, false]) {
+    server.restrict(at(server, "a"), isOn);
+    await computer.sync();
+  }
+  server.remove(at(server, "a"));
+  server.epoch++;
+  await computer.sync();
+  expect(server.snapshot()).toEqual({ a: null, "a/fees": "1" });
 });
 
 test("restoring a large deletion does not upload a restricted folder", async () => {

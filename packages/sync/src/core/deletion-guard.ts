@@ -53,13 +53,9 @@ export class DeletionGuard {
     this.#series[side].count = 0;
   }
 
-  /**
-   * Lets the items that would be deleted on a side count as new, so that they return to the other side. A restricted
-   * folder does not return to the server, where it would lose its restriction.
-   */
+  /** Lets the items that would be deleted on a side count as new, so that they return to the other side. */
   restore(side: Side): void {
-    for (const { id, isRestricted } of this.#trees.missingOn(otherSide[side]))
-      if (side === "remote" || isRestricted !== true) this.#trees.forget(id);
+    for (const { id } of this.#trees.missingOn(otherSide[side])) this.#trees.forget(id);
   }
 
   #countInSeries(side: Side, nowMs: number): number {

@@ -34,7 +34,8 @@ export function applyScan(trees: Trees, items: readonly ScannedItem[], unchanged
     const { local, synced } = trees.rowOf(id);
     const parentId = parent === undefined ? -1 : matching.idOf(parent);
     // A link takes the kind of the node that it has replaced, so that the contents of a folder stay frozen below it.
-    return { ...fields, id, parentId, kind: kind === "other" ? ((local ?? synced)?.kind ?? "file") : kind };
+    const node = { ...fields, id, parentId, kind: kind === "other" ? ((local ?? synced)?.kind ?? "file") : kind };
+    return local?.isRestricted ? { ...node, isRestricted: true } : node;
   });
   trees.local.applyListings(listedIds, nodes, unchangedIds);
 }

@@ -27,6 +27,11 @@ export interface TreeNode extends Place {
   readonly modifiedAtMs: number;
   /** It is undefined for a folder, and on a disk that has no executable bits. */
   readonly isExecutable?: boolean | undefined;
+  /**
+   * Set for a folder that fewer people can open than its parent. A local folder keeps the value that it had on the server
+   * when the two last agreed, even after the synced state has been forgotten.
+   */
+  readonly isRestricted?: true | undefined;
   /** Set if the content was not examined, because the node was ignored or moved when it was seen. */
   readonly isSkipped?: true | undefined;
   /** Why the node cannot be synced, as a sentence for the user. */
@@ -48,8 +53,6 @@ export interface RemoteNode extends TreeNode {
   readonly tag: string;
   /** The SHA-256 in hex, or an empty string if the server has not computed it. */
   readonly sha256: string;
-  /** Set for a folder that fewer people can open than its parent. */
-  readonly isRestricted?: true | undefined;
 }
 
 /** The last state of a node on which both sides agreed. */
@@ -59,7 +62,6 @@ export interface SyncedNode extends Place {
   readonly identity: Readonly<Record<Side, string>>;
   readonly content: Readonly<Record<Side, string>>;
   readonly isExecutable?: true | undefined;
-  readonly isRestricted?: true | undefined;
 }
 
 /** Whether a node has the executable bit of its synced state, or cannot have one. */

@@ -53,9 +53,8 @@ export type IsIgnored = (path: string, kind: TreeNode["kind"]) => boolean;
 type Outcome = Operation | { readonly kind: "wait"; readonly forId?: number; readonly movesOn?: Side } | string;
 
 const twinProblem = "Another item in this folder has a name that this disk cannot tell apart. Rename one of them.";
-/** Uploading the changes would create the folder again without its restriction. */
 const restrictedProblem =
-  "This restricted folder is no longer on the server. Move your changes out of it, or ask for it to be restored.";
+  "This folder was restricted, but the server no longer has a restricted folder here, so your files in it are not uploaded. Move them out of it, or ask for the folder to be restored or restricted again.";
 
 /** Plans the next operations. Its cost depends on the number of unsettled nodes, and not on the size of the trees. */
 export function plan(trees: Trees, isIgnored: IsIgnored): Plan {
@@ -142,9 +141,26 @@ class Planner {
     const node = local ?? remote;
     if (node === undefined) return { kind: "forget", id };
     const side = local === undefined ? "remote" : "local";
-    if (synced === undefined) return this.#place(node, otherSide[side], node);
+    if (synced === undefined) return this.#withRestrictionKept(this.#place(node, otherSide[side], node));
     if (local === undefined || remote === undefined) return this.#mergeDeletion(node, side);
     return this.#mergeChanges(local, remote, synced);
+  }
+
+  /** Stops the files of a folder that was restricted from going into a folder that more people can open. */
+  #withRestrictionKept(outcome: Outcome): Outcome {
+    if (typeof outcome === "string") return outcome;
+    const { local, remote } = this.#trees;
+    if (outcome.kind === "pair")
+      return local.get(outcome.localId)?.isRestricted && !remote.get(outcome.id)?.isRestricted
+        ? restrictedProblem
+        : outcome;
+    const folder = outcome.kind === "create" ? local.get(outcome.id) : undefined;
+    if (!folder?.isRestricted) return outcome;
+    const isDisposable = ({ id, kind }: TreeNode): boolean =>
+      kind === "folder" && this.#trees.rowOf(id).synced === undefined && !this.#isFrozen(id);
+    return local.subtreeOf(folder).every(isDisposable)
+      ? { kind: "delete", side: "local", id: folder.id }
+      : restrictedProblem;
   }
 
   /** Decides about a node that both sides have. */
@@ -234,9 +250,7 @@ class Planner {
     const below = tree.subtreeOf(node, (child) => other.get(child.parentId) === undefined);
     const leaving = below.filter((one) => other.get(one.id) !== undefined && !this.#stays(one));
     if (below.some((one) => this.#isFrozen(one.id) || (!leaving.includes(one) && this.#hasChanged(one, side))))
-      return side === "local" && this.#trees.rowOf(id).synced?.isRestricted === true
-        ? restrictedProblem
-        : { kind: "keep", side, id };
+      return { kind: "keep", side, id };
     return leaving[0] === undefined ? { kind: "delete", side, id } : { kind: "wait", forId: leaving[0].id };
   }
 

@@ -76,8 +76,8 @@ export class Trees {
       identity: { local: local.identity, remote: remote.identity },
       content: { local: local.content, remote: remote.content },
       isExecutable: (bitsDiffer(local, remote) ? synced : remote)?.isExecutable || undefined,
-      isRestricted: remote.isRestricted,
     });
+    if (local.isRestricted !== remote.isRestricted) this.local.set({ ...local, isRestricted: remote.isRestricted });
   }
 
   /**
@@ -105,13 +105,15 @@ export class Trees {
     this.local.set({ ...node, id });
   }
 
-  /** Forgets everything. The next sync is then a merge, which deletes nothing. */
+  /** Forgets everything except which local folders were restricted. The next sync is a merge, which deletes no file. */
   clear(): void {
+    const kept = [...this.local.all()].flatMap(({ id, isRestricted }) => (isRestricted ? this.local.pathTo(id) : []));
     for (const tree of [this.of("local"), this.of("remote")]) {
       const root = tree.get(rootId);
       if (root !== undefined) tree.remove(root);
     }
     for (const id of this.#synced.keys()) this.forget(id);
+    for (const node of kept) this.local.set(node);
   }
 
   #noteChange(id: number): void {
@@ -119,7 +121,7 @@ export class Trees {
     const { local, remote, synced } = this.rowOf(id);
     const isGone = local === undefined && remote === undefined && synced === undefined;
     const isSettled = isAsSynced(local, synced, "local") && isAsSynced(remote, synced, "remote");
-    if (id === rootId || isGone || (isSettled && remote?.isRestricted === synced?.isRestricted))
+    if (id === rootId || isGone || (isSettled && remote?.isRestricted === local?.isRestricted))
       this.unsettledIds.delete(id);
     else this.unsettledIds.add(id);
   }

@@ -7,7 +7,7 @@ export interface Item {
   parent: Item | undefined;
   name: string;
   isExecutable?: boolean;
-  isRestricted?: true;
+  isRestricted?: true | undefined;
   /** The contents that the file has had, each with the number of the change that stored it. */
   readonly versions: { readonly number: number; readonly text: string }[];
   /** The number of the last change of the item, and of the last change below it. */
@@ -82,8 +82,8 @@ export class MemoryTree {
     this.#touch(file);
   }
 
-  restrict(folder: Item): void {
-    folder.isRestricted = true;
+  restrict(folder: Item, isOn = true): void {
+    folder.isRestricted = isOn || undefined;
     this.#touch(folder);
   }
 

@@ -53,7 +53,7 @@ test("an edit does not bring a deleted restricted folder back as an open one", a
   await syncInTurn(one);
   one.write({ "closed/fees": "2" });
   await drive.trashEntry({ entryId });
-  expect((await one.syncOnce()).text).toContain("This restricted folder is no longer on the server.");
+  expect((await one.syncOnce()).text).toContain("This folder was restricted");
   expect(one.files()).toEqual({ "closed/fees": "2" });
   await expect(entryIdOf(one, "closed")).rejects.toMatchObject({ kind: "notFound" });
 });
