@@ -51,19 +51,21 @@ interface Client {
 
 /**
  * Returns the names of the former subfolders that a client must keep, because the account cannot open them where they
- * are now, or because they were deleted together with a folder that it cannot open.
+ * are now, or because they were deleted together with a folder that it cannot open. `isWanted` selects among them.
  */
 export function* unreachableFolderNames(
   tables: TableReader,
   account: AccountPrincipal,
   folder: LocatedEntry,
+  isWanted: (found: LocatedEntry) => boolean = () => true,
 ): Slices<readonly string[]> {
   const names = new Set<string>();
   let visibility: Visibility | undefined;
   for (const stay of yield* departures(tables, folder.entryId)) {
     yield;
     const found = locate(tables, stay.entryId);
-    if (found === undefined || childNamed(tables, folder.entryId, stay.name) !== undefined) continue;
+    if (found === undefined || !isWanted(found) || childNamed(tables, folder.entryId, stay.name) !== undefined)
+      continue;
     if (!isOutOfReach(tables, account, found) && !(found.isInTrash && (yield* containsClosed(tables, account, found))))
       continue;
     visibility ??= visibilityOf(tables, account, folder);
@@ -109,16 +111,30 @@ export function* listDeletedFolders(
     yield;
     if (present === undefined || childNamed(tables, present.entryId, name) === undefined) names.add(name);
   }
+  const hasRestricted = [...former, ...departed].some(({ form }) => form === "restricted");
   return create(ListDeletedFoldersResponseSchema, {
     index,
     names: [...names],
     folderId: BigInt(present?.entryId ?? 0),
     isDeleted: present === undefined && former.length > 0,
-    hasRestricted: [...former, ...departed].some(({ form }) => form === "restricted"),
+    hasRestricted,
+    wasRestricted: present === undefined && (hasRestricted || (yield* hasRestrictedLeftReach(tables, account, steps))),
     isUnfinished: departed.some(({ form }) => form === "deleted" || form === "restricted"),
     hasProgress: true,
     waitingFolderIds: pairing.waitingFolderIds.map(BigInt),
   });
+}
+
+/** Returns whether a folder that is restricted, or that contains a restricted one, has left a path and the account's reach. */
+function* hasRestrictedLeftReach(
+  tables: TableReader,
+  account: AccountPrincipal,
+  steps: readonly string[],
+): Slices<boolean> {
+  const parent = aliveEntry("read", { path: steps.slice(0, -1).join("/") || "/" })(tables, account);
+  if (!parent.ok) return false;
+  const names = yield* unreachableFolderNames(tables, account, parent.value, (one) => containsRestricted(tables, one));
+  return names.some((name) => name === steps.at(-1));
 }
 
 /** Returns the present and former subfolders that the client has not finished with. */

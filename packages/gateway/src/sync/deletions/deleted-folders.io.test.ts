@@ -64,6 +64,22 @@ test("a client that keeps unsent files itself cannot create a deleted restricted
   expect(statuses).toEqual([403, 403, 201]);
 });
 
+test("such a client cannot create a restricted folder again that has moved out of its user's reach", async () => {
+  const [owner, editor] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
+  const names = ["closed", "outer", "open"];
+  for (const path of ["/private", "/P/closed", "/P/outer/closed", "/P/open"]) await owner.store(`${path}/file`, "a");
+  await owner.share("/P", editor, Role.EDITOR);
+  for (const path of ["/P/closed", "/P/outer/closed"])
+    await owner.api.setRestriction({ entryId: (await owner.files.stat({ path })).entry.entryId, isOn: true });
+  const headers = { ...(await beginRun(editor)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
+  const statuses = [];
+  for (const name of names) {
+    await owner.files.move({ path: `/P/${name}` }, { parent: { path: "/private" }, name }, {});
+    statuses.push(await editor.status("MKCOL", `${editor.root}/Shared with me/P/${name}`, { headers }));
+  }
+  expect(statuses).toEqual([403, 403, 201]);
+});
+
 test("a deletion is not held back by a listed folder that merely has a similar id", async () => {
   const account = await SyncAccount.create(edge);
   await (await account.withPassword({})).store("/A/never downloaded", "a");

@@ -149,6 +149,6 @@ export function mayWriteToDeleted({ exchange }: DavRequest): boolean {
 export async function refuseRestricted({ exchange, files, caller }: DavRequest, { path }: Place): Promise<void> {
   if (!caller.access.isApp || !isDesktopClient(exchange.request) || isUnsafeNextcloud(exchange.request)) return;
   const answer = await files.sync.deletedFolders(path, pairingKeyOf(exchange));
-  if (answer?.isDeleted === true && answer.hasRestricted)
-    throw new DavError(403, "A restricted folder was deleted here. Move your changes to another folder.");
+  if (answer?.wasRestricted === true)
+    throw new DavError(403, "A restricted folder was deleted or moved from here. Move your changes to another folder.");
 }
