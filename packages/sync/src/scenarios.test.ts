@@ -118,6 +118,19 @@ test.each(["the folder", "its parent", "its restriction"])(
   },
 );
 
+test("a folder that has lost its restriction syncs again once the files have been moved out", async () => {
+  const { server, computer, disk } = await syncedWith({ a: null, "a/fees": "1" });
+  server.restrict(at(server, "a"));
+  await computer.sync();
+  server.remove(at(server, "a"));
+  server.create(server.create(server.root, "a"), "open", "2");
+  server.epoch++;
+  await computer.sync();
+  disk.move(at(disk, "a/fees"), disk.root, "fees");
+  expect(await computer.sync()).toMatchObject({ isUpToDate: true });
+  expect(disk.snapshot()).toEqual({ a: null, "a/open": "2", fees: "1" });
+});
+
 test("a folder whose restriction was removed is uploaded again after a restore", async () => {
   const { server, computer } = await syncedWith({ a: null, "a/fees": "1" });
   for (const isOn of [true, false]) {

@@ -146,21 +146,19 @@ class Planner {
     return this.#mergeChanges(local, remote, synced);
   }
 
-  /** Stops the files of a folder that was restricted from going into a folder that more people can open. */
+  /**
+   * Stops the files of a folder that was restricted from going into a folder that more people can open. Once the user has
+   * moved them out, the folder follows the server.
+   */
   #withRestrictionKept(outcome: Outcome): Outcome {
-    if (typeof outcome === "string") return outcome;
+    if (typeof outcome === "string" || (outcome.kind !== "pair" && outcome.kind !== "create")) return outcome;
     const { local, remote } = this.#trees;
-    if (outcome.kind === "pair")
-      return local.get(outcome.localId)?.isRestricted && !remote.get(outcome.id)?.isRestricted
-        ? restrictedProblem
-        : outcome;
-    const folder = outcome.kind === "create" ? local.get(outcome.id) : undefined;
-    if (!folder?.isRestricted) return outcome;
-    const isDisposable = ({ id, kind }: TreeNode): boolean =>
-      kind === "folder" && this.#trees.rowOf(id).synced === undefined && !this.#isFrozen(id);
-    return local.subtreeOf(folder).every(isDisposable)
-      ? { kind: "delete", side: "local", id: folder.id }
-      : restrictedProblem;
+    const folder = local.get(outcome.kind === "pair" ? outcome.localId : outcome.id);
+    if (!folder?.isRestricted || remote.get(outcome.id)?.isRestricted) return outcome;
+    const isDisposable = (node: TreeNode): boolean =>
+      node.kind === "folder" && this.#trees.rowOf(node.id).synced === undefined && !this.#isFrozen(node.id);
+    if (!local.subtreeOf(folder).every(isDisposable)) return restrictedProblem;
+    return outcome.kind === "pair" ? outcome : { kind: "delete", side: "local", id: folder.id };
   }
 
   /** Decides about a node that both sides have. */
