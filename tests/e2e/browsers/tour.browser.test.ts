@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Key, until, type WebDriver } from "selenium-webdriver";
+import { Key, type WebDriver } from "selenium-webdriver";
 import { Command } from "selenium-webdriver/lib/command.js";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { seedAccount, startPageCluster } from "../../../packages/web/dev/cluster.ts";
@@ -128,12 +128,10 @@ for (const engine of [firefox, oldestFirefox, webkit])
       test("a PDF of two pages is printed on two sheets", async () => {
         const entryId = await cluster.store("b.pdf", textPdf([["One"], ["Two"]]));
         await session.get(`${cluster.origin}/?preview=${entryId}`);
-        await session.executeScript(
-          "window.print = () => document.body.append(Object.assign(new Image(), { id: 'printed' }))",
-        );
+        await session.executeScript("window.print = () => document.body.setAttribute('data-printed', '')");
         await find(session, "iframe:not([inert])");
         await click(session, "[role=dialog] button[aria-label=Print]");
-        await session.wait(until.elementLocated({ id: "printed" }));
+        await find(session, "body[data-printed]");
         const printed = await session.execute(
           new Command("printPage").setParameters({ page: { width: 21, height: 29.7 } }),
         );
