@@ -76,10 +76,14 @@ if (inject("isSoak"))
     expect(list.totalCount).toBe(300);
     expect(new Set(list.entries.map((entry) => entry.name)).size).toBe(300);
     expect((await cluster.agreed()).size).toBe(1);
-    const status = await cluster.caller.call(QueryService, (client, options) =>
-      client.getClusterStatus(create(GetClusterStatusRequestSchema), options),
-    );
-    expect(status.masters.map((master) => master.role).toSorted()).toEqual(["follower", "follower", "leader"]);
+    const readRoles = async (): Promise<readonly string[]> => {
+      const status = await cluster.caller.call(QueryService, (client, options) =>
+        client.getClusterStatus(create(GetClusterStatusRequestSchema), options),
+      );
+      return status.masters.map((master) => master.role).toSorted();
+    };
+    // The leader caches the other masters' answers for a second, so the last one to start can still be missing.
+    await expect.poll(readRoles).toEqual(["follower", "follower", "leader"]);
     for (const id of cluster.ids) expect(await cluster.machineOf(id).stop()).toBe(0);
   });
 
