@@ -76,6 +76,12 @@ for (const engine of [firefox, oldestFirefox, webkit])
       await expect.poll(() => session.findElements({ css: "[role=dialog]" })).toEqual([]);
     }
 
+    /** Waits for the step back in the history, because Firefox's driver can take it for the end of the next navigation. */
+    async function goBackToList(): Promise<void> {
+      await click(session, "[role=dialog] button[aria-label='Back to the list']");
+      await expect.poll(() => session.getCurrentUrl()).not.toContain("preview=");
+    }
+
     test("the page has its colours, and only an old browser loads the fallbacks", async () => {
       expect(await backgroundOf("body")).toBe("rgb(247, 247, 245)");
       expect(await session.findElements({ css: "script#fallbacks" })).toHaveLength(engine === oldestFirefox ? 1 : 0);
@@ -120,7 +126,7 @@ for (const engine of [firefox, oldestFirefox, webkit])
       await find(session, "input:focus");
       await press("ferry");
       await inFrame(() => find(session, ".highlight", "ferry"));
-      await click(session, "[role=dialog] button[aria-label='Back to the list']");
+      await goBackToList();
     });
 
     // WebKit's driver cannot print.
@@ -128,8 +134,8 @@ for (const engine of [firefox, oldestFirefox, webkit])
       test("a PDF of two pages is printed on two sheets", async () => {
         const entryId = await cluster.store("b.pdf", textPdf([["One"], ["Two"]]));
         await session.get(`${cluster.origin}/?preview=${entryId}`);
-        await session.executeScript("window.print = () => document.body.setAttribute('data-printed', '')");
         await find(session, "iframe:not([inert])");
+        await session.executeScript("window.print = () => document.body.setAttribute('data-printed', '')");
         await click(session, "[role=dialog] button[aria-label=Print]");
         await find(session, "body[data-printed]");
         const printed = await session.execute(
@@ -155,7 +161,7 @@ for (const engine of [firefox, oldestFirefox, webkit])
         });
         await expect.poll(async () => wordText(await read(letterId))).toContain("Hello");
         await click(session, "button[aria-label='Close the editor']");
-        await click(session, "[role=dialog] button[aria-label='Back to the list']");
+        await goBackToList();
       });
 
     test("a visitor opens a spreadsheet through a public link", async () => {
