@@ -86,6 +86,9 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
     // CI covers a refusal in admin-pages.browser.test.ts, and removes a node in fleet-commands.sim.test.ts.
     if (inject("isSoak"))
       test("a refusal shows its reason and disables the button; a drained node is removed after typing its name", async () => {
+        // This leaves only two nodes for three replicas.
+        const nodeId = await shown.nodeId("node-1");
+        await shown.administer({ case: "startMaintenance", value: { nodeId, durationMs: 3_600_000n } });
         await choose("node-4", "Remove…");
         await dialog()
           .getByRole("alert")
@@ -94,6 +97,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
         await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
         await page.keyboard.press("Escape");
         await dialog().waitFor({ state: "detached" });
+        await shown.administer({ case: "activateNode", value: { nodeId } });
         await row(await startNode()).waitFor();
         await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
         await task("node-4").getByText("Drained. You can now remove this node.").waitFor();

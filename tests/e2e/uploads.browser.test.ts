@@ -114,6 +114,8 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     await writeFile(join(folder, "large.bin"), bytes);
     const { page } = visitor;
     const endLimit = await limitUploads(page, 2 * unitBytes);
+    // One part is held back, so that the upload can't end before it is paused, however late the click comes.
+    await page.route(/\/parts\/3\b/, () => undefined);
     await choose(page, join(folder, "large.bin"));
     const row = page.locator("[data-status][data-name='large.bin']");
     const percent = async () => Number(await row.getByRole("progressbar").getAttribute("aria-valuenow"));
@@ -121,6 +123,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     await row.getByRole("button", { name: "Pause large.bin" }).click();
     await row.getByText("Paused").waitFor();
     await endLimit();
+    await page.unrouteAll();
     await row.getByRole("button", { name: "Resume large.bin" }).click();
     await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
     expect(sha256(await stored("large.bin"))).toBe(sha256(bytes));
