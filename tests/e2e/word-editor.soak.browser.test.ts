@@ -59,7 +59,7 @@ describe.skipIf(mustSkipBrowser("the Word editor") || !hasPeers)(
         await goWithin(page, `/?preview=${(await site.find(`/${name}`))?.entryId}`);
         await page.getByRole("dialog", { name }).getByRole("button", { name: "Edit", exact: true }).click();
         await button(page, "Close the editor").waitFor();
-        await page.locator("[aria-busy=false] > iframe").waitFor();
+        await page.locator("[aria-busy=false] iframe").waitFor();
         const hasWarning = await page.locator("iframe[inert]").isVisible();
         const warning = hasWarning ? await page.getByRole("dialog", { name: "Edit this document?" }).innerText() : "";
         if (hasWarning) await button(page, "Edit anyway").click();
