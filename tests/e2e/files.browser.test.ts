@@ -129,6 +129,33 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await page.getByText("Moved first to the trash").waitFor();
   });
 
+  test("a rename, a deletion and their undos take effect in order, although the rename is delayed", async () => {
+    const { page } = visitor;
+    const folderId = await shown.makeFolder("In order");
+    for (const name of ["draft", "other"]) await shown.makeFolder(name, folderId);
+    await goWithin(page, `/f/${folderId}`);
+    await rowOf(page, "draft").click();
+    const outcomes: string[] = [];
+    page.on("response", (response) => {
+      const method = /(Move|Trash|Restore)Entry$/.exec(response.url())?.[1];
+      if (method !== undefined) outcomes.push(`${method} ${response.status()}`);
+    });
+    const rename = Promise.withResolvers<void>();
+    await page.route(/MoveEntry$/, (route) => rename.promise.then(() => route.continue()), { times: 1 });
+    await page.keyboard.press("F2");
+    await page.getByRole("grid").getByRole("textbox").fill("final");
+    await page.keyboard.press("Enter");
+    await untilFocused(rowOf(page, "final"));
+    await page.keyboard.press("Delete");
+    await page.getByText("Moved final to the trash").waitFor();
+    await page.keyboard.press("Control+z");
+    await page.keyboard.press("Control+z");
+    rename.resolve();
+    await expect.poll(() => outcomes).toEqual(["Move 200", "Trash 200", "Restore 200", "Move 200"]);
+    await rowOf(page, "draft").waitFor();
+    expect(await shown.names("/In order")).toEqual(["draft", "other"]);
+  });
+
   test("a checksum that was not computed during the upload appears on request", async () => {
     const bytes = Buffer.alloc(4 * 2 ** 20 + 1, "two chunks");
     const { gateway, caller, scope } = shown.cluster;

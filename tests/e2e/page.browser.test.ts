@@ -221,11 +221,6 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await page.keyboard.press("Delete");
     await rowOf(page, "done.txt").waitFor({ state: "detached" });
     await expect.poll(focusedName).not.toBe("");
-    // The row disappears before the server has confirmed the deletion, which only then can be undone.
-    await page
-      .getByText(/done\.txt.* trash/)
-      .first()
-      .waitFor();
     await page.keyboard.press("Control+z");
     await rowOf(page, "done.txt").waitFor();
     await page.keyboard.press("Shift+F10");

@@ -1,3 +1,4 @@
+import { handledElsewhere } from "@holdfast/base";
 import { create } from "zustand";
 
 /** A short message at the bottom left. Errors stay until they are closed or newer toasts displace them. */
@@ -33,6 +34,7 @@ interface ToastState {
 const toastsMax = 3;
 const undoMax = 20;
 let nextId = 1;
+let lastUndo: Promise<void> = Promise.resolve();
 
 /** The store that holds the visible toasts and the actions that can be undone. */
 export const useToasts = create<ToastState>(() => ({ toasts: [], undoStack: [] }));
@@ -89,12 +91,14 @@ export function closeToast(id: number): void {
   useToasts.setState((state) => ({ toasts: state.toasts.filter((toast) => toast.id !== id) }));
 }
 
-/** Undoes the action of the given toast, or the most recent action. */
+/** Undoes the action of the given toast, or the most recent action. Waits for earlier undos, on which it may depend. */
 export async function undo(id?: number): Promise<void> {
   const { undoStack } = useToasts.getState();
   const toast = id === undefined ? undoStack.at(-1) : undoStack.find((one) => one.id === id);
   if (toast?.undo === undefined) return;
   useToasts.setState((state) => ({ undoStack: state.undoStack.filter((one) => one.id !== toast.id) }));
   closeToast(toast.id);
-  await toast.undo();
+  const undoing = lastUndo.then(toast.undo);
+  lastUndo = undoing.catch(handledElsewhere);
+  await undoing;
 }

@@ -1,4 +1,4 @@
-import { isHoldfastError } from "@holdfast/base";
+import { handledElsewhere, isHoldfastError } from "@holdfast/base";
 import type { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { explainFailure, failureText, needsConsent } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
@@ -19,6 +19,8 @@ export interface BulkAction<Item extends DriveEntry = DriveEntry> {
   readonly refused: (subject: Subject) => string;
   /** Executes the action for one entry. Throws if the action fails. */
   readonly act: (entry: Item) => Promise<unknown>;
+  /** Whether the action leaves its entries unchanged, so that later actions on them need not wait for it. */
+  readonly isReadOnly?: boolean;
   /** Repeats the action for the entries whose change of access the user has confirmed. */
   readonly retry?: (entries: readonly Item[], consent: AccessConsent) => Promise<void>;
   /** Takes over the entries that only their owner or a manager can move. */
@@ -29,6 +31,8 @@ export interface BulkAction<Item extends DriveEntry = DriveEntry> {
 
 const requestsMax = 6;
 const progressEveryMs = 500;
+/** Resolves when the last action on an entry has ended, by entry id. Entries without a running action are absent. */
+const lastActions = new Map<number, Promise<unknown>>();
 
 /**
  * Runs an action on several entries. Successes are reported in a toast with an Undo button. Failures are reported in a
@@ -43,7 +47,7 @@ export async function runBulkAction<Item extends DriveEntry>(
   const failures = new Map<Item, unknown>();
   const work = eachOf(entries, async (entry) => {
     try {
-      await action.act(entry);
+      await actInOrder(entry, action);
       done.push(entry);
     } catch (thrown) {
       failures.set(entry, thrown);
@@ -67,6 +71,19 @@ export async function runBulkAction<Item extends DriveEntry>(
     else rewordToast(toastId, action.done(subjectOf(done)));
   }
   await reportFailures(failures, action);
+}
+
+/**
+ * Starts the action for an entry when the earlier actions on that entry have ended. A new name is shown before the
+ * server has confirmed it, so the user can already delete the entry, and that request must not overtake the rename.
+ */
+async function actInOrder<Item extends DriveEntry>(entry: Item, { act, isReadOnly }: BulkAction<Item>): Promise<void> {
+  const acting = lastActions.get(entry.id)?.then(() => act(entry)) ?? act(entry);
+  const ended = acting.catch(handledElsewhere);
+  if (isReadOnly !== true) lastActions.set(entry.id, ended);
+  await ended;
+  if (lastActions.get(entry.id) === ended) lastActions.delete(entry.id);
+  await acting;
 }
 
 /** Only one dialog can be open, so failures that would need a second one are reported as refusals. */

@@ -36,6 +36,7 @@ export async function copyEntries(
     toastId = showToast(text, { isBusy: true, action });
   });
   await runBulkAction(sources, {
+    isReadOnly: true,
     refused: (subject) =>
       t("{count, plural, one {{name} could not be copied} other {# items could not be copied}}", subject),
     retry: (held, given) =>
