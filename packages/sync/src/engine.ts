@@ -21,6 +21,8 @@ const retryPauses = { minMs: 5 * secondMs, maxMs: 5 * minuteMs };
 const concurrencyMax = 512;
 /** This many steps can start even while the transfers of an earlier pass fill all places. */
 const newStepsMin = 8;
+const openedRootMessage =
+  "This folder was synced with a restricted folder, but the remote folder is not restricted, so nothing is uploaded. Ask for it to be restricted, or move your files to another synced folder.";
 
 /** An operation, as the user sees it. The path of a folder ends with a slash. */
 export interface SyncStep {
@@ -88,11 +90,13 @@ export class SyncEngine {
   #missingSinceMs = new Map<number, number>();
   #scannedAllAtMs = -Infinity;
   #savedAtMs = -Infinity;
+  #savedRestrictedKeys: readonly string[];
   #saving: Promise<void> = Promise.resolve();
 
   constructor(ports: SyncPorts, listener: SyncListener, signal: AbortSignal) {
     const { position, rows } = ports.state.load();
-    this.#observation = { trees: new Trees(ports.disk.foldName, rows), ports, signal };
+    this.#savedRestrictedKeys = ports.state.loadRestricted();
+    this.#observation = { trees: new Trees(ports.disk.foldName, rows, this.#savedRestrictedKeys), ports, signal };
     this.#position = position;
     this.#listener = listener;
     this.#trash = new LocalTrash(ports);
@@ -190,7 +194,10 @@ export class SyncEngine {
       if (attempt > listingAttemptsMax)
         throw new HoldfastError("unavailable", "The remote folder keeps changing while it is listed. Try again later.");
       const root = await ports.server.readRoot(signal);
-      if (root.epoch !== this.#position?.epoch || root.treeRevision < this.#position.treeRevision) {
+      const isContinued = root.epoch === this.#position?.epoch && root.treeRevision >= this.#position.treeRevision;
+      if (!trees.followRootRestriction(root.isRestricted === true, isContinued))
+        throw new HoldfastError("precondition", openedRootMessage);
+      if (!isContinued) {
         trees.clear();
         scansAll = true;
       }
@@ -342,6 +349,9 @@ export class SyncEngine {
     const { trees, ports } = this.#observation;
     this.#savedAtMs = this.#nowMs();
     const save = async (): Promise<void> => {
+      const restrictedKeys = [...trees.restrictedKeys];
+      if (restrictedKeys.join() !== this.#savedRestrictedKeys.join()) ports.state.saveRestricted(restrictedKeys);
+      this.#savedRestrictedKeys = restrictedKeys;
       const [position, rows] = [this.#position, [...trees.unsavedIds].map((id) => trees.rowOf(id))];
       if (rows.length === 0) return;
       trees.unsavedIds.clear();

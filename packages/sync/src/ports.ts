@@ -62,6 +62,7 @@ export interface DownloadPlace {
   readonly basePath: string | undefined;
 }
 
+/** The synced folder on the server. It also counts as restricted if a folder above it is. */
 export interface RemoteRoot extends RemoteItem {
   /** It differs after a restore, and for another folder or cluster. */
   readonly epoch: string;
@@ -98,6 +99,12 @@ export interface SyncState {
   load(): { readonly position: ServerPosition | undefined; readonly rows: Iterable<NodeRow> };
   /** Stores the rows in one transaction. A row that has only an id is deleted. */
   save(position: ServerPosition | undefined, rows: readonly NodeRow[]): void;
+  /**
+   * Returns the stored `Trees.restrictedKeys`. They are kept apart from the trees, so that they survive when the trees are
+   * damaged or deleted.
+   */
+  loadRestricted(): readonly string[];
+  saveRestricted(keys: readonly string[]): void;
   /** Throws if the synced folder no longer contains this store, for example because its disk was unplugged. */
   requirePresent(): void;
 }

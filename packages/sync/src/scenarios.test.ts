@@ -118,6 +118,50 @@ test.each(["the folder", "its parent", "its restriction"])(
   },
 );
 
+test.each(["its parent is ignored", "a scan misses its move", "the state is lost"])(
+  "the files of a deleted restricted folder keep waiting after %s",
+  async (event) => {
+    const { server, computer, disk } = await syncedWith({ a: null, "a/closed": null, b: null });
+    server.restrict(at(server, "a/closed"));
+    await computer.sync();
+    disk.create(at(disk, "a/closed"), "fees", "1");
+    server.remove(at(server, "a/closed"));
+    await computer.sync();
+    if (event === "its parent is ignored") computer.isIgnored = (path) => path.startsWith("a");
+    if (event === "a scan misses its move") {
+      const arrivals = [false, true];
+      computer.dropsEvent = () => arrivals.shift() ?? false;
+      disk.move(at(disk, "a/closed"), at(disk, "b"), "closed");
+    }
+    await computer.sync(event === "its parent is ignored" ? hourMs : 0);
+    computer.isIgnored = () => false;
+    computer.restart({ losesState: event === "the state is lost" });
+    expect((await computer.sync()).stuck).toMatchObject([{ reason: expect.stringContaining("was restricted") }]);
+    expect(server.snapshot()).toEqual({ a: null, b: null });
+  },
+);
+
+test("nothing is uploaded if a restore has lost the restriction of the synced folder itself", async () => {
+  const { server, computer, disk } = await syncedWith({});
+  server.restrict(server.root);
+  await computer.sync();
+  disk.create(disk.root, "fees", "1");
+  server.restrict(server.root, false);
+  server.epoch++;
+  for (const losesState of [false, true]) {
+    computer.restart({ losesState });
+    await expect(computer.sync()).rejects.toThrow("the remote folder is not restricted");
+  }
+  expect(server.snapshot()).toEqual({});
+  // A restriction that somebody removes on purpose is followed.
+  for (const isOn of [true, false]) {
+    server.restrict(server.root, isOn);
+    expect(await computer.sync()).toMatchObject({ isUpToDate: true });
+  }
+  server.epoch++;
+  expect([(await computer.sync()).isUpToDate, server.snapshot()]).toEqual([true, { fees: "1" }]);
+});
+
 test("a folder that has lost its restriction syncs again once the files have been moved out", async () => {
   const { server, computer, disk } = await syncedWith({ a: null, "a/fees": "1" });
   server.restrict(at(server, "a"));

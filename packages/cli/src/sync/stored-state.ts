@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -21,6 +21,8 @@ interface Header {
 /** The trees of a synced folder, in a SQLite file inside it. Its exclusive lock also keeps a second client out. */
 export class StoredState implements SyncState, Disposable {
   readonly #file: string;
+  /** A text file with one key in each line. */
+  readonly #restrictedFile: string;
   readonly #database: DatabaseSync;
   readonly #inode: string;
   readonly #loaded: ReturnType<SyncState["load"]>;
@@ -51,6 +53,7 @@ export class StoredState implements SyncState, Disposable {
 
   private constructor(file: string) {
     this.#file = file;
+    this.#restrictedFile = path.join(path.dirname(file), "restricted-folders");
     this.#database = new DatabaseSync(file);
     try {
       this.#database.exec(`
@@ -83,6 +86,25 @@ export class StoredState implements SyncState, Disposable {
     } catch (error) {
       if (database.isTransaction) database.exec("ROLLBACK");
       throw failureOf(this.#file, error);
+    }
+  }
+
+  loadRestricted(): readonly string[] {
+    const file = this.#restrictedFile;
+    try {
+      return existsSync(file) ? readFileSync(file, "utf8").split("\n").filter(Boolean) : [];
+    } catch (thrown) {
+      throw localFailure(thrown, file, "read");
+    }
+  }
+
+  saveRestricted(keys: readonly string[]): void {
+    const file = this.#restrictedFile;
+    try {
+      writeFileSync(`${file}.new`, keys.join("\n"), { flush: true });
+      renameSync(`${file}.new`, file);
+    } catch (thrown) {
+      throw localFailure(thrown, file, "written");
     }
   }
 

@@ -35,7 +35,10 @@ export function applyScan(trees: Trees, items: readonly ScannedItem[], unchanged
     const parentId = parent === undefined ? -1 : matching.idOf(parent);
     // A link takes the kind of the node that it has replaced, so that the contents of a folder stay frozen below it.
     const node = { ...fields, id, parentId, kind: kind === "other" ? ((local ?? synced)?.kind ?? "file") : kind };
-    return local?.isRestricted ? { ...node, isRestricted: true } : node;
+    // On a disk without birth times, every folder has a new identity in each run.
+    if (local?.isRestricted && local.identity !== item.identity) trees.restrictedKeys.delete(local.identity);
+    const hasReturned = kind === "folder" && parent !== undefined && trees.restrictedKeys.has(item.identity);
+    return local?.isRestricted || hasReturned ? { ...node, isRestricted: true } : node;
   });
   trees.local.applyListings(listedIds, nodes, unchangedIds);
 }

@@ -54,7 +54,7 @@ type Outcome = Operation | { readonly kind: "wait"; readonly forId?: number; rea
 
 const twinProblem = "Another item in this folder has a name that this disk cannot tell apart. Rename one of them.";
 const restrictedProblem =
-  "This folder was restricted, but the server no longer has a restricted folder here, so your files in it are not uploaded. Move them out of it, or ask for the folder to be restored or restricted again.";
+  "This folder was restricted, but the server no longer has a restricted folder here, so your files in it are not uploaded. Move them out of it, including any hidden files, or ask for the folder to be restored or restricted again.";
 
 /** Plans the next operations. Its cost depends on the number of unsettled nodes, and not on the size of the trees. */
 export function plan(trees: Trees, isIgnored: IsIgnored): Plan {

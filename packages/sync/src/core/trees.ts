@@ -2,6 +2,9 @@ import { bitsDiffer, hasSyncedBit, isSamePlace, otherSide, placeOf, rootId } fro
 import type { LocalNode, Place, RemoteNode, Side, SyncedNode, TreeNode } from "./nodes.ts";
 import { Tree } from "./tree.ts";
 
+/** Stands for the synced folder, whose identity changes if it is copied. */
+const rootKey = "root";
+
 /** Everything that is known about one id. */
 export interface NodeRow {
   readonly id: number;
@@ -21,11 +24,21 @@ export class Trees {
   readonly unsettledIds = new Set<number>();
   /** The nodes that have changed since the owner of this object last saved and cleared this set. */
   readonly unsavedIds = new Set<number>();
+  /**
+   * The identities of the local folders that are restricted, and `rootKey` if the synced folder is. A folder stays in this
+   * set when it leaves the tree, because it returns if it was only moved during a scan, ignored, or taken away for a time.
+   */
+  readonly restrictedKeys: Set<string>;
   readonly #synced = new Map<number, SyncedNode>();
   #lastId = rootId;
 
   /** `foldLocalName` returns the same text for all names that the disk cannot tell apart. */
-  constructor(foldLocalName: (name: string) => string, rows: Iterable<NodeRow> = []) {
+  constructor(
+    foldLocalName: (name: string) => string,
+    rows: Iterable<NodeRow> = [],
+    restrictedKeys: Iterable<string> = [],
+  ) {
+    this.restrictedKeys = new Set(restrictedKeys);
     const onChange = (id: number): void => this.#noteChange(id);
     this.local = new Tree(foldLocalName, onChange);
     this.remote = new Tree((name) => name, onChange);
@@ -105,6 +118,16 @@ export class Trees {
     this.local.set({ ...node, id });
   }
 
+  /**
+   * Notes whether the synced folder is restricted on the server. Returns false, and notes nothing, if it has lost its
+   * restriction otherwise than through a change that follows the last sync, as in a restore.
+   */
+  followRootRestriction(isRestricted: boolean, isContinued: boolean): boolean {
+    if (isRestricted) this.restrictedKeys.add(rootKey);
+    else if (isContinued) this.restrictedKeys.delete(rootKey);
+    return isRestricted || !this.restrictedKeys.has(rootKey);
+  }
+
   /** Forgets everything except which local folders were restricted. The next sync is a merge, which deletes no file. */
   clear(): void {
     const kept = [...this.local.all()].flatMap(({ id, isRestricted }) => (isRestricted ? this.local.pathTo(id) : []));
@@ -119,6 +142,8 @@ export class Trees {
   #noteChange(id: number): void {
     this.unsavedIds.add(id);
     const { local, remote, synced } = this.rowOf(id);
+    if (local?.isRestricted) this.restrictedKeys.add(local.identity);
+    else if (local !== undefined) this.restrictedKeys.delete(local.identity);
     const isGone = local === undefined && remote === undefined && synced === undefined;
     const isSettled = isAsSynced(local, synced, "local") && isAsSynced(remote, synced, "remote");
     if (id === rootId || isGone || (isSettled && remote?.isRestricted === local?.isRestricted))

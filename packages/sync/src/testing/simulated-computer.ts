@@ -24,6 +24,7 @@ export class SimulatedComputer {
   readonly #server: Pick<SharedServer, "connect">;
   readonly #rows = new Map<number, NodeRow>();
   #position: ServerPosition | undefined;
+  #restrictedKeys: readonly string[] = [];
   #engine: SyncEngine | undefined;
   #running = new AbortController();
   #changed = new Set<string>();
@@ -123,6 +124,8 @@ export class SimulatedComputer {
         this.#position = position;
         for (const row of rows) this.#rows.set(row.id, row);
       },
+      loadRestricted: () => this.#restrictedKeys,
+      saveRestricted: (keys: readonly string[]) => void (this.#restrictedKeys = keys),
       requirePresent: () => undefined,
     };
     const clock = { wallMs: () => disk.nowMs, monotonicMs: () => disk.nowMs };
