@@ -35,7 +35,7 @@ export const syncDialect: Dialect = {
   preparePropfind: checkJournal,
   listDeleted,
   remove: removeSynced,
-  checkMkcol: refuseRestricted,
+  checkTarget: refuseRestricted,
   createsParents,
   sendsOnlyResults,
   // If "Shared with me" disappeared from the listing, ownCloud's client would delete the local folder, including any

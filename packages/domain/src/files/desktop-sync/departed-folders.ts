@@ -22,7 +22,7 @@ import { tombstoneOf, tombstonesSet, type Tombstone } from "../../tree/past/tomb
 import { childNamed } from "../../tree/places/children.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { originalLocation } from "../../tree/places/lookup.ts";
-import { departuresSet, readPlace } from "../../tree/places/places.ts";
+import { departuresSet, readPlace, type FormerPlace } from "../../tree/places/places.ts";
 import { pairingOf } from "./progress.ts";
 import { visibilityDuring, visibilityOf, type Stay, type Visibility } from "./visibility.ts";
 
@@ -43,6 +43,9 @@ interface Reached extends Pick<Stay, "entryId" | "name"> {
   readonly visibility: Visibility;
   readonly form?: Form;
 }
+
+/** A stay, and the device that ended it. */
+type Departure = Stay & Pick<FormerPlace, "deviceId">;
 
 interface Client {
   readonly account: AccountPrincipal;
@@ -90,11 +93,24 @@ export function* listDeletedFolders(
   let present: LocatedEntry | undefined;
   /** The departed folders at the path so far, and those one level below it. */
   let [former, departed]: [Reached[], Reached[]] = [[], []];
+  /** The folders that contain a restricted one, and that have had the path so far. */
+  let predecessors: LocatedEntry[] = [];
+  /** Whether the first restricted folder that has left the path has been replaced with another restricted folder. */
+  let isStillRestricted: boolean | undefined;
   for (const depth of steps.keys()) {
     yield;
     const found = aliveEntry("read", { path: steps.slice(0, depth + 1).join("/") || "/" })(tables, account);
+    predecessors = yield* predecessorsNamed(
+      tables,
+      account,
+      must(steps[depth], "a step exists"),
+      present,
+      predecessors,
+    );
     present = found.ok ? found.value : undefined;
     [former, departed] = [departed.filter(({ form }) => form !== "closed"), []];
+    if (former.some(({ form }) => form === "restricted") || predecessors.some(({ entry }) => entry.isRestricted))
+      isStillRestricted ??= present?.entry.isRestricted === true;
     const changed = present !== undefined && (present.entry.treeRevision ?? 0) > clearedIndex ? [present] : [];
     const reached = changed.map((one) => ({
       entryId: one.entryId,
@@ -118,11 +134,39 @@ export function* listDeletedFolders(
     folderId: BigInt(present?.entryId ?? 0),
     isDeleted: present === undefined && former.length > 0,
     hasRestricted,
-    wasRestricted: present === undefined && (hasRestricted || (yield* hasRestrictedLeftReach(tables, account, steps))),
+    wasRestricted:
+      isStillRestricted === false ||
+      (present === undefined && (hasRestricted || (yield* hasRestrictedLeftReach(tables, account, steps)))),
     isUnfinished: departed.some(({ form }) => form === "deleted" || form === "restricted"),
     hasProgress: true,
     waitingFolderIds: pairing.waitingFolderIds.map(BigInt),
   });
+}
+
+/**
+ * Returns the folders with a restricted one at or below them that have left `parent` under a name, or that have this
+ * name in a predecessor of `parent`. A client may still have its copy of such a folder at that path, unless it has itself
+ * taken the folder away, or a restriction keeps its user out.
+ */
+function* predecessorsNamed(
+  tables: TableReader,
+  account: AccountPrincipal,
+  name: string,
+  parent: LocatedEntry | undefined,
+  parentPredecessors: readonly LocatedEntry[],
+): Slices<LocatedEntry[]> {
+  const ids = new Set(parentPredecessors.flatMap(({ entryId }) => childNamed(tables, entryId, name)?.entryId ?? []));
+  for (const stay of parent === undefined ? [] : yield* departures(tables, parent.entryId))
+    if (stay.name === name && stay.deviceId !== account.deviceId) ids.add(stay.entryId);
+  const predecessors: LocatedEntry[] = [];
+  for (const entryId of ids) {
+    yield;
+    const found = locate(tables, entryId);
+    if (found === undefined || !containsRestricted(tables, found)) continue;
+    // The folder may have left the one to which the app password is limited.
+    if (!isClosed(tables, { ...account, folderId: 0 }, found)) predecessors.push(found);
+  }
+  return predecessors;
 }
 
 /** Returns whether a folder that is restricted, or that contains a restricted one, has left a path and the account's reach. */
@@ -186,7 +230,7 @@ function formOutOfReach(
 
 /** Returns the stays of the folders that have left a folder, or that are still in it if it has itself departed. */
 function* staysIn(tables: TableReader, folder: Reached, clearedIndex: number): Slices<readonly Stay[]> {
-  const stays = yield* departures(tables, folder.entryId);
+  const stays: Stay[] = yield* departures(tables, folder.entryId);
   const tookChildren = folder.form === "deleted" || folder.form === "restricted";
   for (const entryId of tookChildren ? eachId(tables, childrenSet(folder.entryId)) : []) {
     yield;
@@ -205,15 +249,15 @@ function* staysIn(tables: TableReader, folder: Reached, clearedIndex: number): S
 }
 
 /** Returns the stays that have ended with a move or a deletion. Folders sort before files. */
-function* departures(tables: TableReader, folderId: number): Slices<Stay[]> {
-  const stays: Stay[] = [];
+function* departures(tables: TableReader, folderId: number): Slices<Departure[]> {
+  const stays: Departure[] = [];
   for (const placeId of eachId(tables, departuresSet(folderId))) {
     yield;
     const place = must(readPlace(tables, placeId), "a departure has a former place");
-    const { entryId, kind, name, ownerId, dateMs, previousId } = place;
+    const { entryId, kind, name, ownerId, dateMs, previousId, deviceId } = place;
     if (kind !== entryKind.folder || stays.length === departedMax) break;
     const sinceMs = readPlace(tables, previousId)?.dateMs ?? tables.get(entryTable, [entryId])?.createdAtMs ?? dateMs;
-    stays.push({ entryId, name, sinceMs, untilMs: dateMs, ownerId });
+    stays.push({ entryId, name, sinceMs, untilMs: dateMs, ownerId, deviceId });
   }
   return stays;
 }
@@ -227,7 +271,7 @@ function isOutOfReach(tables: TableReader, account: AccountPrincipal, found: Loc
   return findFor(tables, account, "read", placeId) === undefined;
 }
 
-/** Returns whether a restriction would keep an account out of a folder in the trash, if the folder were restored. */
+/** Returns whether a restriction keeps an account out of a folder, or would if the folder were restored from the trash. */
 function isClosed(tables: TableReader, account: AccountPrincipal, { restrictedId, entryId }: LocatedEntry): boolean {
   if (restrictedId === undefined || findFor(tables, account, "read", entryId) !== undefined) return false;
   return shareOf(tables, holderOf(tables, account.userId), restrictedId) === undefined;

@@ -80,6 +80,55 @@ test("such a client cannot create a restricted folder again that has moved out o
   expect(statuses).toEqual([403, 403, 201]);
 });
 
+/** Stores a file in the restricted folder at `path`, and returns an app password for another of the owner's devices. */
+async function withRestricted(account: SyncAccount, path: string): Promise<SyncAccount> {
+  await account.store(`${path}/file`, "a");
+  await account.api.setRestriction({ entryId: (await account.files.stat({ path })).entry.entryId, isOn: true });
+  return account.withPassword({});
+}
+
+/** Begins a run, lists a folder, and returns the status of an upload to a path in it. */
+async function uploadStatus(account: SyncAccount, folder: string, name = "file"): Promise<number> {
+  const run = await beginRun(account);
+  const listing = await account.send("PROPFIND", `${account.root}${folder}`, { headers: { ...run, Depth: "1" } });
+  const Cookie = [run["Cookie"], ...listing.headers.getSetCookie().map((cookie) => cookie.split(";")[0])].join("; ");
+  return account.status("PUT", `${account.root}${folder}/${name}`, { headers: { ...run, Cookie }, body: "secret" });
+}
+
+test("such a client cannot create a restricted folder again that its user has moved on another device", async () => {
+  const mover = await SyncAccount.create(edge);
+  await withRestricted(mover, "/closed");
+  const other = await withRestricted(mover, "/outer/closed");
+  const headers = { ...(await beginRun(other)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
+  for (const name of ["closed", "outer"])
+    await mover.files.move({ path: `/${name}` }, { parent: { path: "/" }, name: `${name} 2026` }, {});
+  const statuses = [];
+  for (const path of ["/closed", "/outer", "/outer/closed"])
+    statuses.push(await other.status("MKCOL", `${other.root}${path}`, { headers }));
+  expect(statuses).toEqual([403, 201, 403]);
+});
+
+test.each(["renamed", "deleted", "deleted permanently"])(
+  "no client uploads to an open folder that has replaced a restricted one that was %s",
+  async (change) => {
+    const [owner, editor] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
+    const laptop = await withRestricted(owner, "/P/closed");
+    await owner.share("/P", editor, Role.EDITOR);
+    for (const account of [laptop, editor]) await beginRun(account);
+    const closed = { path: "/P/closed" };
+    const headers = { Destination: `${owner.root}/P/old` };
+    await owner.status(change === "renamed" ? "MOVE" : "DELETE", `${owner.root}/P/closed`, { headers });
+    if (change === "deleted permanently") await owner.api.emptyTrash({});
+    await editor.store("/Shared with me/P/closed/sub/other", "a");
+    for (const name of ["file", "sub/file"]) expect(await uploadStatus(laptop, "/P/closed", name)).toBe(403);
+    // These two cannot have a copy of the restricted folder at this path.
+    expect(await uploadStatus(editor, "/Shared with me/P/closed", "editor's")).toBe(201);
+    expect(await uploadStatus(owner, "/P/closed", "owner's")).toBe(201);
+    await owner.api.setRestriction({ entryId: (await owner.files.stat(closed)).entry.entryId, isOn: true });
+    expect(await uploadStatus(laptop, "/P/closed")).toBe(201);
+  },
+);
+
 test("a deletion is not held back by a listed folder that merely has a similar id", async () => {
   const account = await SyncAccount.create(edge);
   await (await account.withPassword({})).store("/A/never downloaded", "a");

@@ -58,6 +58,7 @@ export async function listDeleted(
   if (answer === undefined) return undefined;
   const { folderId, waitingFolderIds, isDeleted, names } = answer;
   if (folderId !== 0n) noteListed(exchange, folderId);
+  if (folderId !== 0n && answer.wasRestricted) setFlag(exchange, "replaced");
   // ownCloud's client needs this protection too, but the marker makes it fail instead of starting another run.
   if (!isUnsafeNextcloud(exchange.request)) return undefined;
   const entryAt = (at: string, kind: EntryKind) =>
@@ -143,12 +144,18 @@ export function mayWriteToDeleted({ exchange }: DavRequest): boolean {
 }
 
 /**
- * Stops a client that is not shown deleted folders from creating a restricted one again, or a folder that had one. Such a
- * client sends MKCOL for the folders of its unsent files. Errors: 403.
+ * Stops a client from sending the unsent files of a restricted folder to an open folder with the same path. If another
+ * folder has taken the path, every client lists it and then uploads to it. If the path is free, a client that is not
+ * shown deleted folders first sends MKCOL. Errors: 403.
  */
 export async function refuseRestricted({ exchange, files, caller }: DavRequest, { path }: Place): Promise<void> {
-  if (!caller.access.isApp || !isDesktopClient(exchange.request) || isUnsafeNextcloud(exchange.request)) return;
+  if (!caller.access.isApp || !isDesktopClient(exchange.request)) return;
+  const mayRecreate = exchange.request.method === "MKCOL" && !isUnsafeNextcloud(exchange.request);
+  if (!mayRecreate && !hasFlag(exchange, "replaced")) return;
   const answer = await files.sync.deletedFolders(path, pairingKeyOf(exchange));
   if (answer?.wasRestricted === true)
-    throw new DavError(403, "A restricted folder was deleted or moved from here. Move your changes to another folder.");
+    throw new DavError(
+      403,
+      "A restricted folder was deleted or moved from here. Move your changes to another folder, or ask for a restricted folder in its place.",
+    );
 }

@@ -185,8 +185,8 @@ export type ListDeletedFoldersResponse = Message<"holdfast.master.v1.ListDeleted
   isUnfinished: boolean;
 
   /**
-   * Whether the path is free because a folder that is restricted, or that contains a restricted one, was deleted or has
-   * moved out of the account's reach.
+   * Whether a restricted folder has left the path or a folder on it, and no restricted folder has taken its place. It is
+   * also set if the path is free because a folder that contains a restricted one was deleted or is out of reach.
    *
    * @generated from field: bool was_restricted = 9;
    */
