@@ -156,6 +156,23 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     expect(await shown.names("/In order")).toEqual(["draft", "other"]);
   });
 
+  test("a deletion that follows a refused rename reports the name that the item really has", async () => {
+    const { page } = visitor;
+    const folderId = await shown.makeFolder("Not renamed");
+    await shown.makeFolder("draft", folderId);
+    await goWithin(page, `/f/${folderId}`);
+    await rowOf(page, "draft").click();
+    const rename = Promise.withResolvers<void>();
+    await page.route(/MoveEntry$/, (route) => rename.promise.then(() => route.abort()));
+    await page.keyboard.press("F2");
+    await page.getByRole("grid").getByRole("textbox").fill("final");
+    await page.keyboard.press("Enter");
+    await untilFocused(rowOf(page, "final"));
+    await page.keyboard.press("Delete");
+    rename.resolve();
+    await page.getByText("Moved draft to the trash").waitFor();
+  });
+
   test("a checksum that was not computed during the upload appears on request", async () => {
     const bytes = Buffer.alloc(4 * 2 ** 20 + 1, "two chunks");
     const { gateway, caller, scope } = shown.cluster;

@@ -19,6 +19,8 @@ export interface BulkAction<Item extends DriveEntry = DriveEntry> {
   readonly refused: (subject: Subject) => string;
   /** Executes the action for one entry. Throws if the action fails. */
   readonly act: (entry: Item) => Promise<unknown>;
+  /** Returns an entry as it is now. It is used if an earlier action may have changed the entry since it was chosen. */
+  readonly refresh?: (entry: Item) => Item;
   /** Whether the action leaves its entries unchanged, so that later actions on them need not wait for it. */
   readonly isReadOnly?: boolean;
   /** Repeats the action for the entries whose change of access the user has confirmed. */
@@ -47,8 +49,7 @@ export async function runBulkAction<Item extends DriveEntry>(
   const failures = new Map<Item, unknown>();
   const work = eachOf(entries, async (entry) => {
     try {
-      await actInOrder(entry, action);
-      done.push(entry);
+      done.push(await actInOrder(entry, action));
     } catch (thrown) {
       failures.set(entry, thrown);
     }
@@ -76,14 +77,16 @@ export async function runBulkAction<Item extends DriveEntry>(
 /**
  * Starts the action for an entry when the earlier actions on that entry have ended. A new name is shown before the
  * server has confirmed it, so the user can already delete the entry, and that request must not overtake the rename.
+ * Returns the entry as it was before the action.
  */
-async function actInOrder<Item extends DriveEntry>(entry: Item, { act, isReadOnly }: BulkAction<Item>): Promise<void> {
-  const acting = lastActions.get(entry.id)?.then(() => act(entry)) ?? act(entry);
+async function actInOrder<Item extends DriveEntry>(entry: Item, action: BulkAction<Item>): Promise<Item> {
+  const actOn = (one: Item) => action.act(one).then(() => one);
+  const acting = lastActions.get(entry.id)?.then(() => actOn(action.refresh?.(entry) ?? entry)) ?? actOn(entry);
   const ended = acting.catch(handledElsewhere);
-  if (isReadOnly !== true) lastActions.set(entry.id, ended);
+  if (action.isReadOnly !== true) lastActions.set(entry.id, ended);
   await ended;
   if (lastActions.get(entry.id) === ended) lastActions.delete(entry.id);
-  await acting;
+  return acting;
 }
 
 /** Only one dialog can be open, so failures that would need a second one are reported as refusals. */

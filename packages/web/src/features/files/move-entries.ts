@@ -16,7 +16,7 @@ import { entriesOf, folderName } from "./drive-store.ts";
 import { noParentId, type DriveEntry } from "./model/entry.ts";
 import { subjectOf } from "./model/item-text.ts";
 import { describeMove } from "./model/move-effect.ts";
-import { adopt, move, notUndoneText, putBack } from "./operations.ts";
+import { adopt, current, move, notUndoneText, putBack } from "./operations.ts";
 import { isPrivate } from "./permissions.ts";
 
 /**
@@ -99,6 +99,7 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number, cons
     refused: (subject) =>
       t("{count, plural, one {{name} could not be moved} other {# items could not be moved}}", subject),
     act: moveOne,
+    refresh: current,
     retry: (held, given) => executeMove(held, targetId, given),
     onNeedsManager: (refused) => offerToAskManager(refused, targetId),
     ...(moving.some(changesOwner) ? isOwnOnly && { undo: takeBack } : { undo: putBack }),
@@ -109,7 +110,7 @@ async function executeMove(moving: readonly DriveEntry[], targetId: number, cons
 async function takeBack(moved: readonly DriveEntry[], consent: AccessConsent = AccessConsent.PRIVATE): Promise<void> {
   await runBulkAction(moved, {
     refused: notUndoneText,
-    act: (before) => moveToOwner(entriesOf([before.id])[0] ?? before, before, consent),
+    act: (before) => moveToOwner(current(before), before, consent),
     retry: takeBack,
   });
 }

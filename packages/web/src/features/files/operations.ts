@@ -44,6 +44,7 @@ export async function renameEntry(entry: DriveEntry, name: string, paired?: Driv
       },
       refused: (subject) => t("{name} could not be renamed", subject),
       act: (one) => move(one, { parentId: one.parentId, name: newNameOf(one.name) }, consent),
+      refresh: current,
       retry: rename,
       undo: putBack,
     });
@@ -58,6 +59,7 @@ export async function trashEntries(ids: readonly number[]): Promise<void> {
     doing: (progress) => t("Moving items to the trash: {doneCount, number} of {count, number} done", progress),
     refused: notDeletedText,
     act: trash,
+    refresh: current,
     undo: (trashed) => restoreEntries(trashed.toReversed(), true),
   });
 }
@@ -214,7 +216,8 @@ export function adopt(wire: Parameters<typeof entryFromWire>[0] | undefined, sou
   return entry.id;
 }
 
-function current(entry: DriveEntry): DriveEntry {
+/** Returns an entry as the store has it now, or the given one if it is no longer there. */
+export function current(entry: DriveEntry): DriveEntry {
   return useDrive.getState().entries.get(entry.id) ?? entry;
 }
 
