@@ -93,34 +93,18 @@ export function* listDeletedFolders(
   let present: LocatedEntry | undefined;
   /** The departed folders at the path so far, and those one level below it. */
   let [former, departed]: [Reached[], Reached[]] = [[], []];
-  /** The folders that contain a restricted one, and that have had the path so far. */
-  let predecessors: LocatedEntry[] = [];
-  /** Whether the first restricted folder that has left the path has been replaced with another restricted folder. */
-  let isStillRestricted: boolean | undefined;
   for (const depth of steps.keys()) {
     yield;
-    const found = aliveEntry("read", { path: steps.slice(0, depth + 1).join("/") || "/" })(tables, account);
-    predecessors = yield* predecessorsNamed(
-      tables,
-      account,
-      must(steps[depth], "a step exists"),
-      present,
-      predecessors,
-    );
-    present = found.ok ? found.value : undefined;
+    present = presentAt(tables, account, steps.slice(0, depth + 1));
     [former, departed] = [departed.filter(({ form }) => form !== "closed"), []];
-    if (former.some(({ form }) => form === "restricted") || predecessors.some(({ entry }) => entry.isRestricted))
-      isStillRestricted ??= present?.entry.isRestricted === true;
     const changed = present !== undefined && (present.entry.treeRevision ?? 0) > clearedIndex ? [present] : [];
-    const reached = changed.map((one) => ({
-      entryId: one.entryId,
-      name: "",
-      visibility: visibilityOf(tables, account, one),
-    }));
-    for (const folder of [...reached, ...former]) {
+    for (const folder of [...changed.map((one) => reachedOf(tables, account, one)), ...former]) {
       const below = yield* departedFrom(tables, { account, clearedIndex }, folder, steps[depth + 1]);
       departed.push(...below.slice(0, departedMax - departed.length));
     }
+    // The listing has placeholders for these.
+    const kept = new Set(present && departed.length > 0 ? yield* reusedRestrictedNames(tables, account, present) : []);
+    departed = departed.filter(({ name }) => !kept.has(name));
   }
   const names = new Set<string>();
   for (const { name } of departed) {
@@ -135,7 +119,7 @@ export function* listDeletedFolders(
     isDeleted: present === undefined && former.length > 0,
     hasRestricted,
     wasRestricted:
-      isStillRestricted === false ||
+      (yield* hasLostRestriction(tables, account, steps)) ||
       (present === undefined && (hasRestricted || (yield* hasRestrictedLeftReach(tables, account, steps)))),
     isUnfinished: departed.some(({ form }) => form === "deleted" || form === "restricted"),
     hasProgress: true,
@@ -144,29 +128,88 @@ export function* listDeletedFolders(
 }
 
 /**
- * Returns the folders with a restricted one at or below them that have left `parent` under a name, or that have this
- * name in a predecessor of `parent`. A client may still have its copy of such a folder at that path, unless it has itself
- * taken the folder away, or a restriction keeps its user out.
+ * Returns the free names in a folder that an open folder has had after a restricted one. Uploads to the open folder were
+ * refused, so a client must keep its copy, which may still have unsent files of the restricted folder.
  */
-function* predecessorsNamed(
+export function* reusedRestrictedNames(
   tables: TableReader,
   account: AccountPrincipal,
-  name: string,
-  parent: LocatedEntry | undefined,
-  parentPredecessors: readonly LocatedEntry[],
-): Slices<LocatedEntry[]> {
-  const ids = new Set(parentPredecessors.flatMap(({ entryId }) => childNamed(tables, entryId, name)?.entryId ?? []));
-  for (const stay of parent === undefined ? [] : yield* departures(tables, parent.entryId))
-    if (stay.name === name && stay.deviceId !== account.deviceId) ids.add(stay.entryId);
-  const predecessors: LocatedEntry[] = [];
-  for (const entryId of ids) {
-    yield;
-    const found = locate(tables, entryId);
-    if (found === undefined || !containsRestricted(tables, found)) continue;
-    // The folder may have left the one to which the app password is limited.
-    if (!isClosed(tables, { ...account, folderId: 0 }, found)) predecessors.push(found);
+  folder: LocatedEntry,
+): Slices<readonly string[]> {
+  const names: string[] = [];
+  const byName = Map.groupBy(yield* departuresByOthers(tables, account, folder), ({ name }) => name);
+  for (const [name, stays] of byName) {
+    if (stays.length < 2 || childNamed(tables, folder.entryId, name) !== undefined) continue;
+    let [restrictedUntilMs, last]: [number, Stay | undefined] = [Infinity, undefined];
+    for (const stay of stays) {
+      yield;
+      if (isRestrictedButOpenable(tables, account, folder, stay.entryId))
+        restrictedUntilMs = Math.min(restrictedUntilMs, stay.untilMs);
+      else if (stay.untilMs >= (last?.untilMs ?? 0)) last = stay;
+    }
+    if (last === undefined || last.untilMs < restrictedUntilMs) continue;
+    if (visibilityDuring(tables, account, visibilityOf(tables, account, folder), last) !== undefined) names.push(name);
   }
-  return predecessors;
+  return names;
+}
+
+/** Returns the stays that another device has ended. A client may still have these subfolders under their former names. */
+function* departuresByOthers(tables: TableReader, account: AccountPrincipal, folder: LocatedEntry): Slices<Stay[]> {
+  const stays = [...(yield* departures(tables, folder.entryId)), ...(yield* deletions(tables, folder.entryId, 0))];
+  return stays.filter(({ deviceId }) => deviceId !== account.deviceId);
+}
+
+/** Returns whether a former subfolder of `parent` is restricted, or was until its deletion, and admits the account. */
+function isRestrictedButOpenable(
+  tables: TableReader,
+  account: AccountPrincipal,
+  parent: LocatedEntry | undefined,
+  entryId: number,
+): boolean {
+  const found = locate(tables, entryId);
+  // The folder may have left the one to which the app password is limited.
+  if (found !== undefined)
+    return found.entry.isRestricted === true && !isClosed(tables, { ...account, folderId: 0 }, found);
+  const tombstone = tombstoneOf(tables, entryId);
+  if (parent === undefined || tombstone?.isRestricted !== true) return false;
+  return couldOpenPurged(tables, account, reachedOf(tables, account, parent), tombstone);
+}
+
+function reachedOf(tables: TableReader, account: AccountPrincipal, folder: LocatedEntry): Reached {
+  return { entryId: folder.entryId, name: "", visibility: visibilityOf(tables, account, folder) };
+}
+
+/**
+ * Returns whether a restricted folder has left a path or a folder on it, and no restricted folder has taken its place.
+ * This does not depend on the client's progress, because a client postpones a refused upload without telling the server.
+ */
+function* hasLostRestriction(
+  tables: TableReader,
+  account: AccountPrincipal,
+  steps: readonly string[],
+): Slices<boolean> {
+  let parent: LocatedEntry | undefined;
+  /** The folders that have had the path so far. */
+  let formerIds: number[] = [];
+  for (const [depth, name] of steps.entries()) {
+    const stays = parent === undefined ? [] : yield* departuresByOthers(tables, account, parent);
+    formerIds = [
+      ...formerIds.flatMap((id) => childNamed(tables, id, name)?.entryId ?? []),
+      ...new Set(stays.filter((stay) => stay.name === name).map(({ entryId }) => entryId)),
+    ].slice(0, departedMax);
+    const present = presentAt(tables, account, steps.slice(0, depth + 1));
+    for (const entryId of present?.entry.isRestricted === true ? [] : formerIds) {
+      yield;
+      if (isRestrictedButOpenable(tables, account, parent, entryId)) return true;
+    }
+    parent = present;
+  }
+  return false;
+}
+
+function presentAt(tables: TableReader, account: AccountPrincipal, steps: readonly string[]): LocatedEntry | undefined {
+  const found = aliveEntry("read", { path: steps.join("/") || "/" })(tables, account);
+  return found.ok ? found.value : undefined;
 }
 
 /** Returns whether a folder that is restricted, or that contains a restricted one, has left a path and the account's reach. */
@@ -175,9 +218,9 @@ function* hasRestrictedLeftReach(
   account: AccountPrincipal,
   steps: readonly string[],
 ): Slices<boolean> {
-  const parent = aliveEntry("read", { path: steps.slice(0, -1).join("/") || "/" })(tables, account);
-  if (!parent.ok) return false;
-  const names = yield* unreachableFolderNames(tables, account, parent.value, (one) => containsRestricted(tables, one));
+  const parent = presentAt(tables, account, steps.slice(0, -1));
+  if (parent === undefined) return false;
+  const names = yield* unreachableFolderNames(tables, account, parent, (one) => containsRestricted(tables, one));
   return names.some((name) => name === steps.at(-1));
 }
 
@@ -239,11 +282,20 @@ function* staysIn(tables: TableReader, folder: Reached, clearedIndex: number): S
     const sinceMs = readPlace(tables, placeId)?.dateMs ?? createdAtMs;
     stays.push({ entryId, name, sinceMs, untilMs: Infinity, ownerId: 0 });
   }
-  for (const entryId of eachId(tables, tombstonesSet(folder.entryId))) {
+  return [...stays, ...(yield* deletions(tables, folder.entryId, clearedIndex))].slice(0, departedMax);
+}
+
+/** Returns the stays that have ended with a deletion after a log index, even if the folder no longer exists. */
+function* deletions(tables: TableReader, folderId: number, afterIndex: number): Slices<Departure[]> {
+  const stays: Departure[] = [];
+  for (const entryId of eachId(tables, tombstonesSet(folderId))) {
     yield;
-    const { name, revision, arrivedAtMs, dateMs, ownerId } = must(tombstoneOf(tables, entryId), "a tombstone exists");
+    const { name, revision, arrivedAtMs, dateMs, ownerId, deviceId } = must(
+      tombstoneOf(tables, entryId),
+      "a tombstone exists",
+    );
     if (stays.length >= departedMax) break;
-    if (revision > clearedIndex) stays.push({ entryId, name, sinceMs: arrivedAtMs, untilMs: dateMs, ownerId });
+    if (revision > afterIndex) stays.push({ entryId, name, sinceMs: arrivedAtMs, untilMs: dateMs, ownerId, deviceId });
   }
   return stays;
 }

@@ -129,6 +129,21 @@ test.each(["renamed", "deleted", "deleted permanently"])(
   },
 );
 
+test.each(["MOVE", "DELETE"])("a client keeps its refused files after a %s of the open folder", async (method) => {
+  const owner = await SyncAccount.create(edge);
+  const laptop = await withRestricted(owner, "/P/closed");
+  const run = await beginRun(laptop);
+  const send = (sent: string, to = "") =>
+    owner.status(sent, `${owner.root}/P/closed`, { headers: { Destination: `${owner.root}/P/${to}` } });
+  await send("MOVE", "old");
+  expect(await foldersIn(laptop, "/P", run)).toEqual(["old"]);
+  await send("MKCOL");
+  await send(method, "other");
+  expect((await foldersIn(laptop, "/P", run)).filter((name) => name !== "other").sort()).toEqual(["closed", "old"]);
+  // A client leaves a folder alone that it cannot open.
+  expect(await laptop.status("PROPFIND", `${laptop.root}/P/closed`, { headers: { ...run, Depth: "1" } })).toBe(404);
+});
+
 test("a deletion is not held back by a listed folder that merely has a similar id", async () => {
   const account = await SyncAccount.create(edge);
   await (await account.withPassword({})).store("/A/never downloaded", "a");
