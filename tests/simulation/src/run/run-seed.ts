@@ -214,7 +214,7 @@ class SeedRun {
   }
 
   /** Ends the rests afterwards, because an idle master verifies its tables only once a day. */
-  async #checkWaking(): Promise<void> {
+  async #checkWaking(isRepeated = false): Promise<void> {
     const members = this.#cluster.masters.flatMap(({ running, process, machine, rest }) =>
       running && process ? [{ node: running.raft, process, machine, rest }] : [],
     );
@@ -225,6 +225,11 @@ class SeedRun {
       (isDone, limitMs) => this.#world.runUntil(isDone, limitMs),
       awakeMsMax,
     );
+    // A master restarts if it finds a damaged row. Its former process never rests, so the new group is checked instead.
+    const hasRestarted = members.some(
+      ({ node }) => !this.#cluster.masters.some(({ running }) => running?.raft === node),
+    );
+    if (violation !== undefined && hasRestarted && !isRepeated) return this.#checkWaking(true);
     if (violation !== undefined) this.report(violation);
     this.#cluster.endRests();
   }
