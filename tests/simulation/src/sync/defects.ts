@@ -18,8 +18,8 @@ export const syncDefects = [
   defect(
     "syncIgnoresEpoch",
     "sync/src/engine.ts",
-    "root.epoch !== this.#position?.epoch",
-    "this.#position === undefined",
+    "root.epoch === this.#position?.epoch",
+    "this.#position !== undefined",
   ),
   defect(
     "syncDeletesWithoutAsking",
