@@ -32,7 +32,7 @@ export async function renameEntry(entry: DriveEntry, name: string, paired?: Driv
   if (name === "" || name === entry.name) return;
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
   const newNameOf = (oldName: string) =>
-    oldName === entry.name ? name : name.slice(0, stemLength(name)) + oldName.slice(stemLength(oldName));
+    oldName === paired?.name ? name.slice(0, stemLength(name)) + oldName.slice(stemLength(oldName)) : name;
   const rename = (entries: readonly DriveEntry[], consent: AccessConsent): Promise<void> =>
     runBulkAction(entries, {
       done: (subject) => {
