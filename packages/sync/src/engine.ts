@@ -22,7 +22,7 @@ const concurrencyMax = 512;
 /** This many steps can start even while the transfers of an earlier pass fill all places. */
 const newStepsMin = 8;
 const openedRootMessage =
-  "This folder was synced with a restricted folder, but the remote folder is not restricted, so nothing is uploaded. Ask for it to be restricted, or move your files to another synced folder.";
+  "The remote folder or a folder above it is no longer restricted, so nothing is uploaded. Ask for it to be restricted again, or move your files to another synced folder.";
 
 /** An operation, as the user sees it. The path of a folder ends with a slash. */
 export interface SyncStep {
@@ -195,7 +195,7 @@ export class SyncEngine {
         throw new HoldfastError("unavailable", "The remote folder keeps changing while it is listed. Try again later.");
       const root = await ports.server.readRoot(signal);
       const isContinued = root.epoch === this.#position?.epoch && root.treeRevision >= this.#position.treeRevision;
-      if (!trees.followRootRestriction(root.isRestricted === true, isContinued))
+      if (!trees.followRootRestrictions(root.restrictedCount, isContinued))
         throw new HoldfastError("precondition", openedRootMessage);
       if (!isContinued) {
         trees.clear();

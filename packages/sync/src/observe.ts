@@ -183,7 +183,7 @@ export async function readRemote(
   const revisitedIds = idsToRevisit(trees, "remote", ports);
   if (trees.remote.get(rootId)?.tag === root.tag && revisitedIds.size === 0) return "exact";
   const missingIds = new Map(trees.missingOn("remote").map(({ id, identity }) => [identity.remote, id]));
-  const { epoch, treeRevision: _treeRevision, ...rootItem } = root;
+  const { epoch, treeRevision: _treeRevision, restrictedCount: _restrictedCount, ...rootItem } = root;
   const rootNode = { ...rootItem, id: rootId, parentId: -1, name: "" };
   const nodes: RemoteNode[] = [rootNode];
   const listedIds: number[] = [];

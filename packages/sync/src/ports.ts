@@ -62,8 +62,9 @@ export interface DownloadPlace {
   readonly basePath: string | undefined;
 }
 
-/** The synced folder on the server. It also counts as restricted if a folder above it is. */
 export interface RemoteRoot extends RemoteItem {
+  /** The number of restricted folders among this one and those above it. */
+  readonly restrictedCount: number;
   /** It differs after a restore, and for another folder or cluster. */
   readonly epoch: string;
   /** It never decreases within an epoch. */

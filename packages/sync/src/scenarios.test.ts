@@ -150,7 +150,7 @@ test("nothing is uploaded if a restore has lost the restriction of the synced fo
   server.epoch++;
   for (const losesState of [false, true]) {
     computer.restart({ losesState });
-    await expect(computer.sync()).rejects.toThrow("the remote folder is not restricted");
+    await expect(computer.sync()).rejects.toThrow("is no longer restricted");
   }
   expect(server.snapshot()).toEqual({});
   // A restriction that somebody removes on purpose is followed.

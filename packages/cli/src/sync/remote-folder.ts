@@ -75,8 +75,8 @@ export class RemoteFolder implements SyncServer {
         "The remote folder was deleted or is no longer shared. Your local files stay. Restore the folder, or run `holdfast sync rm` for the local one.",
       );
     const treeRevision = Number(found.entry.treeRevision ?? 0);
-    const isRestricted = [found.entry, ...found.ancestors].some((one) => one.isRestricted) || undefined;
-    return { ...itemOf(found.entry), isRestricted, epoch: `${rootId}${requireEpoch(found)}`, treeRevision };
+    const restrictedCount = [found.entry, ...found.ancestors].filter((one) => one.isRestricted).length;
+    return { ...itemOf(found.entry), restrictedCount, epoch: `${rootId}${requireEpoch(found)}`, treeRevision };
   }
 
   async list({ identity }: RemoteItem, signal: AbortSignal): Promise<RemoteItem[]> {

@@ -2,8 +2,8 @@ import { bitsDiffer, hasSyncedBit, isSamePlace, otherSide, placeOf, rootId } fro
 import type { LocalNode, Place, RemoteNode, Side, SyncedNode, TreeNode } from "./nodes.ts";
 import { Tree } from "./tree.ts";
 
-/** Stands for the synced folder, whose identity changes if it is copied. */
-const rootKey = "root";
+/** Returns the key for one of the restrictions at or above the synced folder. They are numbered from 1. */
+const rootKeyOf = (number: number): string => `root ${number}`;
 
 /** Everything that is known about one id. */
 export interface NodeRow {
@@ -25,8 +25,8 @@ export class Trees {
   /** The nodes that have changed since the owner of this object last saved and cleared this set. */
   readonly unsavedIds = new Set<number>();
   /**
-   * The identities of the local folders that are restricted, and `rootKey` if the synced folder is. A folder stays in this
-   * set when it leaves the tree, because it returns if it was only moved during a scan, ignored, or taken away for a time.
+   * The identities of the local folders that are restricted, and the keys of `rootKeyOf`. A folder stays in this set when
+   * it leaves the tree, because it returns if it was only moved during a scan, ignored, or taken away for a time.
    */
   readonly restrictedKeys: Set<string>;
   readonly #synced = new Map<number, SyncedNode>();
@@ -119,13 +119,15 @@ export class Trees {
   }
 
   /**
-   * Notes whether the synced folder is restricted on the server. Returns false, and notes nothing, if it has lost its
-   * restriction otherwise than through a change that follows the last sync, as in a restore.
+   * Notes how many restricted folders are at or above the synced folder on the server. Returns false, and notes nothing,
+   * if there are fewer than before and the server's history does not continue that of the last sync, as after a restore.
    */
-  followRootRestriction(isRestricted: boolean, isContinued: boolean): boolean {
-    if (isRestricted) this.restrictedKeys.add(rootKey);
-    else if (isContinued) this.restrictedKeys.delete(rootKey);
-    return isRestricted || !this.restrictedKeys.has(rootKey);
+  followRootRestrictions(count: number, isContinued: boolean): boolean {
+    const keys = this.restrictedKeys;
+    if (!isContinued && keys.has(rootKeyOf(count + 1))) return false;
+    for (let number = 1; number <= count; number++) keys.add(rootKeyOf(number));
+    for (let number = count + 1; keys.has(rootKeyOf(number)); number++) keys.delete(rootKeyOf(number));
+    return true;
   }
 
   /** Forgets everything except which local folders were restricted. The next sync is a merge, which deletes no file. */

@@ -37,7 +37,12 @@ export class SimulatedServer extends MemoryTree implements SharedServer {
     };
     return {
       readRoot: () =>
-        call(() => ({ ...remoteItemOf(this.root), epoch: `${this.epoch}`, treeRevision: this.root.treeRevision })),
+        call(() => ({
+          ...remoteItemOf(this.root),
+          epoch: `${this.epoch}`,
+          treeRevision: this.root.treeRevision,
+          restrictedCount: this.root.isRestricted ? 1 : 0,
+        })),
       list: (folder) => call(() => [...(entryOf(folder).children?.values() ?? [])].map(remoteItemOf)),
       contains: (entryId) => call(() => this.withId(entryId) !== undefined),
       createFolder: ({ parent, name }) => call(() => remoteItemOf(this.create(entryOf(parent), name))),

@@ -137,8 +137,9 @@ export function* reusedRestrictedNames(
   folder: LocatedEntry,
 ): Slices<readonly string[]> {
   const names: string[] = [];
-  const byName = Map.groupBy(yield* departuresByOthers(tables, account, folder), ({ name }) => name);
+  const byName = Map.groupBy(yield* departuresByOthers(tables, account, folder.entryId), ({ name }) => name);
   for (const [name, stays] of byName) {
+    yield;
     if (stays.length < 2 || childNamed(tables, folder.entryId, name) !== undefined) continue;
     let [restrictedUntilMs, last]: [number, Stay | undefined] = [Infinity, undefined];
     for (const stay of stays) {
@@ -154,16 +155,16 @@ export function* reusedRestrictedNames(
 }
 
 /** Returns the stays that another device has ended. A client may still have these subfolders under their former names. */
-function* departuresByOthers(tables: TableReader, account: AccountPrincipal, folder: LocatedEntry): Slices<Stay[]> {
-  const stays = [...(yield* departures(tables, folder.entryId)), ...(yield* deletions(tables, folder.entryId, 0))];
+function* departuresByOthers(tables: TableReader, account: AccountPrincipal, folderId: number): Slices<Stay[]> {
+  const stays = [...(yield* departures(tables, folderId)), ...(yield* deletions(tables, folderId, 0))];
   return stays.filter(({ deviceId }) => deviceId !== account.deviceId);
 }
 
-/** Returns whether a former subfolder of `parent` is restricted, or was until its deletion, and admits the account. */
+/** Returns whether a folder that was below `above` is restricted, or was until its deletion, and admits the account. */
 function isRestrictedButOpenable(
   tables: TableReader,
   account: AccountPrincipal,
-  parent: LocatedEntry | undefined,
+  above: LocatedEntry | undefined,
   entryId: number,
 ): boolean {
   const found = locate(tables, entryId);
@@ -171,8 +172,9 @@ function isRestrictedButOpenable(
   if (found !== undefined)
     return found.entry.isRestricted === true && !isClosed(tables, { ...account, folderId: 0 }, found);
   const tombstone = tombstoneOf(tables, entryId);
-  if (parent === undefined || tombstone?.isRestricted !== true) return false;
-  return couldOpenPurged(tables, account, reachedOf(tables, account, parent), tombstone);
+  if (above === undefined || tombstone?.isRestricted !== true) return false;
+  const parent = { ...reachedOf(tables, account, above), entryId: tombstone.parentId };
+  return couldOpenPurged(tables, account, parent, tombstone);
 }
 
 function reachedOf(tables: TableReader, account: AccountPrincipal, folder: LocatedEntry): Reached {
@@ -188,21 +190,27 @@ function* hasLostRestriction(
   account: AccountPrincipal,
   steps: readonly string[],
 ): Slices<boolean> {
-  let parent: LocatedEntry | undefined;
-  /** The folders that have had the path so far. */
-  let formerIds: number[] = [];
+  /** The last folder on the path that exists. */
+  let above: LocatedEntry | undefined;
+  /** The folders that have or have had the path so far. */
+  let ids = new Set<number>();
   for (const [depth, name] of steps.entries()) {
-    const stays = parent === undefined ? [] : yield* departuresByOthers(tables, account, parent);
-    formerIds = [
-      ...formerIds.flatMap((id) => childNamed(tables, id, name)?.entryId ?? []),
-      ...new Set(stays.filter((stay) => stay.name === name).map(({ entryId }) => entryId)),
-    ].slice(0, departedMax);
     const present = presentAt(tables, account, steps.slice(0, depth + 1));
-    for (const entryId of present?.entry.isRestricted === true ? [] : formerIds) {
+    const parentIds = ids;
+    ids = new Set(present === undefined ? [] : [present.entryId]);
+    for (const parentId of parentIds) {
       yield;
-      if (isRestrictedButOpenable(tables, account, parent, entryId)) return true;
+      if (ids.size >= departedMax) break;
+      const child = childNamed(tables, parentId, name);
+      if (child !== undefined) ids.add(child.entryId);
+      for (const stay of yield* departuresByOthers(tables, account, parentId))
+        if (stay.name === name) ids.add(stay.entryId);
     }
-    parent = present;
+    for (const entryId of present?.entry.isRestricted === true ? [] : ids) {
+      yield;
+      if (isRestrictedButOpenable(tables, account, above, entryId)) return true;
+    }
+    above = present ?? above;
   }
   return false;
 }

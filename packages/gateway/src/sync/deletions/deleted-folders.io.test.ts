@@ -129,6 +129,16 @@ test.each(["renamed", "deleted", "deleted permanently"])(
   },
 );
 
+test("nor to one that has replaced a restricted folder whose parent was deleted permanently", async () => {
+  const owner = await SyncAccount.create(edge);
+  const laptop = await withRestricted(owner, "/outer/closed");
+  await beginRun(laptop);
+  await owner.files.remove({ path: "/outer" });
+  await owner.api.emptyTrash({});
+  await owner.store("/outer/closed/other", "a");
+  expect([await uploadStatus(laptop, "/outer/closed"), await uploadStatus(laptop, "/outer")]).toEqual([403, 201]);
+});
+
 test.each(["MOVE", "DELETE"])("a client keeps its refused files after a %s of the open folder", async (method) => {
   const owner = await SyncAccount.create(edge);
   const laptop = await withRestricted(owner, "/P/closed");
