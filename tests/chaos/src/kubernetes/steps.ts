@@ -11,7 +11,9 @@ import { imageRepository, type Installation, newBuild, repository } from "./inst
 
 const settleTimeoutMs = 300_000;
 const helmInstall = "helm install holdfast deploy/helm/holdfast --values values.yaml --wait --timeout 30m";
-const deletePods = "kubectl delete pod --selector app.kubernetes.io/instance=holdfast";
+const deletePodsAndWait = "kubectl delete pod --selector app.kubernetes.io/instance=holdfast";
+/** After `helm upgrade`, the wait of kubectl 1.34.3 once did not end although all pods had been replaced. */
+const deletePods = `${deletePodsAndWait} --wait=false`;
 const rolloutStatus = "kubectl rollout status statefulset/holdfast";
 
 /** Installs the chart in a namespace that enforces the restricted Pod Security Standard, and creates the first account. */
@@ -63,7 +65,8 @@ export async function evictTwo(site: Installation): Promise<void> {
 
 /** Deletes all pods at once. They return with new IP addresses. */
 export async function deleteAllPods(site: Installation): Promise<void> {
-  await site.follow(deletePods, rolloutStatus);
+  await site.run(deletePodsAndWait);
+  await site.follow(rolloutStatus);
 }
 
 /** Gives each pod an empty volume in turn. It waits only for readiness, as an operator or a script would. */
