@@ -21,7 +21,7 @@ const documentedLines = ["run-on-kubernetes", "maintain-on-kubernetes"].flatMap(
 
 /** The fields of a pod that the test reads. */
 export interface Pod {
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly uid: string };
   readonly status: {
     readonly podIP: string;
     readonly containerStatuses?: readonly { readonly restartCount: number }[];

@@ -11,9 +11,8 @@ import { imageRepository, type Installation, newBuild, repository } from "./inst
 
 const settleTimeoutMs = 300_000;
 const helmInstall = "helm install holdfast deploy/helm/holdfast --values values.yaml --wait --timeout 30m";
-const deletePodsAndWait = "kubectl delete pod --selector app.kubernetes.io/instance=holdfast";
-/** After `helm upgrade`, the wait of kubectl 1.34.3 once did not end although all pods had been replaced. */
-const deletePods = `${deletePodsAndWait} --wait=false`;
+/** Without the flag, kubectl 1.34.3 sometimes keeps waiting although all pods have been replaced. */
+const deletePods = "kubectl delete pod --selector app.kubernetes.io/instance=holdfast --wait=false";
 const rolloutStatus = "kubectl rollout status statefulset/holdfast";
 
 /** Installs the chart in a namespace that enforces the restricted Pod Security Standard, and creates the first account. */
@@ -65,7 +64,11 @@ export async function evictTwo(site: Installation): Promise<void> {
 
 /** Deletes all pods at once. They return with new IP addresses. */
 export async function deleteAllPods(site: Installation): Promise<void> {
-  await site.run(deletePodsAndWait);
+  const uids = async () => (await site.pods()).map(({ metadata }) => metadata.uid);
+  const before = await uids();
+  await site.follow(deletePods);
+  const areReplaced = async () => (await uids()).filter((uid) => !before.includes(uid)).length === before.length;
+  await waitFor("new pods", areReplaced, settleTimeoutMs);
   await site.follow(rolloutStatus);
 }
 
