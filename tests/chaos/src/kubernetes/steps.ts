@@ -11,7 +11,7 @@ import { imageRepository, type Installation, newBuild, repository } from "./inst
 
 const settleTimeoutMs = 300_000;
 const helmInstall = "helm install holdfast deploy/helm/holdfast --values values.yaml --wait --timeout 30m";
-/** Without the flag, kubectl 1.34.3 sometimes keeps waiting although all pods have been replaced. */
+/** The wait of kubectl 1.34.3 has hung in this test, so the next step waits instead. */
 const deletePods = "kubectl delete pod --selector app.kubernetes.io/instance=holdfast --wait=false";
 const rolloutStatus = "kubectl rollout status statefulset/holdfast";
 
