@@ -26,6 +26,8 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await visitor.leave();
   });
 
+  /** More folders in the root would push the files that later tests wait for off the screen. */
+  const makeNestedFolder = async (name: string) => shown.makeFolder(name, (await shown.find("/Contracts"))?.entryId);
   const childNames = () => shown.names("/");
   const feeds = () => [...shown.cluster.requests].filter(({ url = "" }) => url.endsWith("/Watch"));
 
@@ -131,7 +133,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
 
   test("a rename, a deletion and their undos take effect in order, although the rename is delayed", async () => {
     const { page } = visitor;
-    const folderId = await shown.makeFolder("In order");
+    const folderId = await makeNestedFolder("In order");
     for (const name of ["draft", "other"]) await shown.makeFolder(name, folderId);
     await goWithin(page, `/f/${folderId}`);
     await rowOf(page, "draft").click();
@@ -153,12 +155,12 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     rename.resolve();
     await expect.poll(() => outcomes).toEqual(["Move 200", "Trash 200", "Restore 200", "Move 200"]);
     await rowOf(page, "draft").waitFor();
-    expect(await shown.names("/In order")).toEqual(["draft", "other"]);
+    expect(await shown.names("/Contracts/In order")).toEqual(["draft", "other"]);
   });
 
   test("a deletion that follows a refused rename reports the name that the item really has", async () => {
     const { page } = visitor;
-    const folderId = await shown.makeFolder("Not renamed");
+    const folderId = await makeNestedFolder("Not renamed");
     await shown.makeFolder("draft", folderId);
     await goWithin(page, `/f/${folderId}`);
     await rowOf(page, "draft").click();
