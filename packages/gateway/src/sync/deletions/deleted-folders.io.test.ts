@@ -87,12 +87,17 @@ async function withRestricted(account: SyncAccount, path: string): Promise<SyncA
   return account.withPassword({});
 }
 
-/** Begins a run, lists a folder, and returns the status of an upload to a path in it. */
-async function uploadStatus(account: SyncAccount, folder: string, name = "file"): Promise<number> {
-  const run = await beginRun(account);
+/** Lists a folder, and returns the run's headers with the cookies that the listing has set. */
+async function listInRun(account: SyncAccount, folder: string, run: Record<string, string>) {
   const listing = await account.send("PROPFIND", `${account.root}${folder}`, { headers: { ...run, Depth: "1" } });
   const Cookie = [run["Cookie"], ...listing.headers.getSetCookie().map((cookie) => cookie.split(";")[0])].join("; ");
-  return account.status("PUT", `${account.root}${folder}/${name}`, { headers: { ...run, Cookie }, body: "secret" });
+  return { ...run, Cookie };
+}
+
+/** Begins a run, lists a folder, and returns the status of an upload to a path in it. */
+async function uploadStatus(account: SyncAccount, folder: string, name = "file"): Promise<number> {
+  const headers = await listInRun(account, folder, await beginRun(account));
+  return account.status("PUT", `${account.root}${folder}/${name}`, { headers, body: "secret" });
 }
 
 test("such a client cannot create a restricted folder again that its user has moved on another device", async () => {
@@ -129,7 +134,26 @@ test.each(["renamed", "deleted", "deleted permanently"])(
   },
 );
 
-test("nor to one that has replaced a restricted folder whose parent was deleted permanently", async () => {
+test.each([true, false])("that holds for whole files and for chunks (with cookies: %s)", async (hasCookies) => {
+  const owner = await SyncAccount.create(edge);
+  const laptop = await withRestricted(owner, "/closed");
+  const run = await beginRun(laptop);
+  await owner.status("MOVE", `${owner.root}/closed`, { headers: { Destination: `${owner.root}/old` } });
+  for (const path of ["/closed/other", "/open/other"]) await owner.store(path, "a");
+  const headers = hasCookies ? await listInRun(laptop, "/closed", run) : agent;
+  const statuses = [];
+  for (const folder of ["closed", "open"]) {
+    const upload = `/remote.php/dav/uploads/${laptop.id}/${folder}`;
+    await laptop.status("MKCOL", upload, { headers });
+    await laptop.status("PUT", `${upload}/1`, { headers, body: "secret" });
+    const Destination = `${laptop.root}/${folder}/large`;
+    statuses.push(await laptop.status("MOVE", `${upload}/.file`, { headers: { ...headers, Destination } }));
+    statuses.push(await laptop.status("PUT", `${laptop.root}/${folder}/small`, { headers, body: "secret" }));
+  }
+  expect(statuses).toEqual([403, 403, 201, 201]);
+});
+
+test("it also holds if the restricted folder's parent was deleted permanently", async () => {
   const owner = await SyncAccount.create(edge);
   const laptop = await withRestricted(owner, "/outer/closed");
   await beginRun(laptop);

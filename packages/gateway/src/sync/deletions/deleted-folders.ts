@@ -151,7 +151,9 @@ export function mayWriteToDeleted({ exchange }: DavRequest): boolean {
 export async function refuseRestricted({ exchange, files, caller }: DavRequest, { path }: Place): Promise<void> {
   if (!caller.access.isApp || !isDesktopClient(exchange.request)) return;
   const mayRecreate = exchange.request.method === "MKCOL" && !isUnsafeNextcloud(exchange.request);
-  if (!mayRecreate && !hasFlag(exchange, "replaced")) return;
+  // Behind a proxy that removes cookies, it is unknown what the client has listed, so every upload is checked.
+  const mayBeReplaced = hasFlag(exchange, "replaced") || runIndexOf(exchange) === undefined;
+  if (!mayRecreate && !mayBeReplaced) return;
   const answer = await files.sync.deletedFolders(path, pairingKeyOf(exchange));
   if (answer?.wasRestricted === true)
     throw new DavError(
