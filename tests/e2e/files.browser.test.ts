@@ -175,6 +175,24 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await page.getByText("Moved draft to the trash").waitFor();
   });
 
+  test("a rename that follows a refused one keeps the extension that was typed", async () => {
+    const { page } = visitor;
+    const folderId = await makeNestedFolder("Renamed twice");
+    for (const name of ["first.a", "taken.b"]) await shown.makeFolder(name, folderId);
+    await goWithin(page, `/f/${folderId}`);
+    await rowOf(page, "first.a").click();
+    const refusal = Promise.withResolvers<void>();
+    await page.route(/MoveEntry$/, (route) => refusal.promise.then(() => route.continue()), { times: 1 });
+    for (const name of ["taken.b", "third.c"]) {
+      await page.keyboard.press("F2");
+      await page.getByRole("grid").getByRole("textbox").fill(name);
+      await page.keyboard.press("Enter");
+      await untilFocused(page.locator(`[role=row][data-name="taken.b"][aria-selected=true]`));
+    }
+    refusal.resolve();
+    await expect.poll(() => shown.names("/Contracts/Renamed twice")).toEqual(["taken.b", "third.c"]);
+  });
+
   test("a checksum that was not computed during the upload appears on request", async () => {
     const bytes = Buffer.alloc(4 * 2 ** 20 + 1, "two chunks");
     const { gateway, caller, scope } = shown.cluster;

@@ -12,7 +12,7 @@ import { summarizeRefusals } from "./model/refusals.ts";
 /** An action that is applied to several entries, with the messages that report its outcome. */
 export interface BulkAction<Item extends DriveEntry = DriveEntry> {
   /** Returns the success message, such as "Moved 3 items to Photos". If this is omitted, only failures are shown. */
-  readonly done?: (subject: Subject) => string;
+  readonly done?: (subject: Subject, entries: readonly DriveEntry[]) => string;
   /** Returns the progress message for a slow action on several entries. */
   readonly doing?: (progress: { readonly doneCount: number; readonly count: number }) => string;
   /** Returns the error message, such as "3 items could not be moved". */
@@ -60,7 +60,8 @@ export async function runBulkAction<Item extends DriveEntry>(
     await action.undo?.(done);
   };
   // The success message appears immediately, and is corrected or withdrawn when the outcome is known.
-  const toastId = action.done && showToast(action.done(subjectOf(entries)), action.undo === undefined ? {} : { undo });
+  const toastId =
+    action.done && showToast(action.done(subjectOf(entries), entries), action.undo === undefined ? {} : { undo });
   const stopProgress = every(progressEveryMs, () => {
     if (toastId === undefined || action.doing === undefined || entries.length === 1) return;
     rewordToast(toastId, action.doing({ doneCount: done.length + failures.size, count: entries.length }));
@@ -69,7 +70,7 @@ export async function runBulkAction<Item extends DriveEntry>(
   stopProgress();
   if (toastId !== undefined && action.done !== undefined) {
     if (done.length === 0) withdrawToast(toastId);
-    else rewordToast(toastId, action.done(subjectOf(done)));
+    else rewordToast(toastId, action.done(subjectOf(done), done));
   }
   await reportFailures(failures, action);
 }

@@ -31,19 +31,19 @@ export async function createFolder(parentId: number, name: string): Promise<numb
 export async function renameEntry(entry: DriveEntry, name: string, paired?: DriveEntry): Promise<void> {
   if (name === "" || name === entry.name) return;
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
-  const newNameOf = (oldName: string) =>
-    oldName === paired?.name ? name.slice(0, stemLength(name)) + oldName.slice(stemLength(oldName)) : name;
+  const newNameOf = (one: DriveEntry) =>
+    one.id === entry.id ? name : name.slice(0, stemLength(name)) + one.name.slice(stemLength(one.name));
   const rename = (entries: readonly DriveEntry[], consent: AccessConsent): Promise<void> =>
     runBulkAction(entries, {
-      done: (subject) => {
-        const names = subject.count === 1 ? [subject.name] : entries.map((one) => one.name);
-        const values = { name: names.map(newNameOf).join(" + ") };
+      done: (_subject, done) => {
+        const renamed = entries.filter(({ id }) => done.some((one) => one.id === id));
+        const values = { name: renamed.map(newNameOf).join(" + ") };
         return hasNewExtension
           ? t("Renamed to {name}. The file extension has changed.", values)
           : t("Renamed to {name}", values);
       },
       refused: (subject) => t("{name} could not be renamed", subject),
-      act: (one) => move(one, { parentId: one.parentId, name: newNameOf(one.name) }, consent),
+      act: (one) => move(one, { parentId: one.parentId, name: newNameOf(one) }, consent),
       refresh: current,
       retry: rename,
       undo: putBack,
