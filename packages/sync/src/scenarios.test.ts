@@ -162,6 +162,18 @@ test("nothing is uploaded if a restore has lost the restriction of the synced fo
   expect([(await computer.sync()).isUpToDate, server.snapshot()]).toEqual([true, { fees: "1" }]);
 });
 
+test("nor if it has lost only one of two restrictions at or above the synced folder", async () => {
+  const { server, computer, disk } = await syncedWith({});
+  server.restrict(server.root);
+  server.restrictedAncestorCount = 1;
+  await computer.sync();
+  disk.create(disk.root, "fees", "1");
+  server.restrict(server.root, false);
+  server.epoch++;
+  await expect(computer.sync()).rejects.toThrow("is no longer restricted");
+  expect(server.snapshot()).toEqual({});
+});
+
 test("a folder that has lost its restriction syncs again once the files have been moved out", async () => {
   const { server, computer, disk } = await syncedWith({ a: null, "a/fees": "1" });
   server.restrict(at(server, "a"));

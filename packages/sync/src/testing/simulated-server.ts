@@ -23,6 +23,8 @@ export interface SharedServer {
 /** A server that is only a tree in memory. */
 export class SimulatedServer extends MemoryTree implements SharedServer {
   epoch = 1;
+  /** The number of restricted folders above the root. */
+  restrictedAncestorCount = 0;
 
   connect({ call, readFile, writeFile }: Connection): SyncServer {
     const entryOf = ({ identity }: RemoteItem): Item => {
@@ -41,7 +43,7 @@ export class SimulatedServer extends MemoryTree implements SharedServer {
           ...remoteItemOf(this.root),
           epoch: `${this.epoch}`,
           treeRevision: this.root.treeRevision,
-          restrictedCount: this.root.isRestricted ? 1 : 0,
+          restrictedCount: this.restrictedAncestorCount + (this.root.isRestricted ? 1 : 0),
         })),
       list: (folder) => call(() => [...(entryOf(folder).children?.values() ?? [])].map(remoteItemOf)),
       contains: (entryId) => call(() => this.withId(entryId) !== undefined),
