@@ -27,7 +27,16 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
   });
 
   /** More folders in the root would push the files that later tests wait for off the screen. */
-  const makeNestedFolder = async (name: string) => shown.makeFolder(name, (await shown.find("/Contracts"))?.entryId);
+  const openNestedFolder = async (name: string, subfolders: readonly string[]) => {
+    const folderId = await shown.makeFolder(name, (await shown.find("/Contracts"))?.entryId);
+    for (const subfolder of subfolders) await shown.makeFolder(subfolder, folderId);
+    await goWithin(visitor.page, `/f/${folderId}`);
+  };
+  const renameFocused = async (name: string) => {
+    await visitor.page.keyboard.press("F2");
+    await visitor.page.getByRole("grid").getByRole("textbox").fill(name);
+    await visitor.page.keyboard.press("Enter");
+  };
   const childNames = () => shown.names("/");
   const feeds = () => [...shown.cluster.requests].filter(({ url = "" }) => url.endsWith("/Watch"));
 
@@ -133,9 +142,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
 
   test("a rename, a deletion and their undos take effect in order, although the rename is delayed", async () => {
     const { page } = visitor;
-    const folderId = await makeNestedFolder("In order");
-    for (const name of ["draft", "other"]) await shown.makeFolder(name, folderId);
-    await goWithin(page, `/f/${folderId}`);
+    await openNestedFolder("In order", ["draft", "other"]);
     await rowOf(page, "draft").click();
     const outcomes: string[] = [];
     page.on("response", (response) => {
@@ -144,9 +151,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     });
     const rename = Promise.withResolvers<void>();
     await page.route(/MoveEntry$/, (route) => rename.promise.then(() => route.continue()), { times: 1 });
-    await page.keyboard.press("F2");
-    await page.getByRole("grid").getByRole("textbox").fill("final");
-    await page.keyboard.press("Enter");
+    await renameFocused("final");
     await untilFocused(rowOf(page, "final"));
     await page.keyboard.press("Delete");
     await page.getByText("Moved final to the trash").waitFor();
@@ -160,15 +165,11 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
 
   test("a deletion that follows a refused rename reports the name that the item really has", async () => {
     const { page } = visitor;
-    const folderId = await makeNestedFolder("Not renamed");
-    await shown.makeFolder("draft", folderId);
-    await goWithin(page, `/f/${folderId}`);
+    await openNestedFolder("Not renamed", ["draft"]);
     await rowOf(page, "draft").click();
     const rename = Promise.withResolvers<void>();
     await page.route(/MoveEntry$/, (route) => rename.promise.then(() => route.abort()));
-    await page.keyboard.press("F2");
-    await page.getByRole("grid").getByRole("textbox").fill("final");
-    await page.keyboard.press("Enter");
+    await renameFocused("final");
     await untilFocused(rowOf(page, "final"));
     await page.keyboard.press("Delete");
     rename.resolve();
@@ -177,18 +178,13 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
 
   test("a rename that follows a refused one keeps the extension that was typed", async () => {
     const { page } = visitor;
-    const folderId = await makeNestedFolder("Renamed twice");
-    for (const name of ["first.a", "taken.b"]) await shown.makeFolder(name, folderId);
-    await goWithin(page, `/f/${folderId}`);
+    await openNestedFolder("Renamed twice", ["first.a", "taken.b"]);
     await rowOf(page, "first.a").click();
     const refusal = Promise.withResolvers<void>();
     await page.route(/MoveEntry$/, (route) => refusal.promise.then(() => route.continue()), { times: 1 });
-    for (const name of ["taken.b", "third.c"]) {
-      await page.keyboard.press("F2");
-      await page.getByRole("grid").getByRole("textbox").fill(name);
-      await page.keyboard.press("Enter");
-      await untilFocused(page.locator(`[role=row][data-name="taken.b"][aria-selected=true]`));
-    }
+    await renameFocused("taken.b");
+    await untilFocused(page.locator(`[role=row][data-name="taken.b"][aria-selected=true]`));
+    await renameFocused("third.c");
     refusal.resolve();
     await expect.poll(() => shown.names("/Contracts/Renamed twice")).toEqual(["taken.b", "third.c"]);
   });
