@@ -32,7 +32,7 @@ const departedMax = 10_000;
 /**
  * How a client is shown a departed folder:
  * - "deleted": without its files.
- * - "restricted": likewise, but it or a departed folder above it was restricted.
+ * - "restricted": likewise, but it or a departed folder above it was restricted, and has no restricted successor.
  * - "closed": only by name, because the account cannot open it.
  * - "moved": the client follows the move, so it is shown only what has departed from the folder.
  */
@@ -251,10 +251,9 @@ function* departedFrom(tables: TableReader, client: Client, parent: Reached, onl
 function formOf(tables: TableReader, { account, clearedIndex }: Client, parent: Reached, stay: Stay): Form | undefined {
   const found = locate(tables, stay.entryId);
   const successorId = parent.form === undefined ? childNamed(tables, parent.entryId, stay.name)?.entryId : undefined;
-  if (found !== undefined && isOutOfReach(tables, account, found)) {
-    const successor = successorId === undefined ? undefined : entryOf(tables, successorId);
+  const successor = successorId === undefined ? undefined : entryOf(tables, successorId);
+  if (found !== undefined && isOutOfReach(tables, account, found))
     return formOutOfReach(found.entry, successor, parent, clearedIndex);
-  }
   const tombstone = tombstoneOf(tables, stay.entryId);
   if (tombstone === undefined) {
     const isReplaced = successorId !== undefined && successorId !== stay.entryId;
@@ -263,7 +262,8 @@ function formOf(tables: TableReader, { account, clearedIndex }: Client, parent: 
   if (found === undefined ? !couldOpenPurged(tables, account, parent, tombstone) : isClosed(tables, account, found))
     return parent.form === undefined ? undefined : "closed";
   if (tombstone.revision <= clearedIndex || tombstone.deviceId === account.deviceId) return undefined;
-  return tombstone.isRestricted ? "restricted" : "deleted";
+  // A restricted successor protects the subfolders that the client creates again.
+  return tombstone.isRestricted && successor?.isRestricted !== true ? "restricted" : "deleted";
 }
 
 /** A folder that is out of reach is shown only if there is no room for its placeholder, as when its name is taken. */

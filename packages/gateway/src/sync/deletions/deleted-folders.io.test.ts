@@ -163,6 +163,20 @@ test("it also holds if the restricted folder's parent was deleted permanently", 
   expect([await uploadStatus(laptop, "/outer/closed"), await uploadStatus(laptop, "/outer")]).toEqual([403, 201]);
 });
 
+test("a client can create the subfolders again once the new folder is restricted, except restricted ones", async () => {
+  const owner = await SyncAccount.create(edge);
+  await owner.store("/closed/plain/file", "a");
+  await withRestricted(owner, "/closed/inner");
+  const laptop = await withRestricted(owner, "/closed");
+  const headers = { ...(await beginRun(laptop)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
+  const create = (name: string) => laptop.status("MKCOL", `${laptop.root}/closed/${name}`, { headers });
+  await owner.files.remove({ path: "/closed" });
+  await owner.store("/closed/other", "a");
+  expect(await create("plain")).toBe(403);
+  await withRestricted(owner, "/closed");
+  expect([await create("plain"), await create("inner")]).toEqual([201, 403]);
+});
+
 test.each(["MOVE", "DELETE"])("a client keeps its refused files after a %s of the open folder", async (method) => {
   const owner = await SyncAccount.create(edge);
   const laptop = await withRestricted(owner, "/P/closed");
