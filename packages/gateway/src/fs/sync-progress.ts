@@ -20,9 +20,13 @@ export class SyncProgress {
     await execute("recordSyncProgress", { ...progress, tokenSha256: caller.tokenSha256 }).catch(ignoreOldCluster);
   }
 
-  /** Returns the deleted folders in a folder that the client may still have. The path need not exist. */
-  deletedFolders(path: string, pairingKey: number): Promise<ListDeletedFoldersResponse | undefined> {
-    return this.#requester.query("listDeletedFolders", { path: validPath(path), pairingKey }).catch(ignoreOldCluster);
+  /**
+   * Returns the deleted folders in a folder that the client may still have. The path need not exist. See
+   * `holdfast.master.v1.ListDeletedFoldersRequest`.
+   */
+  deletedFolders(path: string, pairingKey: number, syncedDepth = 0): Promise<ListDeletedFoldersResponse | undefined> {
+    const request = { path: validPath(path), pairingKey, syncedDepth };
+    return this.#requester.query("listDeletedFolders", request).catch(ignoreOldCluster);
   }
 
   /** Returns the parts of a file or folder that the client has synced. Errors: notFound, denied. */

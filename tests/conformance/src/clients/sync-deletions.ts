@@ -8,7 +8,7 @@ import { Workplace, type Client } from "./client.ts";
 import { syncChunkBytes, SyncFolder, type SyncProgram } from "./sync-folder.ts";
 
 /** Creates an account whose files were saved in the web app, and syncs them. */
-async function synced(outer: Workplace, program: SyncProgram, paths: readonly string[]) {
+async function synced(outer: Workplace, program: SyncProgram, paths: readonly string[], drivePath = "/") {
   const workplace = await Workplace.open(outer.drive);
   outer.atEnd(() => workplace.close());
   const { drive } = workplace.api;
@@ -24,7 +24,7 @@ async function synced(outer: Workplace, program: SyncProgram, paths: readonly st
   };
   const about = async (name: string) => ({ requestId: randomUUID(), entryId: await workplace.idOf(`/${name}`) });
   for (const file of ["stays", ...paths]) await save(file);
-  const folder = await SyncFolder.open(workplace, { program });
+  const folder = await SyncFolder.open(workplace, { program, ...(drivePath !== "/" && { drivePath }) });
   await folder.sync();
   return {
     workplace,
@@ -142,6 +142,22 @@ export function serverDeletionChecks(program: SyncProgram): Client["checks"] {
       const names = await folder.names();
       expect(names.filter((name) => !name.endsWith("/") || name === "unchanged/")).toEqual([...unsent, "stays"]);
       expect(await Promise.all(unsent.map(stored))).toEqual(["unsent", "unsent"]);
+    },
+    async "unsent files outlast a move of their folder out of the synced folder"(outer) {
+      const files = ["Work/A/b/changed", "Work/A/old", "Work/B/old", "Work/C/old", "Archive/old"];
+      const { workplace, folder, about, stored, settle } = await synced(outer, program, files, "/Work");
+      const move = async (name: string, parent: string) =>
+        workplace.api.drive.moveEntry({ ...(await about(name)), targetParentId: await workplace.idOf(parent) });
+      await folder.write("A/b/changed", "unsent");
+      for (const name of ["Work/A", "Work/B"]) await move(name, "/Archive");
+      await settle();
+      expect(await folder.names()).toEqual(["A/", "A/b/", "A/b/changed", "C/", "C/old"]);
+      const copies = ["Work/A/b/changed", "Archive/A/b/changed"];
+      expect(await Promise.all(copies.map(stored))).toEqual(["unsent", "Work/A/b/changed"]);
+      // A move within the synced folder is still followed.
+      await move("Work/C", "/Work/A");
+      expect((await folder.sync()).map(({ method }) => method)).not.toContain("GET");
+      expect(await folder.names()).toEqual(["A/", "A/C/", "A/C/old", "A/b/", "A/b/changed"]);
     },
     async "unsent files of a deleted restricted folder stay on the computer"(outer) {
       const { workplace, folder, about, trash, stored } = await synced(outer, program, ["P/Fees/b/changed"]);

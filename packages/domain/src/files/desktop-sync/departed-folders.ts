@@ -31,7 +31,7 @@ const departedMax = 10_000;
 
 /**
  * How a client is shown a departed folder:
- * - "deleted": without its files.
+ * - "deleted": without its files. This includes a folder that has been moved to where the client does not sync.
  * - "restricted": likewise, but it or a departed folder above it was restricted, and has no restricted successor.
  * - "closed": only by name, because the account cannot open it.
  * - "moved": the client follows the move, so it is shown only what has departed from the folder.
@@ -50,6 +50,8 @@ type Departure = Stay & Pick<FormerPlace, "deviceId">;
 interface Client {
   readonly account: AccountPrincipal;
   readonly clearedIndex: number;
+  /** The folder that the client syncs. It is undefined if the client syncs all files, or if that is unknown. */
+  readonly syncedId: number | undefined;
 }
 
 /**
@@ -83,13 +85,14 @@ export function* unreachableFolderNames(
  */
 export function* listDeletedFolders(
   tables: TableReader,
-  { path, pairingKey }: Pick<ListDeletedFoldersRequest, "path" | "pairingKey">,
+  { path, pairingKey, syncedDepth }: Pick<ListDeletedFoldersRequest, "path" | "pairingKey" | "syncedDepth">,
   { account, index }: { readonly account: AccountPrincipal; readonly index: bigint },
 ): Slices<ListDeletedFoldersResponse> {
   const pairing = pairingOf(tables, account, pairingKey);
   if (pairing === undefined) return create(ListDeletedFoldersResponseSchema, { index });
   const { clearedIndex } = pairing;
   const steps = path === "/" ? [""] : path.split("/").map(normaliseName);
+  const syncedId = syncedDepth === 0 ? undefined : presentAt(tables, account, steps.slice(0, syncedDepth + 1))?.entryId;
   let present: LocatedEntry | undefined;
   /** The departed folders at the path so far, and those one level below it. */
   let [former, departed]: [Reached[], Reached[]] = [[], []];
@@ -99,7 +102,7 @@ export function* listDeletedFolders(
     [former, departed] = [departed.filter(({ form }) => form !== "closed"), []];
     const changed = present !== undefined && (present.entry.treeRevision ?? 0) > clearedIndex ? [present] : [];
     for (const folder of [...changed.map((one) => reachedOf(tables, account, one)), ...former]) {
-      const below = yield* departedFrom(tables, { account, clearedIndex }, folder, steps[depth + 1]);
+      const below = yield* departedFrom(tables, { account, clearedIndex, syncedId }, folder, steps[depth + 1]);
       departed.push(...below.slice(0, departedMax - departed.length));
     }
     // The listing has placeholders for these.
@@ -121,7 +124,7 @@ export function* listDeletedFolders(
     wasRestricted:
       (yield* hasLostRestriction(tables, account, steps)) ||
       (present === undefined && (hasRestricted || (yield* hasRestrictedLeftReach(tables, account, steps)))),
-    isUnfinished: departed.some(({ form }) => form === "deleted" || form === "restricted"),
+    isUnfinished: departed.some(countsAsDeleted),
     hasProgress: true,
     waitingFolderIds: pairing.waitingFolderIds.map(BigInt),
   });
@@ -248,7 +251,8 @@ function* departedFrom(tables: TableReader, client: Client, parent: Reached, onl
 }
 
 /** Returns undefined if the client need not be shown the folder, or if the parent's listing has a placeholder for it. */
-function formOf(tables: TableReader, { account, clearedIndex }: Client, parent: Reached, stay: Stay): Form | undefined {
+function formOf(tables: TableReader, client: Client, parent: Reached, stay: Stay): Form | undefined {
+  const { account, clearedIndex } = client;
   const found = locate(tables, stay.entryId);
   const successorId = parent.form === undefined ? childNamed(tables, parent.entryId, stay.name)?.entryId : undefined;
   const successor = successorId === undefined ? undefined : entryOf(tables, successorId);
@@ -256,14 +260,33 @@ function formOf(tables: TableReader, { account, clearedIndex }: Client, parent: 
     return formOutOfReach(found.entry, successor, parent, clearedIndex);
   const tombstone = tombstoneOf(tables, stay.entryId);
   if (tombstone === undefined) {
+    if (found !== undefined && hasLeftSyncedFolder(client, parent, found)) return formOfDeleted(found.entry, successor);
     const isReplaced = successorId !== undefined && successorId !== stay.entryId;
     return isReplaced && (found?.entry.treeRevision ?? 0) > clearedIndex ? "moved" : undefined;
   }
   if (found === undefined ? !couldOpenPurged(tables, account, parent, tombstone) : isClosed(tables, account, found))
     return parent.form === undefined ? undefined : "closed";
   if (tombstone.revision <= clearedIndex || tombstone.deviceId === account.deviceId) return undefined;
-  // A restricted successor protects the subfolders that the client creates again.
-  return tombstone.isRestricted && successor?.isRestricted !== true ? "restricted" : "deleted";
+  return formOfDeleted(tombstone, successor);
+}
+
+/** A restricted successor protects the subfolders that the client creates again. */
+function formOfDeleted(
+  folder: Pick<EntryRecord | Tombstone, "isRestricted">,
+  successor: EntryRecord | undefined,
+): Form {
+  return folder.isRestricted === true && successor?.isRestricted !== true ? "restricted" : "deleted";
+}
+
+/** Returns whether a folder is outside the one that the client syncs, and the client may still have it. */
+function hasLeftSyncedFolder({ syncedId, clearedIndex }: Client, parent: Reached, found: LocatedEntry): boolean {
+  if (syncedId === undefined || found.isInTrash || [found.entryId, ...found.ancestorIds].includes(syncedId))
+    return false;
+  return countsAsDeleted(parent) || found.entry.revision > clearedIndex;
+}
+
+function countsAsDeleted({ form }: Reached): boolean {
+  return form === "deleted" || form === "restricted";
 }
 
 /** A folder that is out of reach is shown only if there is no room for its placeholder, as when its name is taken. */
@@ -282,8 +305,7 @@ function formOutOfReach(
 /** Returns the stays of the folders that have left a folder, or that are still in it if it has itself departed. */
 function* staysIn(tables: TableReader, folder: Reached, clearedIndex: number): Slices<readonly Stay[]> {
   const stays: Stay[] = yield* departures(tables, folder.entryId);
-  const tookChildren = folder.form === "deleted" || folder.form === "restricted";
-  for (const entryId of tookChildren ? eachId(tables, childrenSet(folder.entryId)) : []) {
+  for (const entryId of countsAsDeleted(folder) ? eachId(tables, childrenSet(folder.entryId)) : []) {
     yield;
     const { kind, name, placeId = 0, createdAtMs } = entryOf(tables, entryId);
     if (kind !== entryKind.folder || stays.length >= departedMax) break;

@@ -12,9 +12,9 @@ afterAll(() => edge.stop());
 const agent = { "User-Agent": "mirall/99.0.0 (Nextcloud)" };
 
 /** Begins a run, and returns the headers for its other requests. */
-async function beginRun(account: SyncAccount): Promise<Record<string, string>> {
+async function beginRun(account: SyncAccount, path = ""): Promise<Record<string, string>> {
   const body = '<propfind xmlns="DAV:"><prop><data-fingerprint xmlns="http://owncloud.org/ns"/></prop></propfind>';
-  const answer = await account.send("PROPFIND", account.root, { headers: { ...agent, Depth: "1" }, body });
+  const answer = await account.send("PROPFIND", account.root + path, { headers: { ...agent, Depth: "1" }, body });
   await answer.text();
   const cookies = answer.headers.getSetCookie().map((cookie) => cookie.split(";")[0]);
   return { ...agent, Cookie: cookies.join("; ") };
@@ -48,6 +48,17 @@ test("a client sees only the deleted folders that its user could open", async ()
     ).toBe(404);
   for (const other of ["mirall/3.16.7 (Nextcloud)", "rclone/v1.73.3"])
     expect(await foldersIn(viewer, shared, { "User-Agent": other })).toEqual([]);
+});
+
+test("a folder that has been moved counts as deleted only for a client that does not sync its new place", async () => {
+  const account = await SyncAccount.create(edge);
+  for (const path of ["/Work/P/out/deep", "/Work/P/within", "/Archive"]) await account.store(`${path}/file`, "a");
+  const [whole, part] = [await beginRun(account), await beginRun(account, "/Work")];
+  await account.files.move({ path: "/Work/P/out" }, { parent: { path: "/Archive" }, name: "out" }, {});
+  await account.files.move({ path: "/Work/P/within" }, { parent: { path: "/Work" }, name: "within" }, {});
+  expect(await foldersIn(account, "/Work/P", whole)).toEqual([]);
+  expect(await foldersIn(account, "/Work/P", part)).toEqual(["out"]);
+  expect(await foldersIn(account, "/Work/P/out", part)).toEqual(["deep"]);
 });
 
 test("a client that keeps unsent files itself cannot create a deleted restricted folder again as an open one", async () => {

@@ -82,15 +82,16 @@ export async function listDeleted(
 
 /** Ends the previous run and begins another. If the client has finished with the deleted folders, they disappear. */
 async function startRun({ exchange, files, nowMs }: DavRequest, path: string): Promise<Listing> {
-  const [previousKey, pairingKey] = [pairingKeyOf(exchange), crc32(path) || 1];
+  const [previousKey, pairingKey] = [pairingKeyOf(exchange), keyOf(path)];
   const previous = roundAfter(roundOf(exchange, previousKey), runOf(exchange));
   const earlier = previousKey === pairingKey ? previous : roundOf(exchange, pairingKey);
   const clearedIndex = earlier !== undefined && isFinished(earlier) ? BigInt(earlier.index) : 0n;
   const round = earlier === undefined || clearedIndex !== 0n ? undefined : resumed(earlier, nowMs);
-  let answer = await files.sync.deletedFolders(path, pairingKey);
+  const ask = () => files.sync.deletedFolders(path, pairingKey, syncedDepthOf(path, pairingKey));
+  let answer = await ask();
   if (answer !== undefined && (!answer.hasProgress || answer.waitingFolderIds.length > 0 || clearedIndex !== 0n)) {
     await files.next().sync.record({ pairingKey, clearedIndex, relistsWaiting: true });
-    answer = await files.sync.deletedFolders(path, pairingKey);
+    answer = await ask();
   }
   if (answer !== undefined) {
     beginRun(exchange, answer.index, pairingKey, nowMs);
@@ -102,8 +103,19 @@ async function startRun({ exchange, files, nowMs }: DavRequest, path: string): P
 
 async function continueRun({ exchange, files }: DavRequest, path: string): Promise<Listing> {
   const pairingKey = pairingKeyOf(exchange);
-  const answer = await files.sync.deletedFolders(path, pairingKey);
+  const answer = await files.sync.deletedFolders(path, pairingKey, syncedDepthOf(path, pairingKey));
   return { answer, pairingKey, runIndex: runIndexOf(exchange), round: roundOf(exchange, pairingKey) };
+}
+
+/** Returns the key of the pairing that syncs a path. It is never 0. */
+function keyOf(syncedPath: string): number {
+  return crc32(syncedPath) || 1;
+}
+
+/** Returns how many names of a path lead to the folder that a pairing syncs, or 0 if that is the root or unknown. */
+function syncedDepthOf(path: string, pairingKey: number): number {
+  const names = path.split("/").filter(Boolean);
+  return names.findIndex((_, index) => keyOf(`/${names.slice(0, index + 1).join("/")}`) === pairingKey) + 1;
 }
 
 /**
