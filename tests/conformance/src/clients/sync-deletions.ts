@@ -159,6 +159,17 @@ export function serverDeletionChecks(program: SyncProgram): Client["checks"] {
       expect((await folder.sync()).map(({ method }) => method)).not.toContain("GET");
       expect(await folder.names()).toEqual(["A/", "A/C/", "A/C/old", "A/b/", "A/b/changed"]);
     },
+    async "unsent files outlast a rename of their folder to the name of a deleted one"(outer) {
+      const files = ["Final/old", "Final/b/old", "Draft/changed", "Draft/b/changed"];
+      const { workplace, folder, about, trash, settle } = await synced(outer, program, files);
+      for (const file of ["Draft/changed", "Draft/b/changed"]) await folder.write(file, `unsent ${file}`);
+      await trash("Final");
+      await workplace.api.drive.moveEntry({ ...(await about("Draft")), targetName: "Final" });
+      await settle();
+      const names = (await folder.names()).filter((name) => !name.endsWith("/"));
+      const texts = await Promise.all(names.map(async (name) => String(await workplace.stored(`/${name}`))));
+      expect(texts).toEqual(expect.arrayContaining(["unsent Draft/changed", "unsent Draft/b/changed"]));
+    },
     async "unsent files of a deleted restricted folder stay on the computer"(outer) {
       const { workplace, folder, about, trash, stored } = await synced(outer, program, ["P/Fees/b/changed"]);
       await workplace.api.share.setRestriction({ ...(await about("P/Fees")), isOn: true });

@@ -3,7 +3,7 @@
  * reads the folder's departures and tombstones, so it does not matter which command or protocol took a subfolder away.
  */
 import { create } from "@bufbuild/protobuf";
-import { must, normaliseName, type AccountPrincipal } from "@holdfast/base";
+import { normaliseName, type AccountPrincipal } from "@holdfast/base";
 import {
   ListDeletedFoldersResponseSchema,
   type ListDeletedFoldersRequest,
@@ -15,23 +15,21 @@ import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, findFor } from "../../tree/access/access.ts";
 import { holderOf, shareOf } from "../../tree/access/held-shares.ts";
 import { containsRestricted } from "../../tree/access/restrictions.ts";
-import { childrenSet, entryTable } from "../../tree/entries/entries.ts";
+import { childrenSet } from "../../tree/entries/entries.ts";
 import { entryKind, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
-import { tombstoneOf, tombstonesSet, type Tombstone } from "../../tree/past/tombstones.ts";
+import { tombstoneOf, type Tombstone } from "../../tree/past/tombstones.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { originalLocation } from "../../tree/places/lookup.ts";
-import { departuresSet, readPlace, type FormerPlace } from "../../tree/places/places.ts";
+import { readPlace } from "../../tree/places/places.ts";
+import { deletions, departedMax, departures, departuresByOthers, type Departure } from "./departures.ts";
 import { pairingOf } from "./progress.ts";
-import { visibilityDuring, visibilityOf, type Stay, type Visibility } from "./visibility.ts";
-
-/** Limits the answer for one folder. */
-const departedMax = 10_000;
+import { openedFolderTable, visibilityDuring, visibilityOf, type Stay, type Visibility } from "./visibility.ts";
 
 /**
  * How a client is shown a departed folder:
- * - "deleted": without its files. This includes a folder that has been moved to where the client does not sync.
+ * - "deleted": without its files. This includes a folder that has been moved where the client cannot follow it.
  * - "restricted": likewise, but it or a departed folder above it was restricted, and has no restricted successor.
  * - "closed": only by name, because the account cannot open it.
  * - "moved": the client follows the move, so it is shown only what has departed from the folder.
@@ -44,14 +42,13 @@ interface Reached extends Pick<Stay, "entryId" | "name"> {
   readonly form?: Form;
 }
 
-/** A stay, and the device that ended it. */
-type Departure = Stay & Pick<FormerPlace, "deviceId">;
-
 interface Client {
   readonly account: AccountPrincipal;
   readonly clearedIndex: number;
   /** The folder that the client syncs. It is undefined if the client syncs all files, or if that is unknown. */
   readonly syncedId: number | undefined;
+  /** Keeps what `hasPredecessor` has read during one query, by folder id. */
+  readonly staysByName: Map<number, ReadonlyMap<string, readonly Stay[]>>;
 }
 
 /**
@@ -93,6 +90,7 @@ export function* listDeletedFolders(
   const { clearedIndex } = pairing;
   const steps = path === "/" ? [""] : path.split("/").map(normaliseName);
   const syncedId = syncedDepth === 0 ? undefined : presentAt(tables, account, steps.slice(0, syncedDepth + 1))?.entryId;
+  const client: Client = { account, clearedIndex, syncedId, staysByName: new Map() };
   let present: LocatedEntry | undefined;
   /** The departed folders at the path so far, and those one level below it. */
   let [former, departed]: [Reached[], Reached[]] = [[], []];
@@ -102,7 +100,7 @@ export function* listDeletedFolders(
     [former, departed] = [departed.filter(({ form }) => form !== "closed"), []];
     const changed = present !== undefined && (present.entry.treeRevision ?? 0) > clearedIndex ? [present] : [];
     for (const folder of [...changed.map((one) => reachedOf(tables, account, one)), ...former]) {
-      const below = yield* departedFrom(tables, { account, clearedIndex, syncedId }, folder, steps[depth + 1]);
+      const below = yield* departedFrom(tables, client, folder, steps[depth + 1]);
       departed.push(...below.slice(0, departedMax - departed.length));
     }
     // The listing has placeholders for these.
@@ -155,12 +153,6 @@ export function* reusedRestrictedNames(
     if (visibilityDuring(tables, account, visibilityOf(tables, account, folder), last) !== undefined) names.push(name);
   }
   return names;
-}
-
-/** Returns the stays that another device has ended. A client may still have these subfolders under their former names. */
-function* departuresByOthers(tables: TableReader, account: AccountPrincipal, folderId: number): Slices<Stay[]> {
-  const stays = [...(yield* departures(tables, folderId)), ...(yield* deletions(tables, folderId, 0))];
-  return stays.filter(({ deviceId }) => deviceId !== account.deviceId);
 }
 
 /** Returns whether a folder that was below `above` is restricted, or was until its deletion, and admits the account. */
@@ -241,7 +233,7 @@ function* departedFrom(tables: TableReader, client: Client, parent: Reached, onl
   for (const stay of yield* staysIn(tables, parent, client.clearedIndex)) {
     if (onlyName !== undefined && stay.name !== onlyName) continue;
     yield;
-    const form = formOf(tables, client, parent, stay);
+    const form = yield* formOf(tables, client, parent, stay);
     const visibility = form && visibilityDuring(tables, client.account, parent.visibility, stay);
     if (form === undefined || visibility === undefined) continue;
     const isInherited = form === "deleted" && parent.form === "restricted";
@@ -251,7 +243,7 @@ function* departedFrom(tables: TableReader, client: Client, parent: Reached, onl
 }
 
 /** Returns undefined if the client need not be shown the folder, or if the parent's listing has a placeholder for it. */
-function formOf(tables: TableReader, client: Client, parent: Reached, stay: Stay): Form | undefined {
+function* formOf(tables: TableReader, client: Client, parent: Reached, stay: Departure): Slices<Form | undefined> {
   const { account, clearedIndex } = client;
   const found = locate(tables, stay.entryId);
   const successorId = parent.form === undefined ? childNamed(tables, parent.entryId, stay.name)?.entryId : undefined;
@@ -260,29 +252,53 @@ function formOf(tables: TableReader, client: Client, parent: Reached, stay: Stay
     return formOutOfReach(found.entry, successor, parent, clearedIndex);
   const tombstone = tombstoneOf(tables, stay.entryId);
   if (tombstone === undefined) {
-    if (found !== undefined && hasLeftSyncedFolder(client, parent, found)) return formOfDeleted(found.entry, successor);
-    const isReplaced = successorId !== undefined && successorId !== stay.entryId;
-    return isReplaced && (found?.entry.treeRevision ?? 0) > clearedIndex ? "moved" : undefined;
+    if (found === undefined || successorId === stay.entryId) return undefined;
+    // The restriction may have been removed only because the new place does not need it.
+    const isRestricted =
+      found.entry.isRestricted === true || tables.get(openedFolderTable, [stay.entryId]) !== undefined;
+    if (yield* cannotFollow(tables, client, parent, { stay, found })) return formOfDeleted(isRestricted, successor);
+    return successorId !== undefined && (found.entry.treeRevision ?? 0) > clearedIndex ? "moved" : undefined;
   }
   if (found === undefined ? !couldOpenPurged(tables, account, parent, tombstone) : isClosed(tables, account, found))
     return parent.form === undefined ? undefined : "closed";
   if (tombstone.revision <= clearedIndex || tombstone.deviceId === account.deviceId) return undefined;
-  return formOfDeleted(tombstone, successor);
+  return formOfDeleted(tombstone.isRestricted, successor);
 }
 
 /** A restricted successor protects the subfolders that the client creates again. */
-function formOfDeleted(
-  folder: Pick<EntryRecord | Tombstone, "isRestricted">,
-  successor: EntryRecord | undefined,
-): Form {
-  return folder.isRestricted === true && successor?.isRestricted !== true ? "restricted" : "deleted";
+function formOfDeleted(isRestricted: boolean, successor: EntryRecord | undefined): Form {
+  return isRestricted && successor?.isRestricted !== true ? "restricted" : "deleted";
 }
 
-/** Returns whether a folder is outside the one that the client syncs, and the client may still have it. */
-function hasLeftSyncedFolder({ syncedId, clearedIndex }: Client, parent: Reached, found: LocatedEntry): boolean {
-  if (syncedId === undefined || found.isInTrash || [found.entryId, ...found.ancestorIds].includes(syncedId))
-    return false;
-  return countsAsDeleted(parent) || found.entry.revision > clearedIndex;
+/** Returns whether the client may still have a moved folder at its former path, and would erase it there. */
+function* cannotFollow(
+  tables: TableReader,
+  client: Client,
+  parent: Reached,
+  { stay, found }: { readonly stay: Departure; readonly found: LocatedEntry },
+): Slices<boolean> {
+  const { account, clearedIndex, syncedId } = client;
+  if (found.isInTrash || (!countsAsDeleted(parent) && found.entry.revision <= clearedIndex)) return false;
+  const isStillInParent = stay.untilMs === Infinity;
+  const isOutside = syncedId !== undefined && ![found.entryId, ...found.ancestorIds].includes(syncedId);
+  if (isStillInParent || isOutside) return true;
+  // A client recognises a move only if it has no other folder at the new path.
+  return stay.deviceId !== account.deviceId && (yield* hasPredecessor(tables, client, found));
+}
+
+/** Returns whether the client may still have another folder under this folder's present name. */
+function* hasPredecessor(tables: TableReader, client: Client, { entryId, entry }: LocatedEntry): Slices<boolean> {
+  const { account, clearedIndex, staysByName } = client;
+  const byName =
+    staysByName.get(entry.parentId) ??
+    Map.groupBy(yield* departuresByOthers(tables, account, entry.parentId), ({ name }) => name);
+  staysByName.set(entry.parentId, byName);
+  for (const { entryId: otherId } of byName.get(entry.name) ?? []) {
+    yield;
+    const other = tombstoneOf(tables, otherId) ?? locate(tables, otherId)?.entry;
+    if (otherId !== entryId && (other?.revision ?? 0) > clearedIndex) return true;
+  }
+  return false;
 }
 
 function countsAsDeleted({ form }: Reached): boolean {
@@ -303,45 +319,16 @@ function formOutOfReach(
 }
 
 /** Returns the stays of the folders that have left a folder, or that are still in it if it has itself departed. */
-function* staysIn(tables: TableReader, folder: Reached, clearedIndex: number): Slices<readonly Stay[]> {
-  const stays: Stay[] = yield* departures(tables, folder.entryId);
+function* staysIn(tables: TableReader, folder: Reached, clearedIndex: number): Slices<readonly Departure[]> {
+  const stays = yield* departures(tables, folder.entryId);
   for (const entryId of countsAsDeleted(folder) ? eachId(tables, childrenSet(folder.entryId)) : []) {
     yield;
     const { kind, name, placeId = 0, createdAtMs } = entryOf(tables, entryId);
     if (kind !== entryKind.folder || stays.length >= departedMax) break;
     const sinceMs = readPlace(tables, placeId)?.dateMs ?? createdAtMs;
-    stays.push({ entryId, name, sinceMs, untilMs: Infinity, ownerId: 0 });
+    stays.push({ entryId, name, sinceMs, untilMs: Infinity, ownerId: 0, deviceId: 0 });
   }
   return [...stays, ...(yield* deletions(tables, folder.entryId, clearedIndex))].slice(0, departedMax);
-}
-
-/** Returns the stays that have ended with a deletion after a log index, even if the folder no longer exists. */
-function* deletions(tables: TableReader, folderId: number, afterIndex: number): Slices<Departure[]> {
-  const stays: Departure[] = [];
-  for (const entryId of eachId(tables, tombstonesSet(folderId))) {
-    yield;
-    const { name, revision, arrivedAtMs, dateMs, ownerId, deviceId } = must(
-      tombstoneOf(tables, entryId),
-      "a tombstone exists",
-    );
-    if (stays.length >= departedMax) break;
-    if (revision > afterIndex) stays.push({ entryId, name, sinceMs: arrivedAtMs, untilMs: dateMs, ownerId, deviceId });
-  }
-  return stays;
-}
-
-/** Returns the stays that have ended with a move or a deletion. Folders sort before files. */
-function* departures(tables: TableReader, folderId: number): Slices<Departure[]> {
-  const stays: Departure[] = [];
-  for (const placeId of eachId(tables, departuresSet(folderId))) {
-    yield;
-    const place = must(readPlace(tables, placeId), "a departure has a former place");
-    const { entryId, kind, name, ownerId, dateMs, previousId, deviceId } = place;
-    if (kind !== entryKind.folder || stays.length === departedMax) break;
-    const sinceMs = readPlace(tables, previousId)?.dateMs ?? tables.get(entryTable, [entryId])?.createdAtMs ?? dateMs;
-    stays.push({ entryId, name, sinceMs, untilMs: dateMs, ownerId, deviceId });
-  }
-  return stays;
 }
 
 /** Returns whether an account cannot open a folder or, if the folder is in the trash, the place that it came from. */

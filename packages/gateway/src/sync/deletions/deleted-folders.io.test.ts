@@ -61,6 +61,39 @@ test("a folder that has been moved counts as deleted only for a client that does
   expect(await foldersIn(account, "/Work/P/out", part)).toEqual(["deep"]);
 });
 
+test("so does a folder that another device has renamed to a name that the client may still be using", async () => {
+  const mover = await SyncAccount.create(edge);
+  const laptop = await mover.withPassword({});
+  for (const path of ["Final", "Draft/deep", "Plain"]) await mover.store(`/P/${path}/file`, "a");
+  const [moverRun, laptopRun] = [await beginRun(mover), await beginRun(laptop)];
+  for (const [from, to] of Object.entries({ Final: "Old", Draft: "Final", Plain: "Free" }))
+    await mover.status("MOVE", `${mover.root}/P/${from}`, { headers: { Destination: `${mover.root}/P/${to}` } });
+  expect(await foldersIn(mover, "/P", moverRun)).toEqual(["Final", "Free", "Old"]);
+  expect(await foldersIn(laptop, "/P", laptopRun)).toEqual(["Draft", "Final", "Free", "Old"]);
+  expect(await foldersIn(laptop, "/P/Draft", laptopRun)).toEqual(["deep"]);
+});
+
+test("a folder that has left the synced folder still counts as restricted after it has been opened", async () => {
+  const owner = await SyncAccount.create(edge);
+  const laptop = await withRestricted(owner, "/Work/closed");
+  const run = await beginRun(laptop, "/Work");
+  const { entryId } = (await owner.files.stat({ path: "/Work/closed" })).entry;
+  await owner.files.move({ id: entryId }, { parent: { path: "/" }, name: "closed" }, {});
+  await owner.api.setRestriction({ entryId, isOn: false });
+  const headers = await listInRun(laptop, "/Work/closed", await listInRun(laptop, "/Work", run));
+  expect(await laptop.status("PUT", `${laptop.root}/Work/closed/file`, { headers, body: "secret" })).toBe(409);
+});
+
+test("a client that syncs all of its user's shares follows a move from one to another", async () => {
+  const [owner, viewer] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
+  for (const path of ["/P/moved/file", "/Q/file"]) await owner.store(path, "a");
+  for (const path of ["/P", "/Q"]) await owner.share(path, viewer, Role.VIEWER);
+  const [all, one] = [await beginRun(viewer, "/Shared with me"), await beginRun(viewer, "/Shared with me/P")];
+  await owner.files.move({ path: "/P/moved" }, { parent: { path: "/Q" }, name: "moved" }, {});
+  expect(await foldersIn(viewer, "/Shared with me/P", all)).toEqual([]);
+  expect(await foldersIn(viewer, "/Shared with me/P", one)).toEqual(["moved"]);
+});
+
 test("a client that keeps unsent files itself cannot create a deleted restricted folder again as an open one", async () => {
   const account = await SyncAccount.create(edge);
   const headers = { ...(await beginRun(account)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
