@@ -96,11 +96,11 @@ function shared() {
       world.must(moveEntry({ userId, entryId: id(name), targetParentId: id(parent), targetName })),
     ),
     restrict: step((name: string, isOn: boolean) => world.fold([{ kind: "restrictionSet", entryId: id(name), isOn }])),
-    share: step(() =>
+    share: step((name: string = "P") =>
       world.must({
         kind: "setShares",
         userId,
-        entryId: id("P"),
+        entryId: id(name),
         granteeIds: [bo],
         granteeNames: [],
         role: roles.editor,
@@ -118,8 +118,12 @@ function shared() {
   ann.share();
   startRun(world, bo);
   const account = { kind: "account", userId: bo, folderId: 0, deviceId: bo } as const;
-  const list = (path: string, { deviceId = bo, pairingKey = 1 } = {}) =>
-    world.ask({ ...account, deviceId }, "listDeletedFolders", { path: `/Shared with me/P${path}`, pairingKey });
+  const list = (path: string, { deviceId = bo, pairingKey = 1, syncedDepth = 0 } = {}) =>
+    world.ask({ ...account, deviceId }, "listDeletedFolders", {
+      path: `/Shared with me/P${path}`,
+      pairingKey,
+      syncedDepth,
+    });
   const placeholdersIn = (name: string) =>
     world.ask(account, "listFolder", { folderId: BigInt(id(name)), isListing: true, withAbsentFolders: true })
       .absentFolderNames;
@@ -182,6 +186,20 @@ test("a restricted folder keeps its placeholder when it is deleted, alone or wit
   for (const name of ["alone", "sub"]) ann.trash(name);
   expect(placeholdersIn("P")).toEqual(["alone", "sub"]);
   expect([list("").names, list("/sub").names, list("/sub/deep").isDeleted]).toEqual([["sub"], ["deep"], false]);
+});
+
+test.each(["sub", "deep"])("%s counts as restricted if it was opened only after leaving the synced folder", (name) => {
+  const results = [true, false].map((isOpenedFirst) => {
+    const { ann, list } = shared();
+    ann.share("private");
+    ann.share(name);
+    ann.restrict(name, true);
+    if (isOpenedFirst) ann.restrict(name, false);
+    ann.move("sub", "private");
+    if (!isOpenedFirst) ann.restrict(name, false);
+    return list("/sub", { syncedDepth: 2 }).hasRestricted;
+  });
+  expect(results).toEqual([false, true]);
 });
 
 test("each pairing finishes by itself, and a new app password continues where the old one was", () => {

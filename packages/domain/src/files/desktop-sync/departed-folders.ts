@@ -40,6 +40,8 @@ type Form = "deleted" | "restricted" | "closed" | "moved";
 interface Reached extends Pick<Stay, "entryId" | "name"> {
   readonly visibility: Visibility;
   readonly form?: Form;
+  /** When it, or a folder above it, left the path. */
+  readonly leftAtMs: number;
 }
 
 interface Client {
@@ -89,7 +91,7 @@ export function* listDeletedFolders(
   if (pairing === undefined) return create(ListDeletedFoldersResponseSchema, { index });
   const { clearedIndex } = pairing;
   const steps = path === "/" ? [""] : path.split("/").map(normaliseName);
-  const syncedId = syncedDepth === 0 ? undefined : presentAt(tables, account, steps.slice(0, syncedDepth + 1))?.entryId;
+  const syncedId = syncedIdOf(tables, account, steps.slice(0, syncedDepth + 1));
   const client: Client = { account, clearedIndex, syncedId, staysByName: new Map() };
   let present: LocatedEntry | undefined;
   /** The departed folders at the path so far, and those one level below it. */
@@ -173,7 +175,7 @@ function isRestrictedButOpenable(
 }
 
 function reachedOf(tables: TableReader, account: AccountPrincipal, folder: LocatedEntry): Reached {
-  return { entryId: folder.entryId, name: "", visibility: visibilityOf(tables, account, folder) };
+  return { entryId: folder.entryId, name: "", visibility: visibilityOf(tables, account, folder), leftAtMs: Infinity };
 }
 
 /**
@@ -210,6 +212,11 @@ function* hasLostRestriction(
   return false;
 }
 
+/** A client that syncs the root also syncs the shares and team folders, which are not below the root's entry. */
+function syncedIdOf(tables: TableReader, account: AccountPrincipal, steps: readonly string[]): number | undefined {
+  return steps.length === 1 ? undefined : presentAt(tables, account, steps)?.entryId;
+}
+
 function presentAt(tables: TableReader, account: AccountPrincipal, steps: readonly string[]): LocatedEntry | undefined {
   const found = aliveEntry("read", { path: steps.join("/") || "/" })(tables, account);
   return found.ok ? found.value : undefined;
@@ -237,7 +244,8 @@ function* departedFrom(tables: TableReader, client: Client, parent: Reached, onl
     const visibility = form && visibilityDuring(tables, client.account, parent.visibility, stay);
     if (form === undefined || visibility === undefined) continue;
     const isInherited = form === "deleted" && parent.form === "restricted";
-    departed.push({ entryId: stay.entryId, name: stay.name, visibility, form: isInherited ? "restricted" : form });
+    const [{ entryId, name }, leftAtMs] = [stay, leftAtMsOf(stay, parent)];
+    departed.push({ entryId, name, visibility, leftAtMs, form: isInherited ? "restricted" : form });
   }
   return departed;
 }
@@ -253,16 +261,23 @@ function* formOf(tables: TableReader, client: Client, parent: Reached, stay: Dep
   const tombstone = tombstoneOf(tables, stay.entryId);
   if (tombstone === undefined) {
     if (found === undefined || successorId === stay.entryId) return undefined;
-    // The restriction may have been removed only because the new place does not need it.
-    const isRestricted =
-      found.entry.isRestricted === true || tables.get(openedFolderTable, [stay.entryId]) !== undefined;
-    if (yield* cannotFollow(tables, client, parent, { stay, found })) return formOfDeleted(isRestricted, successor);
+    if (yield* cannotFollow(tables, client, parent, { stay, found }))
+      return formOfDeleted(wasRestrictedSince(tables, found, leftAtMsOf(stay, parent)), successor);
     return successorId !== undefined && (found.entry.treeRevision ?? 0) > clearedIndex ? "moved" : undefined;
   }
   if (found === undefined ? !couldOpenPurged(tables, account, parent, tombstone) : isClosed(tables, account, found))
     return parent.form === undefined ? undefined : "closed";
   if (tombstone.revision <= clearedIndex || tombstone.deviceId === account.deviceId) return undefined;
   return formOfDeleted(tombstone.isRestricted, successor);
+}
+
+function leftAtMsOf({ untilMs }: Stay, parent: Reached): number {
+  return Math.min(untilMs, parent.leftAtMs);
+}
+
+/** A restriction that was removed after a move still counts, because it may be unnecessary only at the new place. */
+function wasRestrictedSince(tables: TableReader, { entryId, entry }: LocatedEntry, sinceMs: number): boolean {
+  return entry.isRestricted === true || (tables.get(openedFolderTable, [entryId])?.dateMs ?? 0) >= sinceMs;
 }
 
 /** A restricted successor protects the subfolders that the client creates again. */

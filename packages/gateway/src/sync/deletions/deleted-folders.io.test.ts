@@ -73,17 +73,6 @@ test("so does a folder that another device has renamed to a name that the client
   expect(await foldersIn(laptop, "/P/Draft", laptopRun)).toEqual(["deep"]);
 });
 
-test("a folder that has left the synced folder still counts as restricted after it has been opened", async () => {
-  const owner = await SyncAccount.create(edge);
-  const laptop = await withRestricted(owner, "/Work/closed");
-  const run = await beginRun(laptop, "/Work");
-  const { entryId } = (await owner.files.stat({ path: "/Work/closed" })).entry;
-  await owner.files.move({ id: entryId }, { parent: { path: "/" }, name: "closed" }, {});
-  await owner.api.setRestriction({ entryId, isOn: false });
-  const headers = await listInRun(laptop, "/Work/closed", await listInRun(laptop, "/Work", run));
-  expect(await laptop.status("PUT", `${laptop.root}/Work/closed/file`, { headers, body: "secret" })).toBe(409);
-});
-
 test("a client that syncs all of its user's shares follows a move from one to another", async () => {
   const [owner, viewer] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
   for (const path of ["/P/moved/file", "/Q/file"]) await owner.store(path, "a");
