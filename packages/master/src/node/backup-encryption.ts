@@ -7,11 +7,10 @@ import { backupBlocksName, HoldfastError, ignoreMissingFile, toHex } from "@hold
 import { encodeBackupRecord } from "@holdfast/catalogue/format";
 import { BackupRecordSchema } from "@holdfast/proto/master/v1/backup";
 import { mapAhead } from "@holdfast/runtime";
+// This is loaded at the start, because loading it later can block a busy master for longer than an election timeout.
+import { Decrypter, Encrypter, identityToRecipient } from "age-encryption";
 import { decryptBlock } from "../archive/backup-blocks.ts";
 import type { ClusterSecrets } from "../services/backup-service.ts";
-
-/** The library is loaded on first use, so that masters start faster. */
-const age = () => import("age-encryption");
 
 const otherBackups = "another backup. Every machine keeps several in the backups folder inside its data folder.";
 
@@ -39,7 +38,6 @@ export async function* encryptBackup(
   content: AsyncIterable<Uint8Array>,
   secrets?: ClusterSecrets,
 ): AsyncGenerator<Uint8Array> {
-  const { Encrypter, identityToRecipient } = await age();
   const encrypter = new Encrypter();
   if (secrets !== undefined) encrypter.addRecipient(await identityToRecipient(await identityOf(secrets)));
   try {
@@ -63,7 +61,7 @@ export async function* decryptBackup(
   keyFile: string,
   secrets?: ClusterSecrets,
 ): AsyncGenerator<Uint8Array> {
-  const decrypter = new (await age()).Decrypter();
+  const decrypter = new Decrypter();
   if (secrets !== undefined) decrypter.addIdentity(await identityOf(secrets));
   const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];
   try {
