@@ -107,7 +107,7 @@ test.skipIf(mustSkipBrowser("machines"))(
     for (const name of ["slip", "cellar"]) {
       await page.getByRole("row", { name }).getByRole("button").first().click();
       await page.getByRole("dialog").getByRole("button", { name: "Transfer leadership" }).click();
-      await page.getByRole("row", { name }).getByText("leader").waitFor();
+      await page.getByRole("row", { name }).getByText("leader", { exact: true }).waitFor();
       await page.getByText(/^master-\d+ transferred leadership\.$/).waitFor();
     }
 
