@@ -9,6 +9,8 @@ export const featureLevels = {
   first: 11,
   /** Version 0.3.0. */
   second: 12,
+  /** Version 0.4.0. */
+  third: 13,
 } as const;
 
 /** The oldest level whose data this build can upgrade. Data from a lower level is refused (ADR 120). */

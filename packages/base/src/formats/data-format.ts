@@ -5,7 +5,7 @@ import { encodeUtf8 } from "../bytes/utf8.ts";
  * The newest data format that this build supports. The data format is the schema version of the tables and events. Any
  * release that adds to the tables or events must increase this number.
  */
-export const dataFormat = 17;
+export const dataFormat = 18;
 
 /**
  * The data format of the oldest supported feature level. New tables are created in this format, so that older builds

@@ -10,6 +10,7 @@ export const formerEmptyDataFormat = 12;
 const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
   first: 16,
   second: 17,
+  third: 18,
 };
 
 /** Returns the oldest data format that supports the feature level of these tables. */
