@@ -1,6 +1,6 @@
 import { findByEmail, must, shareNumberOf, type ClientId } from "@holdfast/base";
 import type { SealedLink } from "@holdfast/proto/master/v1/links";
-import type { ReceivedShare, Share } from "@holdfast/proto/master/v1/shares";
+import type { ReceivedShare, Share, ShareMode } from "@holdfast/proto/master/v1/shares";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import type { CreateLinkRequest, UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
@@ -117,12 +117,13 @@ export class Sharing {
     return { owner, shares: shares.filter(({ isInherited }) => !isInherited).map(numbered) };
   }
 
-  /**
-   * Shares an entry with a person or group, or changes the existing share. If `expiresAtMs` is omitted, the share keeps
-   * its expiry date, and 0 removes that date.
-   */
-  async setShare(entryId: bigint, granteeId: bigint, role: Role, expiresAtMs?: bigint): Promise<void> {
-    await this.#requester.execute("setShares", { entryId, granteeIds: [granteeId], role, expiresAtMs });
+  /** Adds or changes a share. An existing share keeps the role or the expiry date that is left out. */
+  async setShare(
+    entryId: bigint,
+    granteeId: bigint,
+    terms: { readonly mode: ShareMode; readonly role: Role; readonly expiresAtMs: bigint | undefined },
+  ): Promise<void> {
+    await this.#requester.execute("setShares", { entryId, granteeIds: [granteeId], ...terms });
   }
 
   async removeShare(entryId: bigint, granteeId: bigint): Promise<void> {

@@ -14,7 +14,7 @@ export const shareReview = defineCommand({
   name: "share review",
   summary: "list the public links and shares of former managers",
   details:
-    "The review covers the file or folder and everything in it. With WHO, it also lists the links that this person or group could see, and the shares that still give them access. To keep a share that a former manager added, add it again.",
+    "The review covers the file or folder and everything in it. With WHO, it also lists the links that this person or group could see, and the shares that still give them access. To keep a share that a former manager added, add it again with its role.",
   arguments: {
     path: { value: remoteEntry, help: "a file or a folder" },
     who: { value: anyText("WHO", "grantee"), isOptional: true, help: "the person or group that was a manager" },

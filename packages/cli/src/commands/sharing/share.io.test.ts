@@ -77,7 +77,10 @@ test("shares are created and listed with their origin; an unknown name changes n
 
 test("a share's expiry date is shown to both sides, survives a change of role, and can be removed", async () => {
   await run("ada", "share", "add", "/Trips", bob.email, "--role", "editor", "--expires", "2999-01-17");
-  await run("ada", "share", "add", "/Trips", bob.email);
+  expect(await lines("ada", "share", "add", "/Trips", bob.email)).toEqual([
+    `${bob.email} keeps the role editor until 2999-01-17 23:59.`,
+  ]);
+  await run("ada", "share", "add", "/Trips", bob.email, "--role", "viewer");
   const expiresAt = new Date(new Date(2999, 0, 18).getTime() - 1).toISOString();
   expect(await json("ada", "share", "ls", "/Trips")).toMatchObject({ shares: [{ role: "viewer", expiresAt }] });
   expect(await json("bob", "share", "ls")).toMatchObject({ sharedWithMe: [{ expiresAt }] });

@@ -1,5 +1,6 @@
 import {
   counted,
+  emailKey,
   formatCredentialId,
   HoldfastError,
   ignoringKinds,
@@ -10,8 +11,8 @@ import {
   sharedWithMeName,
   teamFoldersName,
 } from "@holdfast/base";
-import type { Share, SharedEntry } from "@holdfast/proto/master/v1/shares";
-import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { ShareMode, type Share, type SharedEntry } from "@holdfast/proto/master/v1/shares";
+import { ProfileKind, Role, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../../command.ts";
 import { formatTable, isoTimeIfSet, type Output } from "../../output.ts";
 import { entryAt, isFolder, joinPath, markFolder, receivedShares, remoteEntry } from "../../remote-path.ts";
@@ -34,10 +35,13 @@ export const shareAdd = defineCommand({
   name: "share add",
   summary: "share with people or groups, or change their role or expiry date",
   details:
-    'A viewer can view, download and copy the current version. A commenter can also read and write comments. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share, and their access cannot expire. An existing share keeps its expiry date unless you add --expires, and "--expires never" removes it. If any name is unknown, nothing is shared. To invite an e-mail address that has no account as a guest, add --guest, or confirm when the command asks.',
+    'A viewer can view, download and copy the current version. A commenter can also read and write comments. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share, and their access cannot expire. An existing share keeps its role unless you add --role, and its expiry date unless you add --expires, and "--expires never" removes it. If any name is unknown, nothing is shared. To invite an e-mail address that has no account as a guest, add --guest, or confirm when the command asks.',
   arguments: shareArguments,
   options: {
-    role: { value: oneOf("viewer", "commenter", "editor", "manager"), default: "viewer", help: "the role to grant" },
+    role: {
+      value: oneOf("viewer", "commenter", "editor", "manager"),
+      help: "the role to grant; viewer for a new share",
+    },
     guest: { help: "invite e-mail addresses that have no account as guests" },
     expires: expiresOption,
     message: { value: anyText("TEXT"), help: "a message for the notification and its e-mail" },
@@ -51,22 +55,46 @@ export const shareAdd = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     const guestEmails = await confirmGuests({ session, terminal }, { entryId, path, who, isConfirmed: guest });
-    await withReview({ session, output }, { entryId, path, who: role === "manager" ? [] : who }, async () => {
-      const granteeNames = who.filter((name) => !guestEmails.includes(name));
-      const expiresAtMs = expires === undefined ? undefined : BigInt(expires);
-      const request = { entryId, granteeNames, guestEmails, role: roles[role], expiresAtMs, message };
-      const { invitedEmails, isKeptInOutbox } = await sendChange(session.shares.setShares, request, signal);
-      const invitations = guestEmails.length > 0 && { guests: guestEmails, invited: invitedEmails, isKeptInOutbox };
-      const expiry = expiresAtMs !== undefined && { expiresAt: isoTimeIfSet(expiresAtMs) ?? null };
-      output.document({ path, entryId: String(entryId), who, role, ...expiry, ...invitations });
-      const names = who.map((name) => (guestEmails.includes(name) ? `${name} (guest)` : name));
-      output.line(`${path} is shared with ${listWords(names)} as ${role}${untilLabel(expires)}.`);
-      if (isKeptInOutbox)
-        output.note(
-          `No invitation was sent, because this server has no mail server. An administrator can pass on the invitation and the sign-in codes from \`holdfast admin outbox\`. To send a public link instead, run: holdfast link create "${path}"`,
+    await withReview(
+      { session, output },
+      { entryId, path, who: (role ?? "manager") === "manager" ? [] : who },
+      async () => {
+        const granteeNames = who.filter((name) => !guestEmails.includes(name));
+        const expiresAtMs = expires === undefined ? undefined : BigInt(expires);
+        // Adding somebody must not bring back a higher role that a restore has suspended.
+        const terms =
+          role === undefined && expires === undefined
+            ? { role: roles.viewer, mode: ShareMode.ADD }
+            : { role: role === undefined ? Role.UNSPECIFIED : roles[role], expiresAtMs };
+        const request = { entryId, granteeNames, guestEmails, ...terms, message };
+        const { invitedEmails, isKeptInOutbox, keptShares } = await sendChange(
+          session.shares.setShares,
+          request,
+          signal,
         );
-      else if (invitedEmails.length > 0) output.line(`An invitation is being sent to ${listWords(invitedEmails)}.`);
-    });
+        const invitations = guestEmails.length > 0 && { guests: guestEmails, invited: invitedEmails, isKeptInOutbox };
+        const expiry = expiresAtMs !== undefined && { expiresAt: isoTimeIfSet(expiresAtMs) ?? null };
+        const kept = keptShares.map((share) => ({
+          who: share.granteeName,
+          role: roleName(share.role),
+          expiresAt: isoTimeIfSet(share.expiresAtMs) ?? null,
+        }));
+        const given = { who, role: role ?? "viewer", ...expiry, ...(kept.length > 0 && { kept }) };
+        output.document({ path, entryId: String(entryId), ...given, ...invitations });
+        const names = who
+          .filter((name) => !kept.some((share) => emailKey(share.who) === emailKey(name)))
+          .map((name) => (guestEmails.includes(name) ? `${name} (guest)` : name));
+        if (names.length > 0)
+          output.line(`${path} is shared with ${listWords(names)} as ${given.role}${untilLabel(expires)}.`);
+        for (const share of keptShares)
+          output.line(`${share.granteeName} keeps the role ${roleName(share.role)}${untilLabel(share.expiresAtMs)}.`);
+        if (isKeptInOutbox)
+          output.note(
+            `No invitation was sent, because this server has no mail server. An administrator can pass on the invitation and the sign-in codes from \`holdfast admin outbox\`. To send a public link instead, run: holdfast link create "${path}"`,
+          );
+        else if (invitedEmails.length > 0) output.line(`An invitation is being sent to ${listWords(invitedEmails)}.`);
+      },
+    );
   },
 });
 

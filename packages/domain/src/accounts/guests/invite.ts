@@ -56,10 +56,11 @@ export function decideInviteGuests(
   const granteeNames = [...command.granteeNames, ...emails];
   const shared = decideShareWithOthers(draft.tables, { ...command, kind: "setShares", granteeNames }, context);
   if (!shared.ok) return shared;
-  const { events } = shared.value;
+  const { events, outcome } = shared.value;
   // `decide` checks these limits too, but its tables do not contain the new guests yet.
   return (
-    checkGuestLimits(draft.tables, events) ?? ok({ events: [...draft.events, ...events], outcome: { invitedEmails } })
+    checkGuestLimits(draft.tables, events) ??
+    ok({ events: [...draft.events, ...events], outcome: { ...outcome, invitedEmails } })
   );
 }
 

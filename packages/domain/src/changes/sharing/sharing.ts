@@ -13,6 +13,7 @@ import {
   type AccountPrincipal,
   type Result,
 } from "@holdfast/base";
+import { ShareMode } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, Role } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
@@ -118,31 +119,72 @@ export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedE
 export function decideSetShares(tables: TableReader, request: ShareRequest, sharing: Sharing): DecideResult {
   const problem = checkShareRequest(tables, request, sharing);
   if (problem !== undefined) return problem;
-  const { role } = request;
+  const granteeIds = findGrantees(tables, request);
+  if (!granteeIds.ok) return granteeIds;
   const { found } = sharing;
   const { entryId, entry } = found;
-  const events: DomainEvent[] = [];
-  const namedIds = new Set<number>();
-  const changedIds = new Set<number>();
+  const events: EventOf<"shareSet">[] = [];
+  const keptShares = [];
+  const confirmedIds = new Set<number>();
   let shareCount = entry.shareCount ?? 0;
+  for (const granteeId of granteeIds.value) {
+    const present = tables.get(shareTable, [entryId, granteeId]);
+    const isSpared = wouldReduce(tables, entryId, present, request);
+    const terms = { ...request, ...termsFor(tables, entryId, present, request) };
+    const refusal =
+      checkGrantee(tables, granteeId, terms, sharing) ??
+      (present === undefined ? checkNewShare(tables, request, found, granteeId, ++shareCount) : undefined);
+    if (refusal !== undefined) return refusal;
+    if (isSpared || terms.role !== (request.role || roles.viewer)) {
+      const granteeName = profileName(tables, granteeId);
+      keptShares.push({ granteeId, granteeName, role: terms.role, expiresAtMs: terms.expiresAtMs });
+    }
+    if (isSpared && request.message === undefined) continue;
+    confirmedIds.add(granteeId);
+    if (!isUnchanged(tables, found, present, terms)) events.push(shareEvent(tables, granteeId, terms, sharing));
+  }
+  const belowManagerIds = events.filter(({ role }) => role !== roles.manager).map(({ granteeId }) => granteeId);
+  return (
+    (request.role === roles.manager ? undefined : checkManagerLeft(tables, found, new Set(belowManagerIds))) ??
+    ok({
+      events: [...events, ...confirmingShares(tables, entryId, confirmedIds)],
+      outcome: keptShares.length === 0 ? {} : { keptShares },
+    })
+  );
+}
+
+function findGrantees(tables: TableReader, request: ShareRequest): Result<ReadonlySet<number>, Refusal> {
+  const ids = new Set<number>();
   for (const idOrName of [...request.granteeIds, ...request.granteeNames]) {
     const grantee = findGrantee(tables, idOrName);
     if (!grantee.ok) return grantee;
-    const granteeId = grantee.value;
-    const present = tables.get(shareTable, [entryId, granteeId]);
-    const refusal = checkGrantee(tables, granteeId, request, sharing);
-    if (refusal !== undefined) return refusal;
-    namedIds.add(granteeId);
-    if (changedIds.has(granteeId) || isUnchanged(tables, found, present, request)) continue;
-    changedIds.add(granteeId);
-    if (present === undefined && isLockedOutGuest(tables, granteeId))
-      return guestsAreOff(profileName(tables, granteeId));
-    const tooMany = present === undefined ? checkNewShare(tables, found, granteeId, ++shareCount) : undefined;
-    if (tooMany !== undefined) return tooMany;
-    events.push(shareEvent(tables, granteeId, request, sharing));
+    ids.add(grantee.value);
   }
-  const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, changedIds);
-  return unmanaged ?? ok({ events: [...events, ...confirmingShares(tables, entryId, namedIds)], outcome: {} });
+  return ok(ids);
+}
+
+/** Whether a request that only adds access would lower a share or end it sooner. A suspended share gives no access. */
+function wouldReduce(
+  tables: TableReader,
+  entryId: number,
+  share: ShareRecord | undefined,
+  { mode, role, expiresAtMs }: ShareRequest,
+): boolean {
+  if (mode !== ShareMode.ADD || share === undefined || isShareSuspended(tables, entryId, share)) return false;
+  const endsSooner = Boolean(expiresAtMs) && Number(expiresAtMs) < (share.expiresAtMs || Infinity);
+  return endsSooner || !includesRole(role || share.role, share.role);
+}
+
+/** Returns the role and the expiry date that a grantee has after a request. */
+function termsFor(
+  tables: TableReader,
+  entryId: number,
+  share: ShareRecord | undefined,
+  request: ShareRequest,
+): { readonly role: Role; readonly expiresAtMs: number } {
+  const present = { role: share?.role ?? roles.viewer, expiresAtMs: share?.expiresAtMs ?? 0 };
+  if (wouldReduce(tables, entryId, share, request)) return present;
+  return { role: request.role || present.role, expiresAtMs: request.expiresAtMs ?? present.expiresAtMs };
 }
 
 /** Runs the checks that apply to a grantee even if their share does not change. */
@@ -152,7 +194,7 @@ function checkGrantee(
   request: ShareRequest,
   sharing: Sharing,
 ): Refused | undefined {
-  const { entryId, entry, ownerId } = sharing.found;
+  const { entry, ownerId } = sharing.found;
   if (granteeId === ownerId)
     return invalid(
       phrase('{owner} owns "{name}" and already has full access.', {
@@ -162,8 +204,7 @@ function checkGrantee(
     );
   if (request.isByEditor === true) return checkOwnGuest(tables, granteeId, sharing);
   // A manager could extend their own access by sharing with a group or with a second account.
-  const expiresAtMs = request.expiresAtMs ?? tables.get(shareTable, [entryId, granteeId])?.expiresAtMs ?? 0;
-  if (request.role !== roles.manager || expiresAtMs === 0) return undefined;
+  if (request.role !== roles.manager || request.expiresAtMs === 0) return undefined;
   return invalid(phrase("A manager’s access can’t expire. Choose a lower role, or remove the expiry date."));
 }
 
@@ -213,7 +254,7 @@ export function guestsAreOff(email: string): Refused {
 
 interface ShareRequest extends Pick<
   CommandOf<"setShares">,
-  "granteeIds" | "granteeNames" | "role" | "expiresAtMs" | "message" | "selectionId"
+  "granteeIds" | "granteeNames" | "role" | "expiresAtMs" | "message" | "selectionId" | "mode"
 > {
   /** Set if the user may only invite guests. `checkGuestLimits` keeps an editor from making a guest a manager. */
   readonly isByEditor?: true;
@@ -228,7 +269,8 @@ function checkShareRequest(
   const granteeCount = granteeIds.length + granteeNames.length;
   if (granteeCount === 0 || granteeCount > granteesAtOnceMax)
     return invalid(phrase("Choose between 1 and {limit} people or groups.", { limit: granteesAtOnceMax }));
-  if (!isGrantableRole(role)) return invalid("The role must be viewer, commenter, editor or manager");
+  if (role !== Role.UNSPECIFIED && !isGrantableRole(role))
+    return invalid("The role must be viewer, commenter, editor or manager");
   const unshareable = checkShareable(tables, found);
   if (unshareable !== undefined) return unshareable;
   // A restricted app password may not appoint a manager for a team folder, because managers can empty the folder's
@@ -261,13 +303,18 @@ function needsConfirmation(tables: TableReader, found: LocatedEntry, share: Shar
   return !mayShare(tables, share.grantedById, found) || isShareSuspended(tables, found.entryId, share);
 }
 
-/** Returns a refusal if a new share exceeds the entry's or the grantee's limit. `shareCount` includes the new share. */
+/** Runs the checks for a grantee who has no share yet. `shareCount` includes the new share. */
 function checkNewShare(
   tables: TableReader,
-  { ownerId }: LocatedEntry,
+  { mode }: ShareRequest,
+  { entry, ownerId }: LocatedEntry,
   granteeId: number,
   shareCount: number,
 ): Refused | undefined {
+  const grantee = profileName(tables, granteeId);
+  if (mode === ShareMode.CHANGE)
+    return refuse("notFound", phrase('"{name}" is not shared with {grantee}.', { name: entry.name, grantee }));
+  if (isLockedOutGuest(tables, granteeId)) return guestsAreOff(grantee);
   if (shareCount > sharesOfEntryMax)
     return refuse(
       "precondition",
@@ -281,7 +328,7 @@ function checkNewShare(
   return refuse(
     "precondition",
     phrase("{name} already has {limit} shares and can't receive additional ones.", {
-      name: profileName(tables, granteeId),
+      name: grantee,
       limit,
     }),
   );
@@ -322,7 +369,9 @@ export function isLowering(
 ): boolean {
   return [...granteeIds, ...granteeNames].slice(0, granteesAtOnceMax).every((idOrName) => {
     const grantee = findGrantee(tables, idOrName);
-    return grantee.ok && includesRole(tables.get(shareTable, [entryId, grantee.value])?.role ?? 0, role);
+    return (
+      grantee.ok && includesRole(tables.get(shareTable, [entryId, grantee.value])?.role ?? 0, role || roles.viewer)
+    );
   });
 }
 

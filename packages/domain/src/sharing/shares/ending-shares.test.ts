@@ -1,4 +1,5 @@
 import { asAccount, dayMs, hourMs, roles } from "@holdfast/base";
+import { ShareMode } from "@holdfast/proto/master/v1/shares";
 import { LockKind, type Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { suspendAccess } from "../../accounts/suspension/suspend.ts";
@@ -30,7 +31,11 @@ const shareOf = (granteeId: number) => world.tables.get(shareTable, [folderId, g
 const remove = (userId: number, granteeId: number, entryId = folderId) =>
   world.run({ kind: "removeShare", userId, entryId, granteeId, granteeName: "" });
 
-function share(granteeId: number, role: Role, terms: { expiresAtMs?: number; userId?: number; entryId?: number } = {}) {
+function share(
+  granteeId: number,
+  role: Role,
+  terms: { expiresAtMs?: number; mode?: ShareMode; userId?: number; entryId?: number } = {},
+) {
   const grantees = { granteeIds: [granteeId], granteeNames: [] };
   return world.run({ kind: "setShares", userId: ann, entryId: folderId, ...grantees, role, ...terms });
 }
@@ -174,4 +179,32 @@ test.each<[string, () => unknown]>([
   loseAccess();
   pass();
   expect(shareOf(gus)).toBeUndefined();
+});
+
+test.each([
+  { had: [roles.manager, 0], asked: [roles.viewer, undefined], has: [roles.manager, 0] },
+  { had: [roles.manager, 0], asked: [roles.editor, 7], has: [roles.manager, 0] },
+  { had: [roles.viewer, 0], asked: [roles.viewer, 7], has: [roles.viewer, 0] },
+  { had: [roles.viewer, 30], asked: [roles.editor, 7], has: [roles.viewer, 30] },
+  { had: [roles.editor, 7], asked: [roles.commenter, 30], has: [roles.editor, 7] },
+  { had: [roles.viewer, 7], asked: [roles.editor, 30], has: [roles.editor, 30] },
+  { had: [roles.commenter, 7], asked: [roles.editor, undefined], has: [roles.editor, 7] },
+] as const)("adding somebody who has $had with $asked gives $has, and says so", ({ had, asked, has }) => {
+  const startMs = world.atMs;
+  const end = (days: number) => days && startMs + days * dayMs;
+  share(bob, had[0], { expiresAtMs: end(had[1]) });
+  const added = share(bob, asked[0], { mode: ShareMode.ADD, ...(asked[1] && { expiresAtMs: end(asked[1]) }) });
+  const terms = { role: has[0], expiresAtMs: end(has[1]) };
+  expect({ role: shareOf(bob)?.role, expiresAtMs: shareOf(bob)?.expiresAtMs ?? 0 }).toEqual(terms);
+  const isKept = had[0] === has[0];
+  expect(added).toEqual(isKept ? { keptShares: [{ granteeId: bob, granteeName: "bob@example.org", ...terms }] } : {});
+});
+
+test("a change of the expiry date keeps the role, and does not bring back a removed share", () => {
+  const change = () => share(bob, 0, { mode: ShareMode.CHANGE, expiresAtMs: inDays(7) });
+  share(bob, roles.editor);
+  change();
+  expect(shareOf(bob)).toMatchObject({ role: roles.editor, expiresAtMs: expect.any(Number) });
+  remove(ann, bob);
+  expect(change()).toBe("notFound");
 });

@@ -77,13 +77,14 @@ export const sharesFeature = [
   defineCommand("setShares", {
     onFullDisk: (command, tables) =>
       command.message === undefined && isLowering(tables, command) ? "allow" : "refuse",
-    identify: ({ entryId, granteeIds, granteeNames, role, expiresAtMs, message }) => [
+    identify: ({ entryId, granteeIds, granteeNames, role, expiresAtMs, message, mode }) => [
       entryId,
       granteeIds,
       granteeNames,
       role,
       ...(expiresAtMs === undefined ? [] : [expiresAtMs]),
       ...(message === undefined ? [] : [message]),
+      ...(mode === undefined ? [] : [{ mode }]),
     ],
     access: ({ entryId }) => ({ account: wholeAccount, found: entryToShare(entryId) }),
     decide: decideShareWithOthers,

@@ -82,7 +82,7 @@ test("bad input is refused and changes nothing", () => {
   expect([
     named(),
     share(tripsId, cy, roles.owner),
-    share(tripsId, cy, 0),
+    share(tripsId, cy, 99 as Role),
     share(ann, cy, viewer),
     share(tripsId, ann, viewer),
   ]).toEqual(Array(5).fill("invalidArgument"));

@@ -74,5 +74,6 @@ export async function inviteGuests(request: SetSharesRequest, { gateway, caller,
     const expiresAtMs = gateway.clock.wallMs() + invitationKeptMs;
     gateway.messages.send({ ...wording, to, expiresAtMs }, accountClient(caller.userId));
   }
-  return { invitedEmails, isKeptInOutbox: isKeptInOutbox && invitedEmails.length > 0 };
+  const keptShares = outcome?.keptShares ?? [];
+  return { invitedEmails, keptShares, isKeptInOutbox: isKeptInOutbox && invitedEmails.length > 0 };
 }

@@ -13,7 +13,7 @@ export const shareHandlers: Handlers<typeof ShareService> = {
     handle: async ({ guestEmails, ...request }, call) =>
       guestEmails.length > 0
         ? inviteGuests({ ...request, guestEmails }, call)
-        : call.execute("setShares", request).then(() => ({})),
+        : call.execute("setShares", request).then(({ outcome }) => ({ keptShares: outcome?.keptShares ?? [] })),
   },
   removeShare: { requires: "writeAll", handle: (request, { execute }) => execute("removeShare", request) },
   setRestriction: { requires: "writeAll", handle: (request, { execute }) => execute("setRestriction", request) },

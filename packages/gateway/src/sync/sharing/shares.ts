@@ -10,6 +10,7 @@ import {
   teamFoldersId,
   teamFoldersName,
 } from "@holdfast/base";
+import { ShareMode } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import { exactGranteeIn, Sharing } from "../../auth/sharing.ts";
 import type { Caller } from "../../fs/caller.ts";
@@ -134,7 +135,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
     throw new HoldfastError("notFound", phrase("No other user has this e-mail address, and no group has this name."));
-  await sharing.setShare(entryId, granteeId, role, expiryAsked(parameters));
+  await sharing.setShare(entryId, granteeId, { mode: ShareMode.ADD, role, expiresAtMs: expiryAsked(parameters) });
   return readShare(sharing, found, granteeId);
 }
 
@@ -152,7 +153,8 @@ export async function updateShare(request: ShareRequest): Promise<OcsValue> {
   // The apps cannot tell a commenter from a viewer, so a commenter keeps that role if an app asks for viewing only.
   const role = asked === roles.viewer && share.role === roles.commenter ? share.role : asked;
   const expiresAtMs = expiryAsked(parameters, share);
-  if (role !== share.role || expiresAtMs !== undefined) await sharing.setShare(entryId, granteeId, role, expiresAtMs);
+  if (role !== share.role || expiresAtMs !== undefined)
+    await sharing.setShare(entryId, granteeId, { mode: ShareMode.CHANGE, role, expiresAtMs });
   return readShare(sharing, found, granteeId);
 }
 

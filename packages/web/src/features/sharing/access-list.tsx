@@ -1,4 +1,5 @@
 import { roles, searchForm } from "@holdfast/base";
+import { ShareMode } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
 import { useRef, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
@@ -139,7 +140,9 @@ function ChangeableRow({ entryId, access, onChange }: ChangeableRowProps): React
     <ExpiryForm
       subject="share"
       savedMs={Number(own.expiresAtMs ?? 0)}
-      onSave={(expiresAtMs) => setShares(entryId, [grantee], { role: ownRole, expiresAtMs }).then(reloadAccess)}
+      onSave={(expiresAtMs) =>
+        setShares(entryId, [grantee], { mode: ShareMode.CHANGE, role: noRole, expiresAtMs }).then(reloadAccess)
+      }
       onClose={() => {
         setEditingExpiry(false);
         menuButton.current?.focus();

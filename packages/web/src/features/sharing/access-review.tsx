@@ -1,4 +1,4 @@
-import type { Share } from "@holdfast/proto/master/v1/shares";
+import { ShareMode, type Share } from "@holdfast/proto/master/v1/shares";
 import type { Link } from "@holdfast/proto/model/v1/link";
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import type { ReactNode } from "react";
@@ -137,8 +137,9 @@ function removal({ entryId, grantee }: Share): Change {
 }
 
 /** Keeps a share by granting it again, which records the current user as the person who shared it. */
-function confirmation({ entryId, grantee, role }: Share): Change {
-  return () => shares.setShares({ requestId: randomHex(), entryId, granteeIds: [grantee?.id ?? 0n], role });
+function confirmation({ entryId, grantee }: Share): Change {
+  return () =>
+    shares.setShares({ requestId: randomHex(), entryId, granteeIds: [grantee?.id ?? 0n], mode: ShareMode.CHANGE });
 }
 
 function keyOf({ entryId, grantee }: Share): string {

@@ -1,4 +1,5 @@
-import { granteesAtOnceMax, isHoldfastError, must, roles, shareMessageLengthMax } from "@holdfast/base";
+import { emailKey, granteesAtOnceMax, isHoldfastError, must, roles, shareMessageLengthMax } from "@holdfast/base";
+import { ShareMode, type KeptShare } from "@holdfast/proto/master/v1/shares";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import type { SetSharesRequest } from "@holdfast/proto/sharing/v1/sharing";
 import { X } from "lucide-react";
@@ -23,7 +24,13 @@ import { reloadAccess } from "./use-access.ts";
 
 const namesShownMax = 3;
 
-type Terms = Pick<SetSharesRequest, "role" | "expiresAtMs" | "message" | "selectionId">;
+type Terms = Pick<SetSharesRequest, "role" | "expiresAtMs" | "message" | "selectionId" | "mode">;
+
+interface Shared {
+  /** Whether invitations went to the outbox instead of being sent. */
+  readonly isKeptInOutbox: boolean;
+  readonly keptShares: readonly KeptShare[];
+}
 
 /** Returns the text by which the server finds a grantee that may be outside the organisation, or else undefined. */
 function addressOf(grantee: Grantee): string | undefined {
@@ -33,21 +40,20 @@ function addressOf(grantee: Grantee): string | undefined {
 
 /**
  * Grants a role to people and groups, in batches, and invites those in `guestEmails` as guests. If the server does not
- * know a grantee, that batch fails and the remaining batches are not sent. Earlier batches stay in effect. Returns
- * whether invitations went to the outbox instead of being sent.
+ * know a grantee, that batch fails and the remaining batches are not sent. Earlier batches stay in effect.
  */
 export async function setShares(
   entryId: number,
   grantees: readonly Grantee[],
   terms: Terms,
   guestEmails: readonly string[] = [],
-): Promise<boolean> {
+): Promise<Shared> {
   const isInvited = (grantee: Grantee) => guestEmails.includes(addressOf(grantee) ?? "");
-  let isAnyKept = false;
+  const answers: Shared[] = [];
   for (let first = 0; first < grantees.length; first += granteesAtOnceMax) {
     const some = grantees.slice(first, first + granteesAtOnceMax);
     const inside = some.filter((one) => !isInvited(one));
-    const { isKeptInOutbox } = await shares.setShares({
+    const answer = await shares.setShares({
       requestId: randomHex(),
       entryId: BigInt(entryId),
       granteeIds: inside.flatMap((one) => (typeof one === "string" ? [] : one.id)),
@@ -55,9 +61,16 @@ export async function setShares(
       guestEmails: some.filter(isInvited).flatMap((one) => addressOf(one) ?? []),
       ...terms,
     });
-    isAnyKept ||= isKeptInOutbox;
+    answers.push(answer);
   }
-  return isAnyKept;
+  return joinAnswers(answers);
+}
+
+function joinAnswers(answers: readonly Shared[]): Shared {
+  return {
+    isKeptInOutbox: answers.some(({ isKeptInOutbox }) => isKeptInOutbox),
+    keptShares: answers.flatMap(({ keptShares }) => keptShares),
+  };
 }
 
 /**
@@ -69,15 +82,15 @@ async function shareAll(
   grantees: readonly Grantee[],
   given: Terms,
   guestEmails?: readonly string[],
-): Promise<boolean> {
+): Promise<Shared> {
   const terms = otherIds.length === 0 ? given : { ...given, selectionId: BigInt(`0x${randomHex().slice(0, 11)}`) + 1n };
-  const isKeptInOutbox = await setShares(firstId, grantees, terms, guestEmails);
+  const answers = [await setShares(firstId, grantees, terms, guestEmails)];
   await runBulkAction(entriesOf(otherIds), {
-    act: ({ id }) => setShares(id, grantees, terms),
+    act: async ({ id }) => answers.push(await setShares(id, grantees, terms)),
     refused: (subject) =>
       t("{count, plural, one {{name} could not be shared} other {# items could not be shared}}", subject),
   });
-  return isKeptInOutbox;
+  return joinAnswers(answers);
 }
 
 /** Returns the grantees that are outside the organisation, or undefined if there are none. */
@@ -88,12 +101,32 @@ async function findOutsiders(entryId: number, grantees: readonly Grantee[]): Pro
   return preview.outsideEmails.length === 0 ? undefined : preview;
 }
 
-function describeOutcome(grantees: readonly Grantee[], isKeptInOutbox: boolean): string {
-  const names = grantees.map((one) => (typeof one === "string" ? one : nameOf(one)));
-  const shared = t("Shared with {names}.", { names: formatNames(names.slice(0, namesShownMax), names.length) });
-  return isKeptInOutbox
-    ? `${shared} ${t("No e-mail was sent. Ask an administrator to pass on the invitation.")}`
-    : shared;
+function describeOutcome(
+  grantees: readonly Grantee[],
+  itemCount: number,
+  { isKeptInOutbox, keptShares }: Shared,
+): string {
+  const keptCountOf = (one: Grantee) =>
+    keptShares.filter(({ granteeId, granteeName }) =>
+      typeof one === "string" ? emailKey(one) === emailKey(granteeName) : one.id === granteeId,
+    ).length;
+  const namesOf = (some: readonly Grantee[]) =>
+    formatNames(
+      some.slice(0, namesShownMax).map((one) => (typeof one === "string" ? one : nameOf(one))),
+      some.length,
+    );
+  const added = grantees.filter((one) => keptCountOf(one) < itemCount);
+  const kept = grantees.filter((one) => keptCountOf(one) > 0);
+  return [
+    added.length > 0 && t("Shared with {names}.", { names: namesOf(added) }),
+    kept.length > 0 &&
+      t("Existing access with a higher role or a later expiry date was left unchanged for {names}.", {
+        names: namesOf(kept),
+      }),
+    isKeptInOutbox && t("No e-mail was sent. Ask an administrator to pass on the invitation."),
+  ]
+    .filter(Boolean)
+    .join(" ");
 }
 
 interface AddFormProps {
@@ -122,12 +155,12 @@ export function AddForm({ entryIds, isForGuests, input, onPublicLink, onShared }
       if (unconfirmed !== undefined) return;
       const expiresAtMs =
         lastDay === undefined ? undefined : BigInt(must(endOfDayMs(lastDay), "the form requires a valid day"));
-      const terms = { role, expiresAtMs, message: message || undefined };
-      const isKeptInOutbox = await shareAll(entryIds, grantees, terms, confirmed?.outsideEmails);
+      const terms = { mode: ShareMode.ADD, role, expiresAtMs, message: message || undefined };
+      const shared = await shareAll(entryIds, grantees, terms, confirmed?.outsideEmails);
       setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
       setLastDay(undefined);
       setMessage("");
-      onShared(describeOutcome(grantees, isKeptInOutbox));
+      onShared(describeOutcome(grantees, entryIds.length, shared));
     },
     onSettled: () => void reloadAccess(),
   });

@@ -8,6 +8,8 @@ import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Principal } from "./principal_pb.ts";
 import { file_holdfast_master_v1_principal } from "./principal_pb.ts";
+import type { ShareMode } from "./shares_pb.ts";
+import { file_holdfast_master_v1_shares } from "./shares_pb.ts";
 import type { Profile, Role } from "../../model/v1/model_pb.ts";
 import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
@@ -16,12 +18,12 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/guests.proto.
  */
 export const file_holdfast_master_v1_guests: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvZ3Vlc3RzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEimAIKDEludml0ZUd1ZXN0cxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhMKC2dyYW50ZWVfaWRzGAMgAygEEhUKDWdyYW50ZWVfbmFtZXMYBCADKAkSJQoEcm9sZRgFIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSFAoMZ3Vlc3RfZW1haWxzGAYgAygJEhoKDWV4cGlyZXNfYXRfbXMYDCABKARIAIgBARIVCgdtZXNzYWdlGMAbIAEoCUgBiAEBEhoKDHNlbGVjdGlvbl9pZBjBGyABKARIAogBAUIQCg5fZXhwaXJlc19hdF9tc0IKCghfbWVzc2FnZUIPCg1fc2VsZWN0aW9uX2lkIiAKDlNldEd1ZXN0UG9saWN5Eg4KBmlzX29mZhgBIAEoCCKNAQoYUHJldmlld0ludml0YXRpb25SZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhUKDWdyYW50ZWVfbmFtZXMYAyADKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJXChlQcmV2aWV3SW52aXRhdGlvblJlc3BvbnNlEhYKDm91dHNpZGVfZW1haWxzGAEgAygJEg4KBmlzX29mZhgCIAEoCBISCgpuZXdfZW1haWxzGAMgAygJIi8KFUdldEd1ZXN0UG9saWN5UmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBCIoChZHZXRHdWVzdFBvbGljeVJlc3BvbnNlEg4KBmlzX29mZhgBIAEoCCIrChFMaXN0R3Vlc3RzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBCJPChJMaXN0R3Vlc3RzUmVzcG9uc2USKQoGZ3Vlc3RzGAEgAygLMhkuaG9sZGZhc3QubWFzdGVyLnYxLkd1ZXN0Eg4KBmlzX29mZhgCIAEoCCLDAQoFR3Vlc3QSDwoHdXNlcl9pZBgBIAEoBBINCgVlbWFpbBgCIAEoCRIMCgRuYW1lGAMgASgJEi4KCmludml0ZWRfYnkYBCABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhUKDWludml0ZWRfYXRfbXMYBSABKAQSGgoSbGFzdF9zaWduX2luX2F0X21zGAYgASgEEhMKC3NoYXJlX2NvdW50GAcgASgNEhQKDGlzX3N1c3BlbmRlZBgIIAEoCGIGcHJvdG8z", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvZ3Vlc3RzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEi1AIKDEludml0ZUd1ZXN0cxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhMKC2dyYW50ZWVfaWRzGAMgAygEEhUKDWdyYW50ZWVfbmFtZXMYBCADKAkSJQoEcm9sZRgFIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSFAoMZ3Vlc3RfZW1haWxzGAYgAygJEhoKDWV4cGlyZXNfYXRfbXMYDCABKARIAIgBARIVCgdtZXNzYWdlGMAbIAEoCUgBiAEBEhoKDHNlbGVjdGlvbl9pZBjBGyABKARIAogBARIxCgRtb2RlGIQgIAEoDjIdLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZU1vZGVIA4gBAUIQCg5fZXhwaXJlc19hdF9tc0IKCghfbWVzc2FnZUIPCg1fc2VsZWN0aW9uX2lkQgcKBV9tb2RlIiAKDlNldEd1ZXN0UG9saWN5Eg4KBmlzX29mZhgBIAEoCCKNAQoYUHJldmlld0ludml0YXRpb25SZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhUKDWdyYW50ZWVfbmFtZXMYAyADKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJXChlQcmV2aWV3SW52aXRhdGlvblJlc3BvbnNlEhYKDm91dHNpZGVfZW1haWxzGAEgAygJEg4KBmlzX29mZhgCIAEoCBISCgpuZXdfZW1haWxzGAMgAygJIi8KFUdldEd1ZXN0UG9saWN5UmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBCIoChZHZXRHdWVzdFBvbGljeVJlc3BvbnNlEg4KBmlzX29mZhgBIAEoCCIrChFMaXN0R3Vlc3RzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBCJPChJMaXN0R3Vlc3RzUmVzcG9uc2USKQoGZ3Vlc3RzGAEgAygLMhkuaG9sZGZhc3QubWFzdGVyLnYxLkd1ZXN0Eg4KBmlzX29mZhgCIAEoCCLDAQoFR3Vlc3QSDwoHdXNlcl9pZBgBIAEoBBINCgVlbWFpbBgCIAEoCRIMCgRuYW1lGAMgASgJEi4KCmludml0ZWRfYnkYBCABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhUKDWludml0ZWRfYXRfbXMYBSABKAQSGgoSbGFzdF9zaWduX2luX2F0X21zGAYgASgEEhMKC3NoYXJlX2NvdW50GAcgASgNEhQKDGlzX3N1c3BlbmRlZBgIIAEoCGIGcHJvdG8z", [file_holdfast_master_v1_principal, file_holdfast_master_v1_shares, file_holdfast_model_v1_model]);
 
 /**
  * Works like SetShares, and also shares the entry with the addresses in `guest_emails`. A guest account is created for
  * each of those addresses that has no account. Errors: those of SetShares, and precondition (guests are turned off, or
- * the user has sent too many invitations). Outcome: invited_emails.
+ * the user has sent too many invitations). Outcome: invited_emails, kept_shares.
  *
  * @generated from message holdfast.master.v1.InviteGuests
  */
@@ -72,6 +74,11 @@ export type InviteGuests = Message<"holdfast.master.v1.InviteGuests"> & {
    * @generated from field: optional uint64 selection_id = 3521;
    */
   selectionId?: bigint | undefined;
+
+  /**
+   * @generated from field: optional holdfast.master.v1.ShareMode mode = 4100;
+   */
+  mode?: ShareMode | undefined;
 };
 
 /**

@@ -4,19 +4,19 @@
 
 // Sharing files and folders with people and groups.
 
-import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
-import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
+import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Principal } from "./principal_pb.ts";
 import { file_holdfast_master_v1_principal } from "./principal_pb.ts";
 import type { Entry, Profile, Role } from "../../model/v1/model_pb.ts";
 import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
-import type { Message } from "@bufbuild/protobuf";
+import type { Message, UnknownEnum } from "@bufbuild/protobuf";
 
 /**
  * Describes the file holdfast/master/v1/shares.proto.
  */
 export const file_holdfast_master_v1_shares: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2hhcmVzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiJgoQRW5kQWNjb3VudFNoYXJlcxISCgphY2NvdW50X2lkGAEgASgEIncKF0dldEFjY291bnRTaGFyZXNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhIKCmFjY291bnRfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJNChhHZXRBY2NvdW50U2hhcmVzUmVzcG9uc2USMQoGc2hhcmVzGAEgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRTaGFyZXMiyQEKDUFjY291bnRTaGFyZXMSEwoLZW50cnlfY291bnQYASABKA0SEwoLc2hhcmVfY291bnQYAiABKA0SEgoKbGlua19jb3VudBgDIAEoDRIsCghncmFudGVlcxgEIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSFQoNZ3JhbnRlZV9jb3VudBgFIAEoDRI1ChFzb2xlX3RlYW1fZm9sZGVycxgGIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUi/wEKCVNldFNoYXJlcxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhMKC2dyYW50ZWVfaWRzGAMgAygEEhUKDWdyYW50ZWVfbmFtZXMYBCADKAkSJQoEcm9sZRgFIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSGgoNZXhwaXJlc19hdF9tcxgLIAEoBEgAiAEBEhUKB21lc3NhZ2UYwBsgASgJSAGIAQESGgoMc2VsZWN0aW9uX2lkGMEbIAEoBEgCiAEBQhAKDl9leHBpcmVzX2F0X21zQgoKCF9tZXNzYWdlQg8KDV9zZWxlY3Rpb25faWQiWgoLUmVtb3ZlU2hhcmUSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgpncmFudGVlX2lkGAMgASgEEhQKDGdyYW50ZWVfbmFtZRgEIAEoCSJGCg5TZXRTaGFyZUhpZGRlbhIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhEKCWlzX2hpZGRlbhgDIAEoCCLOAgoFU2hhcmUSKwoHZ3JhbnRlZRgBIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSJQoEcm9sZRgCIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSFAoMaXNfaW5oZXJpdGVkGAMgASgIEhAKCGVudHJ5X2lkGAQgASgEEhIKCmVudHJ5X25hbWUYBSABKAkSLQoJc2hhcmVkX2J5GAYgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIUCgxzaGFyZWRfYXRfbXMYByABKAQSFgoOaXNfc2hhcmVyX2dvbmUYeCABKAgSGgoNZXhwaXJlc19hdF9tcxgNIAEoBEgAiAEBEhkKDGlzX2J5X2VkaXRvchgOIAEoCEgBiAEBQhAKDl9leHBpcmVzX2F0X21zQg8KDV9pc19ieV9lZGl0b3IibwoRTGlzdFNoYXJlc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSEAoIZW50cnlfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCLzAQoSTGlzdFNoYXJlc1Jlc3BvbnNlEikKBW93bmVyGAEgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgZzaGFyZXMYAiADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSJQoEcm9sZRgDIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSHwoRaGFzX2NhcnJpZWRfbGlua3MY4AggASgISACIAQESEQoIbWF5X2xpbmsY4A0gASgIEhYKDWlzX3Jlc3RyaWN0ZWQYxBggASgIQhQKEl9oYXNfY2FycmllZF9saW5rcyLpAQoNUmVjZWl2ZWRTaGFyZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EikKBW93bmVyGAIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRItCglzaGFyZWRfYnkYAyABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhQKDHNoYXJlZF9hdF9tcxgEIAEoBBIRCglpc19oaWRkZW4YBSABKAgSGgoNZXhwaXJlc19hdF9tcxgLIAEoBEgAiAEBQhAKDl9leHBpcmVzX2F0X21zImMKF0xpc3RTaGFyZWRXaXRoTWVSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiTQoYTGlzdFNoYXJlZFdpdGhNZVJlc3BvbnNlEjEKBnNoYXJlcxgBIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWNlaXZlZFNoYXJlIp8BCgtTaGFyZWRFbnRyeRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhMKC2ZvbGRlcl9wYXRoGAIgASgJEikKBnNoYXJlcxgDIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRITCgtzaGFyZV9jb3VudBgEIAEoDRISCgpsaW5rX2NvdW50GAUgASgNIoABChVMaXN0U2hhcmVkQnlNZVJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSDQoFbGltaXQYAiABKA0SDgoGY3Vyc29yGAMgASgMEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiWgoWTGlzdFNoYXJlZEJ5TWVSZXNwb25zZRIwCgdlbnRyaWVzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlZEVudHJ5Eg4KBmN1cnNvchgCIAEoDCJtChNGaW5kR3JhbnRlZXNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEgwKBHRleHQYAiABKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJEChRGaW5kR3JhbnRlZXNSZXNwb25zZRIsCghncmFudGVlcxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUi1QQKCk1vdmVFZmZlY3QSKwoHZ2FpbmluZxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSFQoNZ2FpbmluZ19jb3VudBgCIAEoDRIqCgZsb3NpbmcYAyADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhQKDGxvc2luZ19jb3VudBgEIAEoDRIXCg9pc19nYWluaW5nX2xpbmsYBSABKAgSFgoOaXNfbG9zaW5nX2xpbmsYBiABKAgSLQoJbmV3X293bmVyGAcgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIwCgxmb3JtZXJfb3duZXIYCCABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhgKC2lzX3RyYW5zZmVyGAkgASgISACIAQESHQoQaXNfcGFydGx5X2NvcGllZBgKIAEoCEgBiAEBEhsKDmNhcnJpZXNfYWNjZXNzGAsgASgISAKIAQESIAoSaXNfYmVjb21pbmdfcHVibGljGMQTIAEoCEgDiAEBEiEKE2lzX2JlY29taW5nX3ByaXZhdGUYxRMgASgISASIAQESGwoNbG9zZXNfaGlzdG9yeRiAFCABKAhIBYgBAUIOCgxfaXNfdHJhbnNmZXJCEwoRX2lzX3BhcnRseV9jb3BpZWRCEQoPX2NhcnJpZXNfYWNjZXNzQhUKE19pc19iZWNvbWluZ19wdWJsaWNCFgoUX2lzX2JlY29taW5nX3ByaXZhdGVCEAoOX2xvc2VzX2hpc3RvcnkioQEKElByZXZpZXdNb3ZlUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIRCgllbnRyeV9pZHMYAiADKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgDIAEoBBIUCgt0YXJnZXRfbmFtZRjxFSABKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJFChNQcmV2aWV3TW92ZVJlc3BvbnNlEi4KBmVmZmVjdBgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Nb3ZlRWZmZWN0Ir4BCglIZWxkU2hhcmUSEAoIZW50cnlfaWQYASABKAQSJQoEcm9sZRgCIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSEAoIc2luY2VfbXMYAyABKAQSDAoEbmFtZRgEIAEoCRISCgpzaG93bl9uYW1lGAUgASgJEhQKDGFuY2VzdG9yX2lkcxgGIAMoBBIRCghvd25lcl9pZBjkBSABKAQSGwoSaXNfaW5fdGVhbV9mb2xkZXJzGOANIAEoCCJhChVMaXN0SGVsZFNoYXJlc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJpChZMaXN0SGVsZFNoYXJlc1Jlc3BvbnNlEi0KBnNoYXJlcxgBIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkU2hhcmUSEQoJZ3JvdXBfaWRzGAIgAygEEg0KBWluZGV4GAMgASgEIjEKDlNldFJlc3RyaWN0aW9uEhAKCGVudHJ5X2lkGAEgASgEEg0KBWlzX29uGAIgASgIYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2hhcmVzLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiJgoQRW5kQWNjb3VudFNoYXJlcxISCgphY2NvdW50X2lkGAEgASgEIncKF0dldEFjY291bnRTaGFyZXNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhIKCmFjY291bnRfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJNChhHZXRBY2NvdW50U2hhcmVzUmVzcG9uc2USMQoGc2hhcmVzGAEgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRTaGFyZXMiyQEKDUFjY291bnRTaGFyZXMSEwoLZW50cnlfY291bnQYASABKA0SEwoLc2hhcmVfY291bnQYAiABKA0SEgoKbGlua19jb3VudBgDIAEoDRIsCghncmFudGVlcxgEIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSFQoNZ3JhbnRlZV9jb3VudBgFIAEoDRI1ChFzb2xlX3RlYW1fZm9sZGVycxgGIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUicwoJS2VwdFNoYXJlEhIKCmdyYW50ZWVfaWQYASABKAQSFAoMZ3JhbnRlZV9uYW1lGAIgASgJEiUKBHJvbGUYAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlEhUKDWV4cGlyZXNfYXRfbXMYBCABKAQiuwIKCVNldFNoYXJlcxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhMKC2dyYW50ZWVfaWRzGAMgAygEEhUKDWdyYW50ZWVfbmFtZXMYBCADKAkSJQoEcm9sZRgFIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSGgoNZXhwaXJlc19hdF9tcxgLIAEoBEgAiAEBEhUKB21lc3NhZ2UYwBsgASgJSAGIAQESGgoMc2VsZWN0aW9uX2lkGMEbIAEoBEgCiAEBEjEKBG1vZGUYhCAgASgOMh0uaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlTW9kZUgDiAEBQhAKDl9leHBpcmVzX2F0X21zQgoKCF9tZXNzYWdlQg8KDV9zZWxlY3Rpb25faWRCBwoFX21vZGUiWgoLUmVtb3ZlU2hhcmUSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBISCgpncmFudGVlX2lkGAMgASgEEhQKDGdyYW50ZWVfbmFtZRgEIAEoCSJGCg5TZXRTaGFyZUhpZGRlbhIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhEKCWlzX2hpZGRlbhgDIAEoCCLOAgoFU2hhcmUSKwoHZ3JhbnRlZRgBIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSJQoEcm9sZRgCIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSFAoMaXNfaW5oZXJpdGVkGAMgASgIEhAKCGVudHJ5X2lkGAQgASgEEhIKCmVudHJ5X25hbWUYBSABKAkSLQoJc2hhcmVkX2J5GAYgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIUCgxzaGFyZWRfYXRfbXMYByABKAQSFgoOaXNfc2hhcmVyX2dvbmUYeCABKAgSGgoNZXhwaXJlc19hdF9tcxgNIAEoBEgAiAEBEhkKDGlzX2J5X2VkaXRvchgOIAEoCEgBiAEBQhAKDl9leHBpcmVzX2F0X21zQg8KDV9pc19ieV9lZGl0b3IibwoRTGlzdFNoYXJlc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSEAoIZW50cnlfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCLzAQoSTGlzdFNoYXJlc1Jlc3BvbnNlEikKBW93bmVyGAEgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgZzaGFyZXMYAiADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSJQoEcm9sZRgDIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSHwoRaGFzX2NhcnJpZWRfbGlua3MY4AggASgISACIAQESEQoIbWF5X2xpbmsY4A0gASgIEhYKDWlzX3Jlc3RyaWN0ZWQYxBggASgIQhQKEl9oYXNfY2FycmllZF9saW5rcyLpAQoNUmVjZWl2ZWRTaGFyZRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EikKBW93bmVyGAIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRItCglzaGFyZWRfYnkYAyABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhQKDHNoYXJlZF9hdF9tcxgEIAEoBBIRCglpc19oaWRkZW4YBSABKAgSGgoNZXhwaXJlc19hdF9tcxgLIAEoBEgAiAEBQhAKDl9leHBpcmVzX2F0X21zImMKF0xpc3RTaGFyZWRXaXRoTWVSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiTQoYTGlzdFNoYXJlZFdpdGhNZVJlc3BvbnNlEjEKBnNoYXJlcxgBIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5SZWNlaXZlZFNoYXJlIp8BCgtTaGFyZWRFbnRyeRInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhMKC2ZvbGRlcl9wYXRoGAIgASgJEikKBnNoYXJlcxgDIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRITCgtzaGFyZV9jb3VudBgEIAEoDRISCgpsaW5rX2NvdW50GAUgASgNIoABChVMaXN0U2hhcmVkQnlNZVJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSDQoFbGltaXQYAiABKA0SDgoGY3Vyc29yGAMgASgMEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiWgoWTGlzdFNoYXJlZEJ5TWVSZXNwb25zZRIwCgdlbnRyaWVzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlZEVudHJ5Eg4KBmN1cnNvchgCIAEoDCJtChNGaW5kR3JhbnRlZXNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEgwKBHRleHQYAiABKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJEChRGaW5kR3JhbnRlZXNSZXNwb25zZRIsCghncmFudGVlcxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUi1QQKCk1vdmVFZmZlY3QSKwoHZ2FpbmluZxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSFQoNZ2FpbmluZ19jb3VudBgCIAEoDRIqCgZsb3NpbmcYAyADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhQKDGxvc2luZ19jb3VudBgEIAEoDRIXCg9pc19nYWluaW5nX2xpbmsYBSABKAgSFgoOaXNfbG9zaW5nX2xpbmsYBiABKAgSLQoJbmV3X293bmVyGAcgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIwCgxmb3JtZXJfb3duZXIYCCABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhgKC2lzX3RyYW5zZmVyGAkgASgISACIAQESHQoQaXNfcGFydGx5X2NvcGllZBgKIAEoCEgBiAEBEhsKDmNhcnJpZXNfYWNjZXNzGAsgASgISAKIAQESIAoSaXNfYmVjb21pbmdfcHVibGljGMQTIAEoCEgDiAEBEiEKE2lzX2JlY29taW5nX3ByaXZhdGUYxRMgASgISASIAQESGwoNbG9zZXNfaGlzdG9yeRiAFCABKAhIBYgBAUIOCgxfaXNfdHJhbnNmZXJCEwoRX2lzX3BhcnRseV9jb3BpZWRCEQoPX2NhcnJpZXNfYWNjZXNzQhUKE19pc19iZWNvbWluZ19wdWJsaWNCFgoUX2lzX2JlY29taW5nX3ByaXZhdGVCEAoOX2xvc2VzX2hpc3RvcnkioQEKElByZXZpZXdNb3ZlUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIRCgllbnRyeV9pZHMYAiADKAQSGAoQdGFyZ2V0X3BhcmVudF9pZBgDIAEoBBIUCgt0YXJnZXRfbmFtZRjxFSABKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJFChNQcmV2aWV3TW92ZVJlc3BvbnNlEi4KBmVmZmVjdBgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Nb3ZlRWZmZWN0Ir4BCglIZWxkU2hhcmUSEAoIZW50cnlfaWQYASABKAQSJQoEcm9sZRgCIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUSEAoIc2luY2VfbXMYAyABKAQSDAoEbmFtZRgEIAEoCRISCgpzaG93bl9uYW1lGAUgASgJEhQKDGFuY2VzdG9yX2lkcxgGIAMoBBIRCghvd25lcl9pZBjkBSABKAQSGwoSaXNfaW5fdGVhbV9mb2xkZXJzGOANIAEoCCJhChVMaXN0SGVsZFNoYXJlc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJpChZMaXN0SGVsZFNoYXJlc1Jlc3BvbnNlEi0KBnNoYXJlcxgBIAMoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5IZWxkU2hhcmUSEQoJZ3JvdXBfaWRzGAIgAygEEg0KBWluZGV4GAMgASgEIjEKDlNldFJlc3RyaWN0aW9uEhAKCGVudHJ5X2lkGAEgASgEEg0KBWlzX29uGAIgASgIKlIKCVNoYXJlTW9kZRIaChZTSEFSRV9NT0RFX1VOU1BFQ0lGSUVEEAASEgoOU0hBUkVfTU9ERV9BREQQARIVChFTSEFSRV9NT0RFX0NIQU5HRRACYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
  * Revokes one batch of the shares and links of an account's own files. Errors: notFound. Outcome: purged_count, which
@@ -138,7 +138,45 @@ export const AccountSharesSchema: GenMessage<AccountShares> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_shares, 3);
 
 /**
- * See holdfast.sharing.v1.ShareService.SetShares.
+ * An existing share whose role or expiry date is not the one that a new share would have got.
+ *
+ * @generated from message holdfast.master.v1.KeptShare
+ */
+export type KeptShare = Message<"holdfast.master.v1.KeptShare"> & {
+  /**
+   * @generated from field: uint64 grantee_id = 1;
+   */
+  granteeId: bigint;
+
+  /**
+   * The e-mail address of a person, or the name of a group.
+   *
+   * @generated from field: string grantee_name = 2;
+   */
+  granteeName: string;
+
+  /**
+   * @generated from field: holdfast.model.v1.Role role = 3;
+   */
+  role: Role;
+
+  /**
+   * In ms since 1970; 0 = never.
+   *
+   * @generated from field: uint64 expires_at_ms = 4;
+   */
+  expiresAtMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.KeptShare.
+ * Use `create(KeptShareSchema)` to create a new message.
+ */
+export const KeptShareSchema: GenMessage<KeptShare> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_shares, 4);
+
+/**
+ * See holdfast.sharing.v1.ShareService.SetShares. Outcome: kept_shares.
  *
  * @generated from message holdfast.master.v1.SetShares
  */
@@ -184,6 +222,11 @@ export type SetShares = Message<"holdfast.master.v1.SetShares"> & {
    * @generated from field: optional uint64 selection_id = 3521;
    */
   selectionId?: bigint | undefined;
+
+  /**
+   * @generated from field: optional holdfast.master.v1.ShareMode mode = 4100;
+   */
+  mode?: ShareMode | undefined;
 };
 
 /**
@@ -191,7 +234,7 @@ export type SetShares = Message<"holdfast.master.v1.SetShares"> & {
  * Use `create(SetSharesSchema)` to create a new message.
  */
 export const SetSharesSchema: GenMessage<SetShares> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 4);
+  messageDesc(file_holdfast_master_v1_shares, 5);
 
 /**
  * See holdfast.sharing.v1.ShareService.RemoveShare.
@@ -227,7 +270,7 @@ export type RemoveShare = Message<"holdfast.master.v1.RemoveShare"> & {
  * Use `create(RemoveShareSchema)` to create a new message.
  */
 export const RemoveShareSchema: GenMessage<RemoveShare> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 5);
+  messageDesc(file_holdfast_master_v1_shares, 6);
 
 /**
  * See holdfast.sharing.v1.ShareService.SetShareHidden.
@@ -258,7 +301,7 @@ export type SetShareHidden = Message<"holdfast.master.v1.SetShareHidden"> & {
  * Use `create(SetShareHiddenSchema)` to create a new message.
  */
 export const SetShareHiddenSchema: GenMessage<SetShareHidden> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 6);
+  messageDesc(file_holdfast_master_v1_shares, 7);
 
 /**
  * A share, as it applies to an entry.
@@ -338,7 +381,7 @@ export type Share = Message<"holdfast.master.v1.Share"> & {
  * Use `create(ShareSchema)` to create a new message.
  */
 export const ShareSchema: GenMessage<Share> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 7);
+  messageDesc(file_holdfast_master_v1_shares, 8);
 
 /**
  * @generated from message holdfast.master.v1.ListSharesRequest
@@ -369,7 +412,7 @@ export type ListSharesRequest = Message<"holdfast.master.v1.ListSharesRequest"> 
  * Use `create(ListSharesRequestSchema)` to create a new message.
  */
 export const ListSharesRequestSchema: GenMessage<ListSharesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 8);
+  messageDesc(file_holdfast_master_v1_shares, 9);
 
 /**
  * See holdfast.sharing.v1.ListSharesResponse.
@@ -413,7 +456,7 @@ export type ListSharesResponse = Message<"holdfast.master.v1.ListSharesResponse"
  * Use `create(ListSharesResponseSchema)` to create a new message.
  */
 export const ListSharesResponseSchema: GenMessage<ListSharesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 9);
+  messageDesc(file_holdfast_master_v1_shares, 10);
 
 /**
  * An entry of "Shared with me" or "Team folders".
@@ -469,7 +512,7 @@ export type ReceivedShare = Message<"holdfast.master.v1.ReceivedShare"> & {
  * Use `create(ReceivedShareSchema)` to create a new message.
  */
 export const ReceivedShareSchema: GenMessage<ReceivedShare> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 10);
+  messageDesc(file_holdfast_master_v1_shares, 11);
 
 /**
  * @generated from message holdfast.master.v1.ListSharedWithMeRequest
@@ -495,7 +538,7 @@ export type ListSharedWithMeRequest = Message<"holdfast.master.v1.ListSharedWith
  * Use `create(ListSharedWithMeRequestSchema)` to create a new message.
  */
 export const ListSharedWithMeRequestSchema: GenMessage<ListSharedWithMeRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 11);
+  messageDesc(file_holdfast_master_v1_shares, 12);
 
 /**
  * @generated from message holdfast.master.v1.ListSharedWithMeResponse
@@ -512,7 +555,7 @@ export type ListSharedWithMeResponse = Message<"holdfast.master.v1.ListSharedWit
  * Use `create(ListSharedWithMeResponseSchema)` to create a new message.
  */
 export const ListSharedWithMeResponseSchema: GenMessage<ListSharedWithMeResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 12);
+  messageDesc(file_holdfast_master_v1_shares, 13);
 
 /**
  * An entry that the caller has shared. See holdfast.sharing.v1.ShareService.ListSharedByMe.
@@ -555,7 +598,7 @@ export type SharedEntry = Message<"holdfast.master.v1.SharedEntry"> & {
  * Use `create(SharedEntrySchema)` to create a new message.
  */
 export const SharedEntrySchema: GenMessage<SharedEntry> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 13);
+  messageDesc(file_holdfast_master_v1_shares, 14);
 
 /**
  * See holdfast.sharing.v1.ListSharedByMeRequest.
@@ -593,7 +636,7 @@ export type ListSharedByMeRequest = Message<"holdfast.master.v1.ListSharedByMeRe
  * Use `create(ListSharedByMeRequestSchema)` to create a new message.
  */
 export const ListSharedByMeRequestSchema: GenMessage<ListSharedByMeRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 14);
+  messageDesc(file_holdfast_master_v1_shares, 15);
 
 /**
  * @generated from message holdfast.master.v1.ListSharedByMeResponse
@@ -615,7 +658,7 @@ export type ListSharedByMeResponse = Message<"holdfast.master.v1.ListSharedByMeR
  * Use `create(ListSharedByMeResponseSchema)` to create a new message.
  */
 export const ListSharedByMeResponseSchema: GenMessage<ListSharedByMeResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 15);
+  messageDesc(file_holdfast_master_v1_shares, 16);
 
 /**
  * See holdfast.sharing.v1.FindGranteesRequest.
@@ -648,7 +691,7 @@ export type FindGranteesRequest = Message<"holdfast.master.v1.FindGranteesReques
  * Use `create(FindGranteesRequestSchema)` to create a new message.
  */
 export const FindGranteesRequestSchema: GenMessage<FindGranteesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 16);
+  messageDesc(file_holdfast_master_v1_shares, 17);
 
 /**
  * @generated from message holdfast.master.v1.FindGranteesResponse
@@ -665,7 +708,7 @@ export type FindGranteesResponse = Message<"holdfast.master.v1.FindGranteesRespo
  * Use `create(FindGranteesResponseSchema)` to create a new message.
  */
 export const FindGranteesResponseSchema: GenMessage<FindGranteesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 17);
+  messageDesc(file_holdfast_master_v1_shares, 18);
 
 /**
  * Describes how a move would change who has access. Each list has at most 20 items, and its count field has the total.
@@ -769,7 +812,7 @@ export type MoveEffect = Message<"holdfast.master.v1.MoveEffect"> & {
  * Use `create(MoveEffectSchema)` to create a new message.
  */
 export const MoveEffectSchema: GenMessage<MoveEffect> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 18);
+  messageDesc(file_holdfast_master_v1_shares, 19);
 
 /**
  * See holdfast.sharing.v1.PreviewMoveRequest.
@@ -812,7 +855,7 @@ export type PreviewMoveRequest = Message<"holdfast.master.v1.PreviewMoveRequest"
  * Use `create(PreviewMoveRequestSchema)` to create a new message.
  */
 export const PreviewMoveRequestSchema: GenMessage<PreviewMoveRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 19);
+  messageDesc(file_holdfast_master_v1_shares, 20);
 
 /**
  * @generated from message holdfast.master.v1.PreviewMoveResponse
@@ -829,7 +872,7 @@ export type PreviewMoveResponse = Message<"holdfast.master.v1.PreviewMoveRespons
  * Use `create(PreviewMoveResponseSchema)` to create a new message.
  */
 export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 20);
+  messageDesc(file_holdfast_master_v1_shares, 21);
 
 /**
  * An entry that is shared with an account, directly or through a group. Only gateways may use this message, because it
@@ -896,7 +939,7 @@ export type HeldShare = Message<"holdfast.master.v1.HeldShare"> & {
  * Use `create(HeldShareSchema)` to create a new message.
  */
 export const HeldShareSchema: GenMessage<HeldShare> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 21);
+  messageDesc(file_holdfast_master_v1_shares, 22);
 
 /**
  * @generated from message holdfast.master.v1.ListHeldSharesRequest
@@ -922,7 +965,7 @@ export type ListHeldSharesRequest = Message<"holdfast.master.v1.ListHeldSharesRe
  * Use `create(ListHeldSharesRequestSchema)` to create a new message.
  */
 export const ListHeldSharesRequestSchema: GenMessage<ListHeldSharesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 22);
+  messageDesc(file_holdfast_master_v1_shares, 23);
 
 /**
  * @generated from message holdfast.master.v1.ListHeldSharesResponse
@@ -953,7 +996,7 @@ export type ListHeldSharesResponse = Message<"holdfast.master.v1.ListHeldSharesR
  * Use `create(ListHeldSharesResponseSchema)` to create a new message.
  */
 export const ListHeldSharesResponseSchema: GenMessage<ListHeldSharesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 23);
+  messageDesc(file_holdfast_master_v1_shares, 24);
 
 /**
  * Restricts a folder, or lets it inherit access again (ADR 148). Errors: notFound, denied, invalidArgument (a file or a
@@ -978,5 +1021,46 @@ export type SetRestriction = Message<"holdfast.master.v1.SetRestriction"> & {
  * Use `create(SetRestrictionSchema)` to create a new message.
  */
 export const SetRestrictionSchema: GenMessage<SetRestriction> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_shares, 24);
+  messageDesc(file_holdfast_master_v1_shares, 25);
+
+/**
+ * What a request to share does with the shares that its grantees already have.
+ *
+ * @generated from enum holdfast.master.v1.ShareMode
+ */
+export const ShareMode = {
+  /**
+   * Creates shares, and gives existing ones the stated role and expiry date.
+   *
+   * @generated from enum value: SHARE_MODE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * Only adds access. An existing share stays as it is if the request would lower its role or end it sooner.
+   *
+   * @generated from enum value: SHARE_MODE_ADD = 1;
+   */
+  ADD: 1,
+
+  /**
+   * Only changes existing shares. A grantee who has none is refused with notFound.
+   *
+   * @generated from enum value: SHARE_MODE_CHANGE = 2;
+   */
+  CHANGE: 2,
+} as const;
+
+/**
+ * What a request to share does with the shares that its grantees already have.
+ *
+ * @generated from enum holdfast.master.v1.ShareMode
+ */
+export type ShareMode = (typeof ShareMode)[keyof typeof ShareMode] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.master.v1.ShareMode.
+ */
+export const ShareModeSchema: GenEnum<ShareMode> = /*@__PURE__*/
+  enumDesc(file_holdfast_master_v1_shares, 0);
 
