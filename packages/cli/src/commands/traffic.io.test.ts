@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { chmod, mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { sumOf } from "@holdfast/base";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import type { Command } from "../command.ts";
@@ -183,8 +184,16 @@ test("put stores what it has read if the local file changes after the comparison
 
 test("put starts again with smaller parts if a proxy accepts a short delta and then refuses a part", async () => {
   const { send } = await prepare(put, base, edit(base, 2_000_000, 0, 2_000_000));
-  proxy.intercept = (_url, bodyBytes) => (bodyBytes > 600_000 ? 413 : undefined);
-  expect((await send()).bytes).toBeLessThan(base.length + 2_000_000);
+  const refusedBytes: number[] = [];
+  proxy.intercept = (_url, bodyBytes) => {
+    if (bodyBytes <= 600_000) return undefined;
+    refusedBytes.push(bodyBytes);
+    return 413;
+  };
+  const { bytes } = await send();
+  // However many parts are on their way when the first is refused, they contain each new byte at most once.
+  expect(sumOf(refusedBytes, Number)).toBeLessThan(2_250_000);
+  expect([refusedBytes.length > 0, bytes < 2 * 2_250_000]).toEqual([true, true]);
 });
 
 test("put does not resume an interrupted delta that has more parts than the whole file", async () => {

@@ -169,7 +169,8 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<Stor
         storedHashes[part] = Buffer.from(answer.sha256, "hex");
         return true;
       } catch (error) {
-        if (!isHoldfastError(error)) throw error;
+        // A proxy that refuses the delta would also refuse the part's bytes, which are longer.
+        if (!isHoldfastError(error) || error instanceof BodyRefusedError) throw error;
         // The base may be gone, or the gateway may be too old. Any other lasting error occurs again for the bytes.
         if (!isInterruption(error)) delta = undefined;
         return false;
