@@ -88,10 +88,9 @@ describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and 
     await page.getByText("3 replicas, checked just now").click();
     await page.getByRole("list", { name: "Nodes with replicas" }).getByRole("listitem").nth(2).waitFor();
     await rowOf(page, "Flat").click();
-    await page.getByText("Files replaced by S3 clients").press("Enter");
-    await page.getByRole("checkbox", { name: "Keep files that S3 clients overwrite or delete" }).press("Space");
-    await page.getByText("They become older versions or go to the trash").waitFor();
-    const setting = () => new Requester(gateway.masters, caller, scope()).query("getKeepReplaced", { entryId: flat });
+    await page.getByText("Application data", { exact: true }).press("Enter");
+    await page.getByRole("checkbox", { name: "Mark this folder as application data" }).press("Space");
+    const setting = () => new Requester(gateway.masters, caller, scope()).query("getAppData", { entryId: flat });
     await expect.poll(async () => (await setting()).isOn).toBe(true);
   });
 

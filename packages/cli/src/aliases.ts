@@ -28,7 +28,6 @@ export const aliases: ReadonlyMap<string, string> = new Map([
   ["group remove-member", "group member rm"],
   ["guest delete", "guest rm"],
   ["guest remove", "guest rm"],
-  ["keep-replaced", "s3 keep-replaced"],
   ["object-lock enable", "s3 object-lock enable"],
   ["rewind cancel", "jobs cancel rewind"],
   ["rewind ls", "jobs ls rewind"],

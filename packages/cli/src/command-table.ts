@@ -99,7 +99,6 @@ import { cat, get } from "./commands/get.ts";
 import { importS3 } from "./commands/import/s3.ts";
 import { importWebdav } from "./commands/import/webdav/command.ts";
 import { jobsCancel, jobsLs } from "./commands/jobs.ts";
-import { keepReplaced } from "./commands/keep-replaced.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
 import { metadataClear, metadataLs } from "./commands/metadata.ts";
 import { adminMaxRetention, objectLockEnable } from "./commands/object-lock.ts";
@@ -205,7 +204,7 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [linkCreate, linkLs, linkSet, linkTakeOver, linkRevoke, linkVisits],
   },
   { title: "App passwords", commands: [appPasswordCreate, appPasswordLs, appPasswordRevoke] },
-  { title: "S3", commands: [s3KeyCreate, s3KeyLs, s3KeyRevoke, keepReplaced, objectLockEnable, s3MakePrivate] },
+  { title: "S3", commands: [s3KeyCreate, s3KeyLs, s3KeyRevoke, objectLockEnable, s3MakePrivate] },
   { title: "After a restore", commands: [suspendedLs, suspendedConfirm] },
   {
     title: "On this machine",

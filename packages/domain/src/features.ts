@@ -87,10 +87,10 @@ import { evolveWith } from "./reactions.ts";
 import { retiredFeature } from "./retired/retired-events.ts";
 import { lifecycleFeature } from "./s3/lifecycle/feature.ts";
 import { checkObjectLock, sparingProtected } from "./s3/objects/judge-object-lock.ts";
+import { keptObjectsFeature } from "./s3/objects/kept-objects-feature.ts";
 import { multipartFeature } from "./s3/objects/multipart-feature.ts";
 import { objectsFeature } from "./s3/objects/objects-feature.ts";
 import { publicBucketsFeature } from "./s3/objects/public-feature.ts";
-import { replacedObjectsFeature } from "./s3/objects/replaced-objects-feature.ts";
 import { versioningFeature } from "./s3/objects/versioning-feature.ts";
 import { webhooksFeature } from "./s3/webhooks/feature.ts";
 import { accessRequestsFeature } from "./sharing/access-requests/feature.ts";
@@ -137,7 +137,7 @@ const features = [
   ...publicBucketsFeature,
   ...pastObjectsFeature,
   ...multipartFeature,
-  ...replacedObjectsFeature,
+  ...keptObjectsFeature,
   ...versioningFeature,
   ...webhooksFeature,
   ...lifecycleFeature,

@@ -30,6 +30,7 @@ const reactionOrder = [
   "desktop-sync",
   "audit-log",
   "audit-epoch",
+  "kept-objects",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

@@ -4,8 +4,16 @@ import { appendFile, chmod, mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { DeleteObjectCommand, PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { type EdgeClient, separateProcesses, signIn, startLocalCluster, waitFor } from "@holdfast/tests-harness";
+import {
+  type EdgeClient,
+  freePort,
+  separateProcesses,
+  signIn,
+  startLocalCluster,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterEach, expect, inject, it } from "vitest";
 
 const cleanups: (() => unknown)[] = [];
@@ -172,5 +180,39 @@ it.skipIf(!isRoot)(
     for (const { entryId } of entries.filter((entry) => !deleted.includes(entry)))
       expect(await hashOf(client, entryId)).toBe(sha256);
     expect(cluster.output()).not.toMatch(/^\S+ exited/m);
+  },
+);
+
+it.skipIf(!isRoot)(
+  "what an S3 client has overwritten or deleted never fills the disk",
+  { timeout: 180_000 },
+  async () => {
+    const [folder, s3Port] = [await smallDisk(100 * 1024 * 1024), await freePort()];
+    const credentials = { accessKeyId: "nightly", secretAccessKey: randomUUID() };
+    const environment = { HOLDFAST_FIRST_S3_KEY_ID: "nightly", HOLDFAST_FIRST_S3_SECRET: credentials.secretAccessKey };
+    const cluster = await startLocalCluster({
+      dataPath: path.join(folder, "data"),
+      flags: ["--small"],
+      s3Port,
+      environment,
+    });
+    cleanups.push(() => cluster.stop());
+    const client = await signIn(cluster.origin);
+    await client.drive.createFolder({ parentId: client.rootId, name: "dumps", requestId: randomUUID() });
+    const s3 = new S3Client({
+      endpoint: `http://127.0.0.1:${s3Port}`,
+      region: "us-east-1",
+      forcePathStyle: true,
+      credentials,
+    });
+    cleanups.push(() => s3.destroy());
+    for (let night = 0; night < 8; night++) {
+      for (const Key of ["latest", `dump-${night}`])
+        await s3.send(new PutObjectCommand({ Bucket: "dumps", Key, Body: randomBytes(9_000_000) }));
+      await s3.send(new DeleteObjectCommand({ Bucket: "dumps", Key: `dump-${night}` }));
+    }
+    const { entries } = await client.drive.listTrash({});
+    expect(entries.map(({ name }) => name)).toContain("dump-7");
+    expect(entries.map(({ name }) => name)).not.toContain("dump-0");
   },
 );

@@ -8,7 +8,8 @@ import { evolveBatch } from "../features.ts";
 import type { DomainEvent } from "../kernel/events.ts";
 import { setCounter } from "../kernel/state.ts";
 import { isDerivedKey, tablesOf } from "../store/tables.ts";
-import { sampleEvents, sampleFileName } from "../testing/events/sample-events.ts";
+import { sampleEvents } from "../testing/events/sample-events.ts";
+import { sampleFileName } from "../testing/events/sample-file-name.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { decodeBatch, encodeBatch, eventFromWire, eventToWire } from "./event-codec.ts";
 

@@ -41,6 +41,7 @@ import { addSums, noSums, sumsOf } from "../tree/usage/sums.ts";
 import { unfinishedTable, uploadMetadataTable, uploadPartTable, uploadTable } from "../tree/usage/upload-tables.ts";
 import { trashSumsTable, type SumsRecord } from "../tree/usage/usage.ts";
 import { evictableSet, indexKeysOf, olderVersionsOf } from "../tree/versions/eviction-index.ts";
+import { keepingBucketsSet, keptObjectsSet, keptObjectTable, keptTotalsTable } from "../tree/versions/kept-objects.ts";
 import { isDispensable } from "../tree/versions/version-retention.ts";
 import { readVersion } from "../tree/versions/versions.ts";
 import { checkShares } from "./check-shares.ts";
@@ -64,6 +65,7 @@ export function checkAgreement(world: DomainWorld): void {
   checkUsage(world, entries);
   checkSums(world, entries);
   checkEvictionIndex(world, entries);
+  checkKeptObjects(world);
   checkUploads(world);
   checkPlaces(world, entries);
   const flaggedIds = [...entries].filter(([, entry]) => entry.hasProperties === true).map(([entryId]) => entryId);
@@ -150,6 +152,23 @@ function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number
   for (const owner of ownerIds) {
     const evictable = older.filter(({ ownerId, version }) => ownerId === owner && isDispensable(version));
     expect(orderedCount(tables, evictableSet(owner))).toBe(evictable.length);
+  }
+}
+
+/** Checks that every kept object exists, and that the sets and totals of the buckets match the rows. */
+function checkKeptObjects(world: DomainWorld): void {
+  const { tables } = world;
+  const kept = rows(world, keptObjectTable.tag).flatMap((key) => {
+    const [versionId] = parseTableKey(keptObjectTable, key);
+    expect(readVersion(tables, versionId)?.entryId).toBeGreaterThan(0);
+    return tables.get(keptObjectTable, [versionId]) ?? [];
+  });
+  const byBucket = Map.groupBy(kept, ({ bucketId }) => bucketId);
+  expect(orderedCount(tables, keepingBucketsSet(0))).toBe(byBucket.size);
+  for (const [bucketId, own] of byBucket) {
+    const bytes = own.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    expect(tables.get(keptTotalsTable, [bucketId])).toMatchObject({ count: own.length, bytes });
+    expect(orderedCount(tables, keptObjectsSet(bucketId))).toBe(own.length);
   }
 }
 

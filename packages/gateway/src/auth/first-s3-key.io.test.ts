@@ -33,7 +33,12 @@ test("the key and its buckets exist before the gateway is ready, and the first a
   const request = { ...ada, token: setupTokens[0] ?? "", name: "", ip: "10.0.0.1", client: "test" };
   const { caller } = await settle(gateway.sessions.setUp(request, scope()));
   expect(caller).toMatchObject({ email: ada.email, isAdmin: true, userId: key.caller.userId });
-  expect(await settle(gateway.files(caller, scope()).listBuckets())).toMatchObject([{ name: "uploads" }]);
+  const buckets = await settle(gateway.files(caller, scope()).listBuckets());
+  expect(buckets).toMatchObject([{ name: "uploads" }]);
+  const requester = new Requester(gateway.masters, caller, scope());
+  expect(await settle(requester.query("getAppData", { entryId: BigInt(buckets[0]?.entryId ?? 0) }))).toMatchObject({
+    isOn: true,
+  });
   const second = gateway.sessions.setUp({ ...request, email: "eve@example.org" }, scope());
   await expect(settle(second)).rejects.toMatchObject({ kind: "denied" });
 });

@@ -77,7 +77,10 @@ export async function applyFirstS3Key(
   await key.report({ isWorking: true, warnings });
 }
 
-/** Creates a bucket unless it exists. Returns a warning if the bucket does not end up as the settings describe it. */
+/**
+ * Creates a bucket for application data unless it exists. Returns a warning if the bucket does not end up as the settings
+ * describe it.
+ */
 async function createBucket(
   requester: () => Requester,
   wanted: FirstBucket,
@@ -95,7 +98,7 @@ async function createBucket(
   // This is noted first, because an attempt can time out after the masters have created the bucket.
   if (wanted.isPublic && (await refusalOf(requester().query("getBucket", { bucket })))?.kind === "notFound")
     newBuckets.add(bucket);
-  const refusal = await refusalOf(requester().execute("createBucket", { bucket }));
+  const refusal = await refusalOf(requester().execute("createBucket", { bucket, isAppData: true }));
   if (refusal !== undefined && refusal.reason !== "BucketAlreadyOwnedByYou")
     return `The bucket ${bucket} could not be created. ${refusal.message}`;
   if (!wanted.isPublic) return undefined;

@@ -101,14 +101,14 @@ test("errors have the matching S3 error codes", async () => {
   expect(await refusal(inBucket((bucket) => bucket.remove()))).toBe("BucketNotEmpty");
 });
 
-test("only content that was stored through S3 is deleted permanently, and other content can be restored", async () => {
+test("deleted objects can be restored with their folders", async () => {
   await put("a/b/own");
   await put("c/own");
   const other = await run((files) => files.write({ parent: { path: "/data/a/b" }, name: "other" }, bodyOf()));
   await put("a/b/other");
   await inBucket((bucket) => bucket.deleteMany(["a/b/other", "a/b/own", "c/own"].map((key) => ({ key }))));
   expect(await keys()).toEqual([]);
-  expect(await trash()).toEqual(["other"]);
+  expect((await trash()).toSorted()).toEqual(["other", "own", "own"]);
   await simulated.settle(
     new Requester(simulated.masters, owner, simulated.scope()).execute("restoreEntry", { entryId: other.entryId }),
   );

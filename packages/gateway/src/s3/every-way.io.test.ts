@@ -126,24 +126,21 @@ const touches: Record<string, (target: string, body: Buffer) => Promise<{ outcom
   },
 };
 
-test.for(Object.entries(touches))(
-  "after %s, a key still can't delete a Drive file permanently",
-  async ([what, touch]) => {
-    const files = sizesBytes.flatMap((sizeBytes) =>
-      Object.entries(ways).map(([way, { write }]) => ({ name: `${what} ${way} ${sizeBytes}`, way, write, sizeBytes })),
-    );
-    await Promise.all(
-      files.map(async ({ name, write, sizeBytes }) => {
-        const content = randomBytes(sizeBytes);
-        await write(name, content);
-        for (let count = 0; count < 2; count++) expect((await touch(pathOf(name), content)).outcome).toBe("200");
-        await ways.s3.remove(name);
-      }),
-    );
-    const trashed = (await api().listTrash({})).entries.map(({ name }) => name).filter((name) => name.startsWith(what));
-    expect(trashed.sort()).toEqual(files.flatMap(({ name, way }) => (way === "s3" ? [] : [name])).sort());
-  },
-);
+test.for(Object.entries(touches))("after %s, a key still can't delete a file permanently", async ([what, touch]) => {
+  const files = sizesBytes.flatMap((sizeBytes) =>
+    Object.entries(ways).map(([way, { write }]) => ({ name: `${what} ${way} ${sizeBytes}`, write, sizeBytes })),
+  );
+  await Promise.all(
+    files.map(async ({ name, write, sizeBytes }) => {
+      const content = randomBytes(sizeBytes);
+      await write(name, content);
+      for (let count = 0; count < 2; count++) expect((await touch(pathOf(name), content)).outcome).toBe("200");
+      await ways.s3.remove(name);
+    }),
+  );
+  const trashed = (await api().listTrash({})).entries.map(({ name }) => name).filter((name) => name.startsWith(what));
+  expect(trashed.sort()).toEqual(files.map(({ name }) => name).sort());
+});
 
 test("nor after more overwrites than a file keeps versions", async () => {
   for (const [name, way] of [

@@ -62,7 +62,6 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "setFirstS3Key",
   "setGuestPolicy",
   "setEditorLinks",
-  "setKeepReplaced",
   "setLifecycle",
   "setLinkPolicy",
   "setMailServer",

@@ -32,6 +32,7 @@ import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
+import { freeKeptObjects } from "../application/give-way.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
 import { budgetOf } from "../application/step-budget.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
@@ -114,10 +115,20 @@ async function submit(
   submission: Submission,
 ): Promise<SubmitResult> {
   if (!isRefusedOnFullDisk(readerOf(options.store), command)) return options.submitter.submit(submission);
+  // The guard refuses with the same kind of error when the master's own disk is full, where kept objects use little space.
+  let areNodesFull = false;
+  const decideOnNodes: Submission["decide"] = (...input) => {
+    const decided = submission.decide(...input);
+    areNodesFull = !decided.ok && decided.error.kind === "noSpace";
+    return decided;
+  };
   try {
-    return await options.guarded.submit(submission);
+    return await options.guarded.submit({ ...submission, decide: decideOnNodes });
   } catch (error) {
-    throw isHoldfastError(error, "noSpace") ? explainNoSpace(error, options) : error;
+    if (!isHoldfastError(error, "noSpace")) throw error;
+    if (areNodesFull && !options.freedSpace.isComing() && options.planInPlace().packId === undefined)
+      await freeKeptObjects(readerOf(options.store), options.submitter);
+    throw explainNoSpace(error, options);
   }
 }
 

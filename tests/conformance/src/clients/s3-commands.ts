@@ -170,6 +170,7 @@ export const restic: Client = {
   async prepare(workplace) {
     await prepareS3("/usr/bin")(workplace);
     workplace.environment["RESTIC_PASSWORD"] = "of the repository";
+    await workplace.api.devices.setAppData({ entryId: await workplace.idOf("/data"), isOn: true });
   },
   checks: {
     async backup(workplace) {

@@ -1,8 +1,10 @@
-/** Eviction deletes older versions when an upload would otherwise exceed the quota. */
+/** Eviction deletes kept S3 objects and older versions when an upload would otherwise exceed the quota. */
 import { concatBytes, must, ok, type Result } from "@holdfast/base";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import { recordedTime, startBeforeGaps } from "../../kernel/time-record.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
@@ -15,12 +17,17 @@ import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "..
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../checks/quota.ts";
 import { isFileReadable } from "../content/lost-content.ts";
-import { purgeBatchCostMax, purgesOfOneBatch } from "./purge.ts";
+import { evictionsOfOneBatch, keepingBucketIds, keptBytesOf, keptVersions, ownerIfExpendable } from "./giving-way.ts";
+import { purgeBatchCostMax } from "./purge.ts";
+
+/** The writer for whom space is freed. Without `userId`, kept objects are treated like other older versions. */
+type Evictor = Writer & { readonly userId?: number | undefined };
 
 /** A request to store more data in an account, which may require deleting older versions. */
 export interface RoomRequest {
   readonly ownerId: number;
-  readonly writer: Writer;
+  readonly writer: Evictor;
+  readonly atMs: number;
   readonly dateMs: number;
   /** Set if the data is a new version of an existing file. */
   readonly save?: Save | undefined;
@@ -34,6 +41,8 @@ export interface Save {
    * delete anyway.
    */
   readonly versions: readonly Version[];
+  /** The replaced version, if this save turns it into a kept object. */
+  readonly keptObject?: Version | undefined;
 }
 
 /**
@@ -64,37 +73,48 @@ export function decideRoom(
   const { ownerId, writer } = request;
   if (fitsQuota(tables, ownerId, moreBytes)) return ok([]);
   const neededBytes = bytesOverQuota(tables, ownerId) + moreBytes;
-  const freeableBytesMax = olderVersionBytes(tables, ownerId) + (request.save?.versions.at(-2)?.sizeBytes ?? 0);
-  const chosen = neededBytes > freeableBytesMax ? [] : choose(candidates(tables, request), neededBytes);
-  if (bytesOf(chosen) < neededBytes) return quotaRefusal(tables, { ownerId, moreBytes, writer });
+  const keptBytes = keptBytesOf(tables, bucketsInReach(tables, request));
+  const replacedBytes = request.save?.versions.at(-2)?.sizeBytes ?? 0;
+  const freeableBytesMax = keptBytes + olderVersionBytes(tables, ownerId) + replacedBytes;
+  // Many small kept objects would take too long to examine, so their total is trusted and the controller finds them.
+  const isTrusted = (count: number) => count >= purgeBatchCostMax && keptBytes >= neededBytes;
+  const chosen = neededBytes > freeableBytesMax ? [] : choose(candidates(tables, request), neededBytes, isTrusted);
+  const isEnough = bytesOf(chosen) >= neededBytes;
+  if (!isEnough && !isTrusted(chosen.length)) return quotaRefusal(tables, { ownerId, moreBytes, writer });
   const versions = chosen.flatMap((candidate) => candidate.versions);
   // Checking every candidate would cost too much for one step, so the controller checks the rest. An unreadable file can
   // therefore leave the account over quota.
   const isReadable = memoised((entryId) => !tables.meter.isSliceFull() && isFileReadable(tables, entryId));
-  const isDeletable = ({ entryId }: Version) => entryId === request.save?.entryId || isReadable(entryId);
-  const purges = purgesOfOneBatch(versions.slice(0, purgeBatchCostMax).filter(isDeletable));
+  const isDeletable = ({ entryId, newerVersionId }: Version) =>
+    entryId === request.save?.entryId || newerVersionId === 0 || isReadable(entryId);
+  const purges = evictionsOfOneBatch(tables, versions.slice(0, purgeBatchCostMax).filter(isDeletable));
   const started = {
     kind: "evictionStarted",
     ownerId,
     folderId: writer.folderId,
     restrictedWriterId: writer.restrictedWriterId,
+    ...(keptBytes > 0 && { userId: writer.userId }),
   } as const;
-  return ok(purges.length === versions.length ? purges : [...purges, started]);
+  return ok(isEnough && purges.length === versions.length ? purges : [...purges, started]);
 }
 
 /**
  * Decides the controller's next step in an eviction that needs more than one batch. The decision has no events if no
  * eviction is in progress.
  */
-export function decideContinueEviction(tables: TableReader, dateMs: number): Decision {
+export function decideContinueEviction(tables: TableReader, time: BatchTime): Decision {
   const [key] = orderedPage(tables, evictingSet, { offset: 0, limit: 1 });
   if (key === undefined) return { events: [], outcome: {} };
   const { ownerId, ...writer } = parseEvictingKey(key);
   const neededBytes = bytesOverQuota(tables, ownerId);
   const isSpared = memoised((entryId) => !isFileReadable(tables, entryId));
   const isBatchFull = (count: number): boolean => count >= purgeBatchCostMax || tables.meter.isSliceFull();
-  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }, isSpared), neededBytes, isBatchFull);
-  const purges = purgesOfOneBatch(chosen.flatMap((candidate) => candidate.versions));
+  const request = { ownerId, writer, atMs: time.atMs, dateMs: dateOf(time) };
+  const chosen = choose(candidates(tables, request, isSpared), neededBytes, isBatchFull);
+  const purges = evictionsOfOneBatch(
+    tables,
+    chosen.flatMap((candidate) => candidate.versions),
+  );
   return { events: purges.length > 0 ? purges : [{ kind: "evictionEnded", ownerId, ...writer }], outcome: {} };
 }
 
@@ -144,16 +164,31 @@ function* candidates(
   const remainingIds = new Set(save?.versions.map(({ versionId }) => versionId));
   const evictableIds = new Set<number>();
   let examinedCount = 0;
-  for (const version of evictable(tables, request)) {
-    if (++examinedCount > examinedMax) return;
-    const { entryId, versionId, contentId, sizeBytes } = version;
-    const isEligible = entryId === save?.entryId ? remainingIds.has(versionId) : isInReach(entryId);
-    if (!isEligible || isSpared?.(entryId) === true) continue;
-    evictableIds.add(versionId);
-    const versions =
-      contentId === undefined ? [version] : versionsOfFile(entryId).filter((one) => one.contentId === contentId);
-    if (sizeBytes > 0 && versions.every((one) => evictableIds.has(one.versionId))) yield { versions, sizeBytes };
+  function* among(inOrder: Iterable<Version>, isAllowed: (version: Version) => boolean) {
+    for (const version of inOrder) {
+      if (++examinedCount > examinedMax) return;
+      const { entryId, versionId, contentId, sizeBytes } = version;
+      if (evictableIds.has(versionId) || (entryId === save?.entryId && !remainingIds.has(versionId))) continue;
+      if (!isAllowed(version) || isSpared?.(entryId) === true) continue;
+      evictableIds.add(versionId);
+      const versions =
+        contentId === undefined ? [version] : versionsOfFile(entryId).filter((one) => one.contentId === contentId);
+      if (sizeBytes > 0 && versions.every((one) => evictableIds.has(one.versionId))) yield { versions, sizeBytes };
+    }
   }
+  const kept = keptVersions(tables, bucketsInReach(tables, request));
+  yield* among(kept, (version) => ownerIfExpendable(tables, version, request.atMs) === request.ownerId);
+  if (save?.keptObject !== undefined) yield* among([save.keptObject], () => true);
+  yield* among(evictable(tables, request), ({ entryId }) => entryId === save?.entryId || isInReach(entryId));
+}
+
+/** Returns the buckets whose kept objects give way to a writer. A link's visitor must not make anybody lose them. */
+function bucketsInReach(tables: TableReader, { ownerId, writer }: RoomRequest): readonly number[] {
+  const { userId, folderId, restrictedWriterId } = writer;
+  if (userId === undefined || writerKindOf(restrictedWriterId) === "visitor") return [];
+  const bucketIds = keepingBucketIds(tables, ownerId);
+  if (userId === ownerId && folderId === 0) return bucketIds;
+  return bucketIds.filter((id) => findFor(tables, { userId, folderId }, "add", id) !== undefined);
 }
 
 /**
@@ -187,11 +222,13 @@ export function evictingKey({
   ownerId,
   folderId,
   restrictedWriterId = 0,
-}: Writer & { readonly ownerId: number }): Uint8Array {
-  return concatBytes([ownerId, folderId, restrictedWriterId].map(idKey));
+  userId,
+}: Evictor & { readonly ownerId: number }): Uint8Array {
+  return concatBytes([ownerId, folderId, restrictedWriterId, ...(userId === undefined ? [] : [userId])].map(idKey));
 }
 
-function parseEvictingKey(key: Uint8Array): Writer & { readonly ownerId: number } {
+function parseEvictingKey(key: Uint8Array): Evictor & { readonly ownerId: number } {
   const idAt = (position: number) => idAtEnd(key.subarray(0, 8 * (position + 1)));
-  return { ownerId: idAt(0), folderId: idAt(1), restrictedWriterId: idAt(2) || undefined };
+  const writer = { folderId: idAt(1), restrictedWriterId: idAt(2) || undefined };
+  return { ownerId: idAt(0), ...writer, ...(key.length > 3 * 8 && { userId: idAt(3) }) };
 }

@@ -27,6 +27,7 @@ import { isGone } from "../../tree/places/lookup.ts";
 import { addToTrash, noteFileSize, sumsOf } from "../../tree/usage/sums.ts";
 import { folderSumsTable, trashSumsTable } from "../../tree/usage/usage.ts";
 import { olderVersionsOf, unindexVersion } from "../../tree/versions/eviction-index.ts";
+import { forgetKeptObject } from "../../tree/versions/kept-objects.ts";
 import { readVersion } from "../../tree/versions/versions.ts";
 import { stagedSet } from "../content/content-tables.ts";
 import type { Holding } from "../content/holders.ts";
@@ -152,6 +153,7 @@ export function forgetVersion(
   purged: { readonly versionId: number; readonly version: VersionRecord; readonly isFreedLater: boolean },
 ): readonly Holding[] {
   const { versionId, version } = purged;
+  if (version.isFromS3 === true) forgetKeptObject(tables, versionId);
   if (isStaged(version)) orderedRemove(tables, stagedSet, idKey(versionId));
   if (!purged.isFreedLater || version.chunkIds.length === 0) {
     tables.delete(versionTable, [versionId]);

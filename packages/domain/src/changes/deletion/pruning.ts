@@ -6,7 +6,7 @@ import { orderedCount, orderedIds, orderedPage } from "../../store/ordered-index
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
-import { entryKind, entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { entryKind, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { changerOfVersion } from "../../tree/past/past.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
@@ -18,11 +18,6 @@ import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 
 /** A folder goes to the trash if checking its files would take more than about this many reads. */
 const checkCostMax = 4000;
-
-/** Returns whether a folder above an entry is set to keep the objects that S3 clients replace or delete. */
-export function isBelowKeepingFolder(tables: TableReader, { ancestorIds }: LocatedEntry): boolean {
-  return ancestorIds.some((folderId) => tables.get(entryTable, [folderId])?.keepsReplacedObjects === true);
-}
 
 /** Returns whether a permanent deletion would lose shares, links, comments, properties, delete markers or a setting. */
 export function hasAdditions(entry: EntryRecord): boolean {
@@ -87,8 +82,9 @@ function hasNeededFolder(
   return keys.some((key) => tree.has(tables.get(appPasswordTable, [restOfTimeKey(key)])?.folderId ?? 0));
 }
 
-function mayPruneAt(tables: TableReader, { deviceId }: AccountPrincipal, found: LocatedEntry): boolean {
-  return isApp(deviceId) && isUnprotected(tables, found) && !isBelowKeepingFolder(tables, found);
+/** Lifecycle rules prune like an app of the account that set them. */
+function mayPruneAt(tables: TableReader, { deviceId, isAutomatic }: AccountPrincipal, found: LocatedEntry): boolean {
+  return (isApp(deviceId) || isAutomatic === true) && isUnprotected(tables, found);
 }
 
 /** Any key of the same account counts, so that an app can still prune its files after its key has been replaced. */

@@ -21,6 +21,7 @@ import {
   objectFieldsInEntry,
   readVersion,
   versionBefore,
+  versionsOf,
   versionWithId,
   type Version,
 } from "../../tree/versions/versions.ts";
@@ -98,13 +99,30 @@ export function* historyBelow(tables: TableReader, place: KeyInBucket, id: strin
 
 /** Returns whether an item is the only version of its file that S3 lists. */
 export function isLastListed(tables: TableReader, item: StoredItem): boolean {
-  return item.id === item.entry.versionId && takeFirst(listedFrom(tables, item, item.version), 2).length === 1;
+  return item.id === item.entry.versionId && isOldestListed(tables, item);
+}
+
+/** Returns whether S3 lists no older version of an item's file. */
+export function isOldestListed(tables: TableReader, item: StoredItem): boolean {
+  return takeFirst(listedFrom(tables, item, item.version), 2).length === 1;
 }
 
 /** Yields the versions of a file that S3 lists, from `from` back to the oldest. */
 function* listedFrom(tables: TableReader, file: Child, from: Version | undefined): Generator<StoredItem, undefined> {
-  for (let version = from; version !== undefined; version = versionBefore(tables, file.entry, version))
-    if (isListed(file.entry, version)) yield itemOf(file, version);
+  const { entry } = file;
+  let version = from;
+  for (; version !== undefined; version = versionBefore(tables, entry, version)) {
+    if (isListed(entry, version)) yield itemOf(file, version);
+    if (version.olderVersionId === undefined) break;
+  }
+  if (version === undefined || version.versionId === entry.oldestVersionId) return;
+  // Without a link to the previous version, each step back would read the chain from its start.
+  const older: StoredItem[] = [];
+  for (const one of versionsOf(tables, entry)) {
+    if (one.versionId === version.versionId) break;
+    if (isListed(entry, one)) older.push(itemOf(file, one));
+  }
+  yield* older.reverse();
 }
 
 function isListed(entry: EntryRecord, version: Version): boolean {

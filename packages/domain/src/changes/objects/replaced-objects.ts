@@ -1,17 +1,18 @@
 /**
- * Without versioning, S3 clients cannot see older versions, so they could neither use nor delete them. An S3 write
- * therefore deletes the object that it replaces, unless a folder is set to keep replaced objects (ADR 111).
+ * Decides what happens to the content that a save or an S3 request replaces. Application data is deleted at once. Other
+ * objects are kept like any older version or deleted file, but give way when their space is needed (ADR 111).
  */
 import { must, type AccountPrincipal } from "@holdfast/base";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { snapshotTest, type IsInSnapshot } from "../../tree/past/snapshots.ts";
-import { foldersBeforeHiding, lineageOf } from "../../tree/places/lookup.ts";
 import { isDispensable } from "../../tree/versions/version-retention.ts";
 import type { Version } from "../../tree/versions/versions.ts";
-import { isBelowKeepingFolder, pruningTest } from "../deletion/pruning.ts";
-import type { StoredItem } from "./object-history.ts";
+import { pruningTest } from "../deletion/pruning.ts";
+import { isOldestListed, type StoredItem } from "./object-history.ts";
 
 /**
  * Returns whether an S3 request may delete a version permanently. The version must have been stored through S3, and
@@ -22,43 +23,58 @@ export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
 }
 
 /**
- * Returns whether an item of a versioned bucket was stored without versioning, in a folder that keeps replaced objects.
- * A key could otherwise get around that setting by turning on versioning and deleting the "null" version.
+ * Returns whether a version gives way to uploads once a writer's S3 request has removed it. An editor must not be able
+ * to destroy another person's objects by deleting them and filling the quota.
  */
-export function isKeptNullVersion(tables: TableReader, { entry, isNull }: StoredItem): boolean {
-  if (!isNull) return false;
-  const folders = [...foldersBeforeHiding(tables, entry), ...lineageOf(tables, entry.parentId)];
-  return folders.some((folder) => folder.keepsReplacedObjects === true);
+export function becomesKeptObject(tables: TableReader, version: Version, writer: AccountPrincipal): boolean {
+  if (!isDeletableByS3(version) || !hasLevel(tables, featureLevels.third)) return false;
+  return version.authorId === writer.userId || findFor(tables, writer, "purge", version.entryId) !== undefined;
 }
 
-/** Returns whether a writer's S3 requests may permanently delete the objects that they replace or delete in a file. */
-export function mayDiscardObjects(tables: TableReader, writer: AccountPrincipal, entryId: number): boolean {
-  const found = findFor(tables, writer, "purge", entryId);
-  return found !== undefined && !isBelowKeepingFolder(tables, found);
+/** The sender of an S3 request, and the bucket that it names. */
+export interface BucketRequest {
+  readonly writer: AccountPrincipal;
+  readonly bucketId: number;
+}
+
+/** Returns the event, if any, that follows those which make a version an older one or move its file to the trash. */
+export function keeping(tables: TableReader, version: Version, request: BucketRequest): readonly DomainEvent[] {
+  if (!becomesKeptObject(tables, version, request.writer)) return [];
+  return [{ kind: "objectKept", entryId: version.entryId, versionId: version.versionId, bucketId: request.bucketId }];
 }
 
 /**
- * Returns the versions that an S3 write deletes, newest first. Pass all versions of the file, oldest first, including
- * the new version. Besides the replaced version, the result has the versions that earlier S3 writes had to leave
- * behind, for example for a snapshot that no longer exists. In application data, this applies to every protocol.
+ * Returns whether an item of a versioned bucket is kept when S3 removes it. That applies to what was stored without
+ * versioning, which a key could otherwise destroy by turning versioning on. A version with Object Lock is not kept,
+ * because only its permanent deletion is checked against the lock.
  */
-export function replacedObjects(
+export function isKeptNullVersion(tables: TableReader, item: StoredItem, writer: AccountPrincipal): boolean {
+  const { isNull, version, entryId } = item;
+  if (!isNull || version === undefined || (version.retentionMode ?? version.hasLegalHold) !== undefined) return false;
+  if (!becomesKeptObject(tables, version, writer) || pruningTest(tables, writer, entryId)(version)) return false;
+  // Between listed versions, a kept one would become current again once the newer ones had been deleted.
+  return isOldestListed(tables, item);
+}
+
+/**
+ * Returns the versions of application data that a save deletes, newest first. Pass all versions of the file, oldest
+ * first, including the new version. Besides the replaced version, the result has the versions that earlier saves left
+ * behind, for example for a snapshot that no longer exists.
+ */
+export function prunedVersions(
   tables: TableReader,
   versions: readonly Version[],
   writer: AccountPrincipal,
   isInSnapshot: IsInSnapshot,
 ): Version[] {
-  const { entryId, isFromS3 } = must(versions.at(-1), "the list includes the new version");
+  const { entryId } = must(versions.at(-1), "the list includes the new version");
   if (versioningIn(tables, entryId) !== undefined) return [];
-  const mayDiscard = isFromS3 === true && mayDiscardObjects(tables, writer, entryId);
   const mayPrune = pruningTest(tables, writer, entryId);
-  const replaced = versions.filter((version, position) => {
+  const pruned = versions.filter((version, position) => {
     const next = versions[position + 1];
-    if (next === undefined || !isDispensable(version)) return false;
-    const isReplacedObject = mayDiscard && next.isFromS3 === true && isDeletableByS3(version);
-    return (isReplacedObject || mayPrune(version)) && !isInSnapshot(version, next);
+    return next !== undefined && isDispensable(version) && mayPrune(version) && !isInSnapshot(version, next);
   });
-  return replaced.reverse();
+  return pruned.reverse();
 }
 
 /** Returns whether a snapshot may show the "null" version that a write or a deletion would replace. */

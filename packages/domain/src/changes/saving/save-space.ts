@@ -13,12 +13,12 @@ import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { holdsAppData } from "../../tree/places/app-data.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
-import { pushedOut } from "../../tree/versions/version-retention.ts";
+import { isDispensable, pushedOut } from "../../tree/versions/version-retention.ts";
 import { olderBytesOf, versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { checkQuota, fitsQuota } from "../checks/quota.ts";
 import { decideRoom } from "../deletion/eviction.ts";
 import { purgesOfOneBatch } from "../deletion/purge.ts";
-import { replacedObjects } from "../objects/replaced-objects.ts";
+import { becomesKeptObject, prunedVersions } from "../objects/replaced-objects.ts";
 
 /** The time of a save, and the principal who makes it. */
 export interface SaveContext extends BatchTime {
@@ -52,12 +52,12 @@ export function decideSpaceForFile(
   sizeBytes: number,
   context: SaveContext,
 ): Result<readonly DomainEvent[], Refusal> {
-  const request = { ownerId, writer: context.writer, dateMs: dateOf(context) };
+  const request = { ownerId, writer: context.writer, atMs: context.atMs, dateMs: dateOf(context) };
   return checkEntryLimit(tables, ownerId, 1) ?? decideRoom(tables, request, sizeBytes);
 }
 
 /**
- * Returns the events that delete older versions to make way for a new version. The objects that an S3 write replaces
+ * Returns the events that delete older versions to make way for a new version. Replaced application data
  * and the versions beyond the file's limit of recent versions are deleted first, followed by as many others as the
  * quota requires. Refuses with `quotaExceeded` if the new version still does not fit.
  */
@@ -68,21 +68,24 @@ export function decideSpaceForVersion(
 ): Result<readonly DomainEvent[], Refusal> {
   const { ownerId, entry, sizeBytes, needsSpace, isFromS3 = false } = added;
   const fits = !needsSpace || fitsQuota(tables, ownerId, sizeBytes);
-  const mayDeleteReplaced = isFromS3 || (added.isRestored !== true && holdsAppData(tables, entry.parentId));
+  const mayDeleteReplaced = added.isRestored !== true && holdsAppData(tables, entry.parentId);
   if (fits && !mayDeleteReplaced && entry.versionCount < recentVersionsMax) return ok([]);
-  const request = { ownerId, writer: context.writer, dateMs: dateOf(context) };
+  const request = { ownerId, writer: context.writer, atMs: context.atMs, dateMs: dateOf(context) };
   if (isVersioningEnabled(tables, entry.parentId)) return needsSpace ? decideRoom(tables, request, sizeBytes) : ok([]);
   const all = versionsAfterSave(tables, added, context);
   const { entryId } = must(all[0], "a file has a version");
   const isInSnapshot = snapshotTest(tables, entryId, context.atMs);
-  const replaced = mayDeleteReplaced ? replacedObjects(tables, all, context.writer, isInSnapshot) : [];
+  const replaced = mayDeleteReplaced ? prunedVersions(tables, all, context.writer, isInSnapshot) : [];
   const surplus = [...new Set([...replaced, ...pushedOut(all, isInSnapshot)])];
   const purges = purgesOfOneBatch(surplus);
   if (!needsSpace) return ok(purges);
   const purged = new Set(surplus.slice(0, purges.length));
   const remaining = all.filter((version) => !purged.has(version));
   const freedBytes = olderBytesOf(all) - olderBytesOf(remaining);
-  const save = { entryId, versions: remaining };
+  const former = must(all.at(-2), "a file has a version");
+  const isKept = isFromS3 && !purged.has(former) && becomesKeptObject(tables, former, context.writer);
+  const givesWay = isKept && isDispensable(former) && !isInSnapshot(former, all.at(-1));
+  const save = { entryId, versions: remaining, keptObject: givesWay ? former : undefined };
   const evictions = decideRoom(tables, { ...request, save }, sizeBytes - freedBytes);
   return evictions.ok ? ok([...purges, ...evictions.value]) : evictions;
 }

@@ -4,7 +4,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult } from "../../kernel/decision.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
@@ -16,7 +16,7 @@ import { versioningIn } from "../../tree/buckets/bucket-versioning.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { entryKind } from "../../tree/entries/entry-record.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { readVersion, versionsOf, type Version } from "../../tree/versions/versions.ts";
+import { currentVersionOf, readVersion, type Version } from "../../tree/versions/versions.ts";
 import { checkNotLost } from "../content/lost-content.ts";
 import { contentOf, type VersionContent } from "../content/version-content.ts";
 import { pruningTest } from "../deletion/pruning.ts";
@@ -46,7 +46,7 @@ import {
   summaryOf,
 } from "../objects/object-metadata.ts";
 import { withObjectAcl } from "../objects/publish.ts";
-import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../objects/replaced-objects.ts";
+import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot, keeping } from "../objects/replaced-objects.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
 import { withCopySource } from "./copy-source.ts";
 import type { SaveContext } from "./save-space.ts";
@@ -86,15 +86,32 @@ export function decideStoreObject(
     (checkedLock && checkStatedLock(tables, checkedLock, { ...context, folder })) ??
     decideAtKey(tables, { ...write, lock }, context, decideFile);
   const stored = saved.ok ? withObjectAcl(tables, write, saved.value, context) : saved;
-  if (!stored.ok || versioning === undefined) return stored;
-  if (stored.value.events.length === 0 || write.key.endsWith("/")) return stored;
+  if (!stored.ok || stored.value.events.length === 0 || write.key.endsWith("/")) return stored;
   const { outcome } = stored.value;
+  if (versioning === undefined)
+    return ok({ events: [...stored.value.events, ...keepingReplaced(tables, stored.value, write, context)], outcome });
   const events = withDistinctTime(tables, stored.value.events, write, context);
   if (versioning.isSuspended !== true) return ok({ events, outcome: { ...outcome, isVersioned: true } });
   const draft = createDraft(tables, context);
   draft.add(events);
   const removal = formerNullRemoval({ before: tables, after: draft.tables }, write, context);
   return ok({ events: [...events, ...removal], outcome });
+}
+
+/** Returns the event that keeps the object that a write has replaced, unless the write has deleted it. */
+function keepingReplaced(
+  tables: TableReader,
+  { events, outcome }: Decision,
+  write: Write,
+  { writer, target }: StoreContext,
+): readonly DomainEvent[] {
+  const entry = outcome.isReplaced === true ? tables.get(entryTable, [outcome.entryId ?? 0]) : undefined;
+  if (entry === undefined || entry.versionId === outcome.versionId) return [];
+  if (events.some((event) => event.kind === "versionPurged" && event.versionId === entry.versionId)) return [];
+  const version = currentVersionOf(tables, entry);
+  const bucket = bucketNamed("read", write.bucket)(tables, writer);
+  const { entryId: bucketId } = bucket.ok ? bucket.value : target.folder;
+  return version.listedAs === undefined ? keeping(tables, version, { writer, bucketId }) : [];
 }
 
 /** Dates the new version among these events after the newest item in its key's history. */
@@ -127,24 +144,33 @@ function formerNullRemoval(
   const { entryId, version } = former;
   if (version === undefined || !isDeletableByS3(version)) return [];
   if (!isOwnerOf(bucket.value, writer) && !pruningTest(before, writer, entryId)(version)) return [];
-  if (isKeptNullVersion(before, former) || isNullVersionInSnapshot(before, former, atMs)) return [];
+  if (isNullVersionInSnapshot(before, former, atMs)) return [];
   const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
-  if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
+  const isKept = isKeptNullVersion(before, former, writer);
+  const kept = isKept ? keeping(before, version, { writer, bucketId: bucket.value.entryId }) : [];
+  if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version, kept);
   // There is nothing to delete if the save kept the version because the content is identical, or if the save has
   // already deleted the version.
-  return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
+  if (entry.versionId === former.id || readVersion(after, former.id) === undefined) return [];
+  return isKept ? kept : [versionPurged(version)];
 }
 
 /**
- * Deletes a version of a hidden file. Deleting the last listed version removes the file itself. If the file still has
- * other versions that S3 may not delete permanently, it is moved to the trash instead.
+ * Removes a version of a hidden file, with the events in `kept` if there are any. Removing the last listed version
+ * removes the file itself, which goes to the trash if it has anything to keep.
  */
-function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Version): readonly DomainEvent[] {
+function hiddenVersionRemoval(
+  tables: TableReader,
+  item: StoredItem,
+  version: Version,
+  kept: readonly DomainEvent[],
+): readonly DomainEvent[] {
   const { entryId, entry } = item;
-  if (!isLastListed(tables, item)) return [versionPurged(version)];
-  return [...versionsOf(tables, entry)].every(isDeletableByS3)
-    ? purgeEvents(tables, entryId, entry)
-    : [versionPurged(version), { kind: "entryTrashed", entryId, sourceParentId: entry.parentId }];
+  if (!isLastListed(tables, item))
+    return kept.length > 0 && version.newerVersionId !== 0 ? kept : [versionPurged(version)];
+  const trashed = { kind: "entryTrashed", entryId, sourceParentId: entry.parentId } as const;
+  if (kept.length > 0) return [trashed, ...kept];
+  return entry.versionCount === 1 ? purgeEvents(tables, entryId, entry) : [versionPurged(version), trashed];
 }
 
 function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {

@@ -12,6 +12,7 @@ import { chunkListBytes } from "../../tree/usage/metadata-bytes.ts";
 import { withWriterIn } from "../../tree/versions/version-retention.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../checks/quota.ts";
 import { replacedBy, type WriteTarget } from "../checks/write-target.ts";
+import { keepingBucketIds, keptBytesOf } from "../deletion/giving-way.ts";
 import { mayBeResave } from "./resave.ts";
 import { decideSpaceForFile, decideSpaceForVersion, type SaveContext } from "./save-space.ts";
 
@@ -51,8 +52,8 @@ export function checkPlannedQuota(
 }
 
 /**
- * Returns a refusal if the first `sizeBytes` of an upload would not fit even after deleting all older versions. This
- * check runs for every part, so it reads only totals.
+ * Returns a refusal if the first `sizeBytes` of an upload would not fit even after deleting all older versions and kept
+ * objects. This check runs for every part, so it reads only totals.
  */
 export function checkPartialUpload(
   tables: TableReader,
@@ -61,6 +62,8 @@ export function checkPartialUpload(
   { writer }: SaveContext,
 ): Refused | undefined {
   const freedBytesMax = olderVersionBytes(tables, ownerId) + (replacedBy(tables, file)?.entry.sizeBytes ?? 0);
-  if (fitsQuota(tables, ownerId, file.sizeBytes - freedBytesMax)) return undefined;
+  const moreBytes = file.sizeBytes - freedBytesMax;
+  if (fitsQuota(tables, ownerId, moreBytes)) return undefined;
+  if (fitsQuota(tables, ownerId, moreBytes - keptBytesOf(tables, keepingBucketIds(tables, ownerId)))) return undefined;
   return quotaRefusal(tables, { ownerId, moreBytes: file.sizeBytes, writer });
 }

@@ -1,7 +1,7 @@
 import { dayMs, must, roles } from "@holdfast/base";
 import { beforeEach, describe, expect, test } from "vitest";
 import { usedBytes } from "../../changes/checks/quota.ts";
-import { decide } from "../../features.ts";
+import { giveWay } from "../../changes/deletion/giving-way.ts";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, moveEntry } from "../../testing/domain-world.ts";
 import { WarningScene, type Client } from "../../testing/warning-scene.ts";
@@ -126,13 +126,9 @@ describe("documents keep the trash and the warning", () => {
   });
 });
 
-test("a key prunes neither people's files, nor those of another account, nor those that a folder keeps", () => {
+test("a key prunes neither people's files nor those of another account", () => {
   ann.share(appId, scene.bob.principal.userId);
-  const keepingId = ann.folder(appId, "keeping");
-  ann.must({ kind: "setKeepReplaced", entryId: keepingId, isOn: true });
-  const movedId = laptop.put(keepingId, "moved");
-  laptop.move(movedId, appId);
-  const ids = [ann.put(appId, "a"), scene.bob.device("Key").put(appId, "b"), laptop.put(keepingId, "c"), movedId];
+  const ids = [ann.put(appId, "a"), scene.bob.device("Key").put(appId, "b")];
   laptop.put(appId, "a");
   for (const id of ids) laptop.trash(id);
   const byHandId = laptop.put(appId, "d");
@@ -173,15 +169,17 @@ describe("an editor's key in a team folder with a quota", () => {
     return { teamId, bucket: teamBucketName(teamId, "Ops"), key: bob.device("Key") };
   }
 
-  test.each([false, true])("frees space only in application data (marked: %s)", (isOn) => {
+  test.each([false, true])("frees space at once only in application data (marked: %s)", (isOn) => {
     const { teamId, bucket, key } = createTeam();
     mark(teamId, isOn);
     for (let count = 0; count < 5; count++) {
       key.must(putting(bucket, `a/${count}`));
       remove(key, bucket, `a/${count}`);
     }
-    const sixth = decide(scene.world.tables, putting(bucket, "last"), key.principal, scene.world.context);
-    expect(sixth.ok ? "stored" : sixth.error.message).toMatch(isOn ? /^stored/ : /trash still use 50/);
+    const usedNow = () => usedBytes(scene.world.tables, locateFolder(scene.world.tables, teamId).ownerId);
+    expect(usedNow()).toBe(isOn ? 0 : 50);
+    key.must(putting(bucket, "last"));
+    expect(usedNow()).toBe(isOn ? 10 : 50);
   });
 
   test("deletes its own versions, unless Object Lock protects them", () => {
@@ -207,15 +205,18 @@ describe("in an ordinary bucket", () => {
       terms: { entryId: BigInt(entryId), fromMs: BigInt(fromMs) },
     } as never).lostCount;
 
-  test("the warning and the rewind count the files that are gone permanently", () => {
+  test("the rewind counts the files that are gone permanently", () => {
     const keys = Array.from({ length: 30 }, (_, number) => `old/${number}`);
     for (const key of [...keys, "info"]) laptop.must(putting(bucket, key));
     scene.wait(2 * dayMs);
     const fromMs = scene.world.atMs - 5000;
     for (const key of ["new/0", "lock", "info"]) laptop.must(putting(bucket, key, 11));
     for (const key of [...keys, "lock"]) remove(laptop, bucket, key);
-    expect(ann.warnings()).toMatchObject([{ fileCount: 31, lostCount: 31 }]);
+    expect(ann.warnings()).toMatchObject([{ fileCount: 31, lostCount: 0 }]);
     scene.wait(5000);
+    expect(lostSince(fromMs)).toBe(0);
+    const { tables, atMs } = scene.world;
+    scene.world.fold(giveWay(tables, [scene.documentsId], { neededBytes: Infinity, atMs }).events);
     expect([lostSince(fromMs), lostSince(fromMs, appId), lostSince(scene.world.atMs)]).toEqual([31, 0, 0]);
     scene.world.runFor(31 * dayMs);
     scene.finish("history-expiry");

@@ -1,6 +1,6 @@
 /** Follows the entries that move within or out of a folder with application data. */
-import { isBelowKeepingFolder } from "../../changes/deletion/pruning.ts";
 import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { FeedChange } from "../../kernel/feed-change.ts";
 import { nextId } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
@@ -19,8 +19,10 @@ export function noteMoveWithin(tables: Tables, event: EventOf<"entryMoved" | "fi
   if (found === undefined || !isUnprotected(tables, found)) return;
   const targetId = event.kind === "fileHidden" ? event.bucketId : event.targetParentId;
   if (locate(tables, targetId)?.appDataId !== found.appDataId) return;
-  // A key must not be able to prune a file by first moving it out of a folder that keeps deleted files.
-  if (targetId !== found.entry.parentId && isBelowKeepingFolder(tables, found)) return;
+  // Older logs have folders that were set to keep deleted files. A file that left such a folder stayed protected.
+  const wasKeeping = (id: number) => tables.get(entryTable, [id])?.keepsReplacedObjects === true;
+  const isOldMove = targetId !== found.entry.parentId && !hasLevel(tables, featureLevels.third);
+  if (isOldMove && found.ancestorIds.some(wasKeeping)) return;
   tables.set(entryTable, [found.entryId], { ...found.entry, appDataPlaceId: nextId(tables, "place") });
 }
 

@@ -31,7 +31,6 @@ import { checkAccessChange } from "../../changes/sharing/consent.ts";
 import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { dateOf } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import {
   aboutEntry,
@@ -306,6 +305,6 @@ export const versionsFeature = [
   defineController("eviction", {
     interval: "purgeIntervalMs",
     dueAtMs: "never",
-    decide: (tables, context) => decideContinueEviction(tables, dateOf(context)),
+    decide: decideContinueEviction,
   }),
 ];

@@ -111,7 +111,7 @@ test.each<[string, () => void]>([
     () => {
       world.must({ kind: "changeUser", userId: 1, quotaBytes: 3 });
       world.must(commitFile({ userId: 1, parentId: 1, name: "new", sizeBytes: 1, chunks: world.written(1) }));
-      while (world.apply(decideContinueEviction(world.tables, world.atMs)) > 0);
+      while (world.apply(decideContinueEviction(world.tables, world.context)) > 0);
     },
   ],
 ])("the older versions of a file whose current version is lost are not deleted %s", (_reason, deleteOlder) => {
@@ -132,13 +132,13 @@ test("an eviction checks only a few large files in each step, and still frees en
     }
   world.must({ kind: "changeUser", userId: 1, quotaBytes: fileCount * largeBytes + 1 });
   let meter = new StepMeter();
-  const request = { ownerId: 1, writer: { folderId: 0 }, dateMs: world.atMs };
+  const request = { ownerId: 1, writer: { folderId: 0 }, atMs: world.atMs, dateMs: world.atMs };
   const room = decideRoom(readerOf(world.view, meter), request, 1);
   for (let events = room.ok ? room.value : []; events.length > 0;) {
     expect(meter.cost).toBeLessThan(2 * sliceCost);
     world.fold(events);
     meter = new StepMeter();
-    ({ events } = decideContinueEviction(readerOf(world.view, meter), world.atMs));
+    ({ events } = decideContinueEviction(readerOf(world.view, meter), world.context));
   }
   expect(world.history.filter(({ kind }) => kind === "versionPurged")).toHaveLength(fileCount - 1);
 });

@@ -14,7 +14,17 @@ beforeEach(() => void (world = new LifecycleWorld()));
 
 const enableVersioning = () => world.must({ kind: "setVersioning", userId, bucket, versioning: {} });
 
-test("an object expires at the midnight that its header announces, and takes its implied folders with it", () => {
+test("an expired object goes to the trash", () => {
+  world.must(setLifecycle([{ expirationDays: 1 }]));
+  world.put("a");
+  world.passDays(2);
+  expect([world.keys(), trashCount(world.tables, annId)]).toEqual([[], 1]);
+});
+
+test("application data expires at the midnight that its header announces, and takes its implied folders with it", () => {
+  world.fold([{ kind: "appDataSet", entryId: world.bucketId, isOn: true }]);
+  const key = { folderId: 0, deviceId: 5 };
+  world.writer = key;
   world.must(
     setLifecycle([
       { prefix: "tmp/", expirationDays: 2 },

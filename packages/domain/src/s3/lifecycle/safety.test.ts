@@ -292,13 +292,13 @@ describe("access", () => {
     const places = { sourceParentId: rootId, targetParentId: rootId + 1, targetName: bucket };
     world.fold([{ kind: "entryTransferred", entryId: bucketId, formerOwnerId: annId, ownerId: bobId, ...places }]);
     world.passDays(2);
-    expect(exists(entryId)).toBe(true);
+    expect(world.tables.get(entryTable, [entryId])?.trashedAtMs).toBe(0);
     expect(world.ask(asAccount(bobId), "getBucketLifecycle", { bucket }).configuration?.rules[0]?.isEnabled).toBe(
       false,
     );
     world.must({ ...everything, userId: bobId } as typeof everything);
     world.applyRules();
-    expect(exists(entryId)).toBe(false);
+    expect(world.tables.get(entryTable, [entryId])?.trashedAtMs).toBeGreaterThan(0);
   });
 
   test("the rules of a team folder stop when their author is no longer a manager", () => {

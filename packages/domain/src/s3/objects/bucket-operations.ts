@@ -35,7 +35,7 @@ const settingsBytesMax = 128 * 1024;
  */
 export function decideCreateBucket(
   tables: TableReader,
-  { bucket, hasObjectLock, settings }: CommandOf<"createBucket">,
+  { bucket, hasObjectLock, settings, isAppData }: CommandOf<"createBucket">,
   { top, target, writer }: { readonly top: TopFolder; readonly target: Destination; readonly writer: AccountPrincipal },
 ): DecideResult {
   // Check whether the bucket already exists before validating its name, because rclone tries to create its bucket
@@ -51,7 +51,7 @@ export function decideCreateBucket(
     );
   if (present !== undefined) return refuse("nameTaken", "A file with this name already exists.", "BucketAlreadyExists");
   const folder = checkNoTeamBucket(tables, writer, bucket) ?? decideNewFolder(tables, target.folder, bucket, {});
-  const created = withFirstSettings(folder, settings);
+  const created = withFirstSettings(isAppData === true ? asAppData(folder) : folder, settings);
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
   const refusal = checkConsent({ folder: target.folder, writer }, "create a bucket with Object Lock", {
@@ -61,6 +61,13 @@ export function decideCreateBucket(
   const { events, outcome } = created.value;
   const entryId = must(outcome.entryId, "a folder has an id");
   return ok({ events: [...events, { kind: "versioningSet", entryId, hasObjectLock }], outcome });
+}
+
+function asAppData(created: DecideResult): DecideResult {
+  if (!created.ok) return created;
+  const { events, outcome } = created.value;
+  const entryId = must(outcome.entryId, "a folder has an id");
+  return ok({ events: [...events, { kind: "appDataSet", entryId, isOn: true }], outcome });
 }
 
 /** Adds the tags and the object ownership to a decision that creates a bucket. */

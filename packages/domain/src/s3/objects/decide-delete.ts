@@ -21,7 +21,12 @@ import {
   type KeyInBucket,
 } from "../../changes/objects/object-history.ts";
 import { isOwnerOf } from "../../changes/objects/object-lock.ts";
-import { isDeletableByS3, isKeptNullVersion, isNullVersionInSnapshot } from "../../changes/objects/replaced-objects.ts";
+import {
+  isDeletableByS3,
+  isKeptNullVersion,
+  isNullVersionInSnapshot,
+  keeping,
+} from "../../changes/objects/replaced-objects.ts";
 import { impliedFolder } from "../../changes/saving/store-object.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -213,7 +218,7 @@ function deleteVersion(
   if (!mayDelete(deletion, item))
     return refuse(
       "denied",
-      'Only the owner can delete a version. If the version is pinned, was not stored through S3, or is the "null" version in a folder that keeps replaced files, the key also needs permission to delete permanently.',
+      "Only the owner can delete a version. If the version is pinned or was not stored through S3, the key also needs permission to delete permanently.",
     );
   removeItem(deletion, place.key, item);
   const refusal = revealNewest(deletion, place.key);
@@ -222,19 +227,18 @@ function deleteVersion(
 
 function mayDelete({ draft, writer, bucket }: Deletion, item: Item): boolean {
   if (item.entry === undefined) return true;
-  const isPlainObject =
-    item.version !== undefined && isDeletableByS3(item.version) && !isKeptNullVersion(draft.tables, item);
+  const isPlainObject = item.version !== undefined && isDeletableByS3(item.version);
   if (isOwnerOf(bucket, writer)) return isPlainObject || writer.restrictedWriterId === undefined;
   return isPlainObject && item.version !== undefined && pruningTest(draft.tables, writer, item.entryId)(item.version);
 }
 
 /**
  * Removes a version or a delete marker. If this was the last version that S3 lists, the file is removed too. The file
- * may still have versions that only the web app shows, in which case `removalEvents` decides whether it goes to the
+ * may still have versions that only the web app shows, or a "null" version that is kept, in which case `removalEvents` decides whether it goes to the
  * trash.
  */
 function removeItem(deletion: Deletion, key: string, item: Item): void {
-  const { draft, bucket } = deletion;
+  const { draft, bucket, writer } = deletion;
   if (item.entry === undefined)
     return draft.add([{ kind: "deleteMarkerRemoved", bucketId: bucket.entryId, key, markerId: item.id }]);
   const { entryId, entry } = item;
@@ -243,12 +247,15 @@ function removeItem(deletion: Deletion, key: string, item: Item): void {
   if (deletion.isBypassing && retentionMode === retentionModes.governance)
     draft.add([{ kind: "versionLockSet", entryId, versionId, hasLegalHold, isBypassed: true }]);
   const isLast = isLastListed(draft.tables, item);
-  if (entry.versionCount > 1) draft.add([versionPurged(version)]);
+  const isKept = isKeptNullVersion(draft.tables, item, writer) && (isLast || version.newerVersionId !== 0);
+  if (isKept && !isLast) return draft.add(keeping(draft.tables, version, { writer, bucketId: bucket.entryId }));
+  if (!isKept && entry.versionCount > 1) draft.add([versionPurged(version)]);
   if (!isLast) return;
   const left = { entryId, entry: must(draft.tables.get(entryTable, [entryId]), "a file outlasts one of its versions") };
   const found = entry.hiddenKey === undefined ? locateFolder(draft.tables, entryId) : hiddenIn(bucket, left);
   const former = readPlace(draft.tables, entry.placeId ?? 0);
-  removeWithImplied(deletion, found, entry.versionCount > 1 ? undefined : purgeEvents(draft.tables, entryId, entry));
+  const hasMore = isKept || entry.versionCount > 1;
+  removeWithImplied(deletion, found, hasMore ? undefined : purgeEvents(draft.tables, entryId, entry));
   if (former !== undefined) purgeUnlisted(deletion, former.folderId);
 }
 

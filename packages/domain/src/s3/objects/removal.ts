@@ -3,7 +3,7 @@ import { must, type AccountPrincipal } from "@holdfast/base";
 import { hasAdditions, isConfigured, isPrunable } from "../../changes/deletion/pruning.ts";
 import { purgeEvents } from "../../changes/deletion/purge.ts";
 import { trashing } from "../../changes/deletion/trashing.ts";
-import { isDeletableByS3, mayDiscardObjects } from "../../changes/objects/replaced-objects.ts";
+import { keeping } from "../../changes/objects/replaced-objects.ts";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
@@ -14,7 +14,7 @@ import { isUnlisted } from "../../tree/entries/unlisted-trash.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { locate, locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
 import { departuresSet } from "../../tree/places/places.ts";
-import { versionsOf } from "../../tree/versions/versions.ts";
+import { currentVersionOf } from "../../tree/versions/versions.ts";
 
 /** If deleting an object empties up to this many implied folders, they are removed one by one. */
 const singleRemovalsMax = 8;
@@ -41,7 +41,10 @@ export function removeWithImplied(removal: Removal, object: LocatedEntry, events
   const own = events ?? removalEvents(tables, object, { writer, atMs, isUsed });
   const { entry } = object;
   const isPlainFolder = entry.kind === entryKind.folder && entry.isFromS3 === true && !isUsed && !isConfigured(entry);
-  draft.add(isPlainFolder ? unlisted(own) : own);
+  const isTrashedFile = entry.kind === entryKind.file && own.at(-1)?.kind === "entryTrashed";
+  const request = { writer, bucketId: removal.bucket.entryId };
+  const kept = isTrashedFile ? keeping(tables, currentVersionOf(tables, entry), request) : [];
+  draft.add([...(isPlainFolder ? unlisted(own) : own), ...kept]);
   // Each removal updates every ancestor folder. To limit that cost, a long chain of empty folders is removed in one
   // step by removing the outermost folder.
   const isWhole = emptiedIds.length > singleRemovalsMax;
@@ -85,11 +88,10 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 }
 
 /**
- * Returns the events that remove an entry. S3 permanently deletes only entries that were stored through S3, and moves
- * everything else to the trash, as well as the files in a folder that keeps replaced objects, and whatever a snapshot
- * shows. In application data, it also deletes what `isPrunable` allows.
+ * Returns the events that remove an entry. A file goes to the trash, unless it is application data that `isPrunable`
+ * allows the writer to delete.
  *
- * A folder also goes to the trash if an item that still exists came from it, because
+ * A folder goes to the trash if a snapshot shows it, or if an item that still exists came from it, because
  * restoring that item or reading the past needs the folder. Even a collaborator may permanently delete any other empty
  * folder that S3 created, because nothing is lost.
  */
@@ -102,8 +104,7 @@ export function removalEvents(
   const isDispensable =
     entry.kind === entryKind.folder
       ? isDispensableFolder(tables, entryId)
-      : (mayDiscardObjects(tables, writer, entryId) && [...versionsOf(tables, entry)].every(isDeletableByS3)) ||
-        isPrunable(tables, found, { writer, atMs });
+      : isPrunable(tables, found, { writer, atMs });
   const isPermanent = isDispensable && !isUsed && !hasAdditions(entry) && !snapshotTest(tables, entryId, atMs)(entry);
   return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
 }

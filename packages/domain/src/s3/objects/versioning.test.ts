@@ -83,8 +83,8 @@ test("any sequence of writes and deletions leaves the versions that S3 specifies
     // The items of each key, newest first. A delete marker has no size.
     const model = new Map<string, readonly { readonly id: string; readonly sizeBytes?: number }[]>();
     let state: "off" | "enabled" | "suspended" = "off";
-    // S3 no longer lists a replaced "null" version, but the version history keeps it, possibly in the trash.
-    let replacedBytes = 0;
+    // A "null" version that S3 no longer lists may be kept in the version history or in the trash.
+    let nullBytes = 0;
     for (const { what: step, key, pick } of played) {
       const before = model.get(key) ?? [];
       const kept = state === "enabled" ? before : before.filter(({ id }) => id !== "null");
@@ -93,7 +93,7 @@ test("any sequence of writes and deletions leaves the versions that S3 specifies
         setVersioning({ isSuspended: state === "suspended" });
       } else if (step === "put") {
         const { versionId, isVersioned } = put(key, pick % 3);
-        replacedBytes += before.find((one) => !kept.includes(one))?.sizeBytes ?? 0;
+        if (!isVersioned) nullBytes += pick % 3;
         model.set(key, [{ id: isVersioned ? String(versionId) : "null", sizeBytes: pick % 3 }, ...kept]);
       } else if (step === "delete") {
         const { markerId: id } = remove(key);
@@ -116,7 +116,7 @@ test("any sequence of writes and deletions leaves the versions that S3 specifies
       expect(get(key, at === 0 ? undefined : id).layout?.inlineContent.length).toBe(sizeBytes);
     checkAgreement(world);
     for (const { key, id } of all) remove(key, id);
-    expect(usedBytes(world.tables, userId)).toBeLessThanOrEqual(replacedBytes);
+    expect(usedBytes(world.tables, userId)).toBeLessThanOrEqual(nullBytes);
     expect(world.run({ kind: "deleteBucket", userId, bucket })).toEqual({});
     world.run({ kind: "emptyTrash", userId });
     freeAll();

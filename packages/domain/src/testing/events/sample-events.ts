@@ -33,6 +33,7 @@ import { stripeSampleEvents } from "./sample-stripe-events.ts";
 import { suspensionSampleEvents } from "./sample-suspension-events.ts";
 import { syncSampleEvents } from "./sample-sync-events.ts";
 import { sampleTeamEvents } from "./sample-team-events.ts";
+import { thirdLevelSampleEvents } from "./sample-third-level-events.ts";
 import { upkeepSampleEvents } from "./sample-upkeep-events.ts";
 import {
   evictionSampleEvents,
@@ -391,9 +392,5 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...upkeepSampleEvents,
   ...directorySampleEvents,
   ...secondLevelSampleEvents,
+  ...thirdLevelSampleEvents,
 ];
-
-/** Name of the file with the encoded event. */
-export function sampleFileName(position: number, event: DomainEvent): string {
-  return `${String(position + 1).padStart(3, "0")}-${event.kind}.binpb`;
-}

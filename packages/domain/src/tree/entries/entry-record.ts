@@ -132,7 +132,7 @@ export interface EntryRecord extends ObjectFields {
   readonly trashedChildCount?: number | undefined;
   /** Set if the folder has a row in `bucketSettingsTable`. */
   readonly hasBucketSettings?: boolean | undefined;
-  /** A copy of the folder's `BucketSettings.keepsReplacedObjects`, so that a write need not decode the settings. */
+  /** A former setting. Only the events from before feature level 13 depend on it. */
   readonly keepsReplacedObjects?: boolean | undefined;
   /** Set if the folder's bucket settings include subscriptions to webhooks. */
   readonly hasSubscriptions?: boolean | undefined;

@@ -210,7 +210,7 @@ describe("a full quota", () => {
     for (let file = 0; file < 40; file++) account.save(`f${file}`, Array<number>(30).fill(1));
     account.largestBatchRows = 0;
     expect(account.save("large", [500])).toBeUndefined();
-    while (account.apply(decideContinueEviction(account.tables, account.atMs)) > 0);
+    while (account.apply(decideContinueEviction(account.tables, account.context)) > 0);
     expect(account.largestBatchRows).toBeLessThan(100);
     expect(usedBytes(account.tables, userId)).toBe(1200);
   });

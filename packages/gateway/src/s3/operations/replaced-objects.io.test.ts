@@ -5,6 +5,7 @@ import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findPath } from "../../../../../tests/simulation/src/checkers/chunk-files.ts";
 import { collect } from "../../fs/limits/incoming-bytes.ts";
+import { Requester } from "../../fs/requester.ts";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 import { connectS3, publicPolicy, type S3Client } from "../../testing/s3-client.ts";
 
@@ -15,32 +16,41 @@ let s3: S3Client;
 beforeAll(async () => {
   http = await startHttpGateway({ chunkSizeBytes: chunkBytes });
   s3 = await connectS3(http, await http.serveS3());
-  await s3.send("PUT", "/data");
+  for (const bucket of ["data", "kept"]) await s3.send("PUT", `/${bucket}`);
+  const entryId = BigInt((await files().listBuckets()).find(({ name }) => name === "data")?.entryId ?? 0);
+  await new Requester(http.gateway.masters, http.caller, http.scope()).execute("setAppData", { entryId, isOn: true });
 });
 afterAll(() => http.stop());
 
 const files = () => http.gateway.files(http.caller, http.scope());
 
-async function uploadInParts(body: Buffer): Promise<void> {
-  const [uploadId] = (await s3.send("POST", "/data/dump?uploads")).all("UploadId");
-  await s3.send("PUT", `/data/dump?uploadId=${uploadId}&partNumber=1`, { body });
+async function uploadInParts(path: string, body: Buffer): Promise<void> {
+  const [uploadId] = (await s3.send("POST", `${path}?uploads`)).all("UploadId");
+  await s3.send("PUT", `${path}?uploadId=${uploadId}&partNumber=1`, { body });
   const part = `<Part><PartNumber>1</PartNumber><ETag>${hash("md5", body)}</ETag></Part>`;
-  await s3.send("POST", `/data/dump?uploadId=${uploadId}`, {
+  await s3.send("POST", `${path}?uploadId=${uploadId}`, {
     body: `<CompleteMultipartUpload>${part}</CompleteMultipartUpload>`,
   });
 }
 
-test("every kind of S3 write frees the object that it replaces", async () => {
-  await s3.send("PUT", "/data/source", { body: randomBytes(10_000) });
+test.each([
+  ["keeps the object that it replaces", "kept"],
+  ["frees the application data that it replaces", "data"],
+])("every kind of S3 write %s", async (_name, bucket) => {
+  await s3.send("PUT", `/${bucket}/source`, { body: randomBytes(10_000) });
+  const [path, usedNow] = [`/${bucket}/dump`, async () => Number((await files().usage()).usedBytes)];
+  const beforeBytes = await usedNow();
+  let writtenBytes = 0;
   for (const [sizeBytes, write] of [
-    [9000, () => s3.send("PUT", "/data/dump", { body: randomBytes(9000) })],
-    [500_000, () => s3.send("PUT", "/data/dump", { body: randomBytes(500_000) })],
-    [10_000, () => s3.send("PUT", "/data/dump", { headers: { "x-amz-copy-source": "data/source" } })],
-    [7, () => s3.postForm("data", { key: "dump" })],
-    [8000, () => uploadInParts(randomBytes(8000))],
+    [9000, () => s3.send("PUT", path, { body: randomBytes(9000) })],
+    [500_000, () => s3.send("PUT", path, { body: randomBytes(500_000) })],
+    [10_000, () => s3.send("PUT", path, { headers: { "x-amz-copy-source": `${bucket}/source` } })],
+    [7, () => s3.postForm(bucket, { key: "dump" })],
+    [8000, () => uploadInParts(path, randomBytes(8000))],
   ] as const) {
     await write();
-    expect(Number((await files().usage()).usedBytes)).toBe(10_000 + sizeBytes);
+    writtenBytes += sizeBytes;
+    expect((await usedNow()) - beforeBytes).toBe(bucket === "kept" ? writtenBytes : sizeBytes);
   }
 });
 

@@ -193,7 +193,6 @@ export const ways: readonly Way[] = [
   way("v", "locks", alive, about("ListLocks", undefined, "lock")),
   way("v", "lifecycle rules", alive, about("GetLifecycle", undefined, "lifecycle")),
   { ...way("v", "app data: read", folders, about("GetAppData", undefined, "device")), needsSession: true },
-  { ...way("v", "keep replaced: read", folders, about("GetKeepReplaced", undefined, "device")), needsSession: true },
 
   way("w", "who has access", alive, about("ListShares", undefined, "share")),
 
@@ -263,7 +262,6 @@ export const ways: readonly Way[] = [
   way("b", "break a lock", alive, breakOwnersLock),
 
   { ...way("p", "app data: set", folders, about("SetAppData", undefined, "device")), needsSession: true },
-  { ...way("p", "keep replaced: set", folders, about("SetKeepReplaced", undefined, "device")), needsSession: true },
   way("p", "remove lifecycle rules", folders, about("SetLifecycle", undefined, "lifecycle")),
   way("p", "unpin a version", files, about("KeepVersion", olderVersion)),
   way("p", "delete a version", files, about("PurgeVersion", olderVersion)),

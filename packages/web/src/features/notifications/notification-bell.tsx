@@ -20,6 +20,7 @@ import { openShareDialog } from "./share-search.ts";
 import { useNotifications } from "./use-notifications.ts";
 
 const Warnings = lazy(() => import("./warning-notices.tsx").then((module) => ({ default: module.WarningNotices })));
+const Offer = lazy(() => import("./warning-notices.tsx").then((module) => ({ default: module.AppDataOffer })));
 
 /**
  * The bell with the unread count and the list of notifications. Opening the list marks them as read on every device.
@@ -32,6 +33,11 @@ export function NotificationBell(): ReactNode {
   // notification that the user has read. Later notifications keep their "new" badge while the list is open, even though
   // opening it marks them as read.
   const [newAfter, setNewAfter] = useState<bigint>();
+  const [offered, setOffered] = useState<Notification>();
+  const follow = (notification: Notification) => {
+    panel.current?.hidePopover();
+    if (notification.kind === "keptObjects") setOffered(notification);
+  };
   const loaded = answer === "failed" ? undefined : answer;
   const all = loaded?.notifications;
   const unread = all?.filter(({ isUnread }) => isUnread) ?? [];
@@ -79,13 +85,12 @@ export function NotificationBell(): ReactNode {
           <>
             <h2>{t("Notifications")}</h2>
             {answer === "failed" && <p>{t("Your notifications could not be loaded.")}</p>}
-            {loaded !== undefined && (
-              <NotificationList answer={loaded} newAfter={newAfter} onFollow={() => panel.current?.hidePopover()} />
-            )}
+            {loaded !== undefined && <NotificationList answer={loaded} newAfter={newAfter} onFollow={follow} />}
           </>
         )}
       </div>
       <Suspense>{hasWarned && <Warnings revision={loaded} />}</Suspense>
+      <Suspense>{offered && <Offer folder={offered} onClose={() => setOffered(undefined)} />}</Suspense>
     </>
   );
 }
@@ -94,7 +99,7 @@ interface NotificationListProps {
   readonly answer: ListNotificationsResponse;
   /** Notifications with a higher number are marked as new. */
   readonly newAfter: bigint;
-  readonly onFollow: () => void;
+  readonly onFollow: (notification: Notification) => void;
 }
 
 function NotificationList({ answer, newAfter, onFollow }: NotificationListProps): ReactNode {
@@ -128,7 +133,7 @@ function badgeOf(unreadCount: number): string | undefined {
 interface ItemProps {
   readonly notification: Notification;
   readonly isNew: boolean;
-  readonly onFollow: () => void;
+  readonly onFollow: (notification: Notification) => void;
 }
 
 /** Returns the page that a notification opens. */
@@ -156,7 +161,7 @@ function Item({ notification, isNew, onFollow }: ItemProps): ReactNode {
   const atMs = safeInteger(notification.atMs);
   const follow = () => {
     if (notification.kind === "changesRewound") useSelection.setState({ isDetailsOpen: true, detailsTab: "activity" });
-    onFollow();
+    onFollow(notification);
   };
   return (
     <Link {...targetOf(notification)} className={styles.item} onClick={follow}>

@@ -137,6 +137,17 @@ function Notice({ warning, onAnswered }: { readonly warning: Warning; readonly o
   );
 }
 
+interface AppDataOfferProps {
+  readonly folder: { readonly entryId: bigint; readonly path: string };
+  readonly onClose: () => void;
+}
+
+/** Offers to mark a folder in which most of the space is used by what S3 clients have overwritten or deleted. */
+export function AppDataOffer({ folder, onClose }: AppDataOfferProps): ReactNode {
+  const mark = () => void setAppData(folder.entryId, true).then(onClose, showFailure);
+  return <MarkDialog path={folder.path} onConfirm={mark} onClose={onClose} />;
+}
+
 interface MarkDialogProps {
   readonly path: string;
   readonly onConfirm: () => void;

@@ -2,7 +2,6 @@ import { ChevronDown } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { useMutation, useQuery, useRefetchOnChange } from "../../../lib/query.ts";
-import { randomHex } from "../../../lib/random.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { HelpLink } from "../../../ui/help-link.tsx";
 import { useSession } from "../../auth/session.ts";
@@ -16,18 +15,11 @@ import styles from "./details-panel.module.css";
 /** Lets the owner of a folder choose what happens to the files that apps store, overwrite and delete in it. */
 export function FolderSettings({ folderId }: { readonly folderId: number }): ReactNode {
   const isOwnRoot = useSession((state) => state.signedIn?.rootId === folderId);
-  const entryId = BigInt(folderId);
+  if (isOwnRoot) return null;
   return (
-    <>
-      {!isOwnRoot && (
-        <Setting title={t("Application data")}>
-          <AppData entryId={entryId} />
-        </Setting>
-      )}
-      <Setting title={t("Files replaced by S3 clients")}>
-        <KeepReplaced entryId={entryId} />
-      </Setting>
-    </>
+    <Setting title={t("Application data")}>
+      <AppData entryId={BigInt(folderId)} />
+    </Setting>
   );
 }
 
@@ -111,49 +103,6 @@ function AppData({ entryId }: { readonly entryId: bigint }): ReactNode {
       {data.isInherited && <p>{t("This setting is turned on for a folder above this one.")}</p>}
       <p>
         <AppDataExplanation /> <HelpLink page="how-to/store-application-data">{t("Learn more")}</HelpLink>
-      </p>
-    </>
-  );
-}
-
-function KeepReplaced({ entryId }: { readonly entryId: bigint }): ReactNode {
-  const { data, isError, refetch } = useQuery({
-    queryKey: ["keep-replaced", String(entryId)],
-    queryFn: ({ signal }) => devices.getKeepReplaced({ entryId }, { signal }),
-    staleTime: 0,
-  });
-  const change = useMutation({
-    mutationFn: async (isOn: boolean) => {
-      await devices.setKeepReplaced({ requestId: randomHex(), entryId, isOn });
-      await refetch();
-    },
-    onError: showFailure,
-  });
-  if (data === undefined) return <p>{isError ? t("This setting could not be loaded.") : "…"}</p>;
-  if (data.hasVersioning && !data.isOn)
-    return <p>{t("This folder does not need the setting, because S3 versioning controls which versions it keeps.")}</p>;
-  const isKept = change.isPending ? change.variables : data.isOn || data.isInherited;
-  return (
-    <>
-      <label>
-        <input
-          type="checkbox"
-          checked={isKept}
-          disabled={data.isInherited && !data.isOn}
-          onChange={(event) => change.mutate(event.target.checked)}
-        />
-        {t("Keep files that S3 clients overwrite or delete")}
-      </label>
-      {data.isInherited && <p>{t("This setting is turned on for a folder above this one.")}</p>}
-      <p>
-        {isKept
-          ? t(
-              "They become older versions or go to the trash, so a rewind can bring them back. They count towards the storage quota.",
-            )
-          : t(
-              "While this is off, a file that was uploaded through S3 is lost permanently when an S3 client overwrites or deletes it. A rewind cannot bring it back.",
-            )}{" "}
-        <HelpLink page="how-to/use-s3#keep-files-that-clients-overwrite-or-delete">{t("Learn more")}</HelpLink>
       </p>
     </>
   );

@@ -59,8 +59,7 @@ export const EnableObjectLockSchema: GenMessage<EnableObjectLock> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_s3, 0);
 
 /**
- * Chooses whether a folder and its subfolders keep the objects that S3 clients replace or delete while versioning is
- * off (ADR 111). Errors: notFound, denied (not the owner), invalidArgument (a file).
+ * A former setting. The command and the query are always refused.
  *
  * @generated from message holdfast.master.v1.SetKeepReplaced
  */
@@ -112,22 +111,16 @@ export const GetKeepReplacedRequestSchema: GenMessage<GetKeepReplacedRequest> = 
  */
 export type GetKeepReplacedResponse = Message<"holdfast.master.v1.GetKeepReplacedResponse"> & {
   /**
-   * Whether the setting is turned on for this folder itself.
-   *
    * @generated from field: bool is_on = 1;
    */
   isOn: boolean;
 
   /**
-   * Whether it is turned on for a folder above this one, and therefore applies here in any case.
-   *
    * @generated from field: bool is_inherited = 2;
    */
   isInherited: boolean;
 
   /**
-   * Whether S3 versioning has been configured for this folder or a folder above it. The setting then has no effect.
-   *
    * @generated from field: bool has_versioning = 3;
    */
   hasVersioning: boolean;

@@ -1,0 +1,22 @@
+import type { DomainEvent } from "../../kernel/events.ts";
+
+const noBytes = new Uint8Array(0);
+const emptyObject = {
+  sizeBytes: 0,
+  sha256: noBytes,
+  chunkIds: [],
+  inlineContent: noBytes,
+  modifiedAtMs: 0,
+  isFromS3: true,
+};
+
+/** The samples of the events and fields of feature level 13. */
+export const thirdLevelSampleEvents: readonly DomainEvent[] = [
+  { kind: "fileCreated", entryId: 40_500, parentId: 1, name: "dump", ownerId: 1 },
+  { kind: "versionCommitted", entryId: 40_500, versionId: 40_500, ...emptyObject },
+  { kind: "versionCommitted", entryId: 40_500, versionId: 40_501, ...emptyObject },
+  { kind: "objectKept", entryId: 40_500, versionId: 40_500, bucketId: 1 },
+  { kind: "keptObjectsReviewed", entryId: 1, isReported: true },
+  { kind: "evictionStarted", ownerId: 1, folderId: 2, restrictedWriterId: 5, userId: 1 },
+  { kind: "evictionEnded", ownerId: 1, folderId: 2, restrictedWriterId: 5, userId: 1 },
+];
