@@ -20,6 +20,8 @@ import { activityFeature } from "./activity/log/feature.ts";
 import { notificationEmailsFeature, notificationsFeature } from "./activity/notifications/feature.ts";
 import { auditFeature } from "./audit/feature.ts";
 import { judgeMetadata } from "./changes/checks/judge-metadata.ts";
+import { keepRestricted } from "./changes/checks/keep-restricted.ts";
+import { checkVaultContents } from "./changes/checks/vault-contents.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
 import { encryptionFeature } from "./cluster/encryption/feature.ts";
 import { jobsFeature } from "./cluster/jobs/feature.ts";
@@ -99,6 +101,7 @@ import { linksFeature } from "./sharing/links/feature.ts";
 import { withDueStops } from "./sharing/links/review.ts";
 import { checkVisitorQuery, decideForVisitor } from "./sharing/links/visitors.ts";
 import { sharesFeature } from "./sharing/shares/feature.ts";
+import { restrictedPathsFeature } from "./sharing/shares/restricted-paths.ts";
 import { restrictionsFeature } from "./sharing/shares/restrictions.ts";
 import { transfersFeature } from "./sharing/transfers/feature.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
@@ -129,6 +132,7 @@ const features = [
   ...copyFeature,
   ...sharesFeature,
   ...restrictionsFeature,
+  ...restrictedPathsFeature,
   ...accessRequestsFeature,
   ...linksFeature,
   ...locksFeature,
@@ -256,9 +260,8 @@ export function decide(
 }
 
 /**
- * Applies the rules that span features to a decision. Object Lock and the limits of guests, moves and metadata can only
- * refuse it, so they run first, on the command's own events. The other rules may add events, and `applyEventRules` runs
- * last so that it also checks the added events.
+ * Applies the rules that span features to a decision. Those that can only refuse it run first, on the command's own
+ * events. The others may add events, and `applyEventRules` runs last so that it also checks the added events.
  */
 export function judgeDecision(
   tables: TableReader,
@@ -269,10 +272,14 @@ export function judgeDecision(
   const refusal =
     checkGuestLimits(tables, decision.events) ??
     checkMoves(tables, decision.events, principal) ??
+    checkVaultContents(tables, decision.events) ??
     checkObjectLock(tables, decision.events, { atMs, datedAtMs, evolve }) ??
     judgeMetadata(tables, decision.events, { evolve, rulesOfEvent });
   if (refusal !== undefined) return refused(refusalFor(principal, refusal.error));
-  const judged = hasLocks(tables) ? judgeLocks(tables, decision, { principal, atMs, rulesOfEvent }) : ok(decision);
+  const events = keepRestricted(tables, decision.events, principal.kind === "account" ? principal.userId : 0);
+  if (!events.ok) return refused(refusalFor(principal, events.error));
+  const kept = { ...decision, events: events.value };
+  const judged = hasLocks(tables) ? judgeLocks(tables, kept, { principal, atMs, rulesOfEvent }) : ok(kept);
   return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, atMs, changesAccess)) : judged;
 }
 

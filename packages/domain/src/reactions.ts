@@ -31,6 +31,7 @@ const reactionOrder = [
   "audit-log",
   "audit-epoch",
   "kept-objects",
+  "restricted-paths",
 ];
 
 /** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */

@@ -24,7 +24,11 @@ export class SyncProgress {
    * Returns the deleted folders in a folder that the client may still have. The path need not exist. See
    * `holdfast.master.v1.ListDeletedFoldersRequest`.
    */
-  deletedFolders(path: string, pairingKey: number, syncedDepth = 0): Promise<ListDeletedFoldersResponse | undefined> {
+  deletedFolders(
+    path: string,
+    pairingKey: number,
+    syncedDepth: number,
+  ): Promise<ListDeletedFoldersResponse | undefined> {
     const request = { path: validPath(path), pairingKey, syncedDepth };
     return this.#requester.query("listDeletedFolders", request).catch(ignoreOldCluster);
   }

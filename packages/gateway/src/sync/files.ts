@@ -6,7 +6,7 @@ import { davRequestOf } from "../webdav/serve.ts";
 import { appProperties, writableFavourite } from "./app-properties.ts";
 import { prepareEntries } from "./checksums.ts";
 import { deletesUnsentFiles, isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
-import { listDeleted, noteFailure, refuseRestricted } from "./deletions/deleted-folders.ts";
+import { listDeleted, noteFailure } from "./deletions/deleted-folders.ts";
 import { recordTransfer, removeSynced } from "./deletions/synced-deletion.ts";
 import { createsParents, prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { checkJournal } from "./journal-check.ts";
@@ -35,7 +35,6 @@ export const syncDialect: Dialect = {
   preparePropfind: checkJournal,
   listDeleted,
   remove: removeSynced,
-  checkTarget: refuseRestricted,
   createsParents,
   sendsOnlyResults,
   // If "Shared with me" disappeared from the listing, ownCloud's client would delete the local folder, including any

@@ -21,7 +21,6 @@ import { sendOptions } from "../webdav/serve.ts";
 import { explainMissingFolder, mayOverwriteOf } from "../webdav/tree.ts";
 import { chunkNumberOf, requireWholeFile } from "./chunk-names.ts";
 import { collectionMethods, serveCollection } from "./collections.ts";
-import { refuseRestricted } from "./deletions/deleted-folders.ts";
 import { attributesOf, rulesOfClient, setHeaders, totalBytesOf, uploadRulesOfClient } from "./headers.ts";
 import { requireOwnId } from "./user-id.ts";
 
@@ -146,7 +145,6 @@ async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   const present = await entryAt(request, place);
   if (place.target === undefined || (present !== undefined && isFolder(present)))
     throw new DavError(409, phrase("The destination is a folder. Nothing was stored."));
-  await refuseRestricted(request, place);
   const { target } = place;
   const totalBytes = totalBytesOf(incoming);
   const file = {

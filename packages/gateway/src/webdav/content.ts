@@ -110,7 +110,6 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, dialect, isSaving } = request;
   const { target } = place;
   if (target === undefined || exchange.sentPath.endsWith("/")) throw notAFile();
-  await dialect.checkTarget?.(request, place);
   const asked = { body: uploadOf(exchange), rules: { ...(await writeRulesOf(request, place)), isSaving } };
   const { body, rules } = dialect.prepareWrite?.(request, asked) ?? asked;
   // A WebDAV client cannot choose the request id, and the response has no SHA-256.

@@ -47,8 +47,6 @@ export interface Dialect {
   listDeleted?(request: DavRequest, place: Place, names: readonly XmlName[]): Promise<DeletedFolders | undefined>;
   /** Replaces `FileSystem.remove` in a DELETE. */
   remove?(request: DavRequest, place: Place, options: RemoveOptions): Promise<void>;
-  /** Runs before a MKCOL creates a folder or a PUT stores a file, and may refuse it. */
-  checkTarget?(request: DavRequest, place: Place): Promise<void>;
   /** Whether a MKCOL also creates the missing folders above its target. */
   createsParents?(request: DavRequest): boolean;
   /** Whether this client uploads only finished files, never the intermediate steps of a save. */

@@ -29,7 +29,6 @@ export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   // Check first whether the folder exists, because a query is cheaper than a refused command. rclone sends MKCOL for
   // the parent folder of every file, even if it has no permission to create that folder.
   if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready;
-  await request.dialect.checkTarget?.(request, place);
   const createParents = request.dialect.createsParents?.(request) ?? false;
   const entry = await files
     .mkdir(target, { isSaving, ...(createParents && { createParents }) })

@@ -61,6 +61,8 @@ export type OpenDialog =
       /** Sentences that are listed below the text. */
       readonly items?: readonly string[];
       readonly verb: string;
+      /** The label of the other button. The default is "Cancel". */
+      readonly cancelVerb?: string;
       /** The look of the confirm button. The default is "danger". */
       readonly look?: "primary";
       readonly onConfirm: () => void;

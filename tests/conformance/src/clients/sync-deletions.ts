@@ -170,18 +170,15 @@ export function serverDeletionChecks(program: SyncProgram): Client["checks"] {
       const texts = await Promise.all(names.map(async (name) => String(await workplace.stored(`/${name}`))));
       expect(texts).toEqual(expect.arrayContaining(["unsent Draft/changed", "unsent Draft/b/changed"]));
     },
-    async "unsent files of a deleted restricted folder stay on the computer"(outer) {
-      const { workplace, folder, about, trash, stored } = await synced(outer, program, ["P/Fees/b/changed"]);
+    async "unsent files of a deleted restricted folder reach a restricted folder"(outer) {
+      const { workplace, folder, about, trash, stored, settle } = await synced(outer, program, ["P/Fees/b/changed"]);
       await workplace.api.share.setRestriction({ ...(await about("P/Fees")), isOn: true });
       await folder.sync();
       await folder.write("P/Fees/b/changed", "unsent");
       await trash("P/Fees");
-      for (const _ of [1, 2, 3]) {
-        await folder.attempt();
-        await folder.forgetFailures();
-      }
-      expect(await readFile(folder.pathOf("P/Fees/b/changed"), "utf8")).toBe("unsent");
-      expect(await stored("P/Fees/b/changed")).toBeUndefined();
+      await settle();
+      const { entry } = await workplace.api.drive.getEntry({ entryId: await workplace.idOf("/P/Fees") });
+      expect([await stored("P/Fees/b/changed"), entry?.isRestricted]).toEqual(["unsent", true]);
     },
     async "unsent files outlast failed listings of their deleted folder"(outer) {
       const { folder, trash, stored, settle, deleteLocally } = await synced(outer, program, ["A/b/changed"]);

@@ -4,6 +4,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { chooseName, decideCreateFolder } from "../../changes/entries/new-entries.ts";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { peopleOf } from "../../kernel/groups.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
@@ -16,8 +17,9 @@ import { granteesSet } from "../../tree/access/shares.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import { childNamed } from "../../tree/places/children.ts";
 import { locate, locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
-import { originalLocation } from "../../tree/places/lookup.ts";
+import { lineageOf, originalLocation } from "../../tree/places/lookup.ts";
 
 /** An event that is the only trace of a restriction if its entry was deleted permanently afterwards. */
 export type RestrictingEvent = EventOf<
@@ -82,6 +84,7 @@ export function keepPlaces(draft: Draft, later: LaterState): readonly string[] {
     if (entry.publicLinkId !== undefined && laterEntry !== undefined && laterEntry.publicLinkId === undefined)
       draft.add([{ kind: "objectAclSet", entryId, versionId: entry.versionId }]);
   }
+  for (const entryId of later.eventsByEntry.keys()) keepLostPath(draft, later, entryId);
   const holdingIds = new Map<number, number | undefined>();
   for (const found of locateEach(tables, later.entryIds)) {
     const lostRoles = rolesLostByMove(tables, later, found);
@@ -95,6 +98,22 @@ export function keepPlaces(draft: Draft, later: LaterState): readonly string[] {
   return [
     `Some people later lost their access to ${names}, and the restore could not repeat that. Ask the owners to move, transfer or restrict these items again before they confirm their shares and links.`,
   ];
+}
+
+/** Keeps the path of a restricted folder that was created later, because sync clients will upload its files again. */
+function keepLostPath(draft: Draft, later: LaterState, folderId: number): void {
+  const { tables } = draft;
+  const lineage = lineageOf(later.tables, folderId);
+  const keptPosition = lineage.findIndex(({ entryId }) => locate(tables, entryId)?.isInTrash === false);
+  if (lineage[0]?.isRestricted !== true || keptPosition < 1 || !hasLevel(tables, featureLevels.third)) return;
+  const names = lineage
+    .slice(0, keptPosition)
+    .map(({ name }) => name)
+    .reverse();
+  const { entryId } = must(lineage[keptPosition], "it was found above");
+  const occupantId = names.reduce((id, name) => childNamed(tables, id, name)?.entryId ?? 0, entryId);
+  if (tables.get(entryTable, [occupantId])?.kind === entryKind.folder) restrict(draft, occupantId);
+  else draft.add([{ kind: "pathRestricted", entryId, path: names.join("/") }]);
 }
 
 /** Locates each entry only when it is needed, because closing one entry changes the access to those below it. */

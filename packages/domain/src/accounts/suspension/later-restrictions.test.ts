@@ -67,7 +67,7 @@ function begin() {
       earlier.fold(draft.events);
       const { tables } = earlier;
       const mayRead = (id: number, readerId = boId) => findFor(tables, asAccount(readerId), "read", id) !== undefined;
-      return { tables, events: draft.events, warnings, mayRead };
+      return { earlier, tables, events: draft.events, warnings, mayRead };
     };
   };
   return { world, run, share, link, move, restrict, mark, userId, rootId, boId, projectId, feesId, planId };
@@ -285,4 +285,13 @@ test("leaves the last administrator in place", () => {
   world.must({ kind: "changeUser", userId, isAdmin: false });
   const { tables, warnings } = restore();
   expect([personOf(tables, userId)?.isAdmin, warnings.length]).toEqual([true, 1]);
+});
+
+test("the path of a restricted folder that the restore has lost stays restricted", () => {
+  const { world, restrict, mark, userId, projectId } = begin();
+  const restore = mark();
+  restrict(world.folder(userId, world.folder(userId, projectId, "HR"), "Pay"));
+  const { earlier, mayRead } = restore();
+  const hrId = earlier.folder(userId, projectId, "HR");
+  expect([mayRead(hrId), mayRead(earlier.folder(userId, hrId, "Pay"))]).toEqual([true, false]);
 });

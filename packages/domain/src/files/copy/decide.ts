@@ -3,6 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { checkDepth } from "../../changes/checks/depth.ts";
 import { checkEtag } from "../../changes/checks/etag-conditions.ts";
 import { judgeMetadata } from "../../changes/checks/judge-metadata.ts";
+import { keepRestricted } from "../../changes/checks/keep-restricted.ts";
 import { checkQuota } from "../../changes/checks/quota.ts";
 import { checkRestrictedTarget } from "../../changes/checks/restricted-target.ts";
 import { checkNotLost } from "../../changes/content/lost-content.ts";
@@ -196,7 +197,9 @@ export function decideContinueCopy(tables: TableReader, context: ControllerConte
   if (judgeMetadata(tables, draft.events, context) !== undefined) return stopped("metadataLimit");
   if (refusal !== undefined) draft.add([copyEnded(copy, failureOf(refusal))]);
   const { userId, deviceId = 0, actionId } = copy;
-  return { events: draft.events, outcome: {}, changer: { userId, deviceId, actionId, isCounted: true } };
+  const events = keepRestricted(tables, draft.events, userId);
+  if (!events.ok) return stopped("restrictedPath");
+  return { events: events.value, outcome: {}, changer: { userId, deviceId, actionId, isCounted: true } };
 }
 
 /**

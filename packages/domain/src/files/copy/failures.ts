@@ -44,6 +44,10 @@ const failures = {
     stored: "its folders would be nested too deeply",
     explanation: phrase("Its folders would be nested too deeply."),
   },
+  restrictedPath: {
+    stored: "one of its folders would take the place of a restricted folder",
+    explanation: phrase("One of its folders would take the place of a restricted folder."),
+  },
   sourceChanged: {
     stored: "something in the original was moved or deleted meanwhile",
     explanation: phrase("An item in the original was moved or deleted during the copy."),

@@ -52,7 +52,6 @@ test("at every step of a permanent deletion, a client sees the deleted folders t
   do {
     expect(namesFor(bo)).toEqual([["gone"], ["closed", "open"], [], []]);
     expect(namesFor(cy)).toEqual([["gone"], ["closed", "open"], ["secret"], []]);
-    expect([bo, cy].map((id) => list(id, "/gone").hasRestricted)).toEqual([false, true]);
   } while (purgeOne());
 });
 
@@ -186,20 +185,6 @@ test("a restricted folder keeps its placeholder when it is deleted, alone or wit
   for (const name of ["alone", "sub"]) ann.trash(name);
   expect(placeholdersIn("P")).toEqual(["alone", "sub"]);
   expect([list("").names, list("/sub").names, list("/sub/deep").isDeleted]).toEqual([["sub"], ["deep"], false]);
-});
-
-test.each(["sub", "deep"])("%s counts as restricted if it was opened only after leaving the synced folder", (name) => {
-  const results = [true, false].map((isOpenedFirst) => {
-    const { ann, list } = shared();
-    ann.share("private");
-    ann.share(name);
-    ann.restrict(name, true);
-    if (isOpenedFirst) ann.restrict(name, false);
-    ann.move("sub", "private");
-    if (!isOpenedFirst) ann.restrict(name, false);
-    return list("/sub", { syncedDepth: 2 }).hasRestricted;
-  });
-  expect(results).toEqual([false, true]);
 });
 
 test("each pairing finishes by itself, and a new app password continues where the old one was", () => {

@@ -25,23 +25,20 @@ import { originalLocation } from "../../tree/places/lookup.ts";
 import { readPlace } from "../../tree/places/places.ts";
 import { deletions, departedMax, departures, departuresByOthers, type Departure } from "./departures.ts";
 import { pairingOf } from "./progress.ts";
-import { openedFolderTable, visibilityDuring, visibilityOf, type Stay, type Visibility } from "./visibility.ts";
+import { visibilityDuring, visibilityOf, type Stay, type Visibility } from "./visibility.ts";
 
 /**
  * How a client is shown a departed folder:
  * - "deleted": without its files. This includes a folder that has been moved where the client cannot follow it.
- * - "restricted": likewise, but it or a departed folder above it was restricted, and has no restricted successor.
  * - "closed": only by name, because the account cannot open it.
  * - "moved": the client follows the move, so it is shown only what has departed from the folder.
  */
-type Form = "deleted" | "restricted" | "closed" | "moved";
+type Form = "deleted" | "closed" | "moved";
 
 /** A folder on a client's path. `form` is absent if the folder is still there. */
 interface Reached extends Pick<Stay, "entryId" | "name"> {
   readonly visibility: Visibility;
   readonly form?: Form;
-  /** When it, or a folder above it, left the path. */
-  readonly leftAtMs: number;
 }
 
 interface Client {
@@ -55,21 +52,19 @@ interface Client {
 
 /**
  * Returns the names of the former subfolders that a client must keep, because the account cannot open them where they
- * are now, or because they were deleted together with a folder that it cannot open. `isWanted` selects among them.
+ * are now, or because they were deleted together with a folder that it cannot open.
  */
 export function* unreachableFolderNames(
   tables: TableReader,
   account: AccountPrincipal,
   folder: LocatedEntry,
-  isWanted: (found: LocatedEntry) => boolean = () => true,
 ): Slices<readonly string[]> {
   const names = new Set<string>();
   let visibility: Visibility | undefined;
   for (const stay of yield* departures(tables, folder.entryId)) {
     yield;
     const found = locate(tables, stay.entryId);
-    if (found === undefined || !isWanted(found) || childNamed(tables, folder.entryId, stay.name) !== undefined)
-      continue;
+    if (found === undefined || childNamed(tables, folder.entryId, stay.name) !== undefined) continue;
     if (!isOutOfReach(tables, account, found) && !(found.isInTrash && (yield* containsClosed(tables, account, found))))
       continue;
     visibility ??= visibilityOf(tables, account, folder);
@@ -105,111 +100,25 @@ export function* listDeletedFolders(
       const below = yield* departedFrom(tables, client, folder, steps[depth + 1]);
       departed.push(...below.slice(0, departedMax - departed.length));
     }
-    // The listing has placeholders for these.
-    const kept = new Set(present && departed.length > 0 ? yield* reusedRestrictedNames(tables, account, present) : []);
-    departed = departed.filter(({ name }) => !kept.has(name));
   }
   const names = new Set<string>();
   for (const { name } of departed) {
     yield;
     if (present === undefined || childNamed(tables, present.entryId, name) === undefined) names.add(name);
   }
-  const hasRestricted = [...former, ...departed].some(({ form }) => form === "restricted");
   return create(ListDeletedFoldersResponseSchema, {
     index,
     names: [...names],
     folderId: BigInt(present?.entryId ?? 0),
     isDeleted: present === undefined && former.length > 0,
-    hasRestricted,
-    wasRestricted:
-      (yield* hasLostRestriction(tables, account, steps)) ||
-      (present === undefined && (hasRestricted || (yield* hasRestrictedLeftReach(tables, account, steps)))),
     isUnfinished: departed.some(countsAsDeleted),
     hasProgress: true,
     waitingFolderIds: pairing.waitingFolderIds.map(BigInt),
   });
 }
 
-/**
- * Returns the free names in a folder that an open folder has had after a restricted one. Uploads to the open folder were
- * refused, so a client must keep its copy, which may still have unsent files of the restricted folder.
- */
-export function* reusedRestrictedNames(
-  tables: TableReader,
-  account: AccountPrincipal,
-  folder: LocatedEntry,
-): Slices<readonly string[]> {
-  const names: string[] = [];
-  const byName = Map.groupBy(yield* departuresByOthers(tables, account, folder.entryId), ({ name }) => name);
-  for (const [name, stays] of byName) {
-    yield;
-    if (stays.length < 2 || childNamed(tables, folder.entryId, name) !== undefined) continue;
-    let [restrictedUntilMs, last]: [number, Stay | undefined] = [Infinity, undefined];
-    for (const stay of stays) {
-      yield;
-      if (isRestrictedButOpenable(tables, account, folder, stay.entryId))
-        restrictedUntilMs = Math.min(restrictedUntilMs, stay.untilMs);
-      else if (stay.untilMs >= (last?.untilMs ?? 0)) last = stay;
-    }
-    if (last === undefined || last.untilMs < restrictedUntilMs) continue;
-    if (visibilityDuring(tables, account, visibilityOf(tables, account, folder), last) !== undefined) names.push(name);
-  }
-  return names;
-}
-
-/** Returns whether a folder that was below `above` is restricted, or was until its deletion, and admits the account. */
-function isRestrictedButOpenable(
-  tables: TableReader,
-  account: AccountPrincipal,
-  above: LocatedEntry | undefined,
-  entryId: number,
-): boolean {
-  const found = locate(tables, entryId);
-  // The folder may have left the one to which the app password is limited.
-  if (found !== undefined)
-    return found.entry.isRestricted === true && !isClosed(tables, { ...account, folderId: 0 }, found);
-  const tombstone = tombstoneOf(tables, entryId);
-  if (above === undefined || tombstone?.isRestricted !== true) return false;
-  const parent = { ...reachedOf(tables, account, above), entryId: tombstone.parentId };
-  return couldOpenPurged(tables, account, parent, tombstone);
-}
-
 function reachedOf(tables: TableReader, account: AccountPrincipal, folder: LocatedEntry): Reached {
-  return { entryId: folder.entryId, name: "", visibility: visibilityOf(tables, account, folder), leftAtMs: Infinity };
-}
-
-/**
- * Returns whether a restricted folder has left a path or a folder on it, and no restricted folder has taken its place.
- * This does not depend on the client's progress, because a client postpones a refused upload without telling the server.
- */
-function* hasLostRestriction(
-  tables: TableReader,
-  account: AccountPrincipal,
-  steps: readonly string[],
-): Slices<boolean> {
-  /** The last folder on the path that exists. */
-  let above: LocatedEntry | undefined;
-  /** The folders that have or have had the path so far. */
-  let ids = new Set<number>();
-  for (const [depth, name] of steps.entries()) {
-    const present = presentAt(tables, account, steps.slice(0, depth + 1));
-    const parentIds = ids;
-    ids = new Set(present === undefined ? [] : [present.entryId]);
-    for (const parentId of parentIds) {
-      yield;
-      if (ids.size >= departedMax) break;
-      const child = childNamed(tables, parentId, name);
-      if (child !== undefined) ids.add(child.entryId);
-      for (const stay of yield* departuresByOthers(tables, account, parentId))
-        if (stay.name === name) ids.add(stay.entryId);
-    }
-    for (const entryId of present?.entry.isRestricted === true ? [] : ids) {
-      yield;
-      if (isRestrictedButOpenable(tables, account, above, entryId)) return true;
-    }
-    above = present ?? above;
-  }
-  return false;
+  return { entryId: folder.entryId, name: "", visibility: visibilityOf(tables, account, folder) };
 }
 
 /** A client that syncs the root also syncs the shares and team folders, which are not below the root's entry. */
@@ -222,18 +131,6 @@ function presentAt(tables: TableReader, account: AccountPrincipal, steps: readon
   return found.ok ? found.value : undefined;
 }
 
-/** Returns whether a folder that is restricted, or that contains a restricted one, has left a path and the account's reach. */
-function* hasRestrictedLeftReach(
-  tables: TableReader,
-  account: AccountPrincipal,
-  steps: readonly string[],
-): Slices<boolean> {
-  const parent = presentAt(tables, account, steps.slice(0, -1));
-  if (parent === undefined) return false;
-  const names = yield* unreachableFolderNames(tables, account, parent, (one) => containsRestricted(tables, one));
-  return names.some((name) => name === steps.at(-1));
-}
-
 /** Returns the present and former subfolders that the client has not finished with. */
 function* departedFrom(tables: TableReader, client: Client, parent: Reached, onlyName?: string): Slices<Reached[]> {
   const departed: Reached[] = [];
@@ -243,9 +140,7 @@ function* departedFrom(tables: TableReader, client: Client, parent: Reached, onl
     const form = yield* formOf(tables, client, parent, stay);
     const visibility = form && visibilityDuring(tables, client.account, parent.visibility, stay);
     if (form === undefined || visibility === undefined) continue;
-    const isInherited = form === "deleted" && parent.form === "restricted";
-    const [{ entryId, name }, leftAtMs] = [stay, leftAtMsOf(stay, parent)];
-    departed.push({ entryId, name, visibility, leftAtMs, form: isInherited ? "restricted" : form });
+    departed.push({ entryId: stay.entryId, name: stay.name, visibility, form });
   }
   return departed;
 }
@@ -261,28 +156,12 @@ function* formOf(tables: TableReader, client: Client, parent: Reached, stay: Dep
   const tombstone = tombstoneOf(tables, stay.entryId);
   if (tombstone === undefined) {
     if (found === undefined || successorId === stay.entryId) return undefined;
-    if (yield* cannotFollow(tables, client, parent, { stay, found }))
-      return formOfDeleted(wasRestrictedSince(tables, found, leftAtMsOf(stay, parent)), successor);
+    if (yield* cannotFollow(tables, client, parent, { stay, found })) return "deleted";
     return successorId !== undefined && (found.entry.treeRevision ?? 0) > clearedIndex ? "moved" : undefined;
   }
   if (found === undefined ? !couldOpenPurged(tables, account, parent, tombstone) : isClosed(tables, account, found))
     return parent.form === undefined ? undefined : "closed";
-  if (tombstone.revision <= clearedIndex || tombstone.deviceId === account.deviceId) return undefined;
-  return formOfDeleted(tombstone.isRestricted, successor);
-}
-
-function leftAtMsOf({ untilMs }: Stay, parent: Reached): number {
-  return Math.min(untilMs, parent.leftAtMs);
-}
-
-/** A restriction that was removed after a move still counts, because it may be unnecessary only at the new place. */
-function wasRestrictedSince(tables: TableReader, { entryId, entry }: LocatedEntry, sinceMs: number): boolean {
-  return entry.isRestricted === true || (tables.get(openedFolderTable, [entryId])?.dateMs ?? 0) >= sinceMs;
-}
-
-/** A restricted successor protects the subfolders that the client creates again. */
-function formOfDeleted(isRestricted: boolean, successor: EntryRecord | undefined): Form {
-  return isRestricted && successor?.isRestricted !== true ? "restricted" : "deleted";
+  return tombstone.revision <= clearedIndex || tombstone.deviceId === account.deviceId ? undefined : "deleted";
 }
 
 /** Returns whether the client may still have a moved folder at its former path, and would erase it there. */
@@ -317,7 +196,7 @@ function* hasPredecessor(tables: TableReader, client: Client, { entryId, entry }
 }
 
 function countsAsDeleted({ form }: Reached): boolean {
-  return form === "deleted" || form === "restricted";
+  return form === "deleted";
 }
 
 /** A folder that is out of reach is shown only if there is no room for its placeholder, as when its name is taken. */

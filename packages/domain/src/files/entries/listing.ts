@@ -25,7 +25,7 @@ import { entryToWire, usualFileFields } from "../../tree/listings/entry-message.
 import { showChildren, shownEntry } from "../../tree/listings/shown.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { reusedRestrictedNames, unreachableFolderNames } from "../desktop-sync/departed-folders.ts";
+import { unreachableFolderNames } from "../desktop-sync/departed-folders.ts";
 import { closedChildren, getEntry, listFolder, type Listed, type Place } from "./queries.ts";
 
 /** The default and maximum number of entries in a page of a complete listing. */
@@ -140,10 +140,7 @@ function* placeholderNames(
   if (withAbsentFolders !== true || cursor.length > 0 || principal.kind !== "account") return [];
   return [
     ...[...closed.values()].map(({ name }) => name),
-    ...new Set([
-      ...(yield* unreachableFolderNames(tables, principal, found)),
-      ...(yield* reusedRestrictedNames(tables, principal, found)),
-    ]),
+    ...(yield* unreachableFolderNames(tables, principal, found)),
   ];
 }
 

@@ -3,6 +3,7 @@ import { checkKey, must, ok, refused, type Result } from "@holdfast/base";
 import { RewindAction, SkipReason } from "@holdfast/proto/rewind/v1/model";
 import { checkSubtreeFits } from "../../changes/checks/depth.ts";
 import { checkRestrictedMove } from "../../changes/checks/restricted-target.ts";
+import { refusingVault } from "../../changes/checks/vault-contents.ts";
 import { fileVersionsMax } from "../../changes/checks/version-limit.ts";
 import { isLost } from "../../changes/content/lost-content.ts";
 import { checkStagingRoom } from "../../changes/content/staging.ts";
@@ -18,7 +19,7 @@ import { isPausedByUser, lifecycleTable } from "../../tree/buckets/lifecycles.ts
 import { entryKind } from "../../tree/entries/entries.ts";
 import { isTrashedItself, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { keepBothName } from "../../tree/entries/keep-both.ts";
-import type { IdentifiedEntry } from "../../tree/past/past.ts";
+import { entryExistedAt, type IdentifiedEntry } from "../../tree/past/past.ts";
 import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
 import { placement, presentPlace, readPlace, type Place } from "../../tree/places/places.ts";
 import { currentVersionOf, modificationTimeOf, type Version } from "../../tree/versions/versions.ts";
@@ -117,7 +118,16 @@ function checkDestination(
   if (checkSubtreeFits(step.draft.tables, source, folder) !== undefined) return refused(SkipReason.LIMIT);
   if (checkRestrictedMove(meteredTables(step), step.rewind.userId, { source, parent: folder }) !== undefined)
     return refused(SkipReason.DENIED);
-  return ok(folder);
+  return isRefusedByVault(step, source, fate.home?.name ?? source.entry.name, folder)
+    ? refused(SkipReason.DENIED)
+    : ok(folder);
+}
+
+/** A plain item may return to a folder that became a vault later, or a stray file could block a recovery. */
+function isRefusedByVault(step: Step, { entryId, entry }: LocatedEntry, name: string, folder: LocatedEntry): boolean {
+  const item = { entryId, parentId: folder.entryId, name, isFolder: entry.kind === entryKind.folder };
+  const config = refusingVault(step.draft.tables, item);
+  return config !== undefined && entryExistedAt(step.selection.from, config);
 }
 
 function movingEvents(step: Step, source: LocatedEntry, { folderId, name, spelling }: Place): readonly DomainEvent[] {

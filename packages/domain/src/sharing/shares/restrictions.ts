@@ -1,6 +1,7 @@
 /** The setting that restricts a folder (ADR 148). `judgeAccess` decides what it means. */
-import { phrase } from "@holdfast/base";
+import { phrase, roles } from "@holdfast/base";
 import { actionOn } from "../../activity/log/actions.ts";
+import { ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import { audited } from "../../kernel/audit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -8,6 +9,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { aboutFiles, defineCommand, defineEvent } from "../../kernel/feature.ts";
+import type { NotificationRule } from "../../kernel/notifications.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
@@ -64,6 +66,18 @@ const activity: readonly ActivityRule<EventOf<"restrictionSet">>[] = [
   },
 ];
 
+const restrictedAgain: NotificationRule<EventOf<"restrictionSet">> = {
+  kind: {
+    name: "restrictedAgain",
+    roleMin: roles.manager,
+    // A manager's own script can create the folder without them knowing.
+    notifiesActor: true,
+    sentence: ({ item }) => phrase("put {item} where a restricted folder was, so it is restricted too", { item }),
+  },
+  notice: ({ entryId, isAutomatic }, tables) =>
+    isAutomatic === true ? { recipientIds: ownersOfEntry(tables, entryId), entryId } : undefined,
+};
+
 /** The command and the event of restricted folders. */
 export const restrictionsFeature = [
   defineCommand("setRestriction", {
@@ -84,6 +98,7 @@ export const restrictionsFeature = [
       { kind: "access", granteeId: 0, isRestriction: true },
     ],
     activity,
+    notifications: [restrictedAgain],
     changesAccess: true,
   }),
 ];

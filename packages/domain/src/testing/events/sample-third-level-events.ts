@@ -19,4 +19,8 @@ export const thirdLevelSampleEvents: readonly DomainEvent[] = [
   { kind: "keptObjectsReviewed", entryId: 1, isReported: true },
   { kind: "evictionStarted", ownerId: 1, folderId: 2, restrictedWriterId: 5, userId: 1 },
   { kind: "evictionEnded", ownerId: 1, folderId: 2, restrictedWriterId: 5, userId: 1 },
+  { kind: "folderCreated", entryId: 41_500, parentId: 1, name: "Pay", ownerId: 1, modifiedAtMs: 0 },
+  { kind: "restrictionSet", entryId: 41_500, isOn: true, isAutomatic: true },
+  { kind: "pathRestricted", entryId: 41_500, path: "HR/Pay" },
+  { kind: "formerPlaceExamined", placeId: 1 },
 ];

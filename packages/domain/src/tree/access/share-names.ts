@@ -120,7 +120,12 @@ function* soleClaimantIds(tables: TableReader, grantees: GranteePeriods): Slices
  * Returns the alias for a new share, or an empty string if no alias is needed. An alias is needed only if the grantee,
  * or a member of the grantee group, has or once had a different entry with the same name in "Shared with me".
  */
-export function aliasFor(tables: TableReader, granteeId: number, entryId: number, entry: EntryRecord): string {
+export function aliasFor(
+  tables: TableReader,
+  granteeId: number,
+  entryId: number,
+  entry: Pick<EntryRecord, "name" | "kind">,
+): string {
   const relatedIds = [...familyOf(tables, entry.name).map((one) => one.entryId), ...formerIds(tables, entry.name)];
   if (relatedIds.every((id) => id === entryId)) return "";
   const taken = new Set<string>();

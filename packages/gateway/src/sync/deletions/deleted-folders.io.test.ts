@@ -83,147 +83,23 @@ test("a client that syncs all of its user's shares follows a move from one to an
   expect(await foldersIn(viewer, "/Shared with me/P", one)).toEqual(["moved"]);
 });
 
-test("a client that keeps unsent files itself cannot create a deleted restricted folder again as an open one", async () => {
-  const account = await SyncAccount.create(edge);
-  const headers = { ...(await beginRun(account)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
-  for (const path of ["/closed", "/outer/closed", "/open"]) await account.store(`${path}/file`, "a");
-  for (const path of ["/closed", "/outer/closed"])
-    await account.api.setRestriction({ entryId: (await account.files.stat({ path })).entry.entryId, isOn: true });
-  const statuses = [];
-  for (const path of ["/closed", "/outer", "/open"]) {
-    await account.files.remove({ path });
-    statuses.push(await account.status("MKCOL", `${account.root}${path}`, { headers }));
-  }
-  expect(statuses).toEqual([403, 403, 201]);
-});
-
-test("such a client cannot create a restricted folder again that has moved out of its user's reach", async () => {
-  const [owner, editor] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
-  const names = ["closed", "outer", "open"];
-  for (const path of ["/private", "/P/closed", "/P/outer/closed", "/P/open"]) await owner.store(`${path}/file`, "a");
-  await owner.share("/P", editor, Role.EDITOR);
-  for (const path of ["/P/closed", "/P/outer/closed"])
-    await owner.api.setRestriction({ entryId: (await owner.files.stat({ path })).entry.entryId, isOn: true });
-  const headers = { ...(await beginRun(editor)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
-  const statuses = [];
-  for (const name of names) {
-    await owner.files.move({ path: `/P/${name}` }, { parent: { path: "/private" }, name }, {});
-    statuses.push(await editor.status("MKCOL", `${editor.root}/Shared with me/P/${name}`, { headers }));
-  }
-  expect(statuses).toEqual([403, 403, 201]);
-});
-
-/** Stores a file in the restricted folder at `path`, and returns an app password for another of the owner's devices. */
-async function withRestricted(account: SyncAccount, path: string): Promise<SyncAccount> {
-  await account.store(`${path}/file`, "a");
-  await account.api.setRestriction({ entryId: (await account.files.stat({ path })).entry.entryId, isOn: true });
-  return account.withPassword({});
-}
-
-/** Lists a folder, and returns the run's headers with the cookies that the listing has set. */
-async function listInRun(account: SyncAccount, folder: string, run: Record<string, string>) {
-  const listing = await account.send("PROPFIND", `${account.root}${folder}`, { headers: { ...run, Depth: "1" } });
-  const Cookie = [run["Cookie"], ...listing.headers.getSetCookie().map((cookie) => cookie.split(";")[0])].join("; ");
-  return { ...run, Cookie };
-}
-
-/** Begins a run, lists a folder, and returns the status of an upload to a path in it. */
-async function uploadStatus(account: SyncAccount, folder: string, name = "file"): Promise<number> {
-  const headers = await listInRun(account, folder, await beginRun(account));
-  return account.status("PUT", `${account.root}${folder}/${name}`, { headers, body: "secret" });
-}
-
-test("such a client cannot create a restricted folder again that its user has moved on another device", async () => {
-  const mover = await SyncAccount.create(edge);
-  await withRestricted(mover, "/closed");
-  const other = await withRestricted(mover, "/outer/closed");
-  const headers = { ...(await beginRun(other)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
-  for (const name of ["closed", "outer"])
-    await mover.files.move({ path: `/${name}` }, { parent: { path: "/" }, name: `${name} 2026` }, {});
-  const statuses = [];
-  for (const path of ["/closed", "/outer", "/outer/closed"])
-    statuses.push(await other.status("MKCOL", `${other.root}${path}`, { headers }));
-  expect(statuses).toEqual([403, 201, 403]);
-});
-
-test.each(["renamed", "deleted", "deleted permanently"])(
-  "no client uploads to an open folder that has replaced a restricted one that was %s",
-  async (change) => {
-    const [owner, editor] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
-    const laptop = await withRestricted(owner, "/P/closed");
-    await owner.share("/P", editor, Role.EDITOR);
-    for (const account of [laptop, editor]) await beginRun(account);
-    const closed = { path: "/P/closed" };
-    const headers = { Destination: `${owner.root}/P/old` };
-    await owner.status(change === "renamed" ? "MOVE" : "DELETE", `${owner.root}/P/closed`, { headers });
-    if (change === "deleted permanently") await owner.api.emptyTrash({});
-    await editor.store("/Shared with me/P/closed/sub/other", "a");
-    for (const name of ["file", "sub/file"]) expect(await uploadStatus(laptop, "/P/closed", name)).toBe(403);
-    // These two cannot have a copy of the restricted folder at this path.
-    expect(await uploadStatus(editor, "/Shared with me/P/closed", "editor's")).toBe(201);
-    expect(await uploadStatus(owner, "/P/closed", "owner's")).toBe(201);
-    await owner.api.setRestriction({ entryId: (await owner.files.stat(closed)).entry.entryId, isOn: true });
-    expect(await uploadStatus(laptop, "/P/closed")).toBe(201);
+test.each(["mirall/99.0.0 (Nextcloud)", "mirall/3.16.7 (Nextcloud)", "mirall/5.3.0 (ownCloud)"])(
+  "%s uploads the unsent files of a deleted restricted folder to a restricted one",
+  async (userAgent) => {
+    const account = await SyncAccount.create(edge);
+    const entryAt = async (path: string) => (await account.files.stat({ path })).entry;
+    await account.store("/outer/closed/file", "a");
+    await account.api.setRestriction({ entryId: (await entryAt("/outer/closed")).entryId, isOn: true });
+    const headers = { ...(await beginRun(account)), "User-Agent": userAgent };
+    await account.files.remove({ path: "/outer" });
+    for (const path of ["/outer", "/outer/closed"]) await account.status("MKCOL", account.root + path, { headers });
+    expect(await account.status("PUT", `${account.root}/outer/closed/unsent`, { headers, body: "b" })).toBe(201);
+    expect([await entryAt("/outer"), await entryAt("/outer/closed")].map((one) => one.isRestricted === true)).toEqual([
+      false,
+      true,
+    ]);
   },
 );
-
-test.each([true, false])("that holds for whole files and for chunks (with cookies: %s)", async (hasCookies) => {
-  const owner = await SyncAccount.create(edge);
-  const laptop = await withRestricted(owner, "/closed");
-  const run = await beginRun(laptop);
-  await owner.status("MOVE", `${owner.root}/closed`, { headers: { Destination: `${owner.root}/old` } });
-  for (const path of ["/closed/other", "/open/other"]) await owner.store(path, "a");
-  const headers = hasCookies ? await listInRun(laptop, "/closed", run) : agent;
-  const statuses = [];
-  for (const folder of ["closed", "open"]) {
-    const upload = `/remote.php/dav/uploads/${laptop.id}/${folder}`;
-    await laptop.status("MKCOL", upload, { headers });
-    await laptop.status("PUT", `${upload}/1`, { headers, body: "secret" });
-    const Destination = `${laptop.root}/${folder}/large`;
-    statuses.push(await laptop.status("MOVE", `${upload}/.file`, { headers: { ...headers, Destination } }));
-    statuses.push(await laptop.status("PUT", `${laptop.root}/${folder}/small`, { headers, body: "secret" }));
-  }
-  expect(statuses).toEqual([403, 403, 201, 201]);
-});
-
-test("it also holds if the restricted folder's parent was deleted permanently", async () => {
-  const owner = await SyncAccount.create(edge);
-  const laptop = await withRestricted(owner, "/outer/closed");
-  await beginRun(laptop);
-  await owner.files.remove({ path: "/outer" });
-  await owner.api.emptyTrash({});
-  await owner.store("/outer/closed/other", "a");
-  expect([await uploadStatus(laptop, "/outer/closed"), await uploadStatus(laptop, "/outer")]).toEqual([403, 201]);
-});
-
-test("a client can create the subfolders again once the new folder is restricted, except restricted ones", async () => {
-  const owner = await SyncAccount.create(edge);
-  await owner.store("/closed/plain/file", "a");
-  await withRestricted(owner, "/closed/inner");
-  const laptop = await withRestricted(owner, "/closed");
-  const headers = { ...(await beginRun(laptop)), "User-Agent": "mirall/3.16.7 (Nextcloud)" };
-  const create = (name: string) => laptop.status("MKCOL", `${laptop.root}/closed/${name}`, { headers });
-  await owner.files.remove({ path: "/closed" });
-  await owner.store("/closed/other", "a");
-  expect(await create("plain")).toBe(403);
-  await withRestricted(owner, "/closed");
-  expect([await create("plain"), await create("inner")]).toEqual([201, 403]);
-});
-
-test.each(["MOVE", "DELETE"])("a client keeps its refused files after a %s of the open folder", async (method) => {
-  const owner = await SyncAccount.create(edge);
-  const laptop = await withRestricted(owner, "/P/closed");
-  const run = await beginRun(laptop);
-  const send = (sent: string, to = "") =>
-    owner.status(sent, `${owner.root}/P/closed`, { headers: { Destination: `${owner.root}/P/${to}` } });
-  await send("MOVE", "old");
-  expect(await foldersIn(laptop, "/P", run)).toEqual(["old"]);
-  await send("MKCOL");
-  await send(method, "other");
-  expect((await foldersIn(laptop, "/P", run)).filter((name) => name !== "other").sort()).toEqual(["closed", "old"]);
-  // A client leaves a folder alone that it cannot open.
-  expect(await laptop.status("PROPFIND", `${laptop.root}/P/closed`, { headers: { ...run, Depth: "1" } })).toBe(404);
-});
 
 test("a deletion is not held back by a listed folder that merely has a similar id", async () => {
   const account = await SyncAccount.create(edge);

@@ -58,7 +58,6 @@ export async function listDeleted(
   if (answer === undefined) return undefined;
   const { folderId, waitingFolderIds, isDeleted, names } = answer;
   if (folderId !== 0n) noteListed(exchange, folderId);
-  if (folderId !== 0n && answer.wasRestricted) setFlag(exchange, "replaced");
   // ownCloud's client needs this protection too, but the marker makes it fail instead of starting another run.
   if (!isUnsafeNextcloud(exchange.request)) return undefined;
   const entryAt = (at: string, kind: EntryKind) =>
@@ -66,7 +65,6 @@ export async function listDeleted(
   const entries = names.map((name) => entryAt(`${path === "/" ? "" : path}/${name}`, EntryKind.FOLDER));
   // Behind a proxy that removes cookies, the deleted folders cannot be opened, so the client keeps them as they are.
   if (runIndex === undefined) return { entries };
-  if (answer.hasRestricted) setFlag(exchange, "restricted");
   if (isDeleted) {
     setFlag(exchange, "opened");
     return { folder: entryAt(path, EntryKind.FOLDER), entries };
@@ -147,29 +145,7 @@ export function refuseMarker({ exchange: { request } }: DavRequest, { target }: 
     throw new DavError(423, "A folder was deleted on the server. The next sync removes it from this computer.");
 }
 
-/**
- * Whether a request may add something to a deleted folder, which must then be created again. A restricted folder would
- * come back open to everyone, so uploads fail in a run that has met one, and the client keeps the files.
- */
+/** Whether a request may add something to a deleted folder, which must then be created again. */
 export function mayWriteToDeleted({ exchange }: DavRequest): boolean {
-  return hasFlag(exchange, "shown") && !hasFlag(exchange, "restricted");
-}
-
-/**
- * Stops a client from sending the unsent files of a restricted folder to an open folder with the same path. If another
- * folder has taken the path, every client lists it and then uploads to it. If the path is free, a client that is not
- * shown deleted folders first sends MKCOL. Errors: 403.
- */
-export async function refuseRestricted({ exchange, files, caller }: DavRequest, { path }: Place): Promise<void> {
-  if (!caller.access.isApp || !isDesktopClient(exchange.request)) return;
-  const mayRecreate = exchange.request.method === "MKCOL" && !isUnsafeNextcloud(exchange.request);
-  // Behind a proxy that removes cookies, it is unknown what the client has listed, so every upload is checked.
-  const mayBeReplaced = hasFlag(exchange, "replaced") || runIndexOf(exchange) === undefined;
-  if (!mayRecreate && !mayBeReplaced) return;
-  const answer = await files.sync.deletedFolders(path, pairingKeyOf(exchange));
-  if (answer?.wasRestricted === true)
-    throw new DavError(
-      403,
-      "A restricted folder was deleted or moved from here. Move your changes to another folder, or ask for a restricted folder in its place.",
-    );
+  return hasFlag(exchange, "shown");
 }

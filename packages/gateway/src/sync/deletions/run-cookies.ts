@@ -13,11 +13,9 @@ type Cookies = Pick<Exchange, "request" | "response">;
 /**
  * - "shown": the client has been shown deleted folders.
  * - "opened": it has listed one of them.
- * - "restricted": one of them was restricted.
- * - "replaced": it has listed an open folder that has taken the place of a restricted one.
  * - "failed": one of its changes or listings has failed.
  */
-const flags = ["shown", "opened", "restricted", "replaced", "failed"] as const;
+const flags = ["shown", "opened", "failed"] as const;
 type Flag = (typeof flags)[number];
 
 /** This many listed folders get a cookie of their own, and any others share the cookies of their buckets. */

@@ -8,6 +8,7 @@ import { stemLength } from "../../../lib/stem-length.ts";
 import { Button } from "../../../ui/button.tsx";
 import { FormButtons, Modal } from "../../../ui/modal.tsx";
 import { closeDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
+import { askAboutRestriction } from "../ask-restriction.ts";
 import { entriesOf, folderName } from "../drive-store.ts";
 import { nameProblem, normalizeName } from "../model/entry-name.ts";
 import type { DriveEntry } from "../model/entry.ts";
@@ -28,6 +29,7 @@ export function NewFolderDialog({ parentId }: { readonly parentId: number }): Re
         closeDialog();
         // A tap on a selected item would deselect it instead of opening it.
         revealEntry(id, !isTouchDevice());
+        askAboutRestriction(id);
       }}
     />
   );
@@ -120,7 +122,7 @@ export function ConfirmDialog({ dialog }: { readonly dialog: Extract<OpenDialog,
       footer={
         <>
           <Button ref={cancel} onClick={closeDialog}>
-            {t("Cancel")}
+            {dialog.cancelVerb ?? t("Cancel")}
           </Button>
           <Button look={dialog.look ?? "danger"} onClick={confirm}>
             {dialog.verb}

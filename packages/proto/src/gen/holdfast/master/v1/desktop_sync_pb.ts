@@ -179,7 +179,7 @@ export type ListDeletedFoldersResponse = Message<"holdfast.master.v1.ListDeleted
   waitingFolderIds: bigint[];
 
   /**
-   * Whether the path or one of the names belongs to a deleted folder that was restricted.
+   * Unused.
    *
    * @generated from field: bool has_restricted = 7;
    */
@@ -193,8 +193,7 @@ export type ListDeletedFoldersResponse = Message<"holdfast.master.v1.ListDeleted
   isUnfinished: boolean;
 
   /**
-   * Whether a restricted folder has left the path or a folder on it, and no restricted folder has taken its place. It is
-   * also set if the path is free because a folder that contains a restricted one was deleted or is out of reach.
+   * Unused.
    *
    * @generated from field: bool was_restricted = 9;
    */

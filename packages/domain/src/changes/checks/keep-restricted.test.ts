@@ -1,0 +1,216 @@
+import { asAccount, dayMs, featureLevels, roles } from "@holdfast/base";
+import { describe, expect, test } from "vitest";
+import { controllerRules, decideStep } from "../../features.ts";
+import { setCounter } from "../../kernel/state.ts";
+import { checkAgreement } from "../../testing/check-agreement.ts";
+import { moveEntry } from "../../testing/domain-world.ts";
+import { annId, bobId, RewindWorld } from "../../testing/rewind-world.ts";
+import { findFor } from "../../tree/access/access.ts";
+import { examinedFoldersMax, pathsStoredIn } from "../../tree/access/restricted-paths.ts";
+import { entryOf } from "../../tree/evolve-entries.ts";
+import { childNamed } from "../../tree/places/children.ts";
+
+/** Bob is an editor of "top". Ann has restricted "top/hr/pay". */
+class Scene extends RewindWorld {
+  readonly hrId = this.as(annId).folder(annId, this.topId, "hr");
+  readonly payId = this.folder(annId, this.hrId, "pay");
+
+  constructor() {
+    super();
+    this.shareWithBob(this.topId, roles.editor);
+    this.restrict(this.payId);
+  }
+
+  restrict(entryId: number, isOn = true): void {
+    this.must({ kind: "setRestriction", userId: annId, entryId, isOn });
+  }
+
+  /** Creates the missing folders of a path below "top", as a copy job does. Returns the last one, or the refusal. */
+  create(path: string, userId = annId): number | string {
+    const names = `${userId === annId ? "" : "/Shared with me"}/top/${path}`.split("/");
+    const place = { parentId: 0, name: names.pop() ?? "", parentPath: names.join("/"), createParents: true };
+    const outcome = this.run({ kind: "createFolder", userId, ...place, keepExisting: true, modifiedAtMs: 0 });
+    return typeof outcome === "string" ? outcome : Number(outcome.entryId);
+  }
+
+  /** Returns whether each folder on a path below "top" is restricted. */
+  restrictionsOf(path: string): boolean[] {
+    let folderId = this.topId;
+    return path.split("/").map((name) => {
+      folderId = childNamed(this.tables, folderId, name)?.entryId ?? 0;
+      return entryOf(this.tables, folderId).isRestricted === true;
+    });
+  }
+
+  purge(entryId: number): void {
+    this.send({ kind: "purgeEntry", entryId });
+    this.settle();
+  }
+
+  settle(): void {
+    const context = () => ({ atMs: this.atMs, isDiskLow: false });
+    for (let isBusy = true; isBusy;) {
+      const steps = [...controllerRules.values()].map((rules) => this.apply(decideStep(this.tables, rules, context())));
+      isBusy = steps.some((eventCount) => eventCount > 0);
+    }
+    checkAgreement(this);
+  }
+}
+
+const departures: Record<string, (scene: Scene, entryId: number) => void> = {
+  renamed: (scene, entryId) => scene.move(entryId, entryOf(scene.tables, entryId).parentId, "old"),
+  moved: (scene, entryId) => scene.move(entryId, scene.rootId),
+  trashed: (scene, entryId) => scene.trash(entryId),
+  purged: (scene, entryId) => scene.purge(entryId),
+  "moved and opened"(scene, entryId) {
+    scene.move(entryId, scene.rootId);
+    scene.restrict(scene.payId, false);
+  },
+};
+
+describe.each(["payId", "hrId"] as const)("after %s has left", (leaving) => {
+  test.each(Object.entries(departures))("(%s), a folder at the path starts restricted a year later", (_, depart) => {
+    const scene = new Scene();
+    depart(scene, scene[leaving]);
+    scene.atMs += 365 * dayMs;
+    scene.runFor(0, () => scene.settle());
+    for (const path of ["hr/pay/sub", "hr/other"]) scene.create(path);
+    expect([scene.restrictionsOf("hr/pay/sub"), scene.restrictionsOf("hr/other")]).toEqual([
+      [false, true, false],
+      [false, false],
+    ]);
+    checkAgreement(scene);
+  });
+
+  test.each(Object.entries(departures))("(%s), only a former writer may create the folder", (_, depart) => {
+    const results = [undefined, roles.viewer, roles.editor].map((role) => {
+      const scene = new Scene();
+      if (role !== undefined) scene.shareWithBob(scene.payId, role);
+      depart(scene, scene[leaving]);
+      const created = scene.create("hr/pay", bobId);
+      if (typeof created === "string") return created;
+      checkAgreement(scene);
+      return [scene.restrictionsOf("hr/pay"), findFor(scene.tables, asAccount(bobId), "add", created) !== undefined];
+    });
+    expect(results).toEqual(["denied", "denied", [[false, true], true]]);
+  });
+});
+
+test("a writer who was removed from the renamed folder does not get the new one", () => {
+  const scene = new Scene();
+  scene.shareWithBob(scene.payId, roles.editor);
+  scene.move(scene.payId, scene.hrId, "old");
+  scene.must({ kind: "removeShare", userId: annId, entryId: scene.payId, granteeId: bobId, granteeName: "" });
+  expect(scene.create("hr/pay", bobId)).toBe("denied");
+});
+
+test("the path follows the moves of the folders above it, and also stays behind", () => {
+  const scene = new Scene();
+  scene.purge(scene.payId);
+  const [oneId, twoId] = [scene.folder(annId, scene.topId, "one"), scene.folder(annId, scene.topId, "two")];
+  scene.move(scene.hrId, oneId);
+  scene.move(oneId, twoId);
+  scene.trash(twoId);
+  const paths = ["hr/pay", "one/hr/pay", "two/one/hr/pay"];
+  for (const path of paths) scene.create(path);
+  expect(paths.map((path) => scene.restrictionsOf(path).indexOf(true))).toEqual([1, 2, 3]);
+});
+
+describe("an open folder that arrives at the path is restricted", () => {
+  const prepare = () => {
+    const scene = new Scene();
+    const newId = scene.folder(annId, scene.topId, "new");
+    scene.save(scene.folder(annId, newId, "pay"), "file", 1);
+    return { scene, newId, move: moveEntry({ userId: annId, entryId: newId, targetName: "hr", overwrites: true }) };
+  };
+
+  test.each(["moveEntry", "copyEntry"])("inside a folder that replaces its parent (%s)", (kind) => {
+    const { scene, move } = prepare();
+    scene.must({ ...move, kind } as never);
+    expect(scene.restrictionsOf("hr/pay")).toEqual([false, true]);
+    checkAgreement(scene);
+  });
+
+  test("in a later step of a large copy, which stops if its user would lose access", () => {
+    const results = [annId, bobId].map((userId) => {
+      const { scene, newId, move } = prepare();
+      for (let count = 0; count < 120; count++) scene.folder(annId, newId, `a${count}`);
+      scene.trash(scene.hrId);
+      const { entryId } = scene.must({ ...move, kind: "copyEntry", userId } as never);
+      scene.settle();
+      return childNamed(scene.tables, entryId, "pay")?.entry.isRestricted;
+    });
+    expect(results).toEqual([true, undefined]);
+  });
+
+  test.each(["restore"])("through a %s", (way) => {
+    const scene = new Scene();
+    const openId = scene.folder(annId, scene.hrId, "fees");
+    scene.mark();
+    scene.trash(openId);
+    const closedId = scene.folder(annId, scene.hrId, "fees");
+    scene.restrict(closedId);
+    scene.purge(closedId);
+    if (way === "restore") scene.send({ kind: "restoreEntry", entryId: openId, targetParentId: 0 });
+    else scene.rewind();
+    expect(scene.restrictionsOf("hr/fees")).toEqual([false, true]);
+  });
+});
+
+test("a manager is told, even of their own action, and can open the path for good", () => {
+  const scene = new Scene();
+  scene.trash(scene.hrId);
+  const newId = Number(scene.create("hr/pay"));
+  expect(scene.ask(asAccount(annId), "listNotifications", {}).notifications).toMatchObject([
+    { kind: "restrictedAgain", entryId: BigInt(newId) },
+  ]);
+  scene.restrict(newId, false);
+  scene.trash(newId);
+  scene.create("hr/pay");
+  expect(scene.restrictionsOf("hr/pay")).toEqual([false, false]);
+});
+
+test("a folder with S3 versioning refuses the name, because it cannot contain a restricted folder", () => {
+  const scene = new Scene();
+  scene.purge(scene.payId);
+  scene.fold([{ kind: "versioningSet", entryId: scene.topId, hasObjectLock: false }]);
+  expect(scene.create("hr/pay")).toBe("precondition");
+});
+
+test("a folder that is too large to examine counts as restricted, but can itself return", () => {
+  const scene = new Scene();
+  for (let count = 0; count < examinedFoldersMax; count++) scene.folder(annId, scene.hrId, `a${count}`);
+  for (const name of ["old", "hr"]) scene.move(scene.hrId, scene.topId, name);
+  expect(scene.restrictionsOf("hr/pay")).toEqual([false, true]);
+  scene.move(scene.hrId, scene.topId, "old");
+  scene.create("hr/pay");
+  expect(scene.restrictionsOf("hr/pay")).toEqual([true, false]);
+});
+
+test("a nightly deletion stores the path once, and the record ends with the folder that holds it", () => {
+  const scene = new Scene();
+  for (let hrId = scene.hrId, night = 0; night < 3; night++, hrId = Number(scene.create("hr"))) {
+    scene.create("hr/pay");
+    scene.purge(hrId);
+  }
+  expect(pathsStoredIn(scene.tables, scene.topId)).toMatchObject([{ path: "hr/pay" }]);
+  scene.purge(scene.topId);
+  expect(pathsStoredIn(scene.tables, scene.topId)).toBeUndefined();
+});
+
+test.each(["renamed", "trashed"])("the path of a folder that was %s before the upgrade is protected", (way) => {
+  const scene = new Scene();
+  setCounter(scene.tables, "featureLevel", featureLevels.second);
+  departures[way]?.(scene, scene.payId);
+  scene.move(scene.hrId, scene.topId, "people");
+  expect(pathsStoredIn(scene.tables, scene.hrId)).toBeUndefined();
+  scene.fold([{ kind: "featureLevelRaised", level: featureLevels.third }]);
+  scene.settle();
+  for (const path of ["hr/pay", "people/pay"]) scene.create(path);
+  expect([...scene.restrictionsOf("hr/pay"), ...scene.restrictionsOf("people/pay")]).toEqual([
+    false,
+    true,
+    false,
+    true,
+  ]);
+});
