@@ -76,7 +76,10 @@ export class Operations {
     const [local, replaced] = [this.#local(id), this.#trees.remote.get(id)];
     const place = placeOf(replaced ?? local);
     if (local.kind === "folder") {
-      this.#trees.remote.set({ ...(await server.createFolder(this.#remotePlace(place), this.#signal)), id, ...place });
+      const created = await server.createFolder(this.#remotePlace(place), this.#signal);
+      // An open folder is no counterpart of a restricted one, so it stays a separate node until it is restricted.
+      const isCounterpart = created.isRestricted === true || local.isRestricted !== true;
+      this.#trees.remote.set({ ...created, id: isCounterpart ? id : this.#trees.newId(), ...place });
     } else {
       const [file, to] = [this.#fileOf(local), { ...this.#remotePlace(place), replaced }];
       const stored = await this.transfers.run(id, {

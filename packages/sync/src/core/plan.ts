@@ -54,7 +54,7 @@ type Outcome = Operation | { readonly kind: "wait"; readonly forId?: number; rea
 
 const twinProblem = "Another item in this folder has a name that this disk cannot tell apart. Rename one of them.";
 const restrictedProblem =
-  "This folder was restricted, but the server no longer has a restricted folder here, so your files in it are not uploaded. Move them out of it, including any hidden files, or ask for the folder to be restored or restricted again.";
+  "This folder was restricted, but is now open on the server, so your files in it are not uploaded. Ask a manager to restrict it again, or move them out of it, including any hidden files.";
 
 /** Plans the next operations. Its cost depends on the number of unsettled nodes, and not on the size of the trees. */
 export function plan(trees: Trees, isIgnored: IsIgnored): Plan {
@@ -147,8 +147,8 @@ class Planner {
   }
 
   /**
-   * Stops the files of a folder that was restricted from going into a folder that more people can open. Once the user has
-   * moved them out, the folder follows the server.
+   * Stops the files of a folder that was restricted from going into an open folder. The server keeps the folder's path
+   * restricted, unless a restore has made it forget. Once the user has moved the files out, the folder follows the server.
    */
   #withRestrictionKept(outcome: Outcome): Outcome {
     if (typeof outcome === "string" || (outcome.kind !== "pair" && outcome.kind !== "create")) return outcome;
@@ -157,8 +157,9 @@ class Planner {
     if (!folder?.isRestricted || remote.get(outcome.id)?.isRestricted) return outcome;
     const isDisposable = (node: TreeNode): boolean =>
       node.kind === "folder" && this.#trees.rowOf(node.id).synced === undefined && !this.#isFrozen(node.id);
-    if (!local.subtreeOf(folder).every(isDisposable)) return restrictedProblem;
-    return outcome.kind === "pair" ? outcome : { kind: "delete", side: "local", id: folder.id };
+    const isEmpty = local.subtreeOf(folder).every(isDisposable);
+    if (outcome.kind === "pair") return isEmpty ? outcome : restrictedProblem;
+    return isEmpty ? { kind: "delete", side: "local", id: folder.id } : outcome;
   }
 
   /** Decides about a node that both sides have. */

@@ -25,6 +25,8 @@ export class SimulatedServer extends MemoryTree implements SharedServer {
   epoch = 1;
   /** The number of restricted folders above the root. */
   restrictedAncestorCount = 0;
+  /** A client's new folder with one of these names starts restricted, as at a path that was restricted. */
+  readonly restrictedNames = new Set<string>();
 
   connect({ call, readFile, writeFile }: Connection): SyncServer {
     const entryOf = ({ identity }: RemoteItem): Item => {
@@ -47,7 +49,12 @@ export class SimulatedServer extends MemoryTree implements SharedServer {
         })),
       list: (folder) => call(() => [...(entryOf(folder).children?.values() ?? [])].map(remoteItemOf)),
       contains: (entryId) => call(() => this.withId(entryId) !== undefined),
-      createFolder: ({ parent, name }) => call(() => remoteItemOf(this.create(entryOf(parent), name))),
+      createFolder: ({ parent, name }) =>
+        call(() => {
+          const folder = this.create(entryOf(parent), name);
+          if (this.restrictedNames.has(name)) this.restrict(folder);
+          return remoteItemOf(folder);
+        }),
       move: (item, { parent, name }) =>
         call(() => {
           this.move(unchanged(item), entryOf(parent), name);

@@ -53,9 +53,10 @@ test("an edit does not bring a deleted restricted folder back as an open one", a
   await syncInTurn(one);
   one.write({ "closed/fees": "2" });
   await drive.trashEntry({ entryId });
-  expect((await one.syncOnce()).text).toContain("This folder was restricted");
+  await syncInTurn(one);
   expect(one.files()).toEqual({ "closed/fees": "2" });
-  await expect(entryIdOf(one, "closed")).rejects.toMatchObject({ kind: "notFound" });
+  const { entry, ancestors } = await drive.getEntry({ entryId: (await entryIdOf(one, "closed/fees")) ?? 0n });
+  expect([entry?.name, ancestors.at(-1)?.isRestricted]).toEqual(["fees", true]);
 });
 
 test("an edit through a second hard link is no conflict with the replaced first one", async () => {
