@@ -1,4 +1,4 @@
-import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
+import { assert, featureLevels, must, ok, refused, taskActors, type Principal } from "@holdfast/base";
 import { alertsFeature } from "./accounts/alerts/feature.ts";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { brandingFeature } from "./accounts/branding/feature.ts";
@@ -19,6 +19,7 @@ import { warningsFeature } from "./accounts/warnings/feature.ts";
 import { activityFeature } from "./activity/log/feature.ts";
 import { notificationEmailsFeature, notificationsFeature } from "./activity/notifications/feature.ts";
 import { auditFeature } from "./audit/feature.ts";
+import { checkAuditLog } from "./changes/checks/audit-log.ts";
 import { judgeMetadata } from "./changes/checks/judge-metadata.ts";
 import { keepRestricted } from "./changes/checks/keep-restricted.ts";
 import { checkVaultContents } from "./changes/checks/vault-contents.ts";
@@ -267,10 +268,11 @@ export function judgeDecision(
   tables: TableReader,
   decision: Decision,
   principal: Principal,
-  { atMs, datedAtMs }: BatchTime,
+  { atMs, datedAtMs, actor }: BatchTime & { readonly actor?: string },
 ): DecideResult {
   const refusal =
     checkGuestLimits(tables, decision.events) ??
+    checkAuditLog(tables, decision.events, { principal, actor }) ??
     checkMoves(tables, decision.events, principal) ??
     checkVaultContents(tables, decision.events) ??
     checkObjectLock(tables, decision.events, { atMs, datedAtMs, evolve }) ??
@@ -279,7 +281,9 @@ export function judgeDecision(
   const events = keepRestricted(tables, decision.events, principal.kind === "account" ? principal.userId : 0);
   if (!events.ok) return refused(refusalFor(principal, events.error));
   const kept = { ...decision, events: events.value };
-  const judged = hasLocks(tables) ? judgeLocks(tables, kept, { principal, atMs, rulesOfEvent }) : ok(kept);
+  // A lock on the folder of the audit log must not stop the log.
+  const heedsLocks = hasLocks(tables) && actor !== taskActors.auditLog;
+  const judged = heedsLocks ? judgeLocks(tables, kept, { principal, atMs, rulesOfEvent }) : ok(kept);
   return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, atMs, changesAccess)) : judged;
 }
 

@@ -30,6 +30,7 @@ import type { FailureReporter } from "./failure-reporter.ts";
 import type { Archives } from "./fs/archive/archives.ts";
 import type { Caller } from "./fs/caller.ts";
 import type { FileHasher } from "./fs/file-hasher.ts";
+import type { FileSystemDeps } from "./fs/deps.ts";
 import type { FileSystem } from "./fs/file-system.ts";
 import type { Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
@@ -70,6 +71,8 @@ export interface Gateway {
   readonly passwordHasher: PasswordHasher;
   readonly sessions: Sessions;
   readonly failedSignIns: FailedSignIns;
+  /** Records a read that does not pass through `OpenFile` in the audit log. */
+  readonly onRead: FileSystemDeps["onRead"];
   /** Undefined if no sign-in provider is configured. */
   readonly singleSignOn: SingleSignOn | undefined;
   /** Undefined if no LDAP or Active Directory server is configured. */

@@ -333,7 +333,7 @@ function assembleFiles(
   config: GatewayConfig,
   gatewayDeps: GatewayDeps,
   { feed, audit }: { readonly feed: ChangeFeed; readonly audit: AuditRecorder },
-): Pick<Gateway, "files" | "archives" | "hasher" | "startHash" | "indexer" | "isReceiving"> & {
+): Pick<Gateway, "files" | "archives" | "hasher" | "startHash" | "indexer" | "isReceiving" | "onRead"> & {
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
@@ -363,6 +363,7 @@ function assembleFiles(
       return files(caller, scope);
     },
     early,
+    onRead: deps.onRead,
     indexer: index && thumbnails && new Indexer({ ...deps, ...ownBudgets, index, thumbnails, pace, metrics, rest }),
     archives: createArchives(deps),
     hasher: new FileHasher({ ...deps, ...ownBudgets, gatewayName: config.name, pace }),

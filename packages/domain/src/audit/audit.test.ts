@@ -1,4 +1,13 @@
-import { asAccount, decodeUtf8, deviceIdOf, featureLevels, must, userActor, type AuditLine } from "@holdfast/base";
+import {
+  asAccount,
+  decodeUtf8,
+  deviceIdOf,
+  featureLevels,
+  must,
+  taskActors,
+  userActor,
+  type AuditLine,
+} from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/files";
 import { ReportPurpose } from "@holdfast/proto/master/v1/jobs";
 import { beforeEach, expect, test } from "vitest";
@@ -7,6 +16,7 @@ import type { DomainCommand } from "../kernel/commands.ts";
 import { setCounter } from "../kernel/state.ts";
 import { commitFile, moveEntry } from "../testing/domain-world.ts";
 import { JobWorld } from "../testing/job-world.ts";
+import { LifecycleWorld, setLifecycle } from "../testing/lifecycle-world.ts";
 import { blockAt, changeQueue, linesMax, readLinesMax, readQueue, sourceLinesMax } from "./queue.ts";
 
 const ann = 1;
@@ -58,7 +68,12 @@ function writeFile(): string {
 test("nothing is queued while the log is off, and it can be turned on only at the second feature level", () => {
   send({ kind: "trashEntry", userId: ann, entryId: fileId, ifRevision: 0 } as DomainCommand);
   expect([readQueue(world.tables).endPosition, world.batches.at(-1)?.changer]).toEqual([0, undefined]);
-  expect([setLog("/"), setLog("/Missing")]).toEqual(["invalidArgument", "notFound"]);
+  world.file(ann, workId, "other.txt");
+  expect(["/", "/Work", "/Missing"].map((path) => setLog(path))).toEqual([
+    "invalidArgument",
+    "invalidArgument",
+    "notFound",
+  ]);
   setCounter(world.tables, "featureLevel", featureLevels.second - 1);
   expect(setLog("/Audit")).toBe("precondition");
 });
@@ -167,4 +182,35 @@ test("a restore begins a new epoch, whose lines get their own file", () => {
     "2 audit.disabled",
   ]);
   expect([writeFile(), writeFile(), world.claim().name]).toEqual(["0-1", "9000-1", ""]);
+});
+
+test("only a lifecycle rule that an administrator has set on the log's own folder deletes its files", () => {
+  const site = new LifecycleWorld();
+  const entryId = site.folder(ann, site.bucketId, "log");
+  const run = (command: DomainCommand, key = {}) => {
+    const result = decide(site.tables, command, { ...asAccount(ann), ...key }, site.context);
+    if (result.ok) site.apply(result.value);
+    return result.ok ? "ok" : result.error.kind;
+  };
+  run({ kind: "setAuditLog", path: "/data/log", includesAppData: false });
+  site.actor = taskActors.auditLog;
+  site.file(ann, site.folder(ann, entryId, "2027"), "0-1.jsonl.gz");
+  site.actor = userActor(ann);
+  site.put("other");
+  const rules = [{ expirationDays: 1 }];
+  site.must(setLifecycle(rules));
+  site.passDays(3);
+  expect(site.keys()).toEqual(["log/", "log/2027/", "log/2027/0-1.jsonl.gz"]);
+  const retention = setLifecycle(rules, { entryId });
+  const withKeys = () => [run(retention, { deviceId: 1 }), run(retention, { deviceId: 1, mayLockObjects: true })];
+  site.fold([{ kind: "userChanged", userId: ann, name: "", isAdmin: false, isDisabled: false, quotaBytes: 0 }]);
+  expect(withKeys()).toEqual(["denied", "denied"]);
+  site.must({ kind: "changeUser", userId: ann, isAdmin: true });
+  expect(withKeys()).toEqual(["denied", "ok"]);
+  site.passDays(1);
+  expect(site.keys().filter((key) => key.endsWith(".gz"))).toEqual([]);
+  const removal = { kind: "trashEntry", userId: ann, entryId, onlyIfEmpty: false } as const;
+  expect(run(removal)).toBe("denied");
+  run({ kind: "setAuditLog", path: "", includesAppData: false });
+  expect(run(removal)).toBe("ok");
 });

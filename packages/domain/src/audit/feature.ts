@@ -1,6 +1,7 @@
 import { counted, ok } from "@holdfast/base";
 import { GetAuditLogResponseSchema } from "@holdfast/proto/master/v1/audit";
 import { messageOf } from "@holdfast/proto/plain";
+import { auditFolderIds, noteFormerFolders } from "../changes/checks/audit-log.ts";
 import { auditSettingsTable, audited, isAuditOn } from "../kernel/audit.ts";
 import type { CommandOf } from "../kernel/commands.ts";
 import type { DecideResult } from "../kernel/decision.ts";
@@ -22,6 +23,7 @@ import { teamOf } from "../kernel/users.ts";
 import type { TableReader, Tables } from "../store/tables.ts";
 import { aliveEntry } from "../tree/access/access.ts";
 import { entryKind } from "../tree/entries/entries.ts";
+import { holdsAnything } from "../tree/places/children.ts";
 import { chargePath, type LocatedEntry } from "../tree/places/locate.ts";
 import { evolveLinesWritten, findAuditFolder, listAuditLines } from "./delivery.ts";
 import { evolveReadsRecorded, Names, recordAlways, recordEvent } from "./lines.ts";
@@ -30,7 +32,7 @@ import { changeQueue, deleteWrittenBlocks, noGap, readQueue, withoutFailure } fr
 const command = { since: "second", onFullDisk: "allow", access: permittedByGateway } as const;
 const event = { ...unannounced, since: "second" } as const;
 
-/** The audit log records changes, sign-ins and reads in files of an ordinary folder (ADR 165). */
+/** The audit log records changes, sign-ins and reads in files of a protected folder (ADR 165). */
 export const auditFeature = [
   defineCommand("setAuditLog", {
     ...command,
@@ -119,6 +121,9 @@ function decideSetAuditLog(
   if (entry.parentId === 0 && teamOf(tables, ownerId) === undefined)
     return invalid("The root folder can't hold the audit log. Choose a folder that has no other purpose");
   const stored = tables.get(auditSettingsTable, []);
+  // Other files could pass for the log's, and nobody could change them any more.
+  if (holdsAnything(entry) && stored?.folderId !== entryId && !auditFolderIds(tables).includes(entryId))
+    return invalid("The audit log needs an empty folder, because nobody can change the folder's contents afterwards");
   const isSame = stored?.isOn === true && stored.folderId === entryId && stored.includesAppData === includesAppData;
   return isSame ? unchanged : decided({ kind: "auditLogSet", entryId, includesAppData });
 }
@@ -127,6 +132,7 @@ function evolveAuditLogSet(tables: Tables, set: EventOf<"auditLogSet">, context:
   const { entryId, includesAppData } = set;
   const isOn = entryId !== 0;
   const folderId = entryId || (tables.get(auditSettingsTable, [])?.folderId ?? 0);
+  noteFormerFolders(tables, folderId);
   tables.set(auditSettingsTable, [], { isOn, folderId, includesAppData, changedAtMs: dateOf(context) });
   changeQueue(tables, withoutFailure);
   const enabled = { action: "audit.enabled", entryId, details: { includesAppData } } as const;

@@ -81,7 +81,7 @@ export const tools: Readonly<Record<string, Tool>> = {
       const below = absolutePath(path ?? "/");
       const filter = below === "/" ? {} : { filter: { folderId: (await files.stat({ path: below })).entry.entryId } };
       const request = create(SearchRequestSchema, { text: query, limit: 20, ...filter });
-      const { entries, cursor, isIncomplete, indexState } = await searchFiles(gateway.indexer, requester, request);
+      const { entries, cursor, isIncomplete, indexState } = await searchFiles(gateway, requester, request);
       return {
         hits: entries.map((hit) => ({
           path: absolutePath(`${hit.folderPath}/${hit.entry?.name}`),

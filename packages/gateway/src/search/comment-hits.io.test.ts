@@ -4,6 +4,7 @@ import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Requester } from "../fs/requester.ts";
+import { readAuditLog } from "../testing/audit-log.ts";
 import { startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
 import { searchFiles } from "./search-files.ts";
 
@@ -43,7 +44,7 @@ test("a search finds each file with a matching comment once, between the names a
   expect(await edge.names("kerning *.md")).toEqual(["c.md"]);
 
   const request = create(SearchRequestSchema, { text: "fix kerning" });
-  const withoutIndex = await searchFiles(undefined, requester(), request);
+  const withoutIndex = await searchFiles({ ...edge.gateway, indexer: undefined }, requester(), request);
   expect(withoutIndex).toMatchObject({ indexState: IndexState.OFF, entries: [{ entry: { name: "b.txt" } }] });
 
   const viewer = await edge.addPerson("viewer@example.org");
@@ -65,4 +66,19 @@ test("the filters for a folder and a person apply to names, texts and comments",
   expect(await names({ folderId: otherId })).toEqual(["wall.txt"]);
   for (const changedByEmail of ["idle@example.org", "unknown@example.org"])
     expect(await names({ changedByEmail })).toEqual([]);
+});
+
+test("the audit log records the excerpt of a file's text as a read, but no other result", async () => {
+  const folderId = await edge.mkdir("Secret");
+  await edge.write("found.txt", "the quokka plan", folderId);
+  await edge.write("quokka.txt", "other", folderId);
+  await edge.mkdir("Audit");
+  await edge.api().setAuditLog({ path: "/Audit" });
+  expect((await edge.search({ text: "quokka" })).entries).toHaveLength(2);
+  await edge.api().setAuditLog({ path: "" });
+  const reads = async () =>
+    (await readAuditLog(edge.gateway.files(edge.caller, edge.scope()), "/Audit", edge.scope()))
+      .filter(({ action }) => action === "file.read")
+      .map(({ path }) => path);
+  await expect.poll(reads, { timeout: 10_000 }).toEqual(["/Secret/found.txt"]);
 });

@@ -14,6 +14,7 @@ import {
   type SearchResponse,
 } from "@holdfast/proto/master/v1/search";
 import { clientOf } from "../fs/caller.ts";
+import type { FileSystemDeps } from "../fs/deps.ts";
 import type { Requester } from "../fs/requester.ts";
 import { commentScore, commentsFirst, findComments, type CommentHits } from "./comment-hits.ts";
 import type { TextQuery } from "./core/query.ts";
@@ -51,9 +52,12 @@ interface Search {
   readonly ownerIds: ReadonlySet<number>;
 }
 
-/** Returns one page of results for `DriveService.Search`. Errors: invalidArgument, unavailable, cancelled. */
+/**
+ * Returns one page of results for `DriveService.Search`. An excerpt of a file's text counts as a read of that file.
+ * Errors: invalidArgument, unavailable, cancelled.
+ */
 export async function searchFiles(
-  indexer: Indexer | undefined,
+  { indexer, onRead }: Pick<FileSystemDeps, "onRead"> & Pick<Search, "indexer">,
   requester: Requester,
   request: SearchRequest,
 ): Promise<SearchResponse & { readonly indexState: IndexState }> {
@@ -78,7 +82,13 @@ export async function searchFiles(
     // waiting or included in the hits.
     const indexState = await stateOf(search);
     const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
-    return { ...page, entries: await withExcerpts(search, page.entries), indexState };
+    const entries = await withExcerpts(search, page.entries);
+    for (const { entry, excerpt, threadId } of names.isAudited === true ? entries : [])
+      if (entry !== undefined && excerpt.length > 0 && threadId === 0n) {
+        const { entryId, versionId } = entry;
+        onRead(requester.caller, { entryId, versionId, isPreview: false, origin: requester.scope.origin });
+      }
+    return { ...page, entries, indexState };
   } catch (error) {
     // The index has failed and is being rebuilt. Files can still be found by name.
     if (!isHoldfastError(error, "unavailable")) throw error;

@@ -29,7 +29,7 @@ export const adminAuditEnable = defineCommand({
   summary: "start recording every change, sign-in and read",
   details:
     "Everybody who can read the folder can see the names of all users' files. Run the command again to choose another folder.",
-  arguments: { folder: { value: remoteFolderPath, help: "an existing folder to which you can add files" } },
+  arguments: { folder: { value: remoteFolderPath, help: "an empty folder to which you can add files" } },
   options: { includeAppData: { help: "also record an app's reads of its own application data" } },
   examples: ['holdfast admin audit enable "/Team folders/Audit"'],
   async run({ folder: path, includeAppData: includesAppData }, context) {

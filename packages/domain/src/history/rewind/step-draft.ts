@@ -1,6 +1,7 @@
 /** Collects the events of one step of a rewind, and checks them against the rules that commands must follow too. */
 import { asAccount, ok, type Result } from "@holdfast/base";
 import { SkipReason } from "@holdfast/proto/rewind/v1/model";
+import { checkAuditLog } from "../../changes/checks/audit-log.ts";
 import { runningCopies } from "../../changes/entries/running-copies.ts";
 import { decideLeaving } from "../../files/copy/decide.ts";
 import { judgeLocks } from "../../files/locks/judge.ts";
@@ -76,19 +77,21 @@ export class StepDraft {
   }
 
   /**
-   * Checks events against locks, Object Lock and running folder copies. Returns them together with the events that
+   * Checks events against locks, Object Lock, the audit log and running folder copies. Returns them together with the events that
    * these rules add, or the reason why they are not allowed.
    */
   judge(events: readonly DomainEvent[]): Result<readonly DomainEvent[], SkipReason> {
     const { tables } = this;
     const context = this.#context;
     if (checkObjectLock(tables, events, context) !== undefined) return { ok: false, error: SkipReason.OBJECT_LOCK };
+    const principal = asAccount(context.changer.userId);
+    if (checkAuditLog(tables, events, { principal }) !== undefined) return { ok: false, error: SkipReason.DENIED };
     const [first] = events;
     const isLeaving = first?.kind === "entryMoved" || first?.kind === "entryTrashed";
     const endedCopies = this.#hasCopies && isLeaving ? decideLeaving(tables, first.entryId) : ok([]);
     const decision = { events, outcome: {} };
     const judged = hasLocks(tables)
-      ? judgeLocks(tables, decision, { ...context, principal: asAccount(context.changer.userId) })
+      ? judgeLocks(tables, decision, { ...context, principal })
       : ok(decision);
     if (!endedCopies.ok || !judged.ok) return { ok: false, error: SkipReason.LOCKED };
     return ok(endedCopies.value.length === 0 ? judged.value.events : [...endedCopies.value, ...judged.value.events]);

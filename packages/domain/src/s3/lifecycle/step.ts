@@ -81,7 +81,8 @@ function tryDeleting(
   const writer = { ...asAccount(userId), restrictedWriterId: 0, isAutomatic: true };
   const keptKeys = new Set(expired.filter((one) => one.staysRecoverable === true).map(({ key }) => key));
   const decided = decideDeleteObjects(tables, { objects: expired }, { ...context, writer, bucket, keptKeys });
-  const judged = decided.ok ? context.judgeDecision(tables, decided.value, writer, context) : decided;
+  const inBucket = { ...writer, folderId: bucket.entryId };
+  const judged = decided.ok ? context.judgeDecision(tables, decided.value, inBucket, context) : decided;
   if (!judged.ok) return undefined;
   const { events, outcome } = judged.value;
   const isRefused = must(outcome.objectResults, "a deletion has results").map((one) => one.errorKind !== undefined);

@@ -52,7 +52,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   search: {
     requires: "read",
-    handle: (request, { gateway, requester }) => searchFiles(gateway.indexer, requester, request),
+    handle: (request, { gateway, requester }) => searchFiles(gateway, requester, request),
   },
   getUsage: { requires: "read", handle: (_request, { files }) => files.usage() },
   getUsageBreakdown: { requires: "readAll", handle: (_request, { query }) => query("getUsageBreakdown", {}) },

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { decodeFileTime, fileKinds, HoldfastError, phrase, searchLengthMax } from "@holdfast/base";
+import { isAuditOn } from "@holdfast/domain/audit";
 import { sortedPage, type SortedPage, type SortedRow } from "@holdfast/domain/files";
 import { mapInSlices, pageLimit, type Slices } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
@@ -42,6 +43,7 @@ export function* search(
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const scope = yield* searchScope(tables, names, asker, request.filter?.folderId ?? request.newest?.belowFolderId);
   const answer = create(SearchResponseSchema, { isIncomplete: scope.isIncomplete });
+  if (isAuditOn(tables)) answer.isAudited = true;
   const describe = entryDescriber(tables, asker.view);
   if (request.newest !== undefined) {
     const entryIds = yield* newestMatches(scope, request, request.newest);
