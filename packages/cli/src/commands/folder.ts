@@ -32,10 +32,17 @@ export const folderSet = defineCommand({
   async run({ path, restricted, appData }, { output }) {
     if (restricted === undefined && appData === undefined) throw new UsageError("Add --restricted or --app-data.");
     const session = await openSession();
-    const { entryId } = await folderAt(session, path);
-    if (restricted !== undefined)
-      await sendChange(session.shares.setRestriction, { entryId, isOn: restricted === "on" });
-    if (appData !== undefined) await sendChange(session.devices.setAppData, { entryId, isOn: appData === "on" });
+    const { entryId, isRestricted = false } = await folderAt(session, path);
+    const restrict = (isOn: boolean) => sendChange(session.shares.setRestriction, { entryId, isOn });
+    // A refusal must change nothing. The folder is opened last, because that is the step that cannot be taken back.
+    if (restricted === "on") await restrict(true);
+    try {
+      if (appData !== undefined) await sendChange(session.devices.setAppData, { entryId, isOn: appData === "on" });
+    } catch (thrown) {
+      if (restricted === "on" && !isRestricted) await restrict(false);
+      throw thrown;
+    }
+    if (restricted === "off") await restrict(false);
     await showSettings(session, path, output);
     if (appData === "on")
       output.note(

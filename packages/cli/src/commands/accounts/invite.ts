@@ -4,7 +4,7 @@ import { exitCodes, ExitSignal, UsageError } from "../../exit-code.ts";
 import { formatTime, isoTimeIfSet, type Output } from "../../output.ts";
 import { openSession, type Session } from "../../session.ts";
 import { sendChange } from "../../transfer/retry.ts";
-import { anyText, commaList } from "../../values.ts";
+import { anyText, commaList, optionalBigInt } from "../../values.ts";
 import { findGroup } from "../sharing/group.ts";
 import { convertGuestOption } from "./account.ts";
 import { quotaOption, warnIfLoopback } from "./user.ts";
@@ -20,7 +20,7 @@ export const userInvite = defineCommand({
   name: "user invite",
   summary: "invite users with a link to choose their own password",
   details:
-    "With several addresses, --json prints one line for each. If some are refused, the others are still invited, and the command exits with code 8.",
+    "An open invitation is renewed, and keeps the name, role and quota that you do not give. With several addresses, --json prints one line for each. If some are refused, the others are still invited, and the command exits with code 8.",
   arguments: {
     email: { value: anyText(), isRepeated: true, help: "the e-mail addresses that the users sign in with" },
   },
@@ -78,6 +78,9 @@ export async function sendInvitation(session: Session, invitation: Invitation, o
     convertsGuest: convertGuest,
     pageUrl: session.profile.server,
   });
+  // An open invitation keeps the values that the request leaves empty.
+  if (invitation.name === "" || invitation.quota === 0)
+    await session.admin.changeUser({ userId, name: invitation.name, quotaBytes: optionalBigInt(invitation.quota) });
   output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
   const next = isSent ? "This link is being sent to them by e-mail" : "Send them this link";
   output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);

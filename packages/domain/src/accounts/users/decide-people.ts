@@ -20,7 +20,8 @@ import { checkLink, endLinks } from "./links.ts";
 
 /**
  * Creates an account without a password, and an invitation link that lets the user set a password. If the account
- * already has an unused invitation, that invitation is renewed. Errors: `invalidArgument`, `nameTaken`, `unavailable`.
+ * already has an unused invitation, that invitation is renewed, and keeps the name, role and quota that
+ * the command leaves empty. Errors: `invalidArgument`, `nameTaken`, `unavailable`.
  */
 export function decideInviteUser(
   tables: TableReader,
@@ -39,17 +40,28 @@ export function decideInviteUser(
   if (isTaken && conversion === undefined)
     return refuse("nameTaken", "There is already an account with this e-mail address.");
   const userId = present?.userId ?? nextId(tables, "user");
-  const { isAdmin, quotaBytes, tokenSha256, lifetimeMs } = command;
+  const { tokenSha256, lifetimeMs } = command;
+  const settings = invitedSettings({ ...command, name }, present?.user);
+  const { isAdmin } = settings;
   const expiresAtMs = context.atMs + lifetimeMs;
   return ok({
     events: [
       ...(present === undefined ? [withoutPassword(tables, { userId, email, isAdmin })] : []),
       ...(conversion?.value ?? []),
-      { kind: "userChanged", userId, name, isAdmin, isDisabled: false, quotaBytes },
+      { kind: "userChanged", userId, ...settings, isDisabled: false },
       { kind: "accountLinkIssued", userId, linkKind: "invitation", tokenSha256, expiresAtMs },
     ],
     outcome: { userId },
   });
+}
+
+function invitedSettings({ name, isAdmin, quotaBytes }: CommandOf<"inviteUser">, present: UserRecord | undefined) {
+  if (present === undefined) return { name, isAdmin, quotaBytes };
+  return {
+    name: name || present.name,
+    isAdmin: isAdmin || present.isAdmin,
+    quotaBytes: quotaBytes || present.quotaBytes,
+  };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { linkLifetimeDaysMax } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { useState, type FormEvent, type ReactNode } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -20,6 +21,10 @@ const rules = [
 
 type Rules = Partial<Record<(typeof rules)[number]["name"], boolean>>;
 
+function fieldsOf({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy) {
+  return { isForbidden, requiresPassword, requiresExpiry, expiryDaysMax };
+}
+
 /** Edits the policy that all links must comply with. */
 export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: () => Promise<void> }): ReactNode {
   const [ticked, setTicked] = useState<Rules>({});
@@ -32,7 +37,9 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
     rules.some(({ name }) => wanted[name] !== policy[name]) || wanted.expiryDaysMax !== policy.expiryDaysMax;
   const save = useMutation({
     mutationFn: async () => {
-      await linkAdmin.setLinkPolicy({ requestId: randomHex(), policy: wanted });
+      const stored = (await linkAdmin.listAllLinks({ limit: 1 })).policy ?? policy;
+      const changed = { ...fieldsOf(stored), ...changedFields(fieldsOf(policy), fieldsOf(wanted)) };
+      await linkAdmin.setLinkPolicy({ requestId: randomHex(), policy: changed });
       await onSaved();
       setTicked({});
       setTypedDays(undefined);

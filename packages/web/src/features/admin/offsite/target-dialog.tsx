@@ -3,6 +3,7 @@ import { JobKind, type TargetSettings } from "@holdfast/proto/offsite/v1/model";
 import type { Target } from "@holdfast/proto/offsite/v1/offsite";
 import { useNavigate } from "@tanstack/react-router";
 import { useState, type ChangeEvent, type ReactNode } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import { formatTimeOfDay } from "../../../lib/format.ts";
 import { queryClient } from "../../../lib/query.ts";
 import { nowMs } from "../../../lib/time.ts";
@@ -128,7 +129,7 @@ export function EditTargetDialog({ target, settings, onClose }: EditTargetDialog
   const fields = useDraft(settings);
   const { draft } = fields;
   const save = async () => {
-    await saveTarget(draft, target.isSuspended);
+    await saveTarget(settings, draft, target.isSuspended);
     return `${settings.name} was saved`;
   };
   const warning = target.isSuspended ? `\nSaving also resumes the backups. ${resumeWarning}` : "";
@@ -157,7 +158,7 @@ export function ResumeDialog({ settings, onClose }: Omit<EditTargetDialogProps, 
   const isMachineGone = settings.machine !== "" && !gateways.includes(settings.machine);
   const { draft, bind } = useDraft(isMachineGone ? { ...settings, machine: gateways[0] ?? "" } : settings);
   const save = async () => {
-    await saveTarget(draft, true);
+    await saveTarget(settings, draft, true);
     return `Backups to ${settings.name} were resumed`;
   };
   return (
@@ -183,7 +184,10 @@ export function ResumeDialog({ settings, onClose }: Omit<EditTargetDialogProps, 
 }
 
 /** Saves a target, which also resumes it. After a restore, its list of snapshots is out of date and is read again. */
-async function saveTarget(draft: Draft, isSuspended: boolean): Promise<void> {
+async function saveTarget(shown: TargetSettings, edited: Draft, isSuspended: boolean): Promise<void> {
+  const { targets } = await offsite.listTargets({});
+  const stored = targets.find(({ settings }) => settings?.name === shown.name)?.settings ?? shown;
+  const draft = { ...draftOf(stored), ...changedFields(draftOf(shown), edited) };
   await offsite.changeTarget({ settings: settingsOf(draft), ...withCredentials(draft) }, connectionTest);
   if (isSuspended) await offsite.startJob({ targetName: draft.name, kind: JobKind.REFRESH });
 }

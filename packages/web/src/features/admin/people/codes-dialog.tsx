@@ -1,9 +1,14 @@
 import { useState, type ReactNode } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import styles from "../actions/form.module.css";
 import { admin } from "../admin-client.ts";
 import { FormDialog } from "../parts/form-dialog.tsx";
 import { closePeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
+
+function fieldsOf({ phone, channels }: { readonly phone: string; readonly channels: readonly string[] }) {
+  return { phone, email: channels.includes("email"), sms: channels.includes("sms") };
+}
 
 /**
  * Sets how a user receives sign-in codes. The dialog can also remove the user's authenticator app, for example if their
@@ -12,10 +17,18 @@ import { shownName, type Person } from "./person.ts";
 export function CodesDialog({ person }: { readonly person: Person }): ReactNode {
   const [isBySms, setBySms] = useState(person.channels.includes("sms"));
   const save = async (field: (name: string) => string) => {
-    await admin.setCodeWays({
-      userId: BigInt(person.userId),
+    const userId = BigInt(person.userId);
+    const edited = {
       phone: field("phone").replaceAll(/[\s/()-]/g, ""),
-      channels: ["email", "sms"].filter((channel) => field(channel) === "on"),
+      email: field("email") === "on",
+      sms: field("sms") === "on",
+    };
+    const stored = (await admin.listUsers({})).users.find((user) => user.userId === userId) ?? person;
+    const wanted = { ...fieldsOf(stored), ...changedFields(fieldsOf(person), edited) };
+    await admin.setCodeWays({
+      userId,
+      phone: wanted.phone,
+      channels: (["email", "sms"] as const).filter((channel) => wanted[channel]),
       isAuthenticatorRemoved: field("lost") === "on",
     });
     return `The changes to ${shownName(person)} were saved`;

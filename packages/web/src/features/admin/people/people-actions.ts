@@ -24,7 +24,11 @@ export function personActions(person: Person, isSelf: boolean): readonly MenuIte
     remove: { label: "Delete…", isDangerous: true, onSelect: open("remove") },
     invite: {
       label: "Create new invitation link",
-      onSelect: () => void carryOut({ work: () => invite([person], person), done: `${name} has a new invitation` }),
+      onSelect: () =>
+        void carryOut({
+          work: () => invite([{ email: person.email, name: "" }], {}),
+          done: `${name} has a new invitation`,
+        }),
     },
     password: {
       label: "Create password reset link",

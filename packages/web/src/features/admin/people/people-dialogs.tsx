@@ -1,5 +1,6 @@
 import { findByEmail, groupNameLengthMax } from "@holdfast/base";
 import { useId, useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import { formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate, formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
@@ -82,15 +83,16 @@ function InviteDialog({ guest: chosenGuest }: { readonly guest: Invitee | undefi
 }
 
 function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
-  const save = async ({ name, isAdmin, quotaBytes, entriesMax, uploadsMax }: PersonSettings) => {
-    await admin.changeUser({
-      userId: BigInt(person.userId),
-      name,
-      isAdmin,
-      quotaBytes: BigInt(quotaBytes),
-      entriesMax: BigInt(entriesMax),
-      uploadsMax: BigInt(uploadsMax),
-    });
+  const fieldsOf = ({ name, isAdmin, quotaBytes, entriesMax, uploadsMax }: Omit<PersonSettings, "groupName">) => ({
+    name,
+    isAdmin,
+    quotaBytes: BigInt(quotaBytes),
+    entriesMax: BigInt(entriesMax),
+    uploadsMax: BigInt(uploadsMax),
+  });
+  const save = async (settings: PersonSettings) => {
+    const { name } = settings;
+    await admin.changeUser({ userId: BigInt(person.userId), ...changedFields(fieldsOf(person), fieldsOf(settings)) });
     closePeopleDialog();
     showAdminToast(`The changes to ${shownName({ ...person, name })} were saved`);
     await reloadPeople();
@@ -135,6 +137,8 @@ function GroupField(): ReactNode {
       name="group"
       placeholder="None"
       maxLength={groupNameLengthMax}
+      pattern="[^@]*"
+      title="A group’s name can’t contain “@”."
       hint="Choose a group, or enter a new name to create one."
       suggestions={groups.map(({ name }) => ({ value: name, label: name }))}
     />

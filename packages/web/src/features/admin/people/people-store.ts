@@ -83,7 +83,8 @@ function pageUrl(): string {
   return `${location.origin}${basePath}`;
 }
 
-interface InvitationOptions extends Pick<Person, "isAdmin" | "quotaBytes"> {
+/** An open invitation keeps its role and quota unless they are given. */
+interface InvitationOptions extends Partial<Pick<Person, "isAdmin" | "quotaBytes">> {
   /** The name of a group for the people, which is created if it does not exist. */
   readonly groupName?: string;
   readonly convertsGuest?: boolean;
@@ -94,9 +95,8 @@ interface InvitationOptions extends Pick<Person, "isAdmin" | "quotaBytes"> {
  * address is refused, or if the first request fails for a reason other than its address.
  */
 export async function invite(people: readonly Invitee[], options: InvitationOptions): Promise<void> {
-  const { isAdmin, groupName = "", convertsGuest = false } = options;
-  const common = { isAdmin, quotaBytes: BigInt(options.quotaBytes), convertsGuest, pageUrl: pageUrl() };
-  const groupId = groupName === "" ? undefined : await findOrCreateGroup(groupName);
+  const { isAdmin = false, quotaBytes = 0, groupName = "", convertsGuest = false } = options;
+  const common = { isAdmin, quotaBytes: BigInt(quotaBytes), convertsGuest, pageUrl: pageUrl() };
   const links: (IssuedLink & { readonly userId: bigint })[] = [];
   const failures: string[] = [];
   for (const [position, { email, name }] of people.entries()) {
@@ -112,9 +112,9 @@ export async function invite(people: readonly Invitee[], options: InvitationOpti
     }
   }
   // The links are shown only once, so a failure here must not hide them.
-  if (groupId !== undefined)
+  if (groupName !== "" && links.length > 0)
     await addMembers(
-      groupId,
+      groupName,
       links.map(({ userId }) => userId),
     ).catch((thrown: unknown) => failures.push(`Could not add the people to ${groupName}. ${errorMessageOf(thrown)}`));
   const [only] = people.length === 1 && failures.length === 0 ? links : [];
@@ -128,7 +128,8 @@ async function findOrCreateGroup(name: string): Promise<bigint> {
   return (found ?? (await teamAdmin.createGroup({ requestId: randomHex(), name }))).groupId;
 }
 
-async function addMembers(groupId: bigint, userIds: readonly bigint[]): Promise<void> {
+async function addMembers(groupName: string, userIds: readonly bigint[]): Promise<void> {
+  const groupId = await findOrCreateGroup(groupName);
   for (let start = 0; start < userIds.length; start += membersAtOnceMax)
     await teamAdmin.changeGroupMembers({ groupId, addedIds: userIds.slice(start, start + membersAtOnceMax) });
 }

@@ -41,13 +41,14 @@ export function AuditSetting(): ReactNode {
 
 function FolderForm(): ReactNode {
   const stored = useQuery({ queryKey: ["auditLog"], queryFn: () => audit.getAuditLog({}) });
-  const { isOn = false, path = "", owner = "", includesAppData = false, missedCount = 0n } = stored.data ?? {};
+  const { isOn = false, path = "", owner = "", missedCount = 0n } = stored.data ?? {};
   const [typed, setTyped] = useState("");
   const { mutate, error, isPending } = useMutation({
     async mutationFn(action: keyof typeof toasts) {
       const requestId = randomHex();
-      if (action === "dismiss") await audit.dismissAuditGaps({ requestId });
-      else await audit.setAuditLog({ requestId, path: action === "enable" ? typed : "", includesAppData });
+      if (action === "dismiss") return void (await audit.dismissAuditGaps({ requestId }));
+      const { includesAppData } = await audit.getAuditLog({});
+      await audit.setAuditLog({ requestId, path: action === "enable" ? typed : "", includesAppData });
     },
     async onSuccess(_response, action) {
       showAdminToast(toasts[action]);

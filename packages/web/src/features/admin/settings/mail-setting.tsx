@@ -1,6 +1,7 @@
 import { implicitTlsPort } from "@holdfast/base";
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
 import { useEffect, useState, type ReactNode } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -78,12 +79,14 @@ interface ServerFormProps {
 
 function ServerForm({ stored, onEdited, onSaved }: ServerFormProps): ReactNode {
   const [fields, setFields] = useState(fieldsOf(stored));
-  const { host, port, user, password, sender, isImplicitTls } = fields;
+  const { host, port, user, isImplicitTls } = fields;
   const { mutate, error, isPending } = useMutation({
-    mutationFn: (action: "save" | "remove") =>
-      admin.setMailSettings(
-        action === "save" ? { settings: { host, port: Number(port), user, sender, isImplicitTls }, password } : {},
-      ),
+    async mutationFn(action: "save" | "remove") {
+      if (action === "remove") return admin.setMailSettings({});
+      const present = fieldsOf((await admin.getMailSettings({})).settings ?? stored);
+      const { password, ...settings } = { ...present, ...changedFields(fieldsOf(stored), fields) };
+      return admin.setMailSettings({ settings: { ...settings, port: Number(settings.port) }, password });
+    },
     async onSuccess(_response, action) {
       showAdminToast(action === "save" ? "The mail server was saved" : "The mail server was removed");
       setFields((current) => ({ ...current, password: "" }));

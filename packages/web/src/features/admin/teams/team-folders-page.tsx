@@ -3,6 +3,7 @@ import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { useNavigate } from "@tanstack/react-router";
 import { Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import { emailInput } from "../../../lib/form-text.ts";
 import { formatCount, formatItems } from "../../../lib/format.ts";
 import { nameOf } from "../../../lib/profile-words.ts";
@@ -96,9 +97,13 @@ function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamD
     if (quota === undefined)
       throw new HoldfastError("invalidArgument", "Enter the quota as a number of GB, such as 50.");
     const settings = { name: field("name"), quotaBytes: BigInt(quota) };
-    const editorsMayLink = field("links") === "editors";
-    if (team !== undefined) await teamAdmin.changeTeamFolder({ teamId: team.teamId, ...settings, editorsMayLink });
-    else await teamAdmin.createTeamFolder({ requestId: randomHex(), ...settings, managerName: field("manager") });
+    if (team === undefined)
+      await teamAdmin.createTeamFolder({ requestId: randomHex(), ...settings, managerName: field("manager") });
+    else {
+      const shown = { name: team.name, quotaBytes: team.quotaBytes, editorsMayLink: team.editorsMayLink === true };
+      const edited = { ...settings, editorsMayLink: field("links") === "editors" };
+      await teamAdmin.changeTeamFolder({ teamId: team.teamId, ...changedFields(shown, edited) });
+    }
     return `${settings.name} was ${team === undefined ? "created" : "saved"}`;
   };
   const [title, verb] = team === undefined ? ["New team folder", "Create team folder"] : [team.name, "Save"];

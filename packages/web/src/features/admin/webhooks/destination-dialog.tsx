@@ -1,5 +1,6 @@
 import type { Destination } from "@holdfast/proto/webhooks/v1/webhooks";
 import { useState, type ChangeEvent, type ReactNode } from "react";
+import { changedFields } from "../../../lib/changed-fields.ts";
 import form from "../actions/form.module.css";
 import { Field, FormDialog, SelectField, verbatim } from "../parts/form-dialog.tsx";
 import { webhooks } from "./use-webhooks.ts";
@@ -45,7 +46,8 @@ interface DestinationDialogProps {
 /** Adds or changes a destination. */
 export function DestinationDialog({ destination, onClose }: DestinationDialogProps): ReactNode {
   // The text is kept outside the dialog, whose contents are unmounted while the web app asks for the password.
-  const [draft, setDraft] = useState(() => draftOf(destination));
+  const [shown] = useState(() => draftOf(destination));
+  const [draft, setDraft] = useState(shown);
   const [removesSecrets, setRemovesSecrets] = useState(false);
   const bind = (name: keyof Draft) => ({
     value: draft[name],
@@ -53,7 +55,10 @@ export function DestinationDialog({ destination, onClose }: DestinationDialogPro
       setDraft((current) => ({ ...current, [name]: value })),
   });
   const save = async () => {
-    await webhooks.setDestination(requestOf(draft, destination, removesSecrets));
+    const { destinations } = await webhooks.listDestinations({});
+    const stored = destination && (destinations.find(({ name }) => name === destination.name) ?? destination);
+    const wanted = { ...draftOf(stored), ...changedFields(shown, draft) };
+    await webhooks.setDestination(requestOf(wanted, stored, removesSecrets));
     return `The destination “${draft.name}” was saved`;
   };
   const isNew = destination === undefined;
