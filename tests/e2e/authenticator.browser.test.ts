@@ -50,7 +50,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await page.getByText(/The code does not match/).waitFor();
     await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, nowMs()));
     await page.keyboard.press("Enter");
-    const [recoveryCode = ""] = (await page.getByTestId("secret").innerText()).split("\n");
+    const [recoveryCode = "", secondCode = ""] = (await page.getByTestId("secret").innerText()).split("\n");
     await page.getByRole("button", { name: "I have saved them" }).click();
     await page.getByText("10 recovery codes left").waitFor();
 
@@ -72,6 +72,8 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await goWithin(lost.page, "/security");
     await lost.page.getByText("9 recovery codes left").waitFor();
     await lost.page.getByRole("button", { name: "Remove the authenticator app" }).click();
+    await lost.page.getByLabel("Code from your authenticator app, or a recovery code").fill(secondCode);
+    await lost.page.keyboard.press("Enter");
     await lost.page.getByRole("button", { name: "Set up an authenticator app" }).waitFor();
     expect(problems).toEqual([]);
   });
@@ -104,6 +106,10 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await expect.poll(() => page.url()).toBe(`${cluster.origin}/security?preview=7`);
     expect(problems).toEqual([]);
     await page.getByRole("button", { name: "Remove the authenticator app" }).click();
+    await page
+      .getByLabel("Code from your authenticator app, or a recovery code")
+      .fill(codeOf(secret, nowMs() + periodMs));
+    await page.keyboard.press("Enter");
     await page.getByText("Two-factor authentication is required on this server").waitFor();
   });
 });

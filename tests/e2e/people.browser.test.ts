@@ -161,6 +161,51 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await context.close();
   });
 
+  test("a reset leads to the app passwords that it has suspended", async () => {
+    const { gateway, caller, scope } = cluster;
+    const owner = (await cluster.signIn({ email: eva.email, password: "a third passphrase" })).caller;
+    await apiOf(gateway, owner, scope()).createAppPassword({ name: "Laptop" });
+    const request = { userId: owner.userId, pageUrl: cluster.origin };
+    const { link } = await apiOf(gateway, caller, scope()).createPasswordLink(request);
+    const { page, context } = await openVisitor(browser, { url: cluster.origin, ...phone });
+    await page.goto(link);
+    await page.getByLabel("New password").fill("a third passphrase");
+    await page.getByRole("button", { name: "Save and sign in" }).click();
+    await page.getByRole("heading", { name: "Suspended after a password reset" }).waitFor();
+    await page.getByRole("button", { name: /^Confirm Laptop/ }).click();
+    await page.getByText("“Laptop” works again").waitFor();
+    await context.close();
+  });
+
+  test("forms save only what was changed, and a refused invitation creates no group", async () => {
+    const { page } = admin;
+    const api = () => apiOf(cluster.gateway, cluster.caller, cluster.scope());
+    const email = "second@example.org";
+    const { userId } = await api().inviteUser({ email, isAdmin: true, pageUrl: cluster.origin });
+    await page.goto("/admin/people");
+    await personOf(page, email).getByRole("button").click();
+    await page.getByRole("menuitem", { name: "Edit account…" }).click();
+    await page.getByRole("dialog").getByLabel("Name").fill("Second");
+    await api().changeUser({ userId, isAdmin: false, quotaBytes: 7n });
+    await page.getByRole("button", { name: "Save" }).click();
+    await page.getByText("The changes to Second were saved").waitFor();
+    const { users } = await api().listUsers({});
+    expect(users.find((user) => user.userId === userId)).toMatchObject({
+      name: "Second",
+      isAdmin: false,
+      quotaBytes: 7n,
+    });
+    await api().removeUser({ userId });
+
+    await page.getByRole("button", { name: "Invite" }).click();
+    await page.getByLabel("E-mail addresses").fill(eva.email);
+    await page.getByRole("dialog").getByLabel("Group").fill("Unwanted");
+    await page.getByRole("dialog").getByRole("button", { name: "Invite" }).click();
+    await page.getByText("There is already an account").waitFor();
+    await page.keyboard.press("Escape");
+    expect((await api().listGroups({})).groups).toEqual([]);
+  });
+
   test("an administrator can require sign-in codes for a user", async () => {
     const { page } = admin;
     await choose(eva.email, "Two-factor authentication…");

@@ -32,6 +32,8 @@ export interface AppPasswordRecord extends Credential {
   readonly pinnedAtMs?: number | undefined;
   /** The `fingerprintOf` that date's moment when the app password was created. */
   readonly momentFingerprint?: number | undefined;
+  /** Set from a reset of the account's password until the owner confirms this app password. */
+  readonly isSuspendedByReset?: boolean | undefined;
 }
 
 /** All app passwords, including expired ones. The key is the SHA-256 of the password. S3 keys also have a row here. */
@@ -57,6 +59,7 @@ export const appPasswordTable = defineTable({
     seesTeamFolders: later(optionalFlag),
     pinnedAtMs: later(optionalUint),
     momentFingerprint: later(optionalUint),
+    isSuspendedByReset: later(optionalFlag),
   }),
 });
 

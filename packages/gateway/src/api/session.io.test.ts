@@ -262,8 +262,6 @@ describe("watching", () => {
     await expect(denied.admin.watchStatus({})[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: 7 });
     await expect(denied.admin.listUsers({})).rejects.toMatchObject({ code: 7 });
     expect((await admin.listUsers({})).users.map((user) => user.passwordHash)).toEqual(["", ""]);
-    const demotion = { email: ada.email, password: "another password", isForced: true };
-    await expect(admin.createUser(demotion)).rejects.toMatchObject({ code: 9 });
   });
 
   test("one caller does not see another's changes or files", async () => {

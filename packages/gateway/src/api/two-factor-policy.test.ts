@@ -69,7 +69,7 @@ test("nobody removes their own last factor, and a user whose app was reset sets 
   const { caller } = await signIn();
   for (const one of [caller, admin]) await setUp(one);
   const reset = ({ userId }: Caller) => outcomeOf(api().setCodeWays({ userId, isAuthenticatorRemoved: true }));
-  const removal = await outcomeOf(edge.gateway.authenticators.remove(caller, edge.scope()));
+  const removal = await outcomeOf(edge.gateway.authenticators.remove(caller, "", edge.scope()));
   expect([removal, await reset(admin), await reset(caller)]).toEqual(["precondition", "precondition", "ok"]);
   expect(await read((await signIn()).token)).toBe("denied");
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Message } from "../messages/messages.ts";
+import { linkTokenIn } from "../messages/wording.ts";
 import { apiOf } from "../testing/calls.ts";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
 
@@ -32,6 +33,58 @@ test("a password reset link is sent by e-mail and cannot be derived from the res
   await settle(gateway.accountLinks.setPassword({ token, password: "a newer password" }, scope()));
   await expect(signIn()).rejects.toMatchObject({ kind: "unauthenticated" });
   expect((await signIn({ ...ada, password: "a newer password" })).caller.email).toBe(ada.email);
+});
+
+test("a reset suspends app passwords and S3 keys until they are confirmed, and a change does not", async () => {
+  const { ask, gateway, scope, sent, settle, signIn, world } = await gatewayWithMail();
+  const { caller } = await signIn();
+  const { password } = await settle(apiOf(gateway, caller, scope()).createAppPassword({ name: "Laptop" }));
+  const { accessKeyId } = await settle(
+    gateway.s3Keys.create(
+      caller,
+      { name: "Thief", isReadOnly: false, folderId: 0n, lifetimeMs: 0n, mayDeletePermanently: false },
+      scope(),
+    ),
+  );
+  const uses = [
+    () => gateway.sessions.authenticate(password, scope()),
+    () => gateway.s3Keys.find(accessKeyId, undefined, scope()),
+  ];
+  const states = async () => {
+    await world.runFor(1000);
+    const results = await settle(Promise.allSettled(uses.map((use) => use())));
+    return results.map((result) => (result.status === "fulfilled" ? "works" : String(result.reason)));
+  };
+  const change = { oldPassword: ada.password, newPassword: "a stolen password" };
+  await settle(gateway.sessions.changePassword(caller, change, scope()));
+  expect(await states()).toEqual(["works", "works"]);
+  await ask(ada.email);
+  await world.runFor(100);
+  const token = linkTokenIn(sent.at(-1)?.text ?? "") ?? "";
+  await settle(gateway.accountLinks.setPassword({ token, password: "a newer password" }, scope()));
+  const suspended: unknown = expect.stringContaining("password was reset");
+  expect(await states()).toEqual([suspended, suspended]);
+  const owner = (await signIn({ ...ada, password: "a newer password" })).caller;
+  const { credentials } = await settle(apiOf(gateway, owner, scope()).listSuspended({}));
+  const credentialIds = credentials.filter(({ name }) => name === "Laptop").map(({ credentialId }) => credentialId);
+  await settle(apiOf(gateway, owner, scope()).confirmSuspended({ credentialIds }));
+  expect(await states()).toEqual(["works", suspended]);
+  expect(sent.map(({ subject }) => subject)).toEqual([
+    "Your Holdfast password was changed",
+    "Reset your Holdfast password",
+    "Your Holdfast password was reset",
+  ]);
+});
+
+test("the code that approves the command line cannot be guessed quickly", async () => {
+  const { gateway, scope, settle, signIn } = await startSimulatedGateway();
+  const { caller } = await signIn();
+  const origin = { client: "laptop", ip: undefined, token: "" };
+  const { request, code } = await settle(gateway.loginFlow.startForSession(origin, scope()));
+  const approve = (typed: string) =>
+    settle(gateway.loginFlow.approve(caller, { request, code: typed, mayDeletePermanently: false }, scope()));
+  for (let count = 0; count < 6; count++) await expect(approve("wrong")).rejects.toThrow("not the code");
+  await expect(approve(code)).rejects.toMatchObject({ kind: "tooBusy" });
 });
 
 test("at most five links are sent per hour, and the refusal does not reveal whether the account exists", async () => {

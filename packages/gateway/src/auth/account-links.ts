@@ -23,6 +23,8 @@ import { requireEmail, requirePassword } from "./credentials.ts";
 import { linkAttempts, type Attempts } from "./limits/attempts.ts";
 import type { PasswordHasher } from "./secrets/password-hasher.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./secrets/token.ts";
+import { reportSecurityChange } from "./security-emails.ts";
+import type { SessionCache } from "./session-cache.ts";
 
 /** Manages invitation links and password reset links, which let a user set a password without being signed in. */
 export interface AccountLinks {
@@ -51,6 +53,7 @@ export interface AccountLinksDeps {
   readonly hasher: PasswordHasher;
   readonly attempts: Attempts;
   readonly messages: Messages;
+  readonly cache: SessionCache;
   /** Called after a password has been set with a link. */
   readonly onUsed: () => void;
   readonly clock: Clock;
@@ -115,7 +118,10 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
         passwordHash: await hasher.hash(password, accountClient(user.userId)),
       });
       await masters.execute({ case: "setPasswordByLink", value }, { ...scope, actor: userActor(user.userId) });
+      // The change feed reports a moment later which sessions and app passwords no longer work.
+      deps.cache.clear();
       deps.onUsed();
+      reportSecurityChange(deps, user, "passwordReset");
       return user;
     },
   };

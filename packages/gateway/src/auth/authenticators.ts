@@ -6,9 +6,11 @@ import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { factorsOf } from "./factors.ts";
-import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./secrets/authenticator-code.ts";
+import { readAuthenticatorProof } from "./proof.ts";
+import { authenticatorSeedBytes, parseSeed, seedPurpose, shownSeed, stepOfCode } from "./secrets/authenticator-code.ts";
 import { typedCode } from "./secrets/one-time-code.ts";
 import { newRecoveryCode, recoveryCodeSha256 } from "./secrets/token.ts";
+import { reportSecurityChange } from "./security-emails.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 /** Manages the authenticator apps (TOTP) of accounts. */
@@ -21,25 +23,22 @@ export interface Authenticators {
   prepare(caller: Caller): { readonly secret: string; readonly uri: string };
   /**
    * Enables the authenticator app that was set up with `secret`, and returns ten recovery codes. Only hashes of the
-   * codes are stored. Throws `invalidArgument` if the code does not match the secret, and can also throw
-   * `precondition`.
+   * codes are stored. Throws `invalidArgument` if the code does not match the secret, and `denied` if it replaces
+   * an app that `formerCode` does not belong to. It can also throw `precondition` and `tooBusy`.
    */
   set(
     caller: Caller,
-    proof: { readonly secret: string; readonly code: string },
+    proof: { readonly secret: string; readonly code: string; readonly formerCode?: string },
     scope: RequestScope,
   ): Promise<readonly string[]>;
-  remove(caller: Caller, scope: RequestScope): Promise<void>;
+  /** Removes the app, given one of its codes or a recovery code. Errors: denied, precondition, tooBusy. */
+  remove(caller: Caller, code: string, scope: RequestScope): Promise<void>;
 }
 
 const recoveryCodeCount = 10;
-/** The `Encryptor` purpose of TOTP seeds. */
-export const seedPurpose = "authenticator";
 
 /** Implements `Authenticators` with the masters. */
-export function createAuthenticators(
-  deps: Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "random">,
-): Authenticators {
+export function createAuthenticators(deps: SessionsDeps): Authenticators {
   const { masters, encryptor, clock, random } = deps;
   return {
     async recoveryCodesLeft({ userId }, scope) {
@@ -55,7 +54,7 @@ export function createAuthenticators(
 
     prepare: ({ email }) => shownSeed(random.bytes(authenticatorSeedBytes), email),
 
-    async set(caller, { secret, code }, scope) {
+    async set(caller, { secret, code, formerCode = "" }, scope) {
       const seed = parseSeed(secret);
       const digits = typedCode(code);
       const lastStep = seed && digits !== undefined ? stepOfCode(seed, digits, clock.wallMs()) : undefined;
@@ -68,17 +67,23 @@ export function createAuthenticators(
         );
       }
       const recoveryCodes = Array.from({ length: recoveryCodeCount }, () => newRecoveryCode(random));
+      const user = await findUser(masters, { userId: caller.userId }, scope);
       await new Requester(masters, caller, scope).execute("setAuthenticator", {
+        proof: await readAuthenticatorProof(deps, { code: formerCode, user: caller }, scope),
         encryptedSeed: await encryptor.encrypt(seedPurpose, seed, scope.signal),
         lastStep: BigInt(lastStep),
         recoveryCodes: recoveryCodes.map(recoveryCodeSha256),
         sessionSha256: caller.tokenSha256,
       });
+      if (user?.hasAuthenticator === true) reportSecurityChange(deps, user, "authenticatorReplaced");
       return recoveryCodes;
     },
 
-    async remove(caller, scope) {
-      await new Requester(masters, caller, scope).execute("removeAuthenticator", {});
+    async remove(caller, code, scope) {
+      const user = await findUser(masters, { userId: caller.userId }, scope);
+      const proof = await readAuthenticatorProof(deps, { code, user: caller }, scope);
+      await new Requester(masters, caller, scope).execute("removeAuthenticator", { proof });
+      if (user?.hasAuthenticator === true) reportSecurityChange(deps, user, "authenticatorRemoved");
     },
   };
 }

@@ -123,7 +123,8 @@ export class LoginFlow {
 
   /**
    * Creates the app password and returns its name, or starts or confirms the session and returns undefined. Throws the
-   * same errors as `open` and `AppPasswords.addDevice`, `invalidArgument` for a wrong code, and `denied`.
+   * same errors as `open` and `AppPasswords.addDevice`, `invalidArgument` for a wrong code, `tooBusy` after
+   * several of them, and `denied`.
    */
   async approve(
     caller: Caller,
@@ -132,6 +133,7 @@ export class LoginFlow {
   ): Promise<string | undefined> {
     const opened = await this.open(answer.request, scope);
     if ("sessionSha256" in opened) {
+      await this.#deps.attempts.admit([{ kind: "device", value: `approval ${keyOf(opened)}` }], scope.signal);
       if (typedCode(answer.code) !== opened.code)
         throw new HoldfastError("invalidArgument", phrase("This is not the code that the command line shows."));
       await (opened.isNew ? this.#startSession(caller, opened, scope) : this.#confirmSession(caller, opened, scope));

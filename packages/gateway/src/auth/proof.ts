@@ -1,11 +1,15 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError, ignoringKinds, phrase, type Phrase } from "@holdfast/base";
-import { GetAuthenticatorRequestSchema, type ContinueSignInSchema } from "@holdfast/proto/master/v1/sign_in";
+import {
+  GetAuthenticatorRequestSchema,
+  AuthenticatorProofSchema,
+  type AuthenticatorProof,
+  type ContinueSignInSchema,
+} from "@holdfast/proto/master/v1/sign_in";
 import type { User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
-import { seedPurpose } from "./authenticators.ts";
 import type { Attempt } from "./limits/attempts.ts";
-import { stepOfCode } from "./secrets/authenticator-code.ts";
+import { seedPurpose, stepOfCode } from "./secrets/authenticator-code.ts";
 import { typedCode } from "./secrets/one-time-code.ts";
 import { plainRecoveryCode, tokenSha256 } from "./secrets/token.ts";
 import type { SessionsDeps } from "./session-deps.ts";
@@ -21,7 +25,7 @@ export function codeSourceOf(way: string): CodeSource {
 export interface TypedProof {
   readonly code: string;
   readonly source: CodeSource;
-  readonly user: User;
+  readonly user: Pick<User, "userId">;
   readonly ticketSha256: Uint8Array;
   readonly attempts: readonly Attempt[];
 }
@@ -53,6 +57,22 @@ export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: Re
   return { authenticatorStep: BigInt(step ?? wrongCodeStep) };
 }
 
+/**
+ * Converts the code with which a signed-in user shows that they have their authenticator app or a recovery code. Returns
+ * undefined for an empty code. Errors: those of `readProof`.
+ */
+export async function readAuthenticatorProof(
+  deps: SessionsDeps,
+  { code, user }: Pick<TypedProof, "code" | "user">,
+  scope: RequestScope,
+): Promise<AuthenticatorProof | undefined> {
+  if (code === "") return undefined;
+  const source = plainRecoveryCode(code) === undefined ? "authenticator" : "recovery";
+  const attempts = [{ kind: "authenticator", value: `signed in as ${user.userId}` }] as const;
+  const typed = { code, source, user, ticketSha256: new Uint8Array(0), attempts } as const;
+  return create(AuthenticatorProofSchema, await readProof(deps, typed, scope));
+}
+
 /** Returns the MAC that the masters store in place of a code that is sent by e-mail or SMS. */
 export function codeMacOf(
   { encryptor }: Pick<SessionsDeps, "encryptor">,
@@ -64,7 +84,7 @@ export function codeMacOf(
 
 async function findSeed(
   { masters, encryptor }: SessionsDeps,
-  { userId }: User,
+  { userId }: Pick<User, "userId">,
   scope: RequestScope,
 ): Promise<Uint8Array | undefined> {
   const request = create(GetAuthenticatorRequestSchema, { userId });

@@ -4,7 +4,7 @@ import type { Logger } from "@holdfast/observability";
 import { GetAuthenticatorRequestSchema, ResealAuthenticatorSchema } from "@holdfast/proto/master/v1/sign_in";
 import { ListUsersRequestSchema } from "@holdfast/proto/master/v1/users";
 import { newRequestId } from "../fs/request-id.ts";
-import { seedPurpose } from "./authenticators.ts";
+import { seedPurpose } from "./secrets/authenticator-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 type ReencryptDeps = Pick<SessionsDeps, "masters" | "encryptor" | "random"> & { readonly logger: Logger };

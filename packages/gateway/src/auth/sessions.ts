@@ -17,6 +17,7 @@ import { requirePassword } from "./credentials.ts";
 import { needsSetUp } from "./first-accounts.ts";
 import { keysOf } from "./limits/attempts.ts";
 import { isPasswordless, requireCurrentPassword, verifyPassword } from "./password-check.ts";
+import { reportSecurityChange } from "./security-emails.ts";
 import type { SessionsDeps, StartedSession } from "./session-deps.ts";
 import { setUp, signIn, type SetUpRequest, type SignInAttempt } from "./sign-in.ts";
 import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./two-factor.ts";
@@ -198,11 +199,13 @@ async function changePassword(
     { signal: scope.signal, requestId: newRequestId(deps.random), actor: taskActors.signIn },
   );
   const passwordHash = await deps.hasher.hash(change.newPassword, accountClient(caller.userId));
+  const user = await findUser(masters, { userId: caller.userId }, scope);
   const keepTokenSha256 = caller.tokenSha256;
   await new Requester(masters, caller, scope).execute("changePassword", { passwordHash, keepTokenSha256 });
   // The change feed will report which sessions have ended. Clear the cache so that, until then, every session is
   // checked with the masters.
   cache.clear();
+  reportSecurityChange(deps, user, "passwordChanged");
 }
 
 /**

@@ -84,7 +84,7 @@ export async function signIn(
     deps.failedSignIns.note("password", known, scope);
     throw signInRefusal(areAccountsSeeded);
   }
-  if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user }, scope);
+  if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user, attempts }, scope);
   return startSession(deps, { ...attempt, user, attempts }, scope);
 }
 

@@ -135,7 +135,7 @@ describe("an account with an authenticator app", () => {
   const shown = (secret: string, laterMs = 0): string =>
     new TOTP({ secret }).generate({ timestamp: edge.process.clock.wallMs() + laterMs });
 
-  async function setUp(): Promise<{ readonly secret: string; readonly recoveryCodes: readonly string[] }> {
+  async function setUp() {
     const { authenticators, sessions } = edge.gateway;
     const { ticket } = await passwordGiven();
     const caller = await edge.settle(sessions.authenticate(await enter(ticket, newestCode()), edge.scope()));
@@ -151,8 +151,38 @@ describe("an account with an authenticator app", () => {
     await expect(set(wrong(shown(secret)))).rejects.toMatchObject({ kind: "invalidArgument" });
     const recoveryCodes = await set(shown(secret));
     expect(await edge.settle(authenticators.recoveryCodesLeft(caller, edge.scope()))).toBe(10);
-    return { secret, recoveryCodes };
+    return { caller, secret, recoveryCodes };
   }
+
+  test("is removed only with a new code, guesses are limited, and an e-mail reports the removal", async () => {
+    const { caller, secret, recoveryCodes } = await setUp();
+    const remove = (code: string) =>
+      edge.settle(edge.gateway.authenticators.remove(caller, code, edge.scope())).then(
+        () => "removed",
+        (thrown: { kind: string }) => thrown.kind,
+      );
+    expect([await remove(""), await remove(shown(secret))]).toEqual(["denied", "denied"]);
+    for (let count = 0; count < 6; count++) await remove(wrong(shown(secret)));
+    expect(await remove(shown(secret, 30_000))).toBe("tooBusy");
+    sent.splice(0);
+    expect(await remove(recoveryCodes[0] ?? "")).toBe("removed");
+    await edge.world.runFor(100);
+    expect(sent).toMatchObject([{ to: bob.email, subject: expect.stringContaining("authenticator app was removed") }]);
+  });
+
+  test("wrong codes are listed separately from wrong passwords, before and after the next sign-in", async () => {
+    const { caller, secret } = await setUp();
+    const failures = async () =>
+      (await edge.settle(edge.gateway.sessions.listHistory(caller, edge.scope())))
+        .filter(({ kind }) => ["attemptsFailed", "proofRefused"].includes(kind))
+        .map(({ kind, count }) => `${count} ${kind}`);
+    await expect(passwordGiven(undefined, { ...bob, password: "wrong" })).rejects.toThrow("incorrect");
+    const [{ ticket }, way] = [await passwordGiven(), "authenticator"];
+    for (let count = 0; count < 2; count++) await enter(ticket, wrong(shown(secret)), { way });
+    expect(await failures()).toEqual(["2 proofRefused", "1 attemptsFailed"]);
+    expect(await enter(ticket, shown(secret, 30_000), { way })).toHaveLength(43);
+    expect(await failures()).toEqual(["2 proofRefused", "1 attemptsFailed"]);
+  });
 
   test("delays an attacker who guesses codes for minutes, but not the owner after a password change", async () => {
     const { secret } = await setUp();

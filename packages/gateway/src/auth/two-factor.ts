@@ -22,7 +22,7 @@ import type { CommandOptions, RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { codeMessage, languageOfRecipient } from "../messages/wording.ts";
 import { factorsOf, type Factor } from "./factors.ts";
-import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./limits/attempts.ts";
+import { attemptsOf, codeAttemptOf, keysOf, type Attempt, withAuthenticatorAttempt } from "./limits/attempts.ts";
 import { passwordVersionOf } from "./password-check.ts";
 import { codeMacOf, codeSourceOf, readProof, type CodeSource } from "./proof.ts";
 import { issueDeviceToken } from "./secrets/device-token.ts";
@@ -78,6 +78,8 @@ export async function beginTwoFactor(
     readonly channel: SessionChannel;
     readonly keepSignedIn: boolean;
     readonly client: string;
+    /** The result of `attemptsOf`, with which the password was checked. */
+    readonly attempts: readonly Attempt[];
     readonly deviceToken?: string | undefined;
     readonly language?: Language | undefined;
   },
@@ -95,6 +97,7 @@ export async function beginTwoFactor(
     lifetimeMs: BigInt(absoluteMs),
     client,
     passwordHash: passwordVersionOf(user),
+    successfulAttempt: keysOf(start.attempts)[0],
   });
   await deps.masters.execute({ case: "beginSignIn", value }, optionsFor(deps, user, scope));
   if (!isSent(factor)) return { ticket, ways, sentBy: "", nextCodeInMs: 0 };
@@ -159,8 +162,10 @@ export async function continueSignIn(
   const token = newToken(deps.random);
   const ticketSha256 = tokenSha256(request.ticket);
   const source = codeSourceOf(request.way);
+  // The first counter is that of wrong passwords.
+  const typed = { code: request.code, source, user, ticketSha256, attempts: attempts.slice(1) };
   const value = create(ContinueSignInSchema, {
-    ...(await readProof(deps, { code: request.code, source, user, ticketSha256, attempts }, scope)),
+    ...(await readProof(deps, typed, scope)),
     ticketSha256,
     tokenSha256: tokenSha256(token),
     successfulAttempts: keysOf([...attempts, await codeAttemptOf(deps, client, scope)]),

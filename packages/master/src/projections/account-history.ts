@@ -42,11 +42,15 @@ export const accountHistoryProjection: Projection = (tables, { batch }) => {
   const atMs = dateOf(batch);
   for (const event of batch.events) {
     if (event.kind === "userRemoved") tables.delete(accountHistoryTable, [event.userId]);
+    if ((event.kind === "sessionStarted" || event.kind === "signInBegun") && event.failedAttempts) {
+      const failed = { kind: "attemptsFailed", atMs, count: event.failedAttempts, address: "", subject: "" };
+      keep(tables, event.userId, failed);
+    }
     const { incident } = rulesOfEvent(event);
     if (incident === "none") continue;
     const { userId, address = "", subject = "" } = incident(event);
-    if (event.kind === "sessionStarted" && event.failedAttempts > 0)
-      keep(tables, userId, { kind: "attemptsFailed", atMs, count: event.failedAttempts, address: "", subject: "" });
+    // An event from an earlier release may not name its account.
+    if (userId === 0) continue;
     keep(tables, userId, { kind: event.kind, atMs, count: 1, address, subject });
   }
 };

@@ -81,6 +81,7 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
   });
   assert(answer.ok, await answer.text());
   await site.signIn(attic);
+  await site.hosts.laptop.run("holdfast suspended confirm --all");
   await site.admin("holdfast admin health --wait");
   await site.untilAnyCanFail();
 }

@@ -62,7 +62,7 @@ export const userCreate = defineCommand({
       help: "turn on two-factor authentication, and send codes through these channels",
     },
     admin: { help: "make the user an administrator" },
-    force: { help: "replace the password of an existing account, and allow a commonly used password" },
+    force: { help: "reset the password of an existing account, and allow a commonly used password" },
     convertGuest: convertGuestOption,
     store: {
       value: localEntry,

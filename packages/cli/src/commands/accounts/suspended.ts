@@ -39,9 +39,9 @@ export async function readSuspendedIds(session: Session): Promise<ReadonlySet<st
 }
 export const suspendedLs = defineCommand({
   name: "suspended ls",
-  summary: "list your shares, links and keys that a restore has suspended",
+  summary: "list your shares, links and keys that are suspended",
   details:
-    "A restore suspends these items if it cannot tell whether they had been revoked. Administrators also see suspended accounts and other users' shares. See /help/administration/recover-from-a-failure in the web app.",
+    "A restore suspends these items if it cannot tell whether they had been revoked. A password reset suspends your app passwords and S3 keys. Administrators also see suspended accounts and other users' shares. See /help/administration/recover-from-a-failure in the web app.",
   examples: ["holdfast suspended ls"],
   async run(_given, { output }) {
     const session = await openSession();
@@ -58,14 +58,15 @@ export const suspendedLs = defineCommand({
     if (credentials.length === 0) return output.line("Nothing is suspended.");
     output.line(formatTable(["ID", "KIND", "NAME", "CREATED", "ACCESS"], credentials.map(rowOf)));
     if (areRestrictionsKept !== true && credentials.some(opensFolders)) output.line(restrictionWarning);
-    if (credentials.some((credential) => suspendedKindOf(credential) === "appPassword")) output.line(syncWarning);
+    if (credentials.some((one) => suspendedKindOf(one) === "appPassword" && one.isAfterReset !== true))
+      output.line(syncWarning);
   },
 });
 
 export const suspendedConfirm = defineCommand({
   name: "suspended confirm",
   summary: "reactivate suspended accounts, shares, links and keys",
-  details: `Do not confirm an item that you had revoked before the restore. Revoke it again instead. ${syncWarning}`,
+  details: `Do not confirm an item that you do not recognise, or that you had revoked before a restore. Revoke it instead. ${syncWarning}`,
   arguments: { id: { value: anyText("ID"), isRepeated: true, isOptional: true, help: "ids from suspended ls" } },
   options: {
     all: { help: "confirm everything that suspended ls lists, except other people's shares and links" },

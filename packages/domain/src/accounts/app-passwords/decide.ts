@@ -1,8 +1,19 @@
-import { dayMs, deviceIdOf, equalBytes, ok, phrase, utf8Length, type Phrase, type Result } from "@holdfast/base";
+import {
+  dayMs,
+  deviceIdOf,
+  equalBytes,
+  featureLevels,
+  ok,
+  phrase,
+  utf8Length,
+  type Phrase,
+  type Result,
+} from "@holdfast/base";
 import { appPasswordsSet, appPasswordTable, s3KeyTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
+import { hasLevel } from "../../kernel/feature-level.ts";
 import { accountDisabled, decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
@@ -150,6 +161,16 @@ export function decideEndAppPassword(tables: TableReader, command: CommandOf<"en
 /** Returns the events that revoke every app password and S3 key of an account. */
 export function endAppPasswords(tables: TableReader, userId: number): readonly Revocation[] {
   return appPasswordsOf(tables, userId).flatMap((tokenSha256) => revocationOf(tables, tokenSha256));
+}
+
+/** Returns the event that suspends app passwords and S3 keys until they are confirmed, by default all of them. */
+export function suspendAppPasswords(
+  tables: TableReader,
+  userId: number,
+  tokenHashes = appPasswordsOf(tables, userId),
+): readonly EventOf<"appPasswordsSuspended">[] {
+  const isNeeded = tokenHashes.length > 0 && hasLevel(tables, featureLevels.third);
+  return isNeeded ? [{ kind: "appPasswordsSuspended", userId, tokenHashes }] : [];
 }
 
 /** Returns the event that revokes an app password or an S3 key, or no event if it does not exist. */

@@ -2,6 +2,7 @@ import { deviceIdOf } from "@holdfast/base";
 import { inboxChanged } from "../../activity/notifications/recipients.ts";
 import { forgetSyncProgress } from "../../files/desktop-sync/progress.ts";
 import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
+import { audited } from "../../kernel/audit.ts";
 import { rememberDevice } from "../../kernel/device-names.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -119,6 +120,20 @@ export const appPasswordsFeature = [
         notice: ({ userId, tokenSha256 }) => ({ recipientIds: [userId], entryId: 0, detail: deviceIdOf(tokenSha256) }),
       },
     ],
+  }),
+  defineEvent("appPasswordsSuspended", {
+    ...unannounced,
+    since: "third",
+    audit: audited("user.changed", { what: "app_passwords_suspended", target: "userId" }),
+    evolve(tables, { tokenHashes }) {
+      for (const hash of tokenHashes) {
+        const present = tables.get(appPasswordTable, [hash]);
+        if (present !== undefined) tables.set(appPasswordTable, [hash], { ...present, isSuspendedByReset: true });
+      }
+    },
+    describe: ({ userId }, tables) => `App passwords and S3 keys of ${userName(tables, userId)} suspended`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
+    timeline: accountEvent,
   }),
   defineEvent("appPasswordEnded", {
     ...unannounced,

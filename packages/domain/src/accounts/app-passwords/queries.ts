@@ -57,10 +57,10 @@ export function getAppPassword(
     throw absent("appPassword");
   // The error kind is not "unauthenticated", because sync apps would then discard a password that is only temporarily
   // blocked.
-  if (isSuspended(tables, found))
+  if (isSuspended(tables, found) || found.isSuspendedByReset === true)
     throw new HoldfastError(
       "denied",
-      "This app password or S3 key is suspended because the server was restored to an earlier state. Confirm it on the Security page, or with `holdfast suspended confirm`.",
+      `This app password or S3 key is suspended because ${isSuspended(tables, found) ? "the server was restored to an earlier state" : "the account's password was reset"}. Confirm it on the Security page, or with \`holdfast suspended confirm\`.`,
     );
   if (isMomentExpired(tables, found, read.nowMs)) throw momentExpired(found);
   const s3Key = tables.get(s3KeyTable, [tokenSha256]);

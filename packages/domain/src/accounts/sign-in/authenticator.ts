@@ -1,13 +1,14 @@
-import { equalBytes, must } from "@holdfast/base";
+import { equalBytes, must, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { decided, invalid, notFound, unchanged } from "../../kernel/refusals.ts";
+import { decided, invalid, notFound, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { sessionTable } from "../../kernel/sessions.ts";
 import { personOf } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { authenticatorTable } from "./state.ts";
+import { isFromAuthenticator, proofOf } from "./next-step.ts";
+import { authenticatorTable, type AuthenticatorRecord } from "./state.ts";
 import { checkFactorLeft, isSuperseded } from "./two-factor-policy.ts";
 
 const encryptedBytesMax = 1024;
@@ -21,11 +22,14 @@ export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"
     return invalid("The encrypted seed is not valid");
   if (recoveryCodes.length > recoveryCodesMax || !recoveryCodes.every(isSha256))
     return invalid(`The recovery codes must be a list of at most ${recoveryCodesMax} SHA-256 hashes.`);
+  const session = sessionSha256 && isSha256(sessionSha256) ? tables.get(sessionTable, [sessionSha256]) : undefined;
+  if (sessionSha256 !== undefined && (session?.userId !== userId || isSuperseded(tables, session)))
+    return notFound("session");
+  const former = tables.get(authenticatorTable, [userId]);
+  // Somebody who has lost their phone and signed in with the last recovery code has nothing left to present.
+  const unproven = former?.recoveryCodes.length ? checkProof(former, command) : undefined;
   const event = { kind: "authenticatorSet", userId, encryptedSeed, lastStep, recoveryCodes } as const;
-  if (sessionSha256 === undefined) return decided(event);
-  const session = isSha256(sessionSha256) ? tables.get(sessionTable, [sessionSha256]) : undefined;
-  if (session?.userId !== userId || isSuperseded(tables, session)) return notFound("session");
-  return decided(session.needsTwoFactor === true ? { ...event, sessionSha256 } : event);
+  return unproven ?? decided(session?.needsTwoFactor === true ? { ...event, sessionSha256 } : event);
 }
 
 /** Stores an authenticator app, and gives full access to the session that was waiting for it. */
@@ -52,9 +56,24 @@ export function decideResealAuthenticator(
 /** Removes the account's authenticator app, if it has one. */
 export function decideRemoveAuthenticator(
   tables: TableReader,
-  { userId }: CommandOf<"removeAuthenticator">,
+  command: CommandOf<"removeAuthenticator">,
 ): DecideResult {
-  if (tables.get(authenticatorTable, [userId]) === undefined) return unchanged;
+  const { userId } = command;
+  const authenticator = tables.get(authenticatorTable, [userId]);
+  if (authenticator === undefined) return unchanged;
   const getsCodes = (personOf(tables, userId)?.channels.length ?? 0) > 0;
-  return checkFactorLeft(tables, getsCodes) ?? decided({ kind: "authenticatorRemoved", userId });
+  return (
+    checkFactorLeft(tables, getsCodes) ??
+    checkProof(authenticator, command) ??
+    decided({ kind: "authenticatorRemoved", userId })
+  );
+}
+
+/** A session and the password are not enough to give up the app, because it protects against their theft. */
+function checkProof(
+  authenticator: AuthenticatorRecord,
+  { proof }: Pick<CommandOf<"removeAuthenticator">, "proof">,
+): Refused | undefined {
+  if (proof !== undefined && isFromAuthenticator(authenticator, proofOf(proof))) return undefined;
+  return refuse("denied", phrase("Enter a new code from your current authenticator app, or an unused recovery code."));
 }

@@ -89,7 +89,18 @@ test("authenticator codes and recovery codes work only once", () => {
   expect(prove({ recoverySha256: mac(1) })).toEqual({ userId });
   expect(prove({ recoverySha256: mac(1) })).toEqual({ triesLeft: 4 });
   expect(world.tables.get(authenticatorTable, [userId])).toEqual({ ...seed, lastStep: 11, recoveryCodes: [mac(2)] });
-  world.must({ kind: "removeAuthenticator", userId });
+  const unproven = [
+    undefined,
+    { recoverySha256: mac(1) },
+    { authenticatorStep: 11, recoverySha256: new Uint8Array(0) },
+  ];
+  for (const proof of unproven) {
+    expect(world.run({ kind: "removeAuthenticator", userId, ...(proof && { proof }) })).toBe("denied");
+    expect(world.run({ kind: "setAuthenticator", userId, ...seed, ...(proof && { proof }) })).toBe("denied");
+  }
+  const own = { userId, phone: "", channels: [], isAuthenticatorRemoved: true, isOwnAccount: true };
+  expect(world.run({ kind: "setCodeWays", ...own })).toBe("denied");
+  world.must({ kind: "removeAuthenticator", userId, proof: { recoverySha256: mac(2) } });
   expect(prove({ recoverySha256: mac(2) })).toEqual({ triesLeft: 4 });
   expect(world.run({ kind: "setAuthenticator", userId: 99, ...seed })).toBe("notFound");
   expect(world.run({ kind: "setAuthenticator", userId, ...seed, recoveryCodes: [Uint8Array.of(1)] })).toBe(

@@ -1,15 +1,17 @@
-import { codeLifetimeMs, equalBytes, ok, phrase, secondMs } from "@holdfast/base";
+import { codeLifetimeMs, equalBytes, featureLevels, ok, phrase, secondMs } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
+import { countFailed, forgetAttempts } from "../users/attempts.ts";
 import { cutText, checkToken } from "../users/checks.ts";
 import { clientBytesMax, decideStartSession } from "../users/decide-sessions.ts";
-import { judge, nextCodeDelayMs, signInLifetimeMs, triesMax, type Proof, type Verdict } from "./next-step.ts";
+import { judge, nextCodeDelayMs, proofOf, signInLifetimeMs, triesMax, type Proof, type Verdict } from "./next-step.ts";
 import { authenticatorTable, signInExpirySet, signInTable, type AuthenticatorRecord } from "./state.ts";
 
 /** The maximum number of expired sign-ins that each new sign-in deletes. This keeps them from accumulating. */
@@ -31,10 +33,15 @@ export function decideBeginSignIn(
   const started = decideStartSession(tables, { ...session, successfulAttempts: [], address: "" }, context);
   if (!started.ok) return started;
   const expiresAtMs = context.atMs + signInLifetimeMs;
+  const { successfulAttempt } = command;
+  const attempts = successfulAttempt !== undefined && hasLevel(tables, featureLevels.third) ? [successfulAttempt] : [];
+  const failedAttempts = countFailed(tables, attempts);
+  const signIn = { ticketSha256, userId, channel, lifetimeMs, client, expiresAtMs, triesLeft: triesMax };
   return ok({
     events: [
       ...endExpired(tables, context.atMs),
-      { kind: "signInBegun", ticketSha256, userId, channel, lifetimeMs, client, expiresAtMs, triesLeft: triesMax },
+      ...forgetAttempts(tables, attempts, context),
+      { kind: "signInBegun", ...signIn, ...(failedAttempts > 0 && { failedAttempts }) },
     ],
     outcome: {},
   });
@@ -92,7 +99,8 @@ export function decideContinueSignIn(
   const verdict = judge({ signIn, authenticator }, proof, context.atMs);
   if (verdict.kind === "wrong") {
     const { triesLeft } = verdict;
-    return ok({ events: [{ kind: "proofRefused", ticketSha256, triesLeft }], outcome: { triesLeft } });
+    const account = signIn !== undefined && hasLevel(tables, featureLevels.third) && { userId: signIn.userId };
+    return ok({ events: [{ kind: "proofRefused", ticketSha256, triesLeft, ...account }], outcome: { triesLeft } });
   }
   if (signIn === undefined || verdict.kind !== "right") return refusalOf(verdict);
   const { userId, channel, lifetimeMs, client } = signIn;
@@ -103,12 +111,6 @@ export function decideContinueSignIn(
   if (authenticator !== undefined && proof.kind !== "enterCode")
     events.push({ kind: "authenticatorUsed", userId, ...withoutUsed(authenticator, proof) });
   return ok({ events, outcome: started.value.outcome });
-}
-
-function proofOf({ codeMac, authenticatorStep, recoverySha256 }: CommandOf<"continueSignIn">): Proof {
-  if (authenticatorStep !== undefined) return { kind: "useAuthenticator", step: authenticatorStep };
-  if (recoverySha256.length > 0) return { kind: "useRecoveryCode", sha256: recoverySha256 };
-  return { kind: "enterCode", codeMac };
 }
 
 /** Returns the authenticator's state after a single-use code has been consumed. */

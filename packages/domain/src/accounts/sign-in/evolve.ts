@@ -8,7 +8,7 @@ const noBytes = new Uint8Array(0);
 
 /** Stores a sign-in that waits for its second factor. */
 export function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">): void {
-  const { kind: _kind, ticketSha256, ...fields } = event;
+  const { kind: _kind, failedAttempts: _failed, ticketSha256, ...fields } = event;
   const noCode = { codeWay: "", codeMac: noBytes, codeExpiresAtMs: 0, codeCount: 0, nextCodeAtMs: 0 };
   tables.set(signInTable, [ticketSha256], { ...fields, ...noCode });
   orderedInsert(tables, signInExpirySet, oldestFirstKey(event.expiresAtMs, ticketSha256));

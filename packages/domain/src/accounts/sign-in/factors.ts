@@ -10,9 +10,9 @@ import { authenticatorTable } from "./state.ts";
 import { checkFactorLeft } from "./two-factor-policy.ts";
 
 /**
- * Sets the channels through which a user receives sign-in codes. The command can also remove the user's authenticator
+ * Sets the channels through which a user receives sign-in codes. The command can also remove another user's authenticator
  * app, for example after a phone is lost. Only administrators send this command. Errors: `notFound`, `invalidArgument`,
- * `precondition`.
+ * `precondition`, `denied`.
  */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
@@ -25,7 +25,10 @@ export function decideSetFactors(tables: TableReader, command: CommandOf<"setCod
   const keepsApp = !command.isAuthenticatorRemoved && tables.get(authenticatorTable, [userId]) !== undefined;
   const isOwnChange = command.isOwnAccount === true && events.length > 0;
   const refusal = isOwnChange ? checkFactorLeft(tables, keepsApp || channels.length > 0) : undefined;
-  return refusal ?? ok({ events, outcome: { userId } });
+  if (refusal !== undefined) return refusal;
+  if (isOwnChange && events.some(({ kind }) => kind === "authenticatorRemoved"))
+    return refuse("denied", "To remove your own authenticator app, open the Security page and enter a code.");
+  return ok({ events, outcome: { userId } });
 }
 
 /** Returns the events that turn off two-factor authentication for an account. */

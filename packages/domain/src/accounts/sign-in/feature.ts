@@ -75,6 +75,7 @@ export const signInFeature = [
     audit: "none",
     evolve: evolveProofRefused,
     describe: () => "A wrong code was entered",
+    incident: ({ userId = 0 }) => ({ userId }),
   }),
   defineEvent("signInEnded", {
     ...unannounced,

@@ -42,6 +42,18 @@ export interface SignInState {
   readonly authenticator: AuthenticatorRecord | undefined;
 }
 
+/** Returns the second factor that a command presents. */
+export function proofOf(given: {
+  readonly codeMac?: Uint8Array;
+  readonly authenticatorStep?: number | undefined;
+  readonly recoverySha256: Uint8Array;
+}): Proof {
+  const { codeMac = new Uint8Array(0), authenticatorStep, recoverySha256 } = given;
+  if (authenticatorStep !== undefined) return { kind: "useAuthenticator", step: authenticatorStep };
+  if (recoverySha256.length > 0) return { kind: "useRecoveryCode", sha256: recoverySha256 };
+  return { kind: "enterCode", codeMac };
+}
+
 /** Checks a step of a sign-in that is waiting for its second factor. `atMs` is the leader time. */
 export function judge({ signIn, authenticator }: SignInState, step: Step, atMs: number): Verdict {
   if (signIn === undefined || signIn.expiresAtMs <= atMs) return { kind: "over" };
@@ -58,7 +70,12 @@ export function judge({ signIn, authenticator }: SignInState, step: Step, atMs: 
 
 function isRight(signIn: SignInRecord, proof: Proof, authenticator: AuthenticatorRecord | undefined): boolean {
   if (proof.kind === "enterCode") return equalBytes(proof.codeMac, signIn.codeMac);
-  if (authenticator === undefined) return false;
+  return authenticator !== undefined && isFromAuthenticator(authenticator, proof);
+}
+
+/** Whether a proof is an unused code of the app, or one of its recovery codes. */
+export function isFromAuthenticator(authenticator: AuthenticatorRecord, proof: Proof): boolean {
+  if (proof.kind === "enterCode") return false;
   if (proof.kind === "useAuthenticator") return proof.step > authenticator.lastStep;
   return authenticator.recoveryCodes.some((sha256) => equalBytes(sha256, proof.sha256));
 }

@@ -1,4 +1,4 @@
-/** Confirms credentials that were suspended by a restore, and checks who may do so (ADR 80). */
+/** Confirms credentials that were suspended by a restore or a password reset, and checks who may do so (ADR 80). */
 import { appPasswordIdOf, must, ok, parseCredentialId, type AccountPrincipal, type Confirmable } from "@holdfast/base";
 import { isOwnerOf } from "../../changes/objects/object-lock.ts";
 import { managedLink } from "../../changes/sharing/link-access.ts";
@@ -77,7 +77,10 @@ export function evolveCredentialsConfirmed(tables: Tables, event: EventOf<"crede
   const accessEpoch = currentEpoch(tables);
   const confirm = <K extends readonly unknown[], V extends Credential>(table: Table<K, V>, key: K): void =>
     tables.set(table, key, { ...must(tables.get(table, key), "a confirmed row exists"), accessEpoch });
-  for (const hash of event.tokenHashes) confirm(appPasswordTable, [hash]);
+  for (const hash of event.tokenHashes) {
+    const row = must(tables.get(appPasswordTable, [hash]), "a confirmed row exists");
+    tables.set(appPasswordTable, [hash], { ...row, accessEpoch, isSuspendedByReset: undefined });
+  }
   for (const linkId of event.linkIds) confirm(linkTable, [linkId]);
   for (const folderId of event.lifecycleFolderIds) confirm(lifecycleTable, [folderId]);
   for (const userId of event.accountIds) confirm(usersTable, [userId]);

@@ -22,7 +22,7 @@ import { bucketLinksOf } from "../../tree/access/public-buckets.ts";
 import { receivedSet, shareTable } from "../../tree/access/shares.ts";
 import { settingsOf } from "../../tree/buckets/buckets.ts";
 import { locate } from "../../tree/places/locate.ts";
-import { appPasswordsOf, revocationOf } from "../app-passwords/decide.ts";
+import { appPasswordsOf, revocationOf, suspendAppPasswords } from "../app-passwords/decide.ts";
 import { areOfflineFilesOff } from "../offline-files/policy.ts";
 import { passkeysOf } from "../sign-in/passkeys.ts";
 import { authenticatorTable } from "../sign-in/state.ts";
@@ -155,6 +155,8 @@ function* keepCredentials(tables: TableReader, later: TableReader, { userId, use
       yield { kind: "identityDisconnected", userId, issuer, subject };
   for (const hash of appPasswordsOf(tables, userId))
     if (later.get(appPasswordTable, [hash]) === undefined) yield* revocationOf(tables, hash);
+  const isSuspendedLater = (hash: Uint8Array) => later.get(appPasswordTable, [hash])?.isSuspendedByReset === true;
+  yield* suspendAppPasswords(tables, userId, appPasswordsOf(tables, userId).filter(isSuspendedLater));
 }
 
 /** Returns a share's last state. If its item was deleted permanently, the state follows from the skipped events. */

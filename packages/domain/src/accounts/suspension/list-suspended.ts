@@ -1,4 +1,4 @@
-/** Lists the credentials that a restore has suspended, for the users who can confirm them (ADR 80). */
+/** Lists the credentials that a restore or a password reset has suspended, for the users who can confirm them (ADR 80). */
 import {
   appPasswordIdOf,
   encodePhrase,
@@ -54,15 +54,14 @@ export function* listSuspended(
   account: AccountPrincipal,
   nowMs: number,
 ): Slices<ListSuspendedResponse> {
-  if (!hasSuspension(tables)) return messageOf(ListSuspendedResponseSchema, {});
   const isAdmin = personOf(tables, account.userId)?.isAdmin === true;
-  const sources = [
-    checkAppPasswords(tables, account, nowMs),
+  const afterRestore = [
     checkLinks(tables, account, nowMs),
     checkShares(tables, account, { isAdmin }),
     checkLifecycles(tables, account),
     isAdmin ? checkAccounts(tables) : [],
   ];
+  const sources = [checkAppPasswords(tables, account, nowMs), ...(hasSuspension(tables) ? afterRestore : [])];
   const credentials: Item[] = [];
   for (const source of sources)
     for (const item of source) {
@@ -90,8 +89,9 @@ function* checkAppPasswords(tables: TableReader, { userId }: AccountPrincipal, n
     const found = must(tables.get(appPasswordTable, [hash]), "a listed app password exists");
     const { name, createdAtMs } = found;
     const kind = isS3Key(tables, hash) ? "s3Key" : "appPassword";
-    const isListed = isSuspended(tables, found) && isAppPasswordValid(tables, hash, nowMs);
-    yield isListed ? { credentialId: appPasswordIdOf(hash), kind, name, createdAtMs } : undefined;
+    const isAfterReset = (found.isSuspendedByReset === true && !isSuspended(tables, found)) || undefined;
+    const isListed = (isAfterReset ?? isSuspended(tables, found)) && isAppPasswordValid(tables, hash, nowMs);
+    yield isListed ? { credentialId: appPasswordIdOf(hash), kind, name, createdAtMs, isAfterReset } : undefined;
   }
 }
 

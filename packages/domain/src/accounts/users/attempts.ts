@@ -168,14 +168,14 @@ export function decideCountAttempts(
 }
 
 /**
- * Returns the number of consecutive failures before a successful attempt. The stored counts include the successful
+ * Returns the number of consecutive wrong passwords before a successful attempt. The stored counts include the successful
  * attempt, so 1 is subtracted.
  */
 export function countFailed(tables: TableReader, keys: readonly AttemptKey[]): number {
   const counts = keys.map((key) => {
     const limit = limitOf(key);
-    // Rate limits are ignored, because many people may sign in from one address.
-    if (limit === undefined || !("waits" in limit)) return 0;
+    // Many people may sign in from one address, and wrong codes are reported separately.
+    if (limit === undefined || !("waits" in limit) || key.kind === "authenticator") return 0;
     return (tables.get(attemptsTable, [rowKey(limit, key)])?.count ?? 0) - 1;
   });
   return Math.max(0, ...counts);

@@ -7,10 +7,10 @@ import { clusterTable, nextId } from "../../kernel/state.ts";
 import { accountsByEmail, personOf, type Account } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
-import { checkLastAdministrator, convertGuest } from "./decide-people.ts";
+import { convertGuest } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { checkLocalPassword } from "./directory-rules.ts";
-import { changePassword, endLinks } from "./links.ts";
+import { changePassword, endLinks, lockOutThief } from "./links.ts";
 import { setupLinks } from "./state.ts";
 import { findUnclaimedAccount, isSetUp } from "./unclaimed.ts";
 
@@ -65,7 +65,7 @@ function checkFirstPassword(passwordHash: string, { actor }: DecideContext): str
 
 /**
  * Decides a request to create an account whose e-mail address is already in use. Depending on the command's options,
- * the existing account is kept, overwritten or converted from a guest, or the command is refused.
+ * the existing account is kept, gets a new password or is converted from a guest, or the command is refused.
  */
 function decidePresentUser(
   tables: TableReader,
@@ -74,16 +74,17 @@ function decidePresentUser(
 ): DecideResult {
   const outcome = { userId, entryId: user.rootEntryId };
   if (command.keepExisting) return ok({ events: [], outcome });
-  const { passwordHash, isAdmin, phone, channels } = command;
+  const isAdmin = command.isAdmin || user.isAdmin;
+  const phone = command.phone || user.phone;
+  const channels = command.channels.length > 0 ? command.channels : user.channels;
+  const { passwordHash } = command;
   const replaced = { kind: "userReplaced", userId, passwordHash, isAdmin, phone, channels } as const;
   const conversion = convertGuest(tables, { userId, user }, command);
   if (conversion !== undefined)
     return conversion.ok ? ok({ events: [...conversion.value, replaced], outcome }) : conversion;
   if (!command.isForced) return refuse("nameTaken", "There is already an account with this e-mail address.");
-  const refusal =
-    checkLocalPassword(tables, userId) ?? checkLastAdministrator(tables, userId, { isAdmin, isDisabled: false });
-  if (refusal !== undefined) return refusal;
-  return ok({ events: [replaced, ...endLinks(tables, userId), ...endSessions(tables, userId)], outcome });
+  const ended = [...endLinks(tables, userId), ...endSessions(tables, userId), ...lockOutThief(tables, userId)];
+  return checkLocalPassword(tables, userId) ?? ok({ events: [replaced, ...ended], outcome });
 }
 
 function isValidSetupToken(tables: TableReader, tokenSha256: Uint8Array, { atMs }: DecideContext): boolean {

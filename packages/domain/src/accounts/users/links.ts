@@ -9,7 +9,9 @@ import { idPart, isSha256, sha256Part, textPart } from "../../store/key-codec.ts
 import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
+import { suspendAppPasswords } from "../app-passwords/decide.ts";
 import { endTwoFactor } from "../sign-in/factors.ts";
+import { removePasskeys } from "../sign-in/passkeys.ts";
 import { checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { checkLocalPassword, leaveDirectory } from "./directory-rules.ts";
@@ -106,8 +108,8 @@ function requestedKind({ isRecovery, isHanded }: CommandOf<"issuePasswordLink">)
 }
 
 /**
- * Sets the password, and optionally the name, through a link. It signs the account out everywhere. Errors:
- * `invalidArgument`, `denied`.
+ * Sets the password, and optionally the name, through a link. It signs the account out everywhere, and applies
+ * `lockOutThief`. Errors: `invalidArgument`, `denied`.
  */
 export function decideSetPasswordByLink(
   tables: TableReader,
@@ -131,11 +133,20 @@ export function decideSetPasswordByLink(
   return ok({
     events: [
       ...changePassword(tables, userId, passwordHash),
+      ...lockOutThief(tables, userId),
       ...(name === user.name ? [] : [{ kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes } as const]),
       ...(isRecovery ? recoverAccount(tables, userId) : []),
     ],
     outcome: { userId },
   });
+}
+
+/**
+ * Returns the events that every password reset adds, because the password may have been stolen. With a passkey, the
+ * thief could sign in again and confirm their app passwords.
+ */
+export function lockOutThief(tables: TableReader, userId: number): readonly DomainEvent[] {
+  return [...suspendAppPasswords(tables, userId), ...removePasskeys(tables, userId)];
 }
 
 /** Returns the events that remove what else could keep the user of a recovery link from signing in. */

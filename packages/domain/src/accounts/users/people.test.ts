@@ -41,7 +41,21 @@ function startSession(userId: number): CommandOutcome | string {
   return world.run({ kind: "startSession", ...session, successfulAttempts: [] });
 }
 
+it("a forced password keeps the role and the sign-in codes of the account", () => {
+  const { userId } = world.must(createUser({ isAdmin: true, channels: ["email"] }));
+  world.must(createUser({ isForced: true, isAdmin: false, channels: [], passwordHash }));
+  expect(world.tables.get(usersTable, [userId])).toMatchObject({ passwordHash, isAdmin: true, channels: ["email"] });
+});
+
 describe("an invitation", () => {
+  it("keeps its name, role and quota when it is renewed, unless they are given", () => {
+    const { userId } = world.must(invite({ isAdmin: true }));
+    world.must(invite({ name: "", quotaBytes: 0 }));
+    expect(world.tables.get(usersTable, [userId])).toMatchObject({ name: "Eva Lind", isAdmin: true, quotaBytes: 5000 });
+    world.must(invite({ name: "Eva", quotaBytes: 7 }));
+    expect(world.tables.get(usersTable, [userId])).toMatchObject({ name: "Eva", quotaBytes: 7 });
+  });
+
   it("is refused for an account that has no password but has files, even if they are in the trash", () => {
     const { userId } = world.must(invite());
     const entryId = world.file(userId, world.tables.get(usersTable, [userId])?.rootEntryId ?? 0, "recovered");
@@ -149,7 +163,6 @@ describe("an account", () => {
       { kind: "changeUser", userId, isAdmin: false },
       { kind: "changeUser", userId, isDisabled: true },
       { kind: "disableUser", userId },
-      createUser({ isForced: true, isAdmin: false }),
     ];
     const other = world.must(createUser({ email: "bob@example.org", isAdmin: true })).userId;
     world.must({ kind: "changeUser", userId: other, isDisabled: true });

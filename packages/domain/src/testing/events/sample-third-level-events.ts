@@ -23,4 +23,6 @@ export const thirdLevelSampleEvents: readonly DomainEvent[] = [
   { kind: "restrictionSet", entryId: 41_500, isOn: true, isAutomatic: true },
   { kind: "pathRestricted", entryId: 41_500, path: "HR/Pay" },
   { kind: "formerPlaceExamined", placeId: 1 },
+  { kind: "appPasswordsSuspended", userId: 1, tokenHashes: [new Uint8Array(32).fill(41)] },
+  { kind: "proofRefused", ticketSha256: new Uint8Array(32).fill(41), triesLeft: 4, userId: 1 },
 ];

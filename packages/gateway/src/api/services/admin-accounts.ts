@@ -4,15 +4,20 @@ import {
   HoldfastError,
   isContactChannel,
   isPhoneNumber,
-  isSameEmail,
   must,
   normaliseEmail,
 } from "@holdfast/base";
-import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
+import type {
+  CreatePasswordLinkRequest,
+  CreateUserRequest,
+  InviteUserRequest,
+  SetCodeWaysRequest,
+} from "@holdfast/proto/drive/v1/drive";
 import { findUser } from "../../auth/account-lookup.ts";
 import { requireEmail, requirePassword } from "../../auth/credentials.ts";
 import { checkPermission } from "../../auth/policy.ts";
 import { newToken, tokenSha256 } from "../../auth/secrets/token.ts";
+import { reportSecurityChange } from "../../auth/security-emails.ts";
 import { invitationMessage } from "../../messages/wording.ts";
 import type { Call } from "../call.ts";
 
@@ -21,7 +26,7 @@ const invitationLifetimeMs = 7 * dayMs;
 const handedLinkLifetimeMs = dayMs;
 
 /** Handles `CreateUser`. */
-export async function createUser(request: CreateUserRequest, { gateway, caller, execute }: Call) {
+export async function createUser(request: CreateUserRequest, { gateway, caller, scope, execute }: Call) {
   const { password, isAdmin, phone, channels, isForced, convertsGuest } = request;
   requireEmail(request.email);
   requirePassword(password, { email: request.email, mayBeCommon: isForced });
@@ -36,15 +41,10 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
       "The channel for sign-in codes must be 'email' or 'sms'. Nothing was changed.",
     );
   const email = normaliseEmail(request.email);
-  // An administrator who resets their own password must not lose the administrator role by accident.
-  if (isForced && !isAdmin && isSameEmail(email, caller.email)) {
-    throw new HoldfastError(
-      "precondition",
-      "This would remove your own administrator role. Nothing was changed. Add --admin to keep the role.",
-    );
-  }
+  const former = isForced ? await findUser(gateway.masters, { email }, scope) : undefined;
   const passwordHash = await gateway.passwordHasher.hash(password, accountClient(caller.userId));
   const done = await execute("createUser", { email, passwordHash, isAdmin, phone, channels, isForced, convertsGuest });
+  reportSecurityChange(gateway, former, "passwordReset");
   return { userId: must(done.outcome, "a created account has an outcome").userId };
 }
 
@@ -72,6 +72,17 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
   const message = invitationMessage({ name: name.trim(), sender: caller, link }, language);
   gateway.messages.send({ ...message, to: email, expiresAtMs }, accountClient(caller.userId));
   return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent };
+}
+
+/** Handles `SetCodeWays`, and tells the user if they have lost a way of signing in. */
+export async function setCodeWays(request: SetCodeWaysRequest, { gateway, caller, scope, execute }: Call) {
+  const { userId, phone, channels, isAuthenticatorRemoved } = request;
+  const user = await findUser(gateway.masters, { userId }, scope);
+  await execute("setCodeWays", { ...request, isOwnAccount: userId === caller.userId });
+  if (isAuthenticatorRemoved && user?.hasAuthenticator === true)
+    reportSecurityChange(gateway, user, "authenticatorRemoved");
+  if (user?.channels.some((channel) => !channels.includes(channel) || (channel === "sms" && phone !== user.phone)))
+    reportSecurityChange(gateway, user, "codesChanged");
 }
 
 /** Handles `CreatePasswordLink`. The link can be shown only once, because only its hash is stored. */

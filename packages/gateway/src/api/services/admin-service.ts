@@ -9,7 +9,7 @@ import type { Permission } from "../../auth/policy.ts";
 import { channelOf } from "../../messages/policy.ts";
 import { executeInBatches } from "../batches.ts";
 import type { Call, Handlers } from "../call.ts";
-import { createPasswordLink, createUser, inviteUser } from "./admin-accounts.ts";
+import { createPasswordLink, createUser, inviteUser, setCodeWays } from "./admin-accounts.ts";
 
 const testMessageLifetimeMs = 10 * minuteMs;
 
@@ -52,11 +52,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
     requires: ({ isAdmin }) => confirmedIf(isAdmin === true),
     handle: (request, { execute }) => execute("changeUser", request),
   },
-  setCodeWays: {
-    requires: "confirmedAdministrator",
-    handle: (request, { execute, caller }) =>
-      execute("setCodeWays", { ...request, isOwnAccount: request.userId === caller.userId }),
-  },
+  setCodeWays: { requires: "confirmedAdministrator", handle: setCodeWays },
   setTwoFactorPolicy: {
     requires: "confirmedAdministrator",
     handle: (request, { execute }) => execute("setTwoFactorPolicy", request),

@@ -5,6 +5,7 @@ import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import { GetOfflinePolicyRequestSchema } from "@holdfast/proto/master/v1/users";
 import { findUser } from "../../auth/account-lookup.ts";
 import { isPasswordless } from "../../auth/password-check.ts";
+import { reportSecurityChange } from "../../auth/security-emails.ts";
 import type { Handlers } from "../call.ts";
 import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
 
@@ -109,13 +110,13 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   },
   setAuthenticator: {
     requires: "confirmedPerson",
-    handle: async ({ secret, code }, { gateway, caller, scope }) => ({
-      recoveryCodes: [...(await gateway.authenticators.set(caller, { secret, code }, scope))],
+    handle: async (request, { gateway, caller, scope }) => ({
+      recoveryCodes: [...(await gateway.authenticators.set(caller, request, scope))],
     }),
   },
   removeAuthenticator: {
     requires: "confirmedPerson",
-    handle: (_request, { gateway, caller, scope }) => gateway.authenticators.remove(caller, scope),
+    handle: ({ code }, { gateway, caller, scope }) => gateway.authenticators.remove(caller, code, scope),
   },
 
   listPasskeys: {
@@ -134,8 +135,11 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   },
   addPasskey: {
     requires: "confirmedPerson",
-    handle: ({ state, response, name }, { gateway, caller, scope, info }) =>
-      gateway.passkeys.add(caller, { state, response, name, address: info.webAppUrl }, scope),
+    async handle({ state, response, name }, { gateway, caller, scope, info }) {
+      const user = await findUser(gateway.masters, { userId: caller.userId }, scope);
+      await gateway.passkeys.add(caller, { state, response, name, address: info.webAppUrl }, scope);
+      reportSecurityChange(gateway, user, "passkeyAdded");
+    },
   },
   removePasskey: {
     requires: "confirmedPerson",

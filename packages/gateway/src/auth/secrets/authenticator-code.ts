@@ -32,3 +32,6 @@ export function parseSeed(text: string): Uint8Array | undefined {
 function secretOf(seed: Uint8Array): Secret {
   return new Secret({ buffer: Uint8Array.from(seed).buffer });
 }
+
+/** The `Encryptor` purpose of TOTP seeds. */
+export const seedPurpose = "authenticator";

@@ -2,6 +2,7 @@ import { ignoreHoldfastError } from "@holdfast/base";
 import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { useState, type ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
+import { changedFields } from "../../lib/changed-fields.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { t, tRich } from "../../lib/i18n.ts";
@@ -30,6 +31,13 @@ function enter(): void {
   location.replace(basePath);
 }
 
+/** Like `enter`, but opens the Security page if the reset has suspended app passwords or S3 keys. */
+async function enterAfterReset(): Promise<void> {
+  const { security } = await import("../../lib/security-client.ts");
+  const suspended = await security.listSuspended({}).catch(ignoreHoldfastError);
+  location.replace(suspended?.credentials.length ? `${basePath}security` : basePath);
+}
+
 interface PasswordFormProps {
   readonly token: string;
   readonly account: OpenAccountLinkResponse;
@@ -46,15 +54,17 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
   } = useMutation({
     mutationFn: async (form: FormData) => {
       const password = formText(form, "password");
-      await sessions.setPasswordByLink({ token, password, ...(isInvited ? { name: formText(form, "name") } : {}) });
+      const edited = isInvited && changedFields({ name }, { name: formText(form, "name") });
+      await sessions.setPasswordByLink({ token, password, ...edited });
       // The link cannot be used again, so a failed sign-in is not shown here. The user is sent to the sign-in page
       // instead.
       const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(ignoreHoldfastError);
-      if (answer?.secondStep === undefined) enter();
+      if (answer === undefined) enter();
+      else if (answer.secondStep === undefined) await enterAfterReset();
       return answer?.secondStep;
     },
   });
-  if (challenge !== undefined) return <CodeStep step={challenge} onSignedIn={async () => enter()} onLeave={enter} />;
+  if (challenge !== undefined) return <CodeStep step={challenge} onSignedIn={enterAfterReset} onLeave={enter} />;
   const isSaving = isPending || isSuccess;
   const welcome = name === "" ? t("Welcome") : t("Welcome, {name}", { name });
   const submitLabel = isInvited ? t("Get started") : t("Save and sign in");
@@ -64,7 +74,9 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
       lead={
         isInvited
           ? t("Choose a password to finish setting up your account.")
-          : t("Your files are not affected. You will be signed out on all other devices.")
+          : t(
+              "Your files are not affected. You will be signed out on all other devices, your passkeys will be removed, and your apps will be suspended until you confirm them.",
+            )
       }
     >
       <form className={styles.form} onSubmit={submitHandler(mutate)}>

@@ -13,18 +13,32 @@ import { reloadSecurity } from "./security-queries.ts";
 
 interface AuthenticatorDialogProps {
   readonly prepared: PrepareAuthenticatorResponse;
+  /** Whether the app replaces another one, so that the server asks for a code from that app. */
+  readonly needsFormerCode?: boolean;
   readonly onClose: () => void;
 }
 
 /** Shows the secret as a QR code, asks for the first code from the app, and then shows the recovery codes. */
-export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogProps): ReactNode {
+export function AuthenticatorDialog({
+  prepared,
+  needsFormerCode = false,
+  onClose,
+}: AuthenticatorDialogProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
+  const formerInput = useRef<HTMLInputElement>(null);
   const { mutate, data, error, isPending } = useMutation({
-    mutationFn: (code: string) => security.setAuthenticator({ secret: prepared.secret, code }),
+    mutationFn: (form: FormData) =>
+      security.setAuthenticator({
+        secret: prepared.secret,
+        code: formText(form, "code"),
+        formerCode: formText(form, "former"),
+      }),
     onSuccess: reloadSecurity,
-    onError: () => input.current?.select(),
+    onError: (thrown) => (failureOf(thrown)?.kind === "denied" ? formerInput : input).current?.select(),
   });
-  const submit = submitHandler((form) => mutate(formText(form, "code")));
+  const submit = submitHandler(mutate);
+  const { kind, title = "" } = failureOf(error) ?? {};
+  const isAboutFormer = needsFormerCode && kind === "denied";
   if (data !== undefined) {
     return (
       <SecretDialog
@@ -55,9 +69,14 @@ export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogPr
         <code className={styles.secret} data-testid="authenticator-secret" tabIndex={0}>
           {prepared.secret.match(/.{4}/g)?.join(" ")}
         </code>
-        <Field label={t("Code from your authenticator app")} problem={failureOf(error)?.title ?? ""}>
+        <Field label={t("Code from your authenticator app")} problem={isAboutFormer ? "" : title}>
           <input ref={input} name="code" inputMode="numeric" autoComplete="one-time-code" required />
         </Field>
+        {needsFormerCode && (
+          <Field label={t("Code from your previous app, or a recovery code")} problem={isAboutFormer ? title : ""}>
+            <input ref={formerInput} name="former" autoComplete="off" required />
+          </Field>
+        )}
       </form>
     </Modal>
   );

@@ -1,13 +1,14 @@
 import { Mail, Smartphone } from "lucide-react";
-import { lazy, Suspense, type ReactNode } from "react";
+import { lazy, Suspense, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
+import { RemoveAuthenticatorDialog } from "./remove-authenticator-dialog.tsx";
 import { SecurityItem } from "./security-list.tsx";
 import styles from "./security-page.module.css";
-import { followChange, useAuthenticator } from "./security-queries.ts";
+import { useAuthenticator } from "./security-queries.ts";
 
 // The dialog is loaded on demand, because it includes the QR code library.
 const AuthenticatorDialog = lazy(() =>
@@ -21,7 +22,7 @@ const AuthenticatorDialog = lazy(() =>
 export function AuthenticatorItem(): ReactNode {
   const { data, error } = useAuthenticator();
   const prepare = useMutation({ mutationFn: () => security.prepareAuthenticator({}), onError: showFailure });
-  const remove = () => followChange(security.removeAuthenticator({}), t("The authenticator app was removed"));
+  const [isRemoving, setRemoving] = useState(false);
   const isSet = data?.isSet === true;
   const detail = isSet
     ? t("{count, plural, one {# recovery code} other {# recovery codes}} left", { count: data.recoveryCodesLeft })
@@ -35,7 +36,7 @@ export function AuthenticatorItem(): ReactNode {
         action={
           <span className={styles.actions}>
             {isSet && (
-              <Button look="quiet" onClick={remove} aria-label={t("Remove the authenticator app")}>
+              <Button look="quiet" onClick={() => setRemoving(true)} aria-label={t("Remove the authenticator app")}>
                 {t("Remove")}
               </Button>
             )}
@@ -57,9 +58,14 @@ export function AuthenticatorItem(): ReactNode {
           action={null}
         />
       ))}
+      {isRemoving && <RemoveAuthenticatorDialog onClose={() => setRemoving(false)} />}
       {prepare.isSuccess && (
         <Suspense>
-          <AuthenticatorDialog prepared={prepare.data} onClose={prepare.reset} />
+          <AuthenticatorDialog
+            prepared={prepare.data}
+            needsFormerCode={isSet && data.recoveryCodesLeft > 0}
+            onClose={prepare.reset}
+          />
         </Suspense>
       )}
     </>

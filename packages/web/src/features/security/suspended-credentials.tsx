@@ -71,7 +71,7 @@ async function disableAccount({ granteeId }: SuspendedCredential): Promise<void>
 }
 
 /**
- * Lists the credentials and shares that a restore has suspended, so that the user can confirm or revoke them. Renders
+ * Lists the credentials and shares that a restore or a password reset has suspended, so that the user can confirm or revoke them. Renders
  * nothing if none are suspended.
  */
 export function SuspendedCredentials(): ReactNode {
@@ -80,19 +80,24 @@ export function SuspendedCredentials(): ReactNode {
   const { own = [], others = [] } = Object.groupBy(data?.credentials ?? [], (credential) =>
     isConfirmedWithAll(credential) ? "own" : "others",
   );
+  const isAfterReset = own.every((credential) => credential.isAfterReset === true);
   const confirmAll = ({ currentTarget }: MouseEvent<HTMLElement>) =>
     followRowChange(security.confirmSuspended({ all: true }), t("Everything in the list works again"), currentTarget);
   return (
     <>
       {own.length > 0 && (
         <SecuritySection
-          title={t("Suspended after a restore")}
+          title={isAfterReset ? t("Suspended after a password reset") : t("Suspended after a restore")}
           action={<Button onClick={confirmAll}>{t("Confirm all")}</Button>}
         >
           <p className={styles.quiet}>
-            {t(
-              "The server was restored from an earlier state, so this list may include access that you had revoked. Confirm the access that you still need, and revoke the rest.",
-            )}
+            {isAfterReset
+              ? t(
+                  "Somebody who knew your old password could have created these. Confirm the ones that are yours, and revoke the rest.",
+                )
+              : t(
+                  "The server was restored from an earlier state, so this list may include access that you had revoked. Confirm the access that you still need, and revoke the rest.",
+                )}
           </p>
           {data?.areRestrictionsKept !== true && own.some(opensFolders) && (
             <p>
@@ -103,7 +108,7 @@ export function SuspendedCredentials(): ReactNode {
               </strong>
             </p>
           )}
-          {own.some((credential) => suspendedKindOf(credential) === "appPassword") && (
+          {!isAfterReset && own.some((credential) => suspendedKindOf(credential) === "appPassword") && (
             <p className={styles.quiet}>
               {t(
                 "If a desktop sync app then reports that it is paused, or keeps reporting errors, remove the account from the app and add it again. Keep the same local folder, so that your newer files are uploaded.",

@@ -24,6 +24,11 @@ const sentences = {
   sessionStarted: ({ subject }) => t("Signed in with {client}", { client: clientWords(subject) }),
   attemptsFailed: ({ count }) =>
     t("{count, plural, one {Incorrect password entered} other {# incorrect passwords in a row}}", { count }),
+  proofRefused: ({ count }) =>
+    t(
+      "{count, plural, one {Correct password, but an incorrect code} other {Correct password, but # incorrect codes}}",
+      { count },
+    ),
   appPasswordCreated: ({ subject }) => t("App password “{name}” created", { name: subject }),
   appPasswordEnded: ({ subject }) => t("App password “{name}” revoked", { name: subject }),
   s3KeyCreated: ({ subject }) => t("S3 key “{name}” created", { name: subject }),
@@ -45,6 +50,7 @@ type KnownIncident = Incident & { readonly kind: IncidentKind };
 /** The kinds of incident that somebody other than the account's owner may have caused. */
 const suspiciousKinds = new Set<IncidentKind>([
   "attemptsFailed",
+  "proofRefused",
   "userReplaced",
   "authenticatorRemoved",
   "identityConnected",

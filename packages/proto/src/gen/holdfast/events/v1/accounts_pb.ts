@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/events/v1/accounts.proto.
  */
 export const file_holdfast_events_v1_accounts: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9ldmVudHMvdjEvYWNjb3VudHMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSK9AQoLVXNlckNyZWF0ZWQSDwoHdXNlcl9pZBgBIAEoBBINCgVlbWFpbBgCIAEoCRIVCg1wYXNzd29yZF9oYXNoGAMgASgJEhAKCGlzX2FkbWluGAQgASgIEhUKDXJvb3RfZW50cnlfaWQYBSABKAQSDQoFcGhvbmUYBiABKAkSEAoIY2hhbm5lbHMYByADKAkSGwoNaW52aXRlZF9ieV9pZBjMDSABKARIAIgBAUIQCg5faW52aXRlZF9ieV9pZCIhCg5HdWVzdENvbnZlcnRlZBIPCgd1c2VyX2lkGAEgASgEIiAKDkd1ZXN0UG9saWN5U2V0Eg4KBmlzX29mZhgBIAEoCCI9ChNVc2VyUGFzc3dvcmRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSFQoNcGFzc3dvcmRfaGFzaBgCIAEoCSIfCgxVc2VyRGlzYWJsZWQSDwoHdXNlcl9pZBgBIAEoBCJpCgxVc2VyUmVwbGFjZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1wYXNzd29yZF9oYXNoGAIgASgJEhAKCGlzX2FkbWluGAMgASgIEg0KBXBob25lGAQgASgJEhAKCGNoYW5uZWxzGAUgAygJImgKC1VzZXJDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIQCghpc19hZG1pbhgDIAEoCBITCgtpc19kaXNhYmxlZBgEIAEoCBITCgtxdW90YV9ieXRlcxgFIAEoBCJOChFVc2VyTGltaXRzQ2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEhMKC2VudHJpZXNfbWF4GAIgASgEEhMKC3VwbG9hZHNfbWF4GAMgASgEIlsKC1VzZXJSZW1vdmVkEg8KB3VzZXJfaWQYASABKAQSDwoHaGVpcl9pZBgCIAEoBBIVCg1yb290X2VudHJ5X2lkGAMgASgEEhMKC2ZvbGRlcl9uYW1lGAQgASgJIjIKDEVudHJ5QWRvcHRlZBIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBCJICgxHcm91cENyZWF0ZWQSEAoIZ3JvdXBfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIYChBpc19mcm9tX3Byb3ZpZGVyGAMgASgIIi4KDEdyb3VwUmVuYW1lZBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIk8KE0dyb3VwTWVtYmVyc0NoYW5nZWQSEAoIZ3JvdXBfaWQYASABKAQSEQoJYWRkZWRfaWRzGAIgAygEEhMKC3JlbW92ZWRfaWRzGAMgAygEIi4KDEdyb3VwUmVtb3ZlZBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIl4KEVRlYW1Gb2xkZXJDcmVhdGVkEg8KB3RlYW1faWQYASABKAQSFQoNcm9vdF9lbnRyeV9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhMKC3F1b3RhX2J5dGVzGAQgASgEIlwKEVRlYW1Gb2xkZXJDaGFuZ2VkEg8KB3RlYW1faWQYASABKAQSDAoEbmFtZRgCIAEoCRITCgtxdW90YV9ieXRlcxgDIAEoBBITCgtlbnRyaWVzX21heBgEIAEoBCJNCg5FZGl0b3JMaW5rc1NldBIPCgd0ZWFtX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhgKEGVkaXRvcnNfbWF5X2xpbmsYAyABKAgiSAoQTWFuYWdlckFwcG9pbnRlZBIPCgd0ZWFtX2lkGAEgASgEEhIKCm1hbmFnZXJfaWQYAiABKAQSDwoHdXNlcl9pZBgDIAEoBCJvChFUZWFtRm9sZGVyUmVtb3ZlZBIPCgd0ZWFtX2lkGAEgASgEEg8KB2hlaXJfaWQYAiABKAQSFQoNcm9vdF9lbnRyeV9pZBgDIAEoBBITCgtmb2xkZXJfbmFtZRgEIAEoCRIMCgRuYW1lGAUgASgJImQKEUFjY291bnRMaW5rSXNzdWVkEg8KB3VzZXJfaWQYASABKAQSEQoJbGlua19raW5kGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIVCg1leHBpcmVzX2F0X21zGAQgASgEIigKEEFjY291bnRMaW5rRW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMIl8KEFNldHVwVG9rZW5Jc3N1ZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhUKDWV4cGlyZXNfYXRfbXMYAiABKAQSEwoGaXNzdWVyGAMgASgJSACIAQFCCQoHX2lzc3VlciLXAgoOU2Vzc2lvblN0YXJ0ZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDwoHY2hhbm5lbBgDIAEoCRIVCg1leHBpcmVzX2F0X21zGAQgASgEEg4KBmNsaWVudBgFIAEoCRIPCgdhZGRyZXNzGAYgASgJEhcKD2ZhaWxlZF9hdHRlbXB0cxgHIAEoDRIXCg9zaWduZWRfaW5fYXRfbXMYCCABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgJIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24SHQoQbmVlZHNfdHdvX2ZhY3RvchgPIAEoCEgAiAEBEhwKD2NvbmZpcm1lZF9hdF9tcxgQIAEoBEgBiAEBQhMKEV9uZWVkc190d29fZmFjdG9yQhIKEF9jb25maXJtZWRfYXRfbXMilgEKC1NpZ25JbkJlZ3VuEhUKDXRpY2tldF9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIPCgdjaGFubmVsGAMgASgJEhMKC2xpZmV0aW1lX21zGAQgASgEEg4KBmNsaWVudBgFIAEoCRIVCg1leHBpcmVzX2F0X21zGAYgASgEEhIKCnRyaWVzX2xlZnQYByABKA0imgEKCkNvZGVJc3N1ZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDBILCgN3YXkYAiABKAkSEAoIY29kZV9tYWMYAyABKAwSEgoKY29kZV9jb3VudBgEIAEoDRIVCg1leHBpcmVzX2F0X21zGAUgASgEEhcKD25leHRfY29kZV9hdF9tcxgGIAEoBBISCgp0cmllc19sZWZ0GAcgASgNIjkKDFByb29mUmVmdXNlZBIVCg10aWNrZXRfc2hhMjU2GAEgASgMEhIKCnRyaWVzX2xlZnQYAiABKA0iJAoLU2lnbkluRW5kZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDCJAChVBdXRoZW50aWNhdG9yUmVzZWFsZWQSDwoHdXNlcl9pZBgBIAEoBBIWCg5lbmNyeXB0ZWRfc2VlZBgCIAEoDCKWAQoQQXV0aGVudGljYXRvclNldBIPCgd1c2VyX2lkGAEgASgEEhYKDmVuY3J5cHRlZF9zZWVkGAIgASgMEhEKCWxhc3Rfc3RlcBgDIAEoBBIWCg5yZWNvdmVyeV9jb2RlcxgEIAMoDBIbCg5zZXNzaW9uX3NoYTI1NhgKIAEoDEgAiAEBQhEKD19zZXNzaW9uX3NoYTI1NiIpChJUd29GYWN0b3JQb2xpY3lTZXQSEwoLaXNfcmVxdWlyZWQYASABKAgiIgoQT2ZmbGluZVBvbGljeVNldBIOCgZpc19vZmYYASABKAgiTwoRQXV0aGVudGljYXRvclVzZWQSDwoHdXNlcl9pZBgBIAEoBBIRCglsYXN0X3N0ZXAYAiABKAQSFgoOcmVjb3ZlcnlfY29kZXMYAyADKAwiJwoUQXV0aGVudGljYXRvclJlbW92ZWQSDwoHdXNlcl9pZBgBIAEoBCI/CgtDb2RlV2F5c1NldBIPCgd1c2VyX2lkGAEgASgEEg0KBXBob25lGAIgASgJEhAKCGNoYW5uZWxzGAMgAygJImAKC01lc3NhZ2VLZXB0EhIKCm1lc3NhZ2VfaWQYASABKAQSEQoJZW5jcnlwdGVkGAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSEwoLZHJvcHBlZF9pZHMYBCADKAQiJAoMU2Vzc2lvbkVuZGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCIoChBTZXNzaW9uQ29uZmlybWVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCKmAgoSQXBwUGFzc3dvcmRDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEiMKFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAhIAIgBARIbCg5ieXBhc3Nlc190cmFzaBhzIAEoCEgBiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAogBAUIZChdfbWF5X2RlbGV0ZV9wZXJtYW5lbnRseUIRCg9fYnlwYXNzZXNfdHJhc2hCDwoNX3Bpbm5lZF9hdF9tcyI0CgtTZXNzaW9uVXNlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHYWRkcmVzcxgCIAEoCSK1AgoMUzNLZXlDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEh4KFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAgSFQoNYWNjZXNzX2tleV9pZBgIIAEoCRIYChBlbmNyeXB0ZWRfc2VjcmV0GAkgASgMEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAIgBARIaCgxwaW5uZWRfYXRfbXMYgA8gASgESAGIAQFCEwoRX21heV9sb2NrX29iamVjdHNCDwoNX3Bpbm5lZF9hdF9tcyI/Cg1TM0tleVJlc2VhbGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMIkEKClMzS2V5RW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDAoEbmFtZRgDIAEoCSI4Cg9BcHBQYXNzd29yZFVzZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkiRwoQQXBwUGFzc3dvcmRFbmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJIkMKD0F0dGVtcHRzQ291bnRlZBIwCgZjb3VudHMYASADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuQXR0ZW1wdENvdW50IlMKDEF0dGVtcHRDb3VudBILCgNrZXkYASABKAwSDQoFY291bnQYAiABKA0SEAoIdW50aWxfbXMYAyABKAQSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCI1Cg9Qcm92aWRlclNlc3Npb24SDgoGaXNzdWVyGAEgASgJEhIKCnNlc3Npb25faWQYAiABKAkiRQoRSWRlbnRpdHlDb25uZWN0ZWQSDwoHdXNlcl9pZBgBIAEoBBIOCgZpc3N1ZXIYAiABKAkSDwoHc3ViamVjdBgDIAEoCSJIChRJZGVudGl0eURpc2Nvbm5lY3RlZBIPCgd1c2VyX2lkGAEgASgEEg4KBmlzc3VlchgCIAEoCRIPCgdzdWJqZWN0GAMgASgJIowBCgxQYXNza2V5QWRkZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkiTgoLUGFzc2tleVVzZWQSFQoNY3JlZGVudGlhbF9pZBgBIAEoDBIPCgdjb3VudGVyGAIgASgEEhcKD2NoYWxsZW5nZV9hdF9tcxgDIAEoBCJGCg5QYXNza2V5UmVtb3ZlZBIPCgd1c2VyX2lkGAEgASgEEhUKDWNyZWRlbnRpYWxfaWQYAiABKAwSDAoEbmFtZRgDIAEoCSKJAQoNUmVjb3ZlcnlOb3RlZBIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEEhEKCXdpdG5lc3NlcxgDIAMoDBIiChVtYXlfaGF2ZV9sb3N0X2NoYW5nZXMYBCABKAhIAIgBAUIYChZfbWF5X2hhdmVfbG9zdF9jaGFuZ2VzIjsKD1JlY29yZHNDb21wYXJlZBIVCg1zZWNyZXRfc2hhMjU2GAEgASgMEhEKCWFyZV9uZXdlchgCIAEoCCI5Cg9BY2Nlc3NTdXNwZW5kZWQSDgoGcmVhc29uGAEgASgJEhYKDmV4ZW1wdF91c2VyX2lkGAIgASgEIg8KDUFjY2Vzc1Jlc3VtZWQitwEKFENyZWRlbnRpYWxzQ29uZmlybWVkEg8KB3VzZXJfaWQYASABKAQSFAoMdG9rZW5faGFzaGVzGAIgAygMEhAKCGxpbmtfaWRzGAMgAygEEhMKC2FjY291bnRfaWRzGAQgAygEEjIKBnNoYXJlcxgFIAMoCzIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25maXJtZWRTaGFyZRIdChRsaWZlY3ljbGVfZm9sZGVyX2lkcxjPEyADKAQiNgoOQ29uZmlybWVkU2hhcmUSEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBCJcChFGaXJzdFN5bmNSZWNvcmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMQoFc3RhdGUYAiABKA4yIi5ob2xkZmFzdC5ldmVudHMudjEuRmlyc3RTeW5jU3RhdGUiUQoLTGFuZ3VhZ2VTZXQSDwoHdXNlcl9pZBgBIAEoBBIXCg9jaG9zZW5fbGFuZ3VhZ2UYAiABKAkSGAoQYnJvd3Nlcl9sYW5ndWFnZRgDIAEoCSKHAQoNV2FybmluZ1JhaXNlZBISCgp3YXJuaW5nX2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEg8KB3VzZXJfaWQYAyABKAQSEQoJZGV2aWNlX2lkGAQgASgEEhUKDXJlY2lwaWVudF9pZHMYBSADKAQSFQoNd2FybnNfY2hhbmdlchgGIAEoCCJ/Cg1XYXJuaW5nQ2xvc2VkEhIKCndhcm5pbmdfaWQYASABKAQSFAoMaXNfZm9yX293bmVyGAIgASgIEhYKDmlzX2Zvcl9jaGFuZ2VyGAMgASgIEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDGF1ZGllbmNlX2lkcxgFIAMoBCIkCg5XYXJuaW5nRXhwaXJlZBISCgp3YXJuaW5nX2lkGAEgASgEIm8KDVRhbGx5UmV2aWV3ZWQSEAoIb3duZXJfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBIRCglkZXZpY2VfaWQYAyABKAQSEQoJZHVlX2F0X21zGAQgASgEEhUKDWRyb3BzX2NoYW5nZXMYBSABKAgiTQoLQnJhbmRpbmdTZXQSEQoEbmFtZRgBIAEoCUgAiAEBEhUKCGxvZ29fcG5nGAIgASgMSAGIAQFCBwoFX25hbWVCCwoJX2xvZ29fcG5nIn4KDU1haWxTZXJ2ZXJTZXQSDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhoKEmVuY3J5cHRlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgiEwoRTWFpbFNlcnZlclJlbW92ZWQibwoNRmlyc3RTM0tleVNldBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBITCgtmaW5nZXJwcmludBgDIAEoDBIMCgRzYWx0GAQgASgJEhQKDGlzX3N1c3BlbmRlZBgFIAEoCCIyChBVc2VyRW1haWxDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDQoFZW1haWwYAiABKAkikwEKFE9mZmljZVNlc3Npb25TdGFydGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgEIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24i9wEKFFN5bmNQcm9ncmVzc1JlY29yZGVkEhEKCWRldmljZV9pZBgBIAEoBBIRCglydW5faW5kZXgYAiABKAQSEwoLdmVyc2lvbl9pZHMYAyADKAQSFQoNY2xlYXJlZF9pbmRleBgEIAEoBBIZChFjaGFuZ2VkX2ZvbGRlcl9pZBgFIAEoBBIZChF3YWl0aW5nX2ZvbGRlcl9pZBgGIAEoBBIXCg9yZWxpc3RzX3dhaXRpbmcYByABKAgSDwoHdXNlcl9pZBgIIAEoBBITCgtwYWlyaW5nX2tleRgJIAEoDRIYChBoYXNfZWFybGllcl9ydW5zGAogASgIImsKDERldmljZVJlcG9ydBIVCg1pc191cF90b19kYXRlGAEgASgIEhMKC3N0dWNrX2NvdW50GAIgASgNEhYKDmNvbmZsaWN0X2NvdW50GAMgASgNEhcKD2hlbGRfZmlsZV9jb3VudBgEIAEoDSJYCg5EZXZpY2VSZXBvcnRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMAoGcmVwb3J0GAIgASgLMiAuaG9sZGZhc3QuZXZlbnRzLnYxLkRldmljZVJlcG9ydCI7ChJTdHVja0RldmljZU5vdGljZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQqzgEKDkZpcnN0U3luY1N0YXRlEiAKHEZJUlNUX1NZTkNfU1RBVEVfVU5TUEVDSUZJRUQQABIaChZGSVJTVF9TWU5DX1NUQVRFX0JSSUVGEAESHwobRklSU1RfU1lOQ19TVEFURV9VTkZJTklTSEVEEAISHgoaRklSU1RfU1lOQ19TVEFURV9TVUNDRUVERUQQAxIbChdGSVJTVF9TWU5DX1NUQVRFX0ZBSUxFRBAEEiAKHEZJUlNUX1NZTkNfU1RBVEVfT0xEX0pPVVJOQUwQBWIGcHJvdG8z");
+  fileDesc("CiFob2xkZmFzdC9ldmVudHMvdjEvYWNjb3VudHMucHJvdG8SEmhvbGRmYXN0LmV2ZW50cy52MSK9AQoLVXNlckNyZWF0ZWQSDwoHdXNlcl9pZBgBIAEoBBINCgVlbWFpbBgCIAEoCRIVCg1wYXNzd29yZF9oYXNoGAMgASgJEhAKCGlzX2FkbWluGAQgASgIEhUKDXJvb3RfZW50cnlfaWQYBSABKAQSDQoFcGhvbmUYBiABKAkSEAoIY2hhbm5lbHMYByADKAkSGwoNaW52aXRlZF9ieV9pZBjMDSABKARIAIgBAUIQCg5faW52aXRlZF9ieV9pZCIhCg5HdWVzdENvbnZlcnRlZBIPCgd1c2VyX2lkGAEgASgEIiAKDkd1ZXN0UG9saWN5U2V0Eg4KBmlzX29mZhgBIAEoCCI9ChNVc2VyUGFzc3dvcmRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSFQoNcGFzc3dvcmRfaGFzaBgCIAEoCSI+ChVBcHBQYXNzd29yZHNTdXNwZW5kZWQSDwoHdXNlcl9pZBgBIAEoBBIUCgx0b2tlbl9oYXNoZXMYAiADKAwiHwoMVXNlckRpc2FibGVkEg8KB3VzZXJfaWQYASABKAQiaQoMVXNlclJlcGxhY2VkEg8KB3VzZXJfaWQYASABKAQSFQoNcGFzc3dvcmRfaGFzaBgCIAEoCRIQCghpc19hZG1pbhgDIAEoCBINCgVwaG9uZRgEIAEoCRIQCghjaGFubmVscxgFIAMoCSJoCgtVc2VyQ2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIaXNfYWRtaW4YAyABKAgSEwoLaXNfZGlzYWJsZWQYBCABKAgSEwoLcXVvdGFfYnl0ZXMYBSABKAQiTgoRVXNlckxpbWl0c0NoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBBITCgtlbnRyaWVzX21heBgCIAEoBBITCgt1cGxvYWRzX21heBgDIAEoBCJbCgtVc2VyUmVtb3ZlZBIPCgd1c2VyX2lkGAEgASgEEg8KB2hlaXJfaWQYAiABKAQSFQoNcm9vdF9lbnRyeV9pZBgDIAEoBBITCgtmb2xkZXJfbmFtZRgEIAEoCSIyCgxFbnRyeUFkb3B0ZWQSEAoIZW50cnlfaWQYASABKAQSEAoIb3duZXJfaWQYAiABKAQiSAoMR3JvdXBDcmVhdGVkEhAKCGdyb3VwX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSGAoQaXNfZnJvbV9wcm92aWRlchgDIAEoCCIuCgxHcm91cFJlbmFtZWQSEAoIZ3JvdXBfaWQYASABKAQSDAoEbmFtZRgCIAEoCSJPChNHcm91cE1lbWJlcnNDaGFuZ2VkEhAKCGdyb3VwX2lkGAEgASgEEhEKCWFkZGVkX2lkcxgCIAMoBBITCgtyZW1vdmVkX2lkcxgDIAMoBCIuCgxHcm91cFJlbW92ZWQSEAoIZ3JvdXBfaWQYASABKAQSDAoEbmFtZRgCIAEoCSJeChFUZWFtRm9sZGVyQ3JlYXRlZBIPCgd0ZWFtX2lkGAEgASgEEhUKDXJvb3RfZW50cnlfaWQYAiABKAQSDAoEbmFtZRgDIAEoCRITCgtxdW90YV9ieXRlcxgEIAEoBCJcChFUZWFtRm9sZGVyQ2hhbmdlZBIPCgd0ZWFtX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSEwoLcXVvdGFfYnl0ZXMYAyABKAQSEwoLZW50cmllc19tYXgYBCABKAQiTQoORWRpdG9yTGlua3NTZXQSDwoHdGVhbV9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBIYChBlZGl0b3JzX21heV9saW5rGAMgASgIIkgKEE1hbmFnZXJBcHBvaW50ZWQSDwoHdGVhbV9pZBgBIAEoBBISCgptYW5hZ2VyX2lkGAIgASgEEg8KB3VzZXJfaWQYAyABKAQibwoRVGVhbUZvbGRlclJlbW92ZWQSDwoHdGVhbV9pZBgBIAEoBBIPCgdoZWlyX2lkGAIgASgEEhUKDXJvb3RfZW50cnlfaWQYAyABKAQSEwoLZm9sZGVyX25hbWUYBCABKAkSDAoEbmFtZRgFIAEoCSJkChFBY2NvdW50TGlua0lzc3VlZBIPCgd1c2VyX2lkGAEgASgEEhEKCWxpbmtfa2luZBgCIAEoCRIUCgx0b2tlbl9zaGEyNTYYAyABKAwSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCIoChBBY2NvdW50TGlua0VuZGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCJfChBTZXR1cFRva2VuSXNzdWVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIVCg1leHBpcmVzX2F0X21zGAIgASgEEhMKBmlzc3VlchgDIAEoCUgAiAEBQgkKB19pc3N1ZXIi1wIKDlNlc3Npb25TdGFydGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSFQoNZXhwaXJlc19hdF9tcxgEIAEoBBIOCgZjbGllbnQYBSABKAkSDwoHYWRkcmVzcxgGIAEoCRIXCg9mYWlsZWRfYXR0ZW1wdHMYByABKA0SFwoPc2lnbmVkX2luX2F0X21zGAggASgEEj0KEHByb3ZpZGVyX3Nlc3Npb24YCSABKAsyIy5ob2xkZmFzdC5ldmVudHMudjEuUHJvdmlkZXJTZXNzaW9uEh0KEG5lZWRzX3R3b19mYWN0b3IYDyABKAhIAIgBARIcCg9jb25maXJtZWRfYXRfbXMYECABKARIAYgBAUITChFfbmVlZHNfdHdvX2ZhY3RvckISChBfY29uZmlybWVkX2F0X21zIskBCgtTaWduSW5CZWd1bhIVCg10aWNrZXRfc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDwoHY2hhbm5lbBgDIAEoCRITCgtsaWZldGltZV9tcxgEIAEoBBIOCgZjbGllbnQYBSABKAkSFQoNZXhwaXJlc19hdF9tcxgGIAEoBBISCgp0cmllc19sZWZ0GAcgASgNEh0KD2ZhaWxlZF9hdHRlbXB0cxiEICABKA1IAIgBAUISChBfZmFpbGVkX2F0dGVtcHRzIpoBCgpDb2RlSXNzdWVkEhUKDXRpY2tldF9zaGEyNTYYASABKAwSCwoDd2F5GAIgASgJEhAKCGNvZGVfbWFjGAMgASgMEhIKCmNvZGVfY291bnQYBCABKA0SFQoNZXhwaXJlc19hdF9tcxgFIAEoBBIXCg9uZXh0X2NvZGVfYXRfbXMYBiABKAQSEgoKdHJpZXNfbGVmdBgHIAEoDSJcCgxQcm9vZlJlZnVzZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDBISCgp0cmllc19sZWZ0GAIgASgNEhUKB3VzZXJfaWQYhCAgASgESACIAQFCCgoIX3VzZXJfaWQiJAoLU2lnbkluRW5kZWQSFQoNdGlja2V0X3NoYTI1NhgBIAEoDCJAChVBdXRoZW50aWNhdG9yUmVzZWFsZWQSDwoHdXNlcl9pZBgBIAEoBBIWCg5lbmNyeXB0ZWRfc2VlZBgCIAEoDCKWAQoQQXV0aGVudGljYXRvclNldBIPCgd1c2VyX2lkGAEgASgEEhYKDmVuY3J5cHRlZF9zZWVkGAIgASgMEhEKCWxhc3Rfc3RlcBgDIAEoBBIWCg5yZWNvdmVyeV9jb2RlcxgEIAMoDBIbCg5zZXNzaW9uX3NoYTI1NhgKIAEoDEgAiAEBQhEKD19zZXNzaW9uX3NoYTI1NiIpChJUd29GYWN0b3JQb2xpY3lTZXQSEwoLaXNfcmVxdWlyZWQYASABKAgiIgoQT2ZmbGluZVBvbGljeVNldBIOCgZpc19vZmYYASABKAgiTwoRQXV0aGVudGljYXRvclVzZWQSDwoHdXNlcl9pZBgBIAEoBBIRCglsYXN0X3N0ZXAYAiABKAQSFgoOcmVjb3ZlcnlfY29kZXMYAyADKAwiJwoUQXV0aGVudGljYXRvclJlbW92ZWQSDwoHdXNlcl9pZBgBIAEoBCI/CgtDb2RlV2F5c1NldBIPCgd1c2VyX2lkGAEgASgEEg0KBXBob25lGAIgASgJEhAKCGNoYW5uZWxzGAMgAygJImAKC01lc3NhZ2VLZXB0EhIKCm1lc3NhZ2VfaWQYASABKAQSEQoJZW5jcnlwdGVkGAIgASgMEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSEwoLZHJvcHBlZF9pZHMYBCADKAQiJAoMU2Vzc2lvbkVuZGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCIoChBTZXNzaW9uQ29uZmlybWVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDCKmAgoSQXBwUGFzc3dvcmRDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEiMKFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAhIAIgBARIbCg5ieXBhc3Nlc190cmFzaBhzIAEoCEgBiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAogBAUIZChdfbWF5X2RlbGV0ZV9wZXJtYW5lbnRseUIRCg9fYnlwYXNzZXNfdHJhc2hCDwoNX3Bpbm5lZF9hdF9tcyI0CgtTZXNzaW9uVXNlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHYWRkcmVzcxgCIAEoCSK1AgoMUzNLZXlDcmVhdGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEgwKBG5hbWUYAyABKAkSFAoMaXNfcmVhZF9vbmx5GAQgASgIEhEKCWZvbGRlcl9pZBgFIAEoBBIVCg1leHBpcmVzX2F0X21zGAYgASgEEh4KFm1heV9kZWxldGVfcGVybWFuZW50bHkYByABKAgSFQoNYWNjZXNzX2tleV9pZBgIIAEoCRIYChBlbmNyeXB0ZWRfc2VjcmV0GAkgASgMEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAIgBARIaCgxwaW5uZWRfYXRfbXMYgA8gASgESAGIAQFCEwoRX21heV9sb2NrX29iamVjdHNCDwoNX3Bpbm5lZF9hdF9tcyI/Cg1TM0tleVJlc2VhbGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIYChBlbmNyeXB0ZWRfc2VjcmV0GAIgASgMIkEKClMzS2V5RW5kZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDAoEbmFtZRgDIAEoCSI4Cg9BcHBQYXNzd29yZFVzZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkiRwoQQXBwUGFzc3dvcmRFbmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJIkMKD0F0dGVtcHRzQ291bnRlZBIwCgZjb3VudHMYASADKAsyIC5ob2xkZmFzdC5ldmVudHMudjEuQXR0ZW1wdENvdW50IlMKDEF0dGVtcHRDb3VudBILCgNrZXkYASABKAwSDQoFY291bnQYAiABKA0SEAoIdW50aWxfbXMYAyABKAQSFQoNZXhwaXJlc19hdF9tcxgEIAEoBCI1Cg9Qcm92aWRlclNlc3Npb24SDgoGaXNzdWVyGAEgASgJEhIKCnNlc3Npb25faWQYAiABKAkiRQoRSWRlbnRpdHlDb25uZWN0ZWQSDwoHdXNlcl9pZBgBIAEoBBIOCgZpc3N1ZXIYAiABKAkSDwoHc3ViamVjdBgDIAEoCSJIChRJZGVudGl0eURpc2Nvbm5lY3RlZBIPCgd1c2VyX2lkGAEgASgEEg4KBmlzc3VlchgCIAEoCRIPCgdzdWJqZWN0GAMgASgJIowBCgxQYXNza2V5QWRkZWQSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkiTgoLUGFzc2tleVVzZWQSFQoNY3JlZGVudGlhbF9pZBgBIAEoDBIPCgdjb3VudGVyGAIgASgEEhcKD2NoYWxsZW5nZV9hdF9tcxgDIAEoBCJGCg5QYXNza2V5UmVtb3ZlZBIPCgd1c2VyX2lkGAEgASgEEhUKDWNyZWRlbnRpYWxfaWQYAiABKAwSDAoEbmFtZRgDIAEoCSKJAQoNUmVjb3ZlcnlOb3RlZBIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEEhEKCXdpdG5lc3NlcxgDIAMoDBIiChVtYXlfaGF2ZV9sb3N0X2NoYW5nZXMYBCABKAhIAIgBAUIYChZfbWF5X2hhdmVfbG9zdF9jaGFuZ2VzIjsKD1JlY29yZHNDb21wYXJlZBIVCg1zZWNyZXRfc2hhMjU2GAEgASgMEhEKCWFyZV9uZXdlchgCIAEoCCI5Cg9BY2Nlc3NTdXNwZW5kZWQSDgoGcmVhc29uGAEgASgJEhYKDmV4ZW1wdF91c2VyX2lkGAIgASgEIg8KDUFjY2Vzc1Jlc3VtZWQitwEKFENyZWRlbnRpYWxzQ29uZmlybWVkEg8KB3VzZXJfaWQYASABKAQSFAoMdG9rZW5faGFzaGVzGAIgAygMEhAKCGxpbmtfaWRzGAMgAygEEhMKC2FjY291bnRfaWRzGAQgAygEEjIKBnNoYXJlcxgFIAMoCzIiLmhvbGRmYXN0LmV2ZW50cy52MS5Db25maXJtZWRTaGFyZRIdChRsaWZlY3ljbGVfZm9sZGVyX2lkcxjPEyADKAQiNgoOQ29uZmlybWVkU2hhcmUSEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBCJcChFGaXJzdFN5bmNSZWNvcmRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMQoFc3RhdGUYAiABKA4yIi5ob2xkZmFzdC5ldmVudHMudjEuRmlyc3RTeW5jU3RhdGUiUQoLTGFuZ3VhZ2VTZXQSDwoHdXNlcl9pZBgBIAEoBBIXCg9jaG9zZW5fbGFuZ3VhZ2UYAiABKAkSGAoQYnJvd3Nlcl9sYW5ndWFnZRgDIAEoCSKHAQoNV2FybmluZ1JhaXNlZBISCgp3YXJuaW5nX2lkGAEgASgEEhAKCG93bmVyX2lkGAIgASgEEg8KB3VzZXJfaWQYAyABKAQSEQoJZGV2aWNlX2lkGAQgASgEEhUKDXJlY2lwaWVudF9pZHMYBSADKAQSFQoNd2FybnNfY2hhbmdlchgGIAEoCCJ/Cg1XYXJuaW5nQ2xvc2VkEhIKCndhcm5pbmdfaWQYASABKAQSFAoMaXNfZm9yX293bmVyGAIgASgIEhYKDmlzX2Zvcl9jaGFuZ2VyGAMgASgIEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDGF1ZGllbmNlX2lkcxgFIAMoBCIkCg5XYXJuaW5nRXhwaXJlZBISCgp3YXJuaW5nX2lkGAEgASgEIm8KDVRhbGx5UmV2aWV3ZWQSEAoIb3duZXJfaWQYASABKAQSDwoHdXNlcl9pZBgCIAEoBBIRCglkZXZpY2VfaWQYAyABKAQSEQoJZHVlX2F0X21zGAQgASgEEhUKDWRyb3BzX2NoYW5nZXMYBSABKAgiTQoLQnJhbmRpbmdTZXQSEQoEbmFtZRgBIAEoCUgAiAEBEhUKCGxvZ29fcG5nGAIgASgMSAGIAQFCBwoFX25hbWVCCwoJX2xvZ29fcG5nIn4KDU1haWxTZXJ2ZXJTZXQSDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhoKEmVuY3J5cHRlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgiEwoRTWFpbFNlcnZlclJlbW92ZWQibwoNRmlyc3RTM0tleVNldBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBITCgtmaW5nZXJwcmludBgDIAEoDBIMCgRzYWx0GAQgASgJEhQKDGlzX3N1c3BlbmRlZBgFIAEoCCIyChBVc2VyRW1haWxDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDQoFZW1haWwYAiABKAkikwEKFE9mZmljZVNlc3Npb25TdGFydGVkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEhUKDWV4cGlyZXNfYXRfbXMYAyABKAQSPQoQcHJvdmlkZXJfc2Vzc2lvbhgEIAEoCzIjLmhvbGRmYXN0LmV2ZW50cy52MS5Qcm92aWRlclNlc3Npb24i9wEKFFN5bmNQcm9ncmVzc1JlY29yZGVkEhEKCWRldmljZV9pZBgBIAEoBBIRCglydW5faW5kZXgYAiABKAQSEwoLdmVyc2lvbl9pZHMYAyADKAQSFQoNY2xlYXJlZF9pbmRleBgEIAEoBBIZChFjaGFuZ2VkX2ZvbGRlcl9pZBgFIAEoBBIZChF3YWl0aW5nX2ZvbGRlcl9pZBgGIAEoBBIXCg9yZWxpc3RzX3dhaXRpbmcYByABKAgSDwoHdXNlcl9pZBgIIAEoBBITCgtwYWlyaW5nX2tleRgJIAEoDRIYChBoYXNfZWFybGllcl9ydW5zGAogASgIImsKDERldmljZVJlcG9ydBIVCg1pc191cF90b19kYXRlGAEgASgIEhMKC3N0dWNrX2NvdW50GAIgASgNEhYKDmNvbmZsaWN0X2NvdW50GAMgASgNEhcKD2hlbGRfZmlsZV9jb3VudBgEIAEoDSJYCg5EZXZpY2VSZXBvcnRlZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSMAoGcmVwb3J0GAIgASgLMiAuaG9sZGZhc3QuZXZlbnRzLnYxLkRldmljZVJlcG9ydCI7ChJTdHVja0RldmljZU5vdGljZWQSFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQqzgEKDkZpcnN0U3luY1N0YXRlEiAKHEZJUlNUX1NZTkNfU1RBVEVfVU5TUEVDSUZJRUQQABIaChZGSVJTVF9TWU5DX1NUQVRFX0JSSUVGEAESHwobRklSU1RfU1lOQ19TVEFURV9VTkZJTklTSEVEEAISHgoaRklSU1RfU1lOQ19TVEFURV9TVUNDRUVERUQQAxIbChdGSVJTVF9TWU5DX1NUQVRFX0ZBSUxFRBAEEiAKHEZJUlNUX1NZTkNfU1RBVEVfT0xEX0pPVVJOQUwQBWIGcHJvdG8z");
 
 /**
  * An account was created, with a root folder.
@@ -143,6 +143,31 @@ export const UserPasswordChangedSchema: GenMessage<UserPasswordChanged> = /*@__P
   messageDesc(file_holdfast_events_v1_accounts, 3);
 
 /**
+ * The account's password was reset, so these app passwords and S3 keys do not work until their owner confirms them. From
+ * feature level 13.
+ *
+ * @generated from message holdfast.events.v1.AppPasswordsSuspended
+ */
+export type AppPasswordsSuspended = Message<"holdfast.events.v1.AppPasswordsSuspended"> & {
+  /**
+   * @generated from field: uint64 user_id = 1;
+   */
+  userId: bigint;
+
+  /**
+   * @generated from field: repeated bytes token_hashes = 2;
+   */
+  tokenHashes: Uint8Array[];
+};
+
+/**
+ * Describes the message holdfast.events.v1.AppPasswordsSuspended.
+ * Use `create(AppPasswordsSuspendedSchema)` to create a new message.
+ */
+export const AppPasswordsSuspendedSchema: GenMessage<AppPasswordsSuspended> = /*@__PURE__*/
+  messageDesc(file_holdfast_events_v1_accounts, 4);
+
+/**
  * The account can't sign in any more.
  *
  * @generated from message holdfast.events.v1.UserDisabled
@@ -159,7 +184,7 @@ export type UserDisabled = Message<"holdfast.events.v1.UserDisabled"> & {
  * Use `create(UserDisabledSchema)` to create a new message.
  */
 export const UserDisabledSchema: GenMessage<UserDisabled> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 4);
+  messageDesc(file_holdfast_events_v1_accounts, 5);
 
 /**
  * An existing account was given a new password and new flags, and is enabled again. SessionEnded events follow for its
@@ -205,7 +230,7 @@ export type UserReplaced = Message<"holdfast.events.v1.UserReplaced"> & {
  * Use `create(UserReplacedSchema)` to create a new message.
  */
 export const UserReplacedSchema: GenMessage<UserReplaced> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 5);
+  messageDesc(file_holdfast_events_v1_accounts, 6);
 
 /**
  * An administrator changed an account, or created it with an invitation. The event contains all settings. If the role
@@ -251,7 +276,7 @@ export type UserChanged = Message<"holdfast.events.v1.UserChanged"> & {
  * Use `create(UserChangedSchema)` to create a new message.
  */
 export const UserChangedSchema: GenMessage<UserChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 6);
+  messageDesc(file_holdfast_events_v1_accounts, 7);
 
 /**
  * An administrator has set an account's limits; 0 = the default. From feature level 3.
@@ -284,7 +309,7 @@ export type UserLimitsChanged = Message<"holdfast.events.v1.UserLimitsChanged"> 
  * Use `create(UserLimitsChangedSchema)` to create a new message.
  */
 export const UserLimitsChangedSchema: GenMessage<UserLimitsChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 7);
+  messageDesc(file_holdfast_events_v1_accounts, 8);
 
 /**
  * An account was deleted permanently. If it had files, its root folder became a folder in another account's root
@@ -325,7 +350,7 @@ export type UserRemoved = Message<"holdfast.events.v1.UserRemoved"> & {
  * Use `create(UserRemovedSchema)` to create a new message.
  */
 export const UserRemovedSchema: GenMessage<UserRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 8);
+  messageDesc(file_holdfast_events_v1_accounts, 9);
 
 /**
  * An entry in a deleted account's trash was moved to the trash of the account that now owns its files.
@@ -351,7 +376,7 @@ export type EntryAdopted = Message<"holdfast.events.v1.EntryAdopted"> & {
  * Use `create(EntryAdoptedSchema)` to create a new message.
  */
 export const EntryAdoptedSchema: GenMessage<EntryAdopted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 9);
+  messageDesc(file_holdfast_events_v1_accounts, 10);
 
 /**
  * An empty group was created. Groups and accounts share one range of ids.
@@ -382,7 +407,7 @@ export type GroupCreated = Message<"holdfast.events.v1.GroupCreated"> & {
  * Use `create(GroupCreatedSchema)` to create a new message.
  */
 export const GroupCreatedSchema: GenMessage<GroupCreated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 10);
+  messageDesc(file_holdfast_events_v1_accounts, 11);
 
 /**
  * @generated from message holdfast.events.v1.GroupRenamed
@@ -404,7 +429,7 @@ export type GroupRenamed = Message<"holdfast.events.v1.GroupRenamed"> & {
  * Use `create(GroupRenamedSchema)` to create a new message.
  */
 export const GroupRenamedSchema: GenMessage<GroupRenamed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 11);
+  messageDesc(file_holdfast_events_v1_accounts, 12);
 
 /**
  * People joined or left a group.
@@ -433,7 +458,7 @@ export type GroupMembersChanged = Message<"holdfast.events.v1.GroupMembersChange
  * Use `create(GroupMembersChangedSchema)` to create a new message.
  */
 export const GroupMembersChangedSchema: GenMessage<GroupMembersChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 12);
+  messageDesc(file_holdfast_events_v1_accounts, 13);
 
 /**
  * An empty group was deleted. ShareRemoved events follow for its shares.
@@ -457,7 +482,7 @@ export type GroupRemoved = Message<"holdfast.events.v1.GroupRemoved"> & {
  * Use `create(GroupRemovedSchema)` to create a new message.
  */
 export const GroupRemovedSchema: GenMessage<GroupRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 13);
+  messageDesc(file_holdfast_events_v1_accounts, 14);
 
 /**
  * A team folder was created, without members.
@@ -495,7 +520,7 @@ export type TeamFolderCreated = Message<"holdfast.events.v1.TeamFolderCreated"> 
  * Use `create(TeamFolderCreatedSchema)` to create a new message.
  */
 export const TeamFolderCreatedSchema: GenMessage<TeamFolderCreated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 14);
+  messageDesc(file_holdfast_events_v1_accounts, 15);
 
 /**
  * A team folder's name or limits were changed.
@@ -533,7 +558,7 @@ export type TeamFolderChanged = Message<"holdfast.events.v1.TeamFolderChanged"> 
  * Use `create(TeamFolderChangedSchema)` to create a new message.
  */
 export const TeamFolderChangedSchema: GenMessage<TeamFolderChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 15);
+  messageDesc(file_holdfast_events_v1_accounts, 16);
 
 /**
  * The editors of a team folder were allowed or forbidden to create public links. From feature level 10.
@@ -564,7 +589,7 @@ export type EditorLinksSet = Message<"holdfast.events.v1.EditorLinksSet"> & {
  * Use `create(EditorLinksSetSchema)` to create a new message.
  */
 export const EditorLinksSetSchema: GenMessage<EditorLinksSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 16);
+  messageDesc(file_holdfast_events_v1_accounts, 17);
 
 /**
  * An administrator assigned a manager to a team folder that had none. A ShareSet event grants the role.
@@ -597,7 +622,7 @@ export type ManagerAppointed = Message<"holdfast.events.v1.ManagerAppointed"> & 
  * Use `create(ManagerAppointedSchema)` to create a new message.
  */
 export const ManagerAppointedSchema: GenMessage<ManagerAppointed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 17);
+  messageDesc(file_holdfast_events_v1_accounts, 18);
 
 /**
  * A team folder was converted into a folder of one of its managers, or was deleted because it was empty. The fields
@@ -639,7 +664,7 @@ export type TeamFolderRemoved = Message<"holdfast.events.v1.TeamFolderRemoved"> 
  * Use `create(TeamFolderRemovedSchema)` to create a new message.
  */
 export const TeamFolderRemovedSchema: GenMessage<TeamFolderRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 18);
+  messageDesc(file_holdfast_events_v1_accounts, 19);
 
 /**
  * A single-use link for setting an account's password was issued. It invalidates any earlier link of the same kind.
@@ -681,7 +706,7 @@ export type AccountLinkIssued = Message<"holdfast.events.v1.AccountLinkIssued"> 
  * Use `create(AccountLinkIssuedSchema)` to create a new message.
  */
 export const AccountLinkIssuedSchema: GenMessage<AccountLinkIssued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 19);
+  messageDesc(file_holdfast_events_v1_accounts, 20);
 
 /**
  * An account's link for setting a password became invalid, because the link was used or the password was set in another
@@ -701,7 +726,7 @@ export type AccountLinkEnded = Message<"holdfast.events.v1.AccountLinkEnded"> & 
  * Use `create(AccountLinkEndedSchema)` to create a new message.
  */
 export const AccountLinkEndedSchema: GenMessage<AccountLinkEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 20);
+  messageDesc(file_holdfast_events_v1_accounts, 21);
 
 /**
  * The one-time link for creating the first account was issued.
@@ -736,7 +761,7 @@ export type SetupTokenIssued = Message<"holdfast.events.v1.SetupTokenIssued"> & 
  * Use `create(SetupTokenIssuedSchema)` to create a new message.
  */
 export const SetupTokenIssuedSchema: GenMessage<SetupTokenIssued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 21);
+  messageDesc(file_holdfast_events_v1_accounts, 22);
 
 /**
  * A user signed in.
@@ -825,7 +850,7 @@ export type SessionStarted = Message<"holdfast.events.v1.SessionStarted"> & {
  * Use `create(SessionStartedSchema)` to create a new message.
  */
 export const SessionStartedSchema: GenMessage<SessionStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 22);
+  messageDesc(file_holdfast_events_v1_accounts, 23);
 
 /**
  * A user entered the correct password, and must now complete two-factor authentication.
@@ -875,6 +900,13 @@ export type SignInBegun = Message<"holdfast.events.v1.SignInBegun"> & {
    * @generated from field: uint32 tries_left = 7;
    */
   triesLeft: number;
+
+  /**
+   * The number of wrong passwords before the correct one, if there were any. From feature level 13.
+   *
+   * @generated from field: optional uint32 failed_attempts = 4100;
+   */
+  failedAttempts?: number | undefined;
 };
 
 /**
@@ -882,7 +914,7 @@ export type SignInBegun = Message<"holdfast.events.v1.SignInBegun"> & {
  * Use `create(SignInBegunSchema)` to create a new message.
  */
 export const SignInBegunSchema: GenMessage<SignInBegun> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 23);
+  messageDesc(file_holdfast_events_v1_accounts, 24);
 
 /**
  * A one-time code is about to be sent. It replaces the previous code.
@@ -941,7 +973,7 @@ export type CodeIssued = Message<"holdfast.events.v1.CodeIssued"> & {
  * Use `create(CodeIssuedSchema)` to create a new message.
  */
 export const CodeIssuedSchema: GenMessage<CodeIssued> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 24);
+  messageDesc(file_holdfast_events_v1_accounts, 25);
 
 /**
  * A user entered a wrong two-factor code.
@@ -958,6 +990,13 @@ export type ProofRefused = Message<"holdfast.events.v1.ProofRefused"> & {
    * @generated from field: uint32 tries_left = 2;
    */
   triesLeft: number;
+
+  /**
+   * From feature level 13.
+   *
+   * @generated from field: optional uint64 user_id = 4100;
+   */
+  userId?: bigint | undefined;
 };
 
 /**
@@ -965,7 +1004,7 @@ export type ProofRefused = Message<"holdfast.events.v1.ProofRefused"> & {
  * Use `create(ProofRefusedSchema)` to create a new message.
  */
 export const ProofRefusedSchema: GenMessage<ProofRefused> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 25);
+  messageDesc(file_holdfast_events_v1_accounts, 26);
 
 /**
  * A pending sign-in was completed or has expired.
@@ -984,7 +1023,7 @@ export type SignInEnded = Message<"holdfast.events.v1.SignInEnded"> & {
  * Use `create(SignInEndedSchema)` to create a new message.
  */
 export const SignInEndedSchema: GenMessage<SignInEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 26);
+  messageDesc(file_holdfast_events_v1_accounts, 27);
 
 /**
  * The seed of an authenticator app was re-encrypted with a newer key.
@@ -1008,7 +1047,7 @@ export type AuthenticatorResealed = Message<"holdfast.events.v1.AuthenticatorRes
  * Use `create(AuthenticatorResealedSchema)` to create a new message.
  */
 export const AuthenticatorResealedSchema: GenMessage<AuthenticatorResealed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 27);
+  messageDesc(file_holdfast_events_v1_accounts, 28);
 
 /**
  * An authenticator app was set up for an account, replacing any previous app.
@@ -1056,7 +1095,7 @@ export type AuthenticatorSet = Message<"holdfast.events.v1.AuthenticatorSet"> & 
  * Use `create(AuthenticatorSetSchema)` to create a new message.
  */
 export const AuthenticatorSetSchema: GenMessage<AuthenticatorSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 28);
+  messageDesc(file_holdfast_events_v1_accounts, 29);
 
 /**
  * An administrator required two-factor authentication for everyone, or made it optional again.
@@ -1075,7 +1114,7 @@ export type TwoFactorPolicySet = Message<"holdfast.events.v1.TwoFactorPolicySet"
  * Use `create(TwoFactorPolicySetSchema)` to create a new message.
  */
 export const TwoFactorPolicySetSchema: GenMessage<TwoFactorPolicySet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 29);
+  messageDesc(file_holdfast_events_v1_accounts, 30);
 
 /**
  * An administrator turned offline files in the web app off or on.
@@ -1094,7 +1133,7 @@ export type OfflinePolicySet = Message<"holdfast.events.v1.OfflinePolicySet"> & 
  * Use `create(OfflinePolicySetSchema)` to create a new message.
  */
 export const OfflinePolicySetSchema: GenMessage<OfflinePolicySet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 30);
+  messageDesc(file_holdfast_events_v1_accounts, 31);
 
 /**
  * A user signed in with an authenticator app or a recovery code.
@@ -1127,7 +1166,7 @@ export type AuthenticatorUsed = Message<"holdfast.events.v1.AuthenticatorUsed"> 
  * Use `create(AuthenticatorUsedSchema)` to create a new message.
  */
 export const AuthenticatorUsedSchema: GenMessage<AuthenticatorUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 31);
+  messageDesc(file_holdfast_events_v1_accounts, 32);
 
 /**
  * @generated from message holdfast.events.v1.AuthenticatorRemoved
@@ -1144,7 +1183,7 @@ export type AuthenticatorRemoved = Message<"holdfast.events.v1.AuthenticatorRemo
  * Use `create(AuthenticatorRemovedSchema)` to create a new message.
  */
 export const AuthenticatorRemovedSchema: GenMessage<AuthenticatorRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 32);
+  messageDesc(file_holdfast_events_v1_accounts, 33);
 
 /**
  * An administrator changed how an account gets one-time codes.
@@ -1177,7 +1216,7 @@ export type CodeWaysSet = Message<"holdfast.events.v1.CodeWaysSet"> & {
  * Use `create(CodeWaysSetSchema)` to create a new message.
  */
 export const CodeWaysSetSchema: GenMessage<CodeWaysSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 33);
+  messageDesc(file_holdfast_events_v1_accounts, 34);
 
 /**
  * A message that could not be sent was put in the administrators' outbox.
@@ -1217,7 +1256,7 @@ export type MessageKept = Message<"holdfast.events.v1.MessageKept"> & {
  * Use `create(MessageKeptSchema)` to create a new message.
  */
 export const MessageKeptSchema: GenMessage<MessageKept> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 34);
+  messageDesc(file_holdfast_events_v1_accounts, 35);
 
 /**
  * A session ended, because the user signed out or the session was revoked or expired.
@@ -1236,7 +1275,7 @@ export type SessionEnded = Message<"holdfast.events.v1.SessionEnded"> & {
  * Use `create(SessionEndedSchema)` to create a new message.
  */
 export const SessionEndedSchema: GenMessage<SessionEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 35);
+  messageDesc(file_holdfast_events_v1_accounts, 36);
 
 /**
  * A user confirmed their password in a session, which allows sensitive changes for a few minutes.
@@ -1255,7 +1294,7 @@ export type SessionConfirmed = Message<"holdfast.events.v1.SessionConfirmed"> & 
  * Use `create(SessionConfirmedSchema)` to create a new message.
  */
 export const SessionConfirmedSchema: GenMessage<SessionConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 36);
+  messageDesc(file_holdfast_events_v1_accounts, 37);
 
 /**
  * A user created an app password.
@@ -1330,7 +1369,7 @@ export type AppPasswordCreated = Message<"holdfast.events.v1.AppPasswordCreated"
  * Use `create(AppPasswordCreatedSchema)` to create a new message.
  */
 export const AppPasswordCreatedSchema: GenMessage<AppPasswordCreated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 37);
+  messageDesc(file_holdfast_events_v1_accounts, 38);
 
 /**
  * A session was used. A use is recorded once an hour, and whenever the client's IP address changes.
@@ -1356,7 +1395,7 @@ export type SessionUsed = Message<"holdfast.events.v1.SessionUsed"> & {
  * Use `create(SessionUsedSchema)` to create a new message.
  */
 export const SessionUsedSchema: GenMessage<SessionUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 38);
+  messageDesc(file_holdfast_events_v1_accounts, 39);
 
 /**
  * A user created an S3 key, which is an app password that signs S3 requests. AppPasswordUsed records its use.
@@ -1435,7 +1474,7 @@ export type S3KeyCreated = Message<"holdfast.events.v1.S3KeyCreated"> & {
  * Use `create(S3KeyCreatedSchema)` to create a new message.
  */
 export const S3KeyCreatedSchema: GenMessage<S3KeyCreated> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 39);
+  messageDesc(file_holdfast_events_v1_accounts, 40);
 
 /**
  * The secret of an S3 key was re-encrypted with a newer key.
@@ -1459,7 +1498,7 @@ export type S3KeyResealed = Message<"holdfast.events.v1.S3KeyResealed"> & {
  * Use `create(S3KeyResealedSchema)` to create a new message.
  */
 export const S3KeyResealedSchema: GenMessage<S3KeyResealed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 40);
+  messageDesc(file_holdfast_events_v1_accounts, 41);
 
 /**
  * An S3 key was revoked.
@@ -1488,7 +1527,7 @@ export type S3KeyEnded = Message<"holdfast.events.v1.S3KeyEnded"> & {
  * Use `create(S3KeyEndedSchema)` to create a new message.
  */
 export const S3KeyEndedSchema: GenMessage<S3KeyEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 41);
+  messageDesc(file_holdfast_events_v1_accounts, 42);
 
 /**
  * A client used its app password. A use is recorded once an hour, and whenever the client's IP address changes.
@@ -1514,7 +1553,7 @@ export type AppPasswordUsed = Message<"holdfast.events.v1.AppPasswordUsed"> & {
  * Use `create(AppPasswordUsedSchema)` to create a new message.
  */
 export const AppPasswordUsedSchema: GenMessage<AppPasswordUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 42);
+  messageDesc(file_holdfast_events_v1_accounts, 43);
 
 /**
  * A user revoked an app password.
@@ -1543,7 +1582,7 @@ export type AppPasswordEnded = Message<"holdfast.events.v1.AppPasswordEnded"> & 
  * Use `create(AppPasswordEndedSchema)` to create a new message.
  */
 export const AppPasswordEndedSchema: GenMessage<AppPasswordEnded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 43);
+  messageDesc(file_holdfast_events_v1_accounts, 44);
 
 /**
  * Records attempts to enter a secret that could be guessed, such as a password. Each attempt is counted before the
@@ -1563,7 +1602,7 @@ export type AttemptsCounted = Message<"holdfast.events.v1.AttemptsCounted"> & {
  * Use `create(AttemptsCountedSchema)` to create a new message.
  */
 export const AttemptsCountedSchema: GenMessage<AttemptsCounted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 44);
+  messageDesc(file_holdfast_events_v1_accounts, 45);
 
 /**
  * The attempts for one key. The event stores the resulting times instead of the limits, so that a new release can
@@ -1606,7 +1645,7 @@ export type AttemptCount = Message<"holdfast.events.v1.AttemptCount"> & {
  * Use `create(AttemptCountSchema)` to create a new message.
  */
 export const AttemptCountSchema: GenMessage<AttemptCount> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 45);
+  messageDesc(file_holdfast_events_v1_accounts, 46);
 
 /**
  * A session at an OpenID Connect provider.
@@ -1634,7 +1673,7 @@ export type ProviderSession = Message<"holdfast.events.v1.ProviderSession"> & {
  * Use `create(ProviderSessionSchema)` to create a new message.
  */
 export const ProviderSessionSchema: GenMessage<ProviderSession> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 46);
+  messageDesc(file_holdfast_events_v1_accounts, 47);
 
 /**
  * An account was connected to an identity at an OpenID Connect provider.
@@ -1667,7 +1706,7 @@ export type IdentityConnected = Message<"holdfast.events.v1.IdentityConnected"> 
  * Use `create(IdentityConnectedSchema)` to create a new message.
  */
 export const IdentityConnectedSchema: GenMessage<IdentityConnected> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 47);
+  messageDesc(file_holdfast_events_v1_accounts, 48);
 
 /**
  * @generated from message holdfast.events.v1.IdentityDisconnected
@@ -1694,7 +1733,7 @@ export type IdentityDisconnected = Message<"holdfast.events.v1.IdentityDisconnec
  * Use `create(IdentityDisconnectedSchema)` to create a new message.
  */
 export const IdentityDisconnectedSchema: GenMessage<IdentityDisconnected> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 48);
+  messageDesc(file_holdfast_events_v1_accounts, 49);
 
 /**
  * A passkey (WebAuthn) was added to an account.
@@ -1753,7 +1792,7 @@ export type PasskeyAdded = Message<"holdfast.events.v1.PasskeyAdded"> & {
  * Use `create(PasskeyAddedSchema)` to create a new message.
  */
 export const PasskeyAddedSchema: GenMessage<PasskeyAdded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 49);
+  messageDesc(file_holdfast_events_v1_accounts, 50);
 
 /**
  * A user signed in with a passkey.
@@ -1784,7 +1823,7 @@ export type PasskeyUsed = Message<"holdfast.events.v1.PasskeyUsed"> & {
  * Use `create(PasskeyUsedSchema)` to create a new message.
  */
 export const PasskeyUsedSchema: GenMessage<PasskeyUsed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 50);
+  messageDesc(file_holdfast_events_v1_accounts, 51);
 
 /**
  * @generated from message holdfast.events.v1.PasskeyRemoved
@@ -1813,7 +1852,7 @@ export type PasskeyRemoved = Message<"holdfast.events.v1.PasskeyRemoved"> & {
  * Use `create(PasskeyRemovedSchema)` to create a new message.
  */
 export const PasskeyRemovedSchema: GenMessage<PasskeyRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 51);
+  messageDesc(file_holdfast_events_v1_accounts, 52);
 
 /**
  * Records the position in an earlier log from which the cluster continues after a restore or a recovery.
@@ -1857,7 +1896,7 @@ export type RecoveryNoted = Message<"holdfast.events.v1.RecoveryNoted"> & {
  * Use `create(RecoveryNotedSchema)` to create a new message.
  */
 export const RecoveryNotedSchema: GenMessage<RecoveryNoted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 52);
+  messageDesc(file_holdfast_events_v1_accounts, 53);
 
 /**
  * The log archive that a machine kept from before the last recovery was compared with the position in
@@ -1886,7 +1925,7 @@ export type RecordsCompared = Message<"holdfast.events.v1.RecordsCompared"> & {
  * Use `create(RecordsComparedSchema)` to create a new message.
  */
 export const RecordsComparedSchema: GenMessage<RecordsCompared> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 53);
+  messageDesc(file_holdfast_events_v1_accounts, 54);
 
 /**
  * Existing sessions, app passwords, S3 keys and links were suspended, because the cluster may have lost the events that
@@ -1915,7 +1954,7 @@ export type AccessSuspended = Message<"holdfast.events.v1.AccessSuspended"> & {
  * Use `create(AccessSuspendedSchema)` to create a new message.
  */
 export const AccessSuspendedSchema: GenMessage<AccessSuspended> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 54);
+  messageDesc(file_holdfast_events_v1_accounts, 55);
 
 /**
  * The last suspension (AccessSuspended) was lifted, because enough machines have confirmed that no revocation was lost.
@@ -1930,7 +1969,7 @@ export type AccessResumed = Message<"holdfast.events.v1.AccessResumed"> & {
  * Use `create(AccessResumedSchema)` to create a new message.
  */
 export const AccessResumedSchema: GenMessage<AccessResumed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 55);
+  messageDesc(file_holdfast_events_v1_accounts, 56);
 
 /**
  * Somebody confirmed that suspended credentials should work again.
@@ -1978,7 +2017,7 @@ export type CredentialsConfirmed = Message<"holdfast.events.v1.CredentialsConfir
  * Use `create(CredentialsConfirmedSchema)` to create a new message.
  */
 export const CredentialsConfirmedSchema: GenMessage<CredentialsConfirmed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 56);
+  messageDesc(file_holdfast_events_v1_accounts, 57);
 
 /**
  * A share that works again after a suspension.
@@ -2002,7 +2041,7 @@ export type ConfirmedShare = Message<"holdfast.events.v1.ConfirmedShare"> & {
  * Use `create(ConfirmedShareSchema)` to create a new message.
  */
 export const ConfirmedShareSchema: GenMessage<ConfirmedShare> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 57);
+  messageDesc(file_holdfast_events_v1_accounts, 58);
 
 /**
  * A gateway recorded the result of the first sync runs of a desktop client that uses this app password.
@@ -2030,7 +2069,7 @@ export type FirstSyncRecorded = Message<"holdfast.events.v1.FirstSyncRecorded"> 
  * Use `create(FirstSyncRecordedSchema)` to create a new message.
  */
 export const FirstSyncRecordedSchema: GenMessage<FirstSyncRecorded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 58);
+  messageDesc(file_holdfast_events_v1_accounts, 59);
 
 /**
  * The languages of an account were changed. See holdfast.master.v1.User.
@@ -2059,7 +2098,7 @@ export type LanguageSet = Message<"holdfast.events.v1.LanguageSet"> & {
  * Use `create(LanguageSetSchema)` to create a new message.
  */
 export const LanguageSetSchema: GenMessage<LanguageSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 59);
+  messageDesc(file_holdfast_events_v1_accounts, 60);
 
 /**
  * One device, or one person's sessions, changed many old files of one owner.
@@ -2109,7 +2148,7 @@ export type WarningRaised = Message<"holdfast.events.v1.WarningRaised"> & {
  * Use `create(WarningRaisedSchema)` to create a new message.
  */
 export const WarningRaisedSchema: GenMessage<WarningRaised> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 60);
+  messageDesc(file_holdfast_events_v1_accounts, 61);
 
 /**
  * A warning about mass changes was answered.
@@ -2154,7 +2193,7 @@ export type WarningClosed = Message<"holdfast.events.v1.WarningClosed"> & {
  * Use `create(WarningClosedSchema)` to create a new message.
  */
 export const WarningClosedSchema: GenMessage<WarningClosed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 61);
+  messageDesc(file_holdfast_events_v1_accounts, 62);
 
 /**
  * A warning about mass changes was deleted because of its age.
@@ -2173,7 +2212,7 @@ export type WarningExpired = Message<"holdfast.events.v1.WarningExpired"> & {
  * Use `create(WarningExpiredSchema)` to create a new message.
  */
 export const WarningExpiredSchema: GenMessage<WarningExpired> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 62);
+  messageDesc(file_holdfast_events_v1_accounts, 63);
 
 /**
  * The count of one changer's changes to one owner's old files was reviewed, and raised no warning.
@@ -2216,7 +2255,7 @@ export type TallyReviewed = Message<"holdfast.events.v1.TallyReviewed"> & {
  * Use `create(TallyReviewedSchema)` to create a new message.
  */
 export const TallyReviewedSchema: GenMessage<TallyReviewed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 63);
+  messageDesc(file_holdfast_events_v1_accounts, 64);
 
 /**
  * The organisation's name or logo was changed. See holdfast.master.v1.SetBranding.
@@ -2240,7 +2279,7 @@ export type BrandingSet = Message<"holdfast.events.v1.BrandingSet"> & {
  * Use `create(BrandingSetSchema)` to create a new message.
  */
 export const BrandingSetSchema: GenMessage<BrandingSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 64);
+  messageDesc(file_holdfast_events_v1_accounts, 65);
 
 /**
  * The mail server was configured, or its password was re-encrypted. See holdfast.master.v1.MailServer.
@@ -2284,7 +2323,7 @@ export type MailServerSet = Message<"holdfast.events.v1.MailServerSet"> & {
  * Use `create(MailServerSetSchema)` to create a new message.
  */
 export const MailServerSetSchema: GenMessage<MailServerSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 65);
+  messageDesc(file_holdfast_events_v1_accounts, 66);
 
 /**
  * An administrator removed the mail server.
@@ -2299,7 +2338,7 @@ export type MailServerRemoved = Message<"holdfast.events.v1.MailServerRemoved"> 
  * Use `create(MailServerRemovedSchema)` to create a new message.
  */
 export const MailServerRemovedSchema: GenMessage<MailServerRemoved> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 66);
+  messageDesc(file_holdfast_events_v1_accounts, 67);
 
 /**
  * The S3 key from a gateway's settings took effect. The preceding events have created the key or changed its secret.
@@ -2341,7 +2380,7 @@ export type FirstS3KeySet = Message<"holdfast.events.v1.FirstS3KeySet"> & {
  * Use `create(FirstS3KeySetSchema)` to create a new message.
  */
 export const FirstS3KeySetSchema: GenMessage<FirstS3KeySet> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 67);
+  messageDesc(file_holdfast_events_v1_accounts, 68);
 
 /**
  * An account got another e-mail address. This happens when the first administrator takes over the account that was
@@ -2366,7 +2405,7 @@ export type UserEmailChanged = Message<"holdfast.events.v1.UserEmailChanged"> & 
  * Use `create(UserEmailChangedSchema)` to create a new message.
  */
 export const UserEmailChangedSchema: GenMessage<UserEmailChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 68);
+  messageDesc(file_holdfast_events_v1_accounts, 69);
 
 /**
  * A user has opened a file on the office server. This does not count as a sign-in. For the fields, see SessionStarted.
@@ -2400,7 +2439,7 @@ export type OfficeSessionStarted = Message<"holdfast.events.v1.OfficeSessionStar
  * Use `create(OfficeSessionStartedSchema)` to create a new message.
  */
 export const OfficeSessionStartedSchema: GenMessage<OfficeSessionStarted> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 69);
+  messageDesc(file_holdfast_events_v1_accounts, 70);
 
 /**
  * A desktop sync client has made progress (ADR 157). A field that is 0 or empty changes nothing.
@@ -2484,7 +2523,7 @@ export type SyncProgressRecorded = Message<"holdfast.events.v1.SyncProgressRecor
  * Use `create(SyncProgressRecordedSchema)` to create a new message.
  */
 export const SyncProgressRecordedSchema: GenMessage<SyncProgressRecorded> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 70);
+  messageDesc(file_holdfast_events_v1_accounts, 71);
 
 /**
  * What a sync client says about all its folders together.
@@ -2527,7 +2566,7 @@ export type DeviceReport = Message<"holdfast.events.v1.DeviceReport"> & {
  * Use `create(DeviceReportSchema)` to create a new message.
  */
 export const DeviceReportSchema: GenMessage<DeviceReport> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 71);
+  messageDesc(file_holdfast_events_v1_accounts, 72);
 
 /**
  * The report of the device that uses an app password has changed. From feature level 12.
@@ -2553,7 +2592,7 @@ export type DeviceReported = Message<"holdfast.events.v1.DeviceReported"> & {
  * Use `create(DeviceReportedSchema)` to create a new message.
  */
 export const DeviceReportedSchema: GenMessage<DeviceReported> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 72);
+  messageDesc(file_holdfast_events_v1_accounts, 73);
 
 /**
  * The owner of a device was notified that it has been stuck for a day. From feature level 12.
@@ -2579,7 +2618,7 @@ export type StuckDeviceNoticed = Message<"holdfast.events.v1.StuckDeviceNoticed"
  * Use `create(StuckDeviceNoticedSchema)` to create a new message.
  */
 export const StuckDeviceNoticedSchema: GenMessage<StuckDeviceNoticed> = /*@__PURE__*/
-  messageDesc(file_holdfast_events_v1_accounts, 73);
+  messageDesc(file_holdfast_events_v1_accounts, 74);
 
 /**
  * What is known about the first sync runs of a desktop client. The state can only advance to a value further down this

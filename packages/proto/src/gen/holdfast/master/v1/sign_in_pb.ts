@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/sign_in.proto.
  */
 export const file_holdfast_master_v1_sign_in: GenFile = /*@__PURE__*/
-  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvc2lnbl9pbi5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIj4KDkZvcmdldEF0dGVtcHRzEiwKBGtleXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleSLuAwoMU3RhcnRTZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSEwoLbGlmZXRpbWVfbXMYBCABKAQSDgoGY2xpZW50GAUgASgJEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYBiADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleRIPCgdhZGRyZXNzGAcgASgJEj0KEHByb3ZpZGVyX3Nlc3Npb24YCCABKAsyIy5ob2xkZmFzdC5ldmVudHMudjEuUHJvdmlkZXJTZXNzaW9uEjEKB3Bhc3NrZXkYCSABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUGFzc2tleVByb29mEhoKDXBhc3N3b3JkX2hhc2gYCiABKAlIAIgBARIWCghpc19ndWVzdBjMDSABKAhIAYgBARIdCg9hcHByb3Zlcl9zaGEyNTYYoBogASgMSAKIAQESIgoUYXV0aGVudGljYXRlZF9hZ2VfbXMYoRogASgESAOIAQFCEAoOX3Bhc3N3b3JkX2hhc2hCCwoJX2lzX2d1ZXN0QhIKEF9hcHByb3Zlcl9zaGEyNTZCFwoVX2F1dGhlbnRpY2F0ZWRfYWdlX21zIj0KDUNvdW50QXR0ZW1wdHMSLAoEa2V5cxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5BdHRlbXB0S2V5IjAKCkF0dGVtcHRLZXkSDAoEa2luZBgBIAEoCRIUCgx2YWx1ZV9zaGEyNTYYAiABKAwipwEKDkNvbmZpcm1TZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYAyADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleRIdCg9hcHByb3Zlcl9zaGEyNTYYoBogASgMSACIAQFCEgoQX2FwcHJvdmVyX3NoYTI1NiK+AQoLQmVnaW5TaWduSW4SFQoNdGlja2V0X3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSEwoLbGlmZXRpbWVfbXMYBCABKAQSDgoGY2xpZW50GAUgASgJEhoKDXBhc3N3b3JkX2hhc2gYBiABKAlIAIgBARIWCghpc19ndWVzdBjMDSABKAhIAYgBAUIQCg5fcGFzc3dvcmRfaGFzaEILCglfaXNfZ3Vlc3QiQQoJSXNzdWVDb2RlEhUKDXRpY2tldF9zaGEyNTYYASABKAwSCwoDd2F5GAIgASgJEhAKCGNvZGVfbWFjGAMgASgMIpMCCg5Db250aW51ZVNpZ25JbhIVCg10aWNrZXRfc2hhMjU2GAEgASgMEhAKCGNvZGVfbWFjGAIgASgMEhQKDHRva2VuX3NoYTI1NhgDIAEoDBI7ChNzdWNjZXNzZnVsX2F0dGVtcHRzGAQgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkF0dGVtcHRLZXkSDwoHYWRkcmVzcxgFIAEoCRIfChJhdXRoZW50aWNhdG9yX3N0ZXAYBiABKARIAIgBARIXCg9yZWNvdmVyeV9zaGEyNTYYByABKAwSFgoIaXNfZ3Vlc3QYzA0gASgISAGIAQFCFQoTX2F1dGhlbnRpY2F0b3Jfc3RlcEILCglfaXNfZ3Vlc3QiXQoTUmVzZWFsQXV0aGVudGljYXRvchIPCgd1c2VyX2lkGAEgASgEEh0KFWZvcm1lcl9lbmNyeXB0ZWRfc2VlZBgCIAEoDBIWCg5lbmNyeXB0ZWRfc2VlZBgDIAEoDCKWAQoQU2V0QXV0aGVudGljYXRvchIPCgd1c2VyX2lkGAEgASgEEhYKDmVuY3J5cHRlZF9zZWVkGAIgASgMEhEKCWxhc3Rfc3RlcBgDIAEoBBIWCg5yZWNvdmVyeV9jb2RlcxgEIAMoDBIbCg5zZXNzaW9uX3NoYTI1NhgKIAEoDEgAiAEBQhEKD19zZXNzaW9uX3NoYTI1NiImChNSZW1vdmVBdXRoZW50aWNhdG9yEg8KB3VzZXJfaWQYASABKAQiKQoSU2V0VHdvRmFjdG9yUG9saWN5EhMKC2lzX3JlcXVpcmVkGAEgASgIIpEBCgtTZXRDb2RlV2F5cxIPCgd1c2VyX2lkGAEgASgEEg0KBXBob25lGAIgASgJEhAKCGNoYW5uZWxzGAMgAygJEiAKGGlzX2F1dGhlbnRpY2F0b3JfcmVtb3ZlZBgEIAEoCBIbCg5pc19vd25fYWNjb3VudBgKIAEoCEgAiAEBQhEKD19pc19vd25fYWNjb3VudCJSCg9Db25uZWN0SWRlbnRpdHkSDwoHdXNlcl9pZBgBIAEoBBIuCghpZGVudGl0eRgCIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5JZGVudGl0eSKLAQoSRGlzY29ubmVjdElkZW50aXR5Eg8KB3VzZXJfaWQYASABKAQSLgoIaWRlbnRpdHkYAiABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuSWRlbnRpdHkSHgoRa2VlcF90b2tlbl9zaGEyNTYYAyABKAxIAIgBAUIUChJfa2VlcF90b2tlbl9zaGEyNTYiXwoTRW5kUHJvdmlkZXJTZXNzaW9ucxIuCghpZGVudGl0eRgBIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5JZGVudGl0eRIYChBwcm92aWRlcl9zZXNzaW9uGAIgASgJIooBCgpBZGRQYXNza2V5Eg8KB3VzZXJfaWQYASABKAQSFQoNY3JlZGVudGlhbF9pZBgCIAEoDBISCgpwdWJsaWNfa2V5GAMgASgMEg8KB2NvdW50ZXIYBCABKAQSDQoFcnBfaWQYBSABKAkSDAoEbmFtZRgGIAEoCRISCgp0cmFuc3BvcnRzGAcgAygJIjcKDVJlbW92ZVBhc3NrZXkSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMIk8KDFBhc3NrZXlQcm9vZhIVCg1jcmVkZW50aWFsX2lkGAEgASgMEg8KB2NvdW50ZXIYAiABKAQSFwoPY2hhbGxlbmdlX2F0X21zGAMgASgEIjMKCkVuZFNlc3Npb24SFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQinQIKB1Nlc3Npb24SFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDwoHY2hhbm5lbBgDIAEoCRIVCg1zdGFydGVkX2F0X21zGAQgASgEEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSDgoGY2xpZW50GAYgASgJEg8KB2FkZHJlc3MYByABKAkSGAoQY29uZmlybWVkX2FnZV9tcxgIIAEoBBIOCgZpc3N1ZXIYCSABKAkSFwoPbGFzdF91c2VkX2F0X21zGAogASgEEhQKDGxhc3RfYWRkcmVzcxgLIAEoCRIdChBuZWVkc190d29fZmFjdG9yGBEgASgISACIAQFCEwoRX25lZWRzX3R3b19mYWN0b3IiQQoRR2V0U2Vzc2lvblJlcXVlc3QSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEInkKEkdldFNlc3Npb25SZXNwb25zZRIsCgdzZXNzaW9uGAEgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb24SJgoEdXNlchgCIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg0KBWluZGV4GAMgASgEIj4KE0xpc3RTZXNzaW9uc1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJUChRMaXN0U2Vzc2lvbnNSZXNwb25zZRItCghzZXNzaW9ucxgBIAMoCzIbLmhvbGRmYXN0Lm1hc3Rlci52MS5TZXNzaW9uEg0KBWluZGV4GAIgASgEIlUKE0xpc3RQYXNza2V5c1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEIkUKFExpc3RQYXNza2V5c1Jlc3BvbnNlEi0KCHBhc3NrZXlzGAEgAygLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlBhc3NrZXkitwEKB1Bhc3NrZXkSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkSFQoNY3JlYXRlZF9hdF9tcxgIIAEoBBIXCg9sYXN0X3VzZWRfYXRfbXMYCSABKAQiFwoVR2V0U2VhbGluZ0tleXNSZXF1ZXN0IiYKFkdldFNlYWxpbmdLZXlzUmVzcG9uc2USDAoEa2V5cxgBIAMoDCJBChBHZXRTaWduSW5SZXF1ZXN0EhUKDXRpY2tldF9zaGEyNTYYASABKAwSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQiYQoRR2V0U2lnbkluUmVzcG9uc2USJgoEdXNlchgBIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg8KB2NoYW5uZWwYAiABKAkSEwoLbGlmZXRpbWVfbXMYAyABKAQiQgoXR2V0QXV0aGVudGljYXRvclJlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJPChhHZXRBdXRoZW50aWNhdG9yUmVzcG9uc2USFgoOZW5jcnlwdGVkX3NlZWQYASABKAwSGwoTcmVjb3ZlcnlfY29kZXNfbGVmdBgCIAEoDSJnChJTdGFydE9mZmljZVNlc3Npb24SFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSFQoNb3BlbmVyX3NoYTI1NhgDIAEoDBITCgtsaWZldGltZV9tcxgEIAEoBGIGcHJvdG8z", [file_holdfast_events_v1_accounts, file_holdfast_master_v1_users]);
+  fileDesc("CiBob2xkZmFzdC9tYXN0ZXIvdjEvc2lnbl9pbi5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIj4KDkZvcmdldEF0dGVtcHRzEiwKBGtleXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleSLuAwoMU3RhcnRTZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSEwoLbGlmZXRpbWVfbXMYBCABKAQSDgoGY2xpZW50GAUgASgJEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYBiADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleRIPCgdhZGRyZXNzGAcgASgJEj0KEHByb3ZpZGVyX3Nlc3Npb24YCCABKAsyIy5ob2xkZmFzdC5ldmVudHMudjEuUHJvdmlkZXJTZXNzaW9uEjEKB3Bhc3NrZXkYCSABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuUGFzc2tleVByb29mEhoKDXBhc3N3b3JkX2hhc2gYCiABKAlIAIgBARIWCghpc19ndWVzdBjMDSABKAhIAYgBARIdCg9hcHByb3Zlcl9zaGEyNTYYoBogASgMSAKIAQESIgoUYXV0aGVudGljYXRlZF9hZ2VfbXMYoRogASgESAOIAQFCEAoOX3Bhc3N3b3JkX2hhc2hCCwoJX2lzX2d1ZXN0QhIKEF9hcHByb3Zlcl9zaGEyNTZCFwoVX2F1dGhlbnRpY2F0ZWRfYWdlX21zIj0KDUNvdW50QXR0ZW1wdHMSLAoEa2V5cxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5BdHRlbXB0S2V5IjAKCkF0dGVtcHRLZXkSDAoEa2luZBgBIAEoCRIUCgx2YWx1ZV9zaGEyNTYYAiABKAwipwEKDkNvbmZpcm1TZXNzaW9uEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEjsKE3N1Y2Nlc3NmdWxfYXR0ZW1wdHMYAyADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuQXR0ZW1wdEtleRIdCg9hcHByb3Zlcl9zaGEyNTYYoBogASgMSACIAQFCEgoQX2FwcHJvdmVyX3NoYTI1NiL7AQoLQmVnaW5TaWduSW4SFQoNdGlja2V0X3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEEg8KB2NoYW5uZWwYAyABKAkSEwoLbGlmZXRpbWVfbXMYBCABKAQSDgoGY2xpZW50GAUgASgJEhoKDXBhc3N3b3JkX2hhc2gYBiABKAlIAIgBARIWCghpc19ndWVzdBjMDSABKAhIAYgBARI7ChJzdWNjZXNzZnVsX2F0dGVtcHQYhCAgASgLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkF0dGVtcHRLZXlCEAoOX3Bhc3N3b3JkX2hhc2hCCwoJX2lzX2d1ZXN0IkEKCUlzc3VlQ29kZRIVCg10aWNrZXRfc2hhMjU2GAEgASgMEgsKA3dheRgCIAEoCRIQCghjb2RlX21hYxgDIAEoDCKTAgoOQ29udGludWVTaWduSW4SFQoNdGlja2V0X3NoYTI1NhgBIAEoDBIQCghjb2RlX21hYxgCIAEoDBIUCgx0b2tlbl9zaGEyNTYYAyABKAwSOwoTc3VjY2Vzc2Z1bF9hdHRlbXB0cxgEIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5BdHRlbXB0S2V5Eg8KB2FkZHJlc3MYBSABKAkSHwoSYXV0aGVudGljYXRvcl9zdGVwGAYgASgESACIAQESFwoPcmVjb3Zlcnlfc2hhMjU2GAcgASgMEhYKCGlzX2d1ZXN0GMwNIAEoCEgBiAEBQhUKE19hdXRoZW50aWNhdG9yX3N0ZXBCCwoJX2lzX2d1ZXN0Il0KE1Jlc2VhbEF1dGhlbnRpY2F0b3ISDwoHdXNlcl9pZBgBIAEoBBIdChVmb3JtZXJfZW5jcnlwdGVkX3NlZWQYAiABKAwSFgoOZW5jcnlwdGVkX3NlZWQYAyABKAwizgEKEFNldEF1dGhlbnRpY2F0b3ISDwoHdXNlcl9pZBgBIAEoBBIWCg5lbmNyeXB0ZWRfc2VlZBgCIAEoDBIRCglsYXN0X3N0ZXAYAyABKAQSFgoOcmVjb3ZlcnlfY29kZXMYBCADKAwSGwoOc2Vzc2lvbl9zaGEyNTYYCiABKAxIAIgBARI2CgVwcm9vZhiEICABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuQXV0aGVudGljYXRvclByb29mQhEKD19zZXNzaW9uX3NoYTI1NiJeChNSZW1vdmVBdXRoZW50aWNhdG9yEg8KB3VzZXJfaWQYASABKAQSNgoFcHJvb2YYhCAgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLkF1dGhlbnRpY2F0b3JQcm9vZiJlChJBdXRoZW50aWNhdG9yUHJvb2YSHwoSYXV0aGVudGljYXRvcl9zdGVwGAEgASgESACIAQESFwoPcmVjb3Zlcnlfc2hhMjU2GAIgASgMQhUKE19hdXRoZW50aWNhdG9yX3N0ZXAiKQoSU2V0VHdvRmFjdG9yUG9saWN5EhMKC2lzX3JlcXVpcmVkGAEgASgIIpEBCgtTZXRDb2RlV2F5cxIPCgd1c2VyX2lkGAEgASgEEg0KBXBob25lGAIgASgJEhAKCGNoYW5uZWxzGAMgAygJEiAKGGlzX2F1dGhlbnRpY2F0b3JfcmVtb3ZlZBgEIAEoCBIbCg5pc19vd25fYWNjb3VudBgKIAEoCEgAiAEBQhEKD19pc19vd25fYWNjb3VudCJSCg9Db25uZWN0SWRlbnRpdHkSDwoHdXNlcl9pZBgBIAEoBBIuCghpZGVudGl0eRgCIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5JZGVudGl0eSKLAQoSRGlzY29ubmVjdElkZW50aXR5Eg8KB3VzZXJfaWQYASABKAQSLgoIaWRlbnRpdHkYAiABKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuSWRlbnRpdHkSHgoRa2VlcF90b2tlbl9zaGEyNTYYAyABKAxIAIgBAUIUChJfa2VlcF90b2tlbl9zaGEyNTYiXwoTRW5kUHJvdmlkZXJTZXNzaW9ucxIuCghpZGVudGl0eRgBIAEoCzIcLmhvbGRmYXN0Lm1hc3Rlci52MS5JZGVudGl0eRIYChBwcm92aWRlcl9zZXNzaW9uGAIgASgJIooBCgpBZGRQYXNza2V5Eg8KB3VzZXJfaWQYASABKAQSFQoNY3JlZGVudGlhbF9pZBgCIAEoDBISCgpwdWJsaWNfa2V5GAMgASgMEg8KB2NvdW50ZXIYBCABKAQSDQoFcnBfaWQYBSABKAkSDAoEbmFtZRgGIAEoCRISCgp0cmFuc3BvcnRzGAcgAygJIjcKDVJlbW92ZVBhc3NrZXkSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMIk8KDFBhc3NrZXlQcm9vZhIVCg1jcmVkZW50aWFsX2lkGAEgASgMEg8KB2NvdW50ZXIYAiABKAQSFwoPY2hhbGxlbmdlX2F0X21zGAMgASgEIjMKCkVuZFNlc3Npb24SFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQinQIKB1Nlc3Npb24SFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSDwoHY2hhbm5lbBgDIAEoCRIVCg1zdGFydGVkX2F0X21zGAQgASgEEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSDgoGY2xpZW50GAYgASgJEg8KB2FkZHJlc3MYByABKAkSGAoQY29uZmlybWVkX2FnZV9tcxgIIAEoBBIOCgZpc3N1ZXIYCSABKAkSFwoPbGFzdF91c2VkX2F0X21zGAogASgEEhQKDGxhc3RfYWRkcmVzcxgLIAEoCRIdChBuZWVkc190d29fZmFjdG9yGBEgASgISACIAQFCEwoRX25lZWRzX3R3b19mYWN0b3IiQQoRR2V0U2Vzc2lvblJlcXVlc3QSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEInkKEkdldFNlc3Npb25SZXNwb25zZRIsCgdzZXNzaW9uGAEgASgLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb24SJgoEdXNlchgCIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg0KBWluZGV4GAMgASgEIj4KE0xpc3RTZXNzaW9uc1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJUChRMaXN0U2Vzc2lvbnNSZXNwb25zZRItCghzZXNzaW9ucxgBIAMoCzIbLmhvbGRmYXN0Lm1hc3Rlci52MS5TZXNzaW9uEg0KBWluZGV4GAIgASgEIlUKE0xpc3RQYXNza2V5c1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhYKDmF0X2xlYXN0X2luZGV4GAMgASgEIkUKFExpc3RQYXNza2V5c1Jlc3BvbnNlEi0KCHBhc3NrZXlzGAEgAygLMhsuaG9sZGZhc3QubWFzdGVyLnYxLlBhc3NrZXkitwEKB1Bhc3NrZXkSDwoHdXNlcl9pZBgBIAEoBBIVCg1jcmVkZW50aWFsX2lkGAIgASgMEhIKCnB1YmxpY19rZXkYAyABKAwSDwoHY291bnRlchgEIAEoBBINCgVycF9pZBgFIAEoCRIMCgRuYW1lGAYgASgJEhIKCnRyYW5zcG9ydHMYByADKAkSFQoNY3JlYXRlZF9hdF9tcxgIIAEoBBIXCg9sYXN0X3VzZWRfYXRfbXMYCSABKAQiFwoVR2V0U2VhbGluZ0tleXNSZXF1ZXN0IiYKFkdldFNlYWxpbmdLZXlzUmVzcG9uc2USDAoEa2V5cxgBIAMoDCJBChBHZXRTaWduSW5SZXF1ZXN0EhUKDXRpY2tldF9zaGEyNTYYASABKAwSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQiYQoRR2V0U2lnbkluUmVzcG9uc2USJgoEdXNlchgBIAEoCzIYLmhvbGRmYXN0Lm1hc3Rlci52MS5Vc2VyEg8KB2NoYW5uZWwYAiABKAkSEwoLbGlmZXRpbWVfbXMYAyABKAQiQgoXR2V0QXV0aGVudGljYXRvclJlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBBIWCg5hdF9sZWFzdF9pbmRleBgCIAEoBCJPChhHZXRBdXRoZW50aWNhdG9yUmVzcG9uc2USFgoOZW5jcnlwdGVkX3NlZWQYASABKAwSGwoTcmVjb3ZlcnlfY29kZXNfbGVmdBgCIAEoDSJnChJTdGFydE9mZmljZVNlc3Npb24SFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB3VzZXJfaWQYAiABKAQSFQoNb3BlbmVyX3NoYTI1NhgDIAEoDBITCgtsaWZldGltZV9tcxgEIAEoBGIGcHJvdG8z", [file_holdfast_events_v1_accounts, file_holdfast_master_v1_users]);
 
 /**
  * Clears the attempts that CountAttempts counted, because they were successful.
@@ -282,6 +282,13 @@ export type BeginSignIn = Message<"holdfast.master.v1.BeginSignIn"> & {
    * @generated from field: optional bool is_guest = 1740;
    */
   isGuest?: boolean | undefined;
+
+  /**
+   * The counter of wrong passwords, which the correct password resets.
+   *
+   * @generated from field: holdfast.master.v1.AttemptKey successful_attempt = 4100;
+   */
+  successfulAttempt?: AttemptKey | undefined;
 };
 
 /**
@@ -462,6 +469,13 @@ export type SetAuthenticator = Message<"holdfast.master.v1.SetAuthenticator"> & 
    * @generated from field: optional bytes session_sha256 = 10;
    */
   sessionSha256?: Uint8Array | undefined;
+
+  /**
+   * Needed to replace an app that still has recovery codes.
+   *
+   * @generated from field: holdfast.master.v1.AuthenticatorProof proof = 4100;
+   */
+  proof?: AuthenticatorProof | undefined;
 };
 
 /**
@@ -472,8 +486,8 @@ export const SetAuthenticatorSchema: GenMessage<SetAuthenticator> = /*@__PURE__*
   messageDesc(file_holdfast_master_v1_sign_in, 9);
 
 /**
- * Removes an account's authenticator app. Succeeds even if the account has none. Errors: precondition (it is the last
- * second factor, and one is required).
+ * Removes an account's authenticator app. Succeeds even if the account has none. Errors: denied (a wrong proof),
+ * precondition (it is the last second factor, and one is required).
  *
  * @generated from message holdfast.master.v1.RemoveAuthenticator
  */
@@ -482,6 +496,11 @@ export type RemoveAuthenticator = Message<"holdfast.master.v1.RemoveAuthenticato
    * @generated from field: uint64 user_id = 1;
    */
   userId: bigint;
+
+  /**
+   * @generated from field: holdfast.master.v1.AuthenticatorProof proof = 4100;
+   */
+  proof?: AuthenticatorProof | undefined;
 };
 
 /**
@@ -490,6 +509,30 @@ export type RemoveAuthenticator = Message<"holdfast.master.v1.RemoveAuthenticato
  */
 export const RemoveAuthenticatorSchema: GenMessage<RemoveAuthenticator> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_sign_in, 10);
+
+/**
+ * Shows that a signed-in user has the authenticator app or a recovery code. See ContinueSignIn.
+ *
+ * @generated from message holdfast.master.v1.AuthenticatorProof
+ */
+export type AuthenticatorProof = Message<"holdfast.master.v1.AuthenticatorProof"> & {
+  /**
+   * @generated from field: optional uint64 authenticator_step = 1;
+   */
+  authenticatorStep?: bigint | undefined;
+
+  /**
+   * @generated from field: bytes recovery_sha256 = 2;
+   */
+  recoverySha256: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.master.v1.AuthenticatorProof.
+ * Use `create(AuthenticatorProofSchema)` to create a new message.
+ */
+export const AuthenticatorProofSchema: GenMessage<AuthenticatorProof> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_sign_in, 11);
 
 /**
  * Requires two-factor authentication for everyone, or makes it optional again.
@@ -508,7 +551,7 @@ export type SetTwoFactorPolicy = Message<"holdfast.master.v1.SetTwoFactorPolicy"
  * Use `create(SetTwoFactorPolicySchema)` to create a new message.
  */
 export const SetTwoFactorPolicySchema: GenMessage<SetTwoFactorPolicy> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 11);
+  messageDesc(file_holdfast_master_v1_sign_in, 12);
 
 /**
  * Changes how an account gets one-time codes. Errors: notFound, invalidArgument, precondition.
@@ -555,7 +598,7 @@ export type SetCodeWays = Message<"holdfast.master.v1.SetCodeWays"> & {
  * Use `create(SetCodeWaysSchema)` to create a new message.
  */
 export const SetCodeWaysSchema: GenMessage<SetCodeWays> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 12);
+  messageDesc(file_holdfast_master_v1_sign_in, 13);
 
 /**
  * Connects an account to an identity at an OpenID Connect provider. Errors: notFound, precondition (the identity
@@ -580,7 +623,7 @@ export type ConnectIdentity = Message<"holdfast.master.v1.ConnectIdentity"> & {
  * Use `create(ConnectIdentitySchema)` to create a new message.
  */
 export const ConnectIdentitySchema: GenMessage<ConnectIdentity> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 13);
+  messageDesc(file_holdfast_master_v1_sign_in, 14);
 
 /**
  * Disconnects an identity from an account, and signs out the sessions that were started through its provider. Succeeds
@@ -612,7 +655,7 @@ export type DisconnectIdentity = Message<"holdfast.master.v1.DisconnectIdentity"
  * Use `create(DisconnectIdentitySchema)` to create a new message.
  */
 export const DisconnectIdentitySchema: GenMessage<DisconnectIdentity> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 14);
+  messageDesc(file_holdfast_master_v1_sign_in, 15);
 
 /**
  * Signs out the sessions that were started through a single sign-on provider, after the user has signed out at that
@@ -641,7 +684,7 @@ export type EndProviderSessions = Message<"holdfast.master.v1.EndProviderSession
  * Use `create(EndProviderSessionsSchema)` to create a new message.
  */
 export const EndProviderSessionsSchema: GenMessage<EndProviderSessions> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 15);
+  messageDesc(file_holdfast_master_v1_sign_in, 16);
 
 /**
  * Adds a passkey to an account. Errors: notFound, precondition (the passkey is already registered, or the account has
@@ -693,7 +736,7 @@ export type AddPasskey = Message<"holdfast.master.v1.AddPasskey"> & {
  * Use `create(AddPasskeySchema)` to create a new message.
  */
 export const AddPasskeySchema: GenMessage<AddPasskey> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 16);
+  messageDesc(file_holdfast_master_v1_sign_in, 17);
 
 /**
  * Removes a passkey from an account. Errors: notFound.
@@ -717,7 +760,7 @@ export type RemovePasskey = Message<"holdfast.master.v1.RemovePasskey"> & {
  * Use `create(RemovePasskeySchema)` to create a new message.
  */
 export const RemovePasskeySchema: GenMessage<RemovePasskey> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 17);
+  messageDesc(file_holdfast_master_v1_sign_in, 18);
 
 /**
  * The proof for a session that is started with a passkey. The gateway has checked the signature.
@@ -748,7 +791,7 @@ export type PasskeyProof = Message<"holdfast.master.v1.PasskeyProof"> & {
  * Use `create(PasskeyProofSchema)` to create a new message.
  */
 export const PasskeyProofSchema: GenMessage<PasskeyProof> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 18);
+  messageDesc(file_holdfast_master_v1_sign_in, 19);
 
 /**
  * Signs out a session. Succeeds even if the session is unknown.
@@ -776,7 +819,7 @@ export type EndSession = Message<"holdfast.master.v1.EndSession"> & {
  * Use `create(EndSessionSchema)` to create a new message.
  */
 export const EndSessionSchema: GenMessage<EndSession> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 19);
+  messageDesc(file_holdfast_master_v1_sign_in, 20);
 
 /**
  * @generated from message holdfast.master.v1.Session
@@ -871,7 +914,7 @@ export type Session = Message<"holdfast.master.v1.Session"> & {
  * Use `create(SessionSchema)` to create a new message.
  */
 export const SessionSchema: GenMessage<Session> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 20);
+  messageDesc(file_holdfast_master_v1_sign_in, 21);
 
 /**
  * @generated from message holdfast.master.v1.GetSessionRequest
@@ -897,7 +940,7 @@ export type GetSessionRequest = Message<"holdfast.master.v1.GetSessionRequest"> 
  * Use `create(GetSessionRequestSchema)` to create a new message.
  */
 export const GetSessionRequestSchema: GenMessage<GetSessionRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 21);
+  messageDesc(file_holdfast_master_v1_sign_in, 22);
 
 /**
  * @generated from message holdfast.master.v1.GetSessionResponse
@@ -928,7 +971,7 @@ export type GetSessionResponse = Message<"holdfast.master.v1.GetSessionResponse"
  * Use `create(GetSessionResponseSchema)` to create a new message.
  */
 export const GetSessionResponseSchema: GenMessage<GetSessionResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 22);
+  messageDesc(file_holdfast_master_v1_sign_in, 23);
 
 /**
  * @generated from message holdfast.master.v1.ListSessionsRequest
@@ -952,7 +995,7 @@ export type ListSessionsRequest = Message<"holdfast.master.v1.ListSessionsReques
  * Use `create(ListSessionsRequestSchema)` to create a new message.
  */
 export const ListSessionsRequestSchema: GenMessage<ListSessionsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 23);
+  messageDesc(file_holdfast_master_v1_sign_in, 24);
 
 /**
  * @generated from message holdfast.master.v1.ListSessionsResponse
@@ -978,7 +1021,7 @@ export type ListSessionsResponse = Message<"holdfast.master.v1.ListSessionsRespo
  * Use `create(ListSessionsResponseSchema)` to create a new message.
  */
 export const ListSessionsResponseSchema: GenMessage<ListSessionsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 24);
+  messageDesc(file_holdfast_master_v1_sign_in, 25);
 
 /**
  * @generated from message holdfast.master.v1.ListPasskeysRequest
@@ -1009,7 +1052,7 @@ export type ListPasskeysRequest = Message<"holdfast.master.v1.ListPasskeysReques
  * Use `create(ListPasskeysRequestSchema)` to create a new message.
  */
 export const ListPasskeysRequestSchema: GenMessage<ListPasskeysRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 25);
+  messageDesc(file_holdfast_master_v1_sign_in, 26);
 
 /**
  * @generated from message holdfast.master.v1.ListPasskeysResponse
@@ -1028,7 +1071,7 @@ export type ListPasskeysResponse = Message<"holdfast.master.v1.ListPasskeysRespo
  * Use `create(ListPasskeysResponseSchema)` to create a new message.
  */
 export const ListPasskeysResponseSchema: GenMessage<ListPasskeysResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 26);
+  messageDesc(file_holdfast_master_v1_sign_in, 27);
 
 /**
  * See holdfast.events.v1.PasskeyAdded.
@@ -1089,7 +1132,7 @@ export type Passkey = Message<"holdfast.master.v1.Passkey"> & {
  * Use `create(PasskeySchema)` to create a new message.
  */
 export const PasskeySchema: GenMessage<Passkey> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 27);
+  messageDesc(file_holdfast_master_v1_sign_in, 28);
 
 /**
  * @generated from message holdfast.master.v1.GetSealingKeysRequest
@@ -1102,7 +1145,7 @@ export type GetSealingKeysRequest = Message<"holdfast.master.v1.GetSealingKeysRe
  * Use `create(GetSealingKeysRequestSchema)` to create a new message.
  */
 export const GetSealingKeysRequestSchema: GenMessage<GetSealingKeysRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 28);
+  messageDesc(file_holdfast_master_v1_sign_in, 29);
 
 /**
  * @generated from message holdfast.master.v1.GetSealingKeysResponse
@@ -1122,7 +1165,7 @@ export type GetSealingKeysResponse = Message<"holdfast.master.v1.GetSealingKeysR
  * Use `create(GetSealingKeysResponseSchema)` to create a new message.
  */
 export const GetSealingKeysResponseSchema: GenMessage<GetSealingKeysResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 29);
+  messageDesc(file_holdfast_master_v1_sign_in, 30);
 
 /**
  * @generated from message holdfast.master.v1.GetSignInRequest
@@ -1146,7 +1189,7 @@ export type GetSignInRequest = Message<"holdfast.master.v1.GetSignInRequest"> & 
  * Use `create(GetSignInRequestSchema)` to create a new message.
  */
 export const GetSignInRequestSchema: GenMessage<GetSignInRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 30);
+  messageDesc(file_holdfast_master_v1_sign_in, 31);
 
 /**
  * @generated from message holdfast.master.v1.GetSignInResponse
@@ -1177,7 +1220,7 @@ export type GetSignInResponse = Message<"holdfast.master.v1.GetSignInResponse"> 
  * Use `create(GetSignInResponseSchema)` to create a new message.
  */
 export const GetSignInResponseSchema: GenMessage<GetSignInResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 31);
+  messageDesc(file_holdfast_master_v1_sign_in, 32);
 
 /**
  * @generated from message holdfast.master.v1.GetAuthenticatorRequest
@@ -1201,7 +1244,7 @@ export type GetAuthenticatorRequest = Message<"holdfast.master.v1.GetAuthenticat
  * Use `create(GetAuthenticatorRequestSchema)` to create a new message.
  */
 export const GetAuthenticatorRequestSchema: GenMessage<GetAuthenticatorRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 32);
+  messageDesc(file_holdfast_master_v1_sign_in, 33);
 
 /**
  * @generated from message holdfast.master.v1.GetAuthenticatorResponse
@@ -1225,7 +1268,7 @@ export type GetAuthenticatorResponse = Message<"holdfast.master.v1.GetAuthentica
  * Use `create(GetAuthenticatorResponseSchema)` to create a new message.
  */
 export const GetAuthenticatorResponseSchema: GenMessage<GetAuthenticatorResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 33);
+  messageDesc(file_holdfast_master_v1_sign_in, 34);
 
 /**
  * Starts a session of the channel "office", with which the office server reads and saves one file for a user. Errors:
@@ -1264,5 +1307,5 @@ export type StartOfficeSession = Message<"holdfast.master.v1.StartOfficeSession"
  * Use `create(StartOfficeSessionSchema)` to create a new message.
  */
 export const StartOfficeSessionSchema: GenMessage<StartOfficeSession> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_sign_in, 34);
+  messageDesc(file_holdfast_master_v1_sign_in, 35);
 
