@@ -17,13 +17,13 @@ import type { Clock, Random } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import type { Messages } from "../messages/messages.ts";
+import { reportSecurityChange } from "../messages/security-emails.ts";
 import { languageOfRecipient, passwordLinkMessage } from "../messages/wording.ts";
 import { findUser } from "./account-lookup.ts";
 import { requireEmail, requirePassword } from "./credentials.ts";
 import { linkAttempts, type Attempts } from "./limits/attempts.ts";
 import type { PasswordHasher } from "./secrets/password-hasher.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./secrets/token.ts";
-import { reportSecurityChange } from "./security-emails.ts";
 import type { SessionCache } from "./session-cache.ts";
 
 /** Manages invitation links and password reset links, which let a user set a password without being signed in. */

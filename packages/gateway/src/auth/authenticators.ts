@@ -4,13 +4,13 @@ import { GetAuthenticatorRequestSchema } from "@holdfast/proto/master/v1/sign_in
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
+import { reportSecurityChange } from "../messages/security-emails.ts";
 import { findUser } from "./account-lookup.ts";
 import { factorsOf } from "./factors.ts";
 import { readAuthenticatorProof } from "./proof.ts";
 import { authenticatorSeedBytes, parseSeed, seedPurpose, shownSeed, stepOfCode } from "./secrets/authenticator-code.ts";
 import { typedCode } from "./secrets/one-time-code.ts";
 import { newRecoveryCode, recoveryCodeSha256 } from "./secrets/token.ts";
-import { reportSecurityChange } from "./security-emails.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 /** Manages the authenticator apps (TOTP) of accounts. */

@@ -17,7 +17,7 @@ import { findUser } from "../../auth/account-lookup.ts";
 import { requireEmail, requirePassword } from "../../auth/credentials.ts";
 import { checkPermission } from "../../auth/policy.ts";
 import { newToken, tokenSha256 } from "../../auth/secrets/token.ts";
-import { reportSecurityChange } from "../../auth/security-emails.ts";
+import { reportSecurityChange } from "../../messages/security-emails.ts";
 import { invitationMessage } from "../../messages/wording.ts";
 import type { Call } from "../call.ts";
 

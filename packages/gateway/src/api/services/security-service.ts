@@ -5,7 +5,7 @@ import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import { GetOfflinePolicyRequestSchema } from "@holdfast/proto/master/v1/users";
 import { findUser } from "../../auth/account-lookup.ts";
 import { isPasswordless } from "../../auth/password-check.ts";
-import { reportSecurityChange } from "../../auth/security-emails.ts";
+import { reportSecurityChange } from "../../messages/security-emails.ts";
 import type { Handlers } from "../call.ts";
 import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
 

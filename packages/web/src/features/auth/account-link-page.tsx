@@ -2,7 +2,6 @@ import { ignoreHoldfastError } from "@holdfast/base";
 import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { useState, type ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
-import { changedFields } from "../../lib/changed-fields.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { t, tRich } from "../../lib/i18n.ts";
@@ -54,8 +53,8 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
   } = useMutation({
     mutationFn: async (form: FormData) => {
       const password = formText(form, "password");
-      const edited = isInvited && changedFields({ name }, { name: formText(form, "name") });
-      await sessions.setPasswordByLink({ token, password, ...edited });
+      const typedName = isInvited ? formText(form, "name") : name;
+      await sessions.setPasswordByLink({ token, password, ...(typedName !== name && { name: typedName }) });
       // The link cannot be used again, so a failed sign-in is not shown here. The user is sent to the sign-in page
       // instead.
       const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(ignoreHoldfastError);

@@ -1,7 +1,6 @@
 import { linkLifetimeDaysMax } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { useState, type FormEvent, type ReactNode } from "react";
-import { changedFields } from "../../../lib/changed-fields.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -9,6 +8,7 @@ import form from "../actions/form.module.css";
 import { linkAdmin } from "../admin-client.ts";
 import { showAdminToast } from "../admin-toast.ts";
 import { Actions } from "../parts/admin-sheet.tsx";
+import { changedFields } from "../parts/changed-fields.ts";
 import pages from "../parts/pages.module.css";
 import { NumberField, Setting } from "../settings/setting.tsx";
 import settings from "../settings/settings.module.css";

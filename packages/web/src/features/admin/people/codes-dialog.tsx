@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
-import { changedFields } from "../../../lib/changed-fields.ts";
 import styles from "../actions/form.module.css";
 import { admin } from "../admin-client.ts";
+import { changedFields } from "../parts/changed-fields.ts";
 import { FormDialog } from "../parts/form-dialog.tsx";
 import { closePeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";

@@ -1,6 +1,5 @@
 import { findByEmail, groupNameLengthMax } from "@holdfast/base";
 import { useId, useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
-import { changedFields } from "../../../lib/changed-fields.ts";
 import { formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate, formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
@@ -11,6 +10,7 @@ import styles from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
 import { admin, guestAdmin } from "../admin-client.ts";
 import { showAdminToast } from "../admin-toast.ts";
+import { changedFields } from "../parts/changed-fields.ts";
 import { Field, TextAreaField, verbatim } from "../parts/form-dialog.tsx";
 import { useCopy } from "../parts/use-copy.tsx";
 import { GroupsDialog, useGroups } from "../teams/memberships.tsx";

@@ -1,7 +1,6 @@
 import { implicitTlsPort } from "@holdfast/base";
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
 import { useEffect, useState, type ReactNode } from "react";
-import { changedFields } from "../../../lib/changed-fields.ts";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -13,6 +12,7 @@ import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
 import { showAdminToast } from "../admin-toast.ts";
 import { ActionForm } from "../parts/admin-sheet.tsx";
+import { changedFields } from "../parts/changed-fields.ts";
 import pages from "../parts/pages.module.css";
 import { Setting } from "./setting.tsx";
 import styles from "./settings.module.css";

@@ -1,7 +1,7 @@
 import type { Destination } from "@holdfast/proto/webhooks/v1/webhooks";
 import { useState, type ChangeEvent, type ReactNode } from "react";
-import { changedFields } from "../../../lib/changed-fields.ts";
 import form from "../actions/form.module.css";
+import { changedFields } from "../parts/changed-fields.ts";
 import { Field, FormDialog, SelectField, verbatim } from "../parts/form-dialog.tsx";
 import { webhooks } from "./use-webhooks.ts";
 

@@ -1,8 +1,9 @@
 /** Tells users about changes to how they sign in. Unlike notifications, these e-mails cannot be turned off. */
 import { accountClient, dayMs, phrase } from "@holdfast/base";
 import type { User } from "@holdfast/proto/master/v1/users";
-import { email, languageOfRecipient } from "../messages/wording.ts";
-import type { SessionsDeps } from "./session-deps.ts";
+import type { Clock } from "@holdfast/runtime";
+import type { Messages } from "./messages.ts";
+import { email, languageOfRecipient } from "./wording.ts";
 
 const subjects = {
   passwordChanged: phrase("Your Holdfast password was changed"),
@@ -21,7 +22,7 @@ const advice = phrase(
 
 /** Sends the e-mail about a change that has been made. `user` is the account as it was before. */
 export function reportSecurityChange(
-  { messages, clock }: Pick<SessionsDeps, "messages" | "clock">,
+  { messages, clock }: { readonly messages: Messages; readonly clock: Clock },
   user: User | undefined,
   change: keyof typeof subjects,
 ): void {
