@@ -40,6 +40,8 @@ export const userInvite = defineCommand({
     if (emails.length > 1 && given.name !== undefined) throw new UsageError("--name requires a single address.");
     const session = await openSession();
     const group = given.group === undefined ? undefined : await findGroup(session, given.group);
+    if (group?.isFromProvider === true)
+      throw new UsageError(`The members of ${group.name} are managed by single sign-on or the directory.`);
     const failures: { email: string; message: string }[] = [];
     for (const email of emails) {
       const userId = await sendInvitation(session, { ...given, email }, output).catch((thrown: unknown) => {

@@ -29,7 +29,7 @@ import { accountByEmail, usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, type EntryRef } from "../../tree/access/access.ts";
-import { isShareSuspended, mayShare, shareReaching } from "../../tree/access/held-shares.ts";
+import { shareReaching } from "../../tree/access/held-shares.ts";
 import { aliasFor } from "../../tree/access/share-names.ts";
 import {
   goneEntriesSet,
@@ -38,13 +38,13 @@ import {
   receivedSet,
   sharedBySet,
   shareTable,
-  type ShareRecord,
 } from "../../tree/access/shares.ts";
 import { hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
 import { chargePath, type LocatedEntry } from "../../tree/places/locate.ts";
 import { confirmingShares } from "./carried-shares.ts";
 import { checkManagerLeft } from "./managers.ts";
+import { isUnchanged, termsFor, wouldReduce, type ShareRequest } from "./share-terms.ts";
 
 /**
  * The maximum length of a grantee's name in a request. No e-mail address or group name is longer than this, so longer
@@ -133,7 +133,9 @@ export function decideSetShares(tables: TableReader, request: ShareRequest, shar
     const terms = { ...request, ...termsFor(tables, entryId, present, request) };
     const refusal =
       checkGrantee(tables, granteeId, terms, sharing) ??
-      (present === undefined ? checkNewShare(tables, request, found, granteeId, ++shareCount) : undefined);
+      (present === undefined
+        ? checkNewShare(tables, found, granteeId, { ...request, shareCount: ++shareCount })
+        : undefined);
     if (refusal !== undefined) return refusal;
     if (isSpared || terms.role !== (request.role || roles.viewer)) {
       const granteeName = profileName(tables, granteeId);
@@ -163,30 +165,6 @@ function findGrantees(tables: TableReader, request: ShareRequest): Result<Readon
   return ok(ids);
 }
 
-/** Whether a request that only adds access would lower a share or end it sooner. A suspended share gives no access. */
-function wouldReduce(
-  tables: TableReader,
-  entryId: number,
-  share: ShareRecord | undefined,
-  { mode, role, expiresAtMs }: ShareRequest,
-): boolean {
-  if (mode !== ShareMode.ADD || share === undefined || isShareSuspended(tables, entryId, share)) return false;
-  const endsSooner = Boolean(expiresAtMs) && Number(expiresAtMs) < (share.expiresAtMs || Infinity);
-  return endsSooner || !includesRole(role || share.role, share.role);
-}
-
-/** Returns the role and the expiry date that a grantee has after a request. */
-function termsFor(
-  tables: TableReader,
-  entryId: number,
-  share: ShareRecord | undefined,
-  request: ShareRequest,
-): { readonly role: Role; readonly expiresAtMs: number } {
-  const present = { role: share?.role ?? roles.viewer, expiresAtMs: share?.expiresAtMs ?? 0 };
-  if (wouldReduce(tables, entryId, share, request)) return present;
-  return { role: request.role || present.role, expiresAtMs: request.expiresAtMs ?? present.expiresAtMs };
-}
-
 /** Runs the checks that apply to a grantee even if their share does not change. */
 function checkGrantee(
   tables: TableReader,
@@ -206,18 +184,6 @@ function checkGrantee(
   // A manager could extend their own access by sharing with a group or with a second account.
   if (request.role !== roles.manager || request.expiresAtMs === 0) return undefined;
   return invalid(phrase("A manager’s access can’t expire. Choose a lower role, or remove the expiry date."));
-}
-
-/** Whether a request has no message, and only repeats a share that needs no confirmation. */
-function isUnchanged(
-  tables: TableReader,
-  found: LocatedEntry,
-  share: ShareRecord | undefined,
-  { role, expiresAtMs, isByEditor, message }: ShareRequest,
-): boolean {
-  if (message !== undefined || share?.role !== role || share.isByEditor !== isByEditor) return false;
-  if (expiresAtMs !== undefined && expiresAtMs !== (share.expiresAtMs ?? 0)) return false;
-  return isByEditor ? !isShareSuspended(tables, found.entryId, share) : !needsConfirmation(tables, found, share);
 }
 
 function shareEvent(
@@ -250,14 +216,6 @@ export function guestsAreOff(email: string): Refused {
       email: email.slice(0, granteeNameLengthMax),
     }),
   );
-}
-
-interface ShareRequest extends Pick<
-  CommandOf<"setShares">,
-  "granteeIds" | "granteeNames" | "role" | "expiresAtMs" | "message" | "selectionId" | "mode"
-> {
-  /** Set if the user may only invite guests. `checkGuestLimits` keeps an editor from making a guest a manager. */
-  readonly isByEditor?: true;
 }
 
 /** Runs the checks that do not depend on who the grantees are. */
@@ -295,21 +253,12 @@ export function checkSharedEntryLimit(tables: TableReader, { entry, ownerId }: S
   );
 }
 
-/**
- * Returns whether a share needs to be confirmed, because it was granted by a former manager or suspended by a restore.
- * Granting the same share again confirms it.
- */
-function needsConfirmation(tables: TableReader, found: LocatedEntry, share: ShareRecord): boolean {
-  return !mayShare(tables, share.grantedById, found) || isShareSuspended(tables, found.entryId, share);
-}
-
 /** Runs the checks for a grantee who has no share yet. `shareCount` includes the new share. */
 function checkNewShare(
   tables: TableReader,
-  { mode }: ShareRequest,
   { entry, ownerId }: LocatedEntry,
   granteeId: number,
-  shareCount: number,
+  { mode, shareCount }: Pick<ShareRequest, "mode"> & { readonly shareCount: number },
 ): Refused | undefined {
   const grantee = profileName(tables, granteeId);
   if (mode === ShareMode.CHANGE)
