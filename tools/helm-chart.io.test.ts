@@ -17,6 +17,16 @@ test("the chart's default image has the version of this checkout", () => {
   expect(read("Chart.yaml")).toContain(`\nappVersion: ${version}\n`);
 });
 
+test("by default, no two machines share a Kubernetes node", () => {
+  expect(read("values.yaml")).toContain(
+    "\npodAntiAffinity: required\npodAntiAffinityTopologyKey: kubernetes.io/hostname\n",
+  );
+});
+
+test("by default, other pods cannot reach the ports that the machines use among themselves", () => {
+  expect(read("values.yaml")).toContain("\nnetworkPolicy:\n  enabled: true\n");
+});
+
 test("every variable that the chart sets is a setting, because Holdfast would ignore any other", () => {
   const templates = globSync("templates/*", { cwd: chart }).map(read).join("\n");
   const variables = new Set(templates.match(/(?<=name: )HOLDFAST_\w+/g));

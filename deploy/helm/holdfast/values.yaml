@@ -99,9 +99,9 @@ ingress:
 podDisruptionBudget:
   enabled: true
 
-# Keeps the machines on different Kubernetes nodes. "preferred" shares a node if there is no other way, so that the
-# chart also works on a test cluster. Use "required" in production. "none" turns the rule off.
-podAntiAffinity: preferred
+# Keeps the machines on different Kubernetes nodes. A pod stays Pending until it has a node of its own. On a test
+# cluster with too few nodes, use "preferred", which shares a node if there is no other way. "none" turns the rule off.
+podAntiAffinity: required
 podAntiAffinityTopologyKey: kubernetes.io/hostname
 
 metrics:
@@ -123,7 +123,7 @@ tracing:
 
 # Lets only Holdfast's own pods reach the ports that the machines use among themselves.
 networkPolicy:
-  enabled: false
+  enabled: true
   # The peers that may reach the web app and S3. An empty list allows everyone.
   clientsFrom: []
   # The peers that may read the metrics. An empty list allows everyone.

@@ -19,10 +19,10 @@ const rolloutStatus = "kubectl rollout status statefulset/holdfast";
 export async function install(site: Installation): Promise<void> {
   // Five pods must fit on the one node of a small machine.
   const resources = { requests: { cpu: "200m", memory: "256Mi" } };
-  await site.setValues({ image: { repository: imageRepository, tag: "old" }, resources });
+  await site.setValues({ image: { repository: imageRepository, tag: "old" }, resources, podAntiAffinity: "preferred" });
   await site.follow("kubectl create namespace holdfast", "kubectl config set-context --current --namespace holdfast");
   await site.run("kubectl label namespace holdfast pod-security.kubernetes.io/enforce=restricted");
-  const options = "--set ingress.enabled=true,ingress.host=a.test,ingress.s3Host=b.test,networkPolicy.enabled=true";
+  const options = "--set ingress.enabled=true,ingress.host=a.test,ingress.s3Host=b.test";
   await site.run(
     `helm template other deploy/helm/holdfast --values values.yaml ${options} | kubectl create --dry-run=server -f -`,
   );
