@@ -48,7 +48,7 @@ test("Finder copies a file: empty first, locked, without a length, in decomposed
   expect([await dav.read(path), await versionCountOf("/Büro/Grün.txt"), await trashedNames()]).toEqual([
     "content",
     1,
-    [],
+    ["._Grün.txt"],
   ]);
 });
 

@@ -1,13 +1,13 @@
 /**
  * Transient entries are the temporary and helper files that apps create on a mounted drive. They do not appear in the
- * activity log or in the Recent list. When a mounted drive replaces or deletes a transient entry, the entry is deleted
- * permanently instead of becoming an older version or going to the trash.
+ * activity log or in the Recent list. People give their own files such names too, so transient entries keep their
+ * versions and go to the trash, unless `holdsNoWork` applies.
  *
  * An entry is transient only if it was created with a typical temporary name. A document that is later renamed to such
  * a name keeps its history.
  */
 import { hourMs, type AccountPrincipal } from "@holdfast/base";
-import type { VersionRecord } from "../../tree/entries/entry-record.ts";
+import type { EntryRecord, VersionRecord } from "../../tree/entries/entry-record.ts";
 import { isDispensable } from "../../tree/versions/version-retention.ts";
 
 /** How long a save may take. A client can hold a new file open for a long time before it sends the content. */
@@ -28,6 +28,13 @@ const fileNames = anyOf([
 /** The folders in which macOS prepares a save. */
 const folderNames = anyOf([/^\.TemporaryItems$|\.sb-[0-9a-f]{8}-\w{6}$/]);
 
+/** The caches that Finder and Explorer rebuild. */
+const cacheNames = anyOf([/^\.DS_Store$|^Thumbs\.db$/]);
+/** The lock files of Microsoft Office and LibreOffice, which name the person who has a document open. */
+const lockNames = anyOf([/^~\$.+\.(?:do[ct]|xl[st]|p[op]t|pps)[xmb]?$|^\.~lock\..+#$/]);
+/** No document of these programs is as small as this. */
+const lockBytesMax = 512;
+
 function anyOf(patterns: readonly RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join("|"), "i");
 }
@@ -46,6 +53,12 @@ export function isSaving({ clientId }: MayBeSaving): boolean {
 /** Returns whether a name is typical of a temporary or helper file. */
 export function isTransientName(name: string, { isFolder = false } = {}): boolean {
   return (isFolder ? folderNames : fileNames).test(name);
+}
+
+/** Returns whether a transient file is known to hold nothing that a person has made. */
+export function holdsNoWork({ isTransient, name, sizeBytes }: EntryRecord): boolean {
+  if (isTransient !== true) return false;
+  return sizeBytes === 0 || cacheNames.test(name) || (lockNames.test(name) && sizeBytes <= lockBytesMax);
 }
 
 /** Returns the `isTransient` field for the event that creates an entry. */

@@ -139,16 +139,33 @@ describe("another file that takes the name inherits nothing", () => {
 describe("a temporary file of an app", () => {
   const recent = () => world.ask(asAccount(drive.userId), "listRecent", {}).files.map(({ entry }) => entry?.name);
 
-  it.each(["._x", ".DS_Store", "Thumbs.db", "Desktop.ini", "~$x.docx", ".~lock.x.odt#", ".x.swp", "A1B2C3D4.tmp"])(
-    "leaves no trace: %s",
+  it.each([".DS_Store", "Thumbs.db", "~$x.docx", ".~lock.x.odt#"])("leaves no trace: %s", (name) => {
+    const before = activity();
+    play(`put /${name} one; put /${name} two`);
+    expect([drive.texts(`/${name}`), recent()]).toEqual([["two"], ["x"]]);
+    play(`remove /${name}`);
+    expect([activity(), drive.trashedNames()]).toEqual([before, []]);
+  });
+
+  it.each(["results.tmp", "notes~", "~$notes.txt", "._x", "Desktop.ini", ".x.swp"])(
+    "keeps its versions and goes to the trash, because it may hold somebody's work: %s",
     (name) => {
-      const before = activity();
       play(`put /${name} one; put /${name} two`);
-      expect([drive.texts(`/${name}`), recent()]).toEqual([["two"], ["x"]]);
+      expect([drive.texts(`/${name}`), recent()]).toEqual([["one", "two"], ["x"]]);
       play(`remove /${name}`);
-      expect([activity(), drive.trashedNames()]).toEqual([before, []]);
+      expect(drive.trashedNames()).toEqual([name]);
     },
   );
+
+  it("goes to the trash if it is a document with the name of a lock file", () => {
+    play(`put /~$budget.xlsx ${"x".repeat(600)}; remove /~$budget.xlsx`);
+    expect(drive.trashedNames()).toEqual(["~$budget.xlsx"]);
+  });
+
+  it("completes a save even if it was written twice", () => {
+    play("put /x.tmp half; put /x.tmp new; remove /x; move /x.tmp /x");
+    expect([drive.stat("/x").entryId, drive.texts("/x")]).toEqual([entryId, ["old", "new"]]);
+  });
 
   it("becomes an ordinary file when it gets an ordinary name", () => {
     play("mkdir /in; put /in/y.tmp one; move /in/y.tmp /in/y; put /in/y two");
@@ -169,10 +186,10 @@ describe("a temporary file of an app", () => {
   });
 
   it("is not deleted permanently by a restricted app password that did not write it", () => {
-    play("put /y.tmp one; put /z.tmp one");
+    play("put /.DS_Store one; put /Thumbs.db one");
     world.writer = { folderId: 0, restrictedWriterId: 5 };
-    play("put /y.tmp two; remove /z.tmp");
-    expect([drive.texts("/y.tmp"), drive.trashedNames()]).toEqual([["one", "two"], ["z.tmp"]]);
+    play("put /.DS_Store two; remove /Thumbs.db");
+    expect([drive.texts("/.DS_Store"), drive.trashedNames()]).toEqual([["one", "two"], ["Thumbs.db"]]);
   });
 });
 
@@ -190,11 +207,13 @@ describe("a restricted app password", () => {
 
   it("deletes its transient files permanently only within an hour of writing them", () => {
     world.writer = { folderId: 0, restrictedWriterId: 5 };
-    play("put /removed.tmp 1; put /replaced.tmp 2; put /moved.tmp 3; put /target t");
+    play("put /~$removed.doc 1; put /~$replaced.doc 2; put /moved.tmp 3; put /target t");
     world.atMs += twoHoursMs;
-    play("put /new.tmp 4; remove /new.tmp; remove /removed.tmp; put /replaced.tmp junk; move /moved.tmp /target");
-    expect(drive.trashedNames().toSorted()).toEqual(["moved.tmp", "removed.tmp"]);
-    expect(drive.texts("/replaced.tmp")).toEqual(["2", "junk"]);
+    play(
+      "put /~$new.doc 4; remove /~$new.doc; remove /~$removed.doc; put /~$replaced.doc junk; move /moved.tmp /target",
+    );
+    expect(drive.trashedNames().toSorted()).toEqual(["moved.tmp", "~$removed.doc"]);
+    expect(drive.texts("/~$replaced.doc")).toEqual(["2", "junk"]);
   });
 });
 

@@ -8,20 +8,35 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
+import { findFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isVersioningEnabled } from "../../tree/buckets/bucket-versioning.ts";
-import { hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { entryKind, hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { childNamed, holdsAnything } from "../../tree/places/children.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
 import { withWriterIn } from "../../tree/versions/version-retention.ts";
-import { currentVersionOf, modificationTimeOf, nextFileIds } from "../../tree/versions/versions.ts";
+import {
+  currentVersionOf,
+  modificationTimeOf,
+  nextFileIds,
+  readVersion,
+  versionsOf,
+  type Version,
+} from "../../tree/versions/versions.ts";
 import { fitsQuota } from "../checks/quota.ts";
 import { contentOf } from "../content/version-content.ts";
 import { purgeEvents, versionPurged } from "../deletion/purge.ts";
 import { trashing } from "../deletion/trashing.ts";
-import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "../entries/transient-entries.ts";
+import {
+  holdsNoWork,
+  isRecent,
+  isSaving,
+  isTransientName,
+  mayDrop,
+  type MayBeSaving,
+} from "../entries/transient-entries.ts";
 import { formerFile, savePauseMsMax } from "../entries/vacated-names.ts";
 
 /** The writer, client and time of one step of a save. */
@@ -49,7 +64,20 @@ export function removalOf(tables: TableReader, found: LocatedEntry, step: Step):
 function isDispensable(tables: TableReader, { entry, ownerId }: LocatedEntry, step: Step): boolean {
   if (!hasNoHistory(entry)) return false;
   if (entry.kind === entryKind.folder) return !holdsAnything(entry);
-  return mayDrop(currentVersionOf(tables, entry), withWriterIn(ownerId, step));
+  const version = currentVersionOf(tables, entry);
+  return (holdsNoWork(entry) || isSpareBackup(tables, entry, version)) && mayDrop(version, withWriterIn(ownerId, step));
+}
+
+/**
+ * Returns whether a file is the copy that `outOfBackup` has left, and its document still has that content as a version.
+ * The same batch has saved the document, so the next version id leads to it.
+ */
+function isSpareBackup(tables: TableReader, backup: EntryRecord, version: Version): boolean {
+  const saved = readVersion(tables, version.versionId + 1);
+  const document = saved?.createdAtMs === version.createdAtMs ? tables.get(entryTable, [saved.entryId]) : undefined;
+  if (document === undefined || document.ownerId !== backup.ownerId) return false;
+  const former = findFirst(versionsOf(tables, document), (one) => one.newerVersionId === version.versionId + 1);
+  return former?.sizeBytes === version.sizeBytes && former.crc32 !== undefined && former.crc32 === version.crc32;
 }
 
 /** Returns whether an entry has no older versions, shares, links or comments. */
@@ -78,11 +106,16 @@ export function isBackupMove(entry: EntryRecord, { parent, name }: Place): boole
 }
 
 /**
- * Returns whether a file was written a moment ago as part of a save. Such a file has no history or shares to preserve.
+ * Returns whether a file was written a moment ago as part of a save. Such a file has no shares to preserve. An app may
+ * have written its temporary file several times.
  */
 function isFreshlyWritten(entry: EntryRecord, atMs: number): boolean {
   const isFresh = entry.isTransient === true || atMs - entry.createdAtMs <= savePauseMsMax;
-  return entry.kind === entryKind.file && isFresh && hasNoHistory(entry);
+  return (
+    entry.kind === entryKind.file &&
+    isFresh &&
+    hasNoHistory(entry.isTransient === true ? { ...entry, versionCount: 1 } : entry)
+  );
 }
 
 /**
@@ -163,13 +196,13 @@ function outOfBackup(
 
 /**
  * Returns the event that deletes the version that a save replaces, if that version is not worth keeping. A version is
- * not worth keeping if the file is transient, or if it is an empty placeholder that the same writer has just created.
+ * not worth keeping if the file holds no work, or if it is an empty placeholder that the same writer has just created.
  *
  * The caller must already have adapted `step` to the file's owner with `withWriterIn`. Otherwise a collaborator would
  * be treated like the owner, and could permanently delete a version that someone else wrote.
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
-  if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(step)) return [];
+  if ((entry.sizeBytes > 0 && !holdsNoWork(entry)) || !isSaving(step)) return [];
   if (entry.isTransient !== true && isVersioningEnabled(tables, entry.parentId)) return [];
   const version = currentVersionOf(tables, entry);
   const isPlaceholder = version.authorId === step.writer.userId && isRecent(version, step.atMs);
