@@ -63,6 +63,8 @@ export interface Caller {
   /** The user's root folder, or the folder to which access is limited. */
   readonly rootEntryId: bigint;
   readonly access: Access;
+  /** Set if the request's URL has limited this caller to their own files. It is the caller without that limit. */
+  readonly myFilesOf?: Caller;
   /** When the app password was created, by the leader's clock. It is absent for a session. */
   readonly appPasswordCreatedAtMs?: number;
   /** See `holdfast.master.v1.AppPassword`; absent for a session. */

@@ -20,7 +20,7 @@ export async function readOwnUsage({ query, caller }: Requester): Promise<OwnUsa
   const isQuotaTighter = quotaBytes > 0n && leftBytes < usage.freeBytes;
   const freeBytes = isQuotaTighter ? leftBytes : usage.freeBytes;
   const { folderId } = caller.access;
-  if (!isLimitedToFolder(caller.access))
+  if (!isLimitedToFolder((caller.myFilesOf ?? caller).access))
     return { files, oldVersions, trash, quotaBytes, usedBytes, freeBytes, limits, idFloor };
   const { treeFileCount = 0n, treeBytes = 0n } = (await query("getEntry", { entryId: folderId })).entry ?? {};
   const inFolder = create(UsageSchema, { fileCount: treeFileCount, bytes: treeBytes });

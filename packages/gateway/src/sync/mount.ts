@@ -13,7 +13,7 @@ import { syncDialect } from "./files.ts";
 import { sendOcsError } from "./ocs.ts";
 import { RestoreGuard } from "./restore-guard.ts";
 import { syncRoutes, type SyncRoute } from "./routes.ts";
-import { requireOwnUserName } from "./user-id.ts";
+import { callerAtPath, requireOwnUserName } from "./user-id.ts";
 
 function withoutTrailingSlashes(path: string): string {
   let end = path.length;
@@ -78,7 +78,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       const caller = await authenticateApp(gateway, exchange, requires === "byMethod" ? undefined : requires);
       refuseSyncOfPast(exchange, caller);
       requireOwnUserName(userNameOf(header(exchange.request, "authorization")), caller);
-      return caller;
+      return callerAtPath(caller, exchange.sentPath);
     },
 
     async serve(exchange) {

@@ -1,6 +1,16 @@
 import { HoldfastError, isSameEmail, phrase } from "@holdfast/base";
 import type { Caller } from "../fs/caller.ts";
 
+/** Stands for the caller in a URL that leaves out team folders and shares. It is neither a user id nor an address. */
+const myFilesId = "my-files";
+const myFilesPattern = new RegExp(`^/remote\\.php/+dav/+(?:files|uploads)/+${myFilesId}(?:/|$)`);
+
+/** Limits a caller to their own files if the path asks for that, so that a mirror cannot delete other people's files. */
+export function callerAtPath(caller: Caller, sentPath: string): Caller {
+  if (!myFilesPattern.test(sentPath)) return caller;
+  return { ...caller, access: { ...caller.access, folderId: caller.rootEntryId }, myFilesOf: caller };
+}
+
 /**
  * Returns the user id that the apps use for an account. Unlike an e-mail address, the id never changes, and has no
  * characters that different apps would encode differently.
@@ -13,6 +23,7 @@ export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
 export function requireOwnId(name: string, caller: Caller): void {
   const ownId = appUserIdOf(caller);
   if (name.trim().toLowerCase() === ownId || isSameEmail(name, caller.email)) return;
+  if (name === myFilesId && caller.myFilesOf !== undefined) return;
   const message = `This URL does not belong to your account. Your user id is ${ownId}. Nothing was changed.`;
   throw new HoldfastError("denied", message);
 }

@@ -1,6 +1,6 @@
 /** WebDAV clients for the command line. */
 import { randomBytes } from "node:crypto";
-import { readFile, utimes } from "node:fs/promises";
+import { readFile, rm, utimes } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
 import { expect } from "vitest";
@@ -79,6 +79,17 @@ export const rclone: Client = {
       await utimes(await workplace.write("less/empty", "NOT ANY MORE"), 1_600_000_000, 1_600_000_000);
       await runRclone(workplace, "sync", "less", "drive:tree");
       expect(String(await workplace.stored("/tree/empty"))).toBe("NOT ANY MORE");
+    },
+    async "sync the whole remote without deleting team files"(workplace) {
+      const { api, drive } = workplace;
+      await drive.admin.teams.createTeamFolder({ name: "rclone", managerName: api.email });
+      await api.drive.createFolder({ parentId: await workplace.idOf("/Team folders/rclone"), name: "plans" });
+      const file = await workplace.write("all/results.tmp", "a day's work");
+      await runRclone(workplace, "sync", "all", "drive:");
+      await rm(file);
+      await runRclone(workplace, "sync", "all", "drive:");
+      expect(await workplace.idOf("/Team folders/rclone/plans")).toBeGreaterThan(0n);
+      expect((await api.drive.listTrash({})).entries.map(({ name }) => name)).toContain("results.tmp");
     },
     async "used and free space"(workplace) {
       const { usedBytes } = await workplace.api.drive.getUsage({});

@@ -76,7 +76,7 @@ export function* getEntry(tables: TableReader, context: Listed): Slices<Place> {
   const { principal } = view;
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
-  if (!hasEverReceived(tables, holderOf(tables, principal.userId))) return place;
+  if (principal.folderId !== 0 || !hasEverReceived(tables, holderOf(tables, principal.userId))) return place;
   const all = yield* listReceived(tables, principal, context);
   const folderIds = hasTeamFolders(tables, principal) ? [sharedWithMeId, teamFoldersId] : [sharedWithMeId];
   const virtualFolders = folderIds.map((folderId) => virtualEntry(tables, { account: principal, folderId }, all));

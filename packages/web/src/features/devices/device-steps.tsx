@@ -68,7 +68,7 @@ export function DeviceSteps({ kindId, settings, created, onCreated, children }: 
             </div>
           ) : (
             <div ref={lines} className={styles.lines} tabIndex={-1} role="group" aria-label={t("Connection details")}>
-              <CopyLine label={t("Server URL")} text={addressAt(settings.address, settings.loginName)} />
+              <CopyLine label={t("Server URL")} text={addressAt(settings.address)} />
               {created !== undefined && <CopyLine label={t("User name")} text={isPhone ? settings.loginName : email} />}
               {created !== undefined && <CopyLine label={t("Password")} text={created.password} />}
             </div>

@@ -8,7 +8,7 @@ export interface DeviceKind {
   /** The name for the device's app password. It is undefined if the app signs in through the browser instead. */
   readonly passwordName: string | undefined;
   /** Returns the URL to enter in the app. `baseUrl` is the URL of the web app, without a trailing slash. */
-  readonly addressAt: (baseUrl: string, loginName: string) => string;
+  readonly addressAt: (baseUrl: string) => string;
   readonly steps: readonly string[];
   readonly note?: string;
 }
@@ -82,7 +82,7 @@ export const deviceKinds = {
     label: t("rclone and others"),
     detail: t("Any WebDAV client"),
     passwordName: t("WebDAV client"),
-    addressAt: (baseUrl, loginName) => `${baseUrl}/remote.php/dav/files/${loginName}`,
+    addressAt: (baseUrl) => `${baseUrl}/remote.php/dav/files/my-files`,
     steps: [
       t("Add a WebDAV connection. In rclone, run “rclone config”."),
       t("Enter the server URL, user name and password."),
@@ -90,6 +90,9 @@ export const deviceKinds = {
         "If you are asked for a vendor, choose Nextcloud. Otherwise, rclone misses changes that don’t alter a file’s size.",
       ),
     ],
+    note: t(
+      "This URL reaches only your own files. To include team folders and shared items, replace “my-files” with your e-mail address.",
+    ),
   },
   s3: {
     label: "S3",
