@@ -3,6 +3,7 @@ import { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Message } from "../../packages/gateway/src/messages/messages.ts";
 import { clientOf } from "../../packages/gateway/src/testing/connect-clients.ts";
+import { connectS3 } from "../../packages/gateway/src/testing/s3-client.ts";
 import { axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { mustSkipBrowser } from "./src/browser.ts";
 import { seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -92,6 +93,19 @@ describe.skipIf(mustSkipBrowser("the warning about mass changes"))("the warning 
     await page.goto(`/history/${parentId}?at=${createdAtMs}&rewind=true`);
     await dialog.getByText("so a rewind can’t bring them back").waitFor();
     await expect.poll(() => dialog.getByRole("checkbox", { name: /Keep files/ }).isChecked()).toBe(true);
+    expect(problems).toEqual([]);
+    await leave();
+  });
+
+  test("the notification about kept S3 objects offers the application data setting", async () => {
+    const s3 = await connectS3(shown.cluster, await shown.cluster.serveS3());
+    await s3.send("PUT", "/dumps");
+    for (const body of [Buffer.alloc(10_000_000), Buffer.from("next")]) await s3.send("PUT", "/dumps/latest", { body });
+    const { page, problems, leave } = await shown.enter();
+    await page.getByRole("button", { name: /^Notifications/ }).click();
+    await page.getByRole("link", { name: /keeps 10 MB of files that S3 clients overwrote/ }).click();
+    await page.getByRole("dialog", { name: /dumps/ }).getByRole("button", { name: "Mark as application data" }).click();
+    await expect.poll(async () => (await shown.find("/dumps/latest"))?.isAppData).toBe(true);
     expect(problems).toEqual([]);
     await leave();
   });

@@ -37,6 +37,9 @@ const blamelessErrorKinds: readonly ErrorKind[] = ["checksumMismatch", "cancelle
 const forwardedErrorKinds: readonly ErrorKind[] = ["cancelled", "unavailable"];
 
 /** The dependencies and settings of a `ChunkWriter`. */
+/** The nodes have refused a chunk that the leader had granted. */
+class NodesFullError extends HoldfastError {}
+
 export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly random: Random;
   readonly logger: Logger;
@@ -76,7 +79,7 @@ export class ChunkWriter {
   /**
    * Writes a chunk and waits until the minimum number of replicas is durable. If a node fails or hangs, the write is
    * retried with the grant's remaining nodes, and the replicas written so far stay valid. When too few nodes remain, a
-   * new grant is used. Full nodes are retried while compaction frees space on them. Throws `cancelled`, `unavailable`,
+   * new grant is used. Full nodes are retried while compaction or deletions free space. Throws `cancelled`, `unavailable`,
    * `noSpace` or `tooBusy`, and passes on errors from the grant request.
    */
   write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
@@ -85,13 +88,17 @@ export class ChunkWriter {
   }
 
   async #write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
-    const { willFreeSpace, timers } = this.#options;
+    const { willFreeSpace, grants, timers } = this.#options;
     const attempt = () => this.#tryGrants(content, clusterInfo, scope);
     for (let round = 1; ; round++) {
       try {
         return await (scope.retryForMs === undefined ? attempt() : retryTransientErrors(timers, scope, attempt));
       } catch (error) {
-        if (!isHoldfastError(error, "noSpace") || (await willFreeSpace?.(scope)) !== true) throw error;
+        if (!isHoldfastError(error, "noSpace") || willFreeSpace === undefined) throw error;
+        const isComing =
+          (await willFreeSpace(scope)) ||
+          (error instanceof NodesFullError && (await grants.reportFullNodes(scope.signal)));
+        if (!isComing) throw error;
         if (round === compactionWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });
         await timers.sleep(compactionWait.pauseMs, scope.signal);
       }
@@ -241,7 +248,7 @@ function tooFewReplicas(lastError: HoldfastError | undefined): HoldfastError {
   // Replace the node's message, which is about its own disk, with a message about the cluster as a whole.
   if (lastError?.kind === "noSpace") {
     const message = joinSentences(phrase("The cluster is full. Nothing was stored."), howToMakeRoom);
-    return new HoldfastError("noSpace", message, { cause: lastError });
+    return new NodesFullError("noSpace", message, { cause: lastError });
   }
   if (lastError?.kind === "tooBusy") return nodesBusyError(lastError);
   if (lastError !== undefined && forwardedErrorKinds.includes(lastError.kind)) return lastError;

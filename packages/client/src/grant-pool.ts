@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { gatewayActor, grantChunksMax, ignoreHoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
+import {
+  gatewayActor,
+  grantChunksMax,
+  ignoreHoldfastError,
+  ignoringKinds,
+  isHoldfastError,
+  must,
+  toHex,
+} from "@holdfast/base";
 import { GrantChunksSchema, ReleaseChunksSchema } from "@holdfast/proto/master/v1/content";
 import type { ChunkPlace, GrantChunks } from "@holdfast/proto/master/v1/content";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -102,6 +110,13 @@ export class GrantPool {
     return this.#inChainOrder(must(chunk, "a grant has a chunk"));
   }
 
+  /** Tells the leader that nodes have no room for a granted chunk. Returns whether the leader is freeing space. */
+  async reportFullNodes(signal: AbortSignal): Promise<boolean> {
+    const granted = await this.#ask({ count: 1, areNodesFull: true }, signal).catch(ignoringKinds("noSpace"));
+    if (granted !== undefined) this.#free.push(...granted);
+    return granted !== undefined;
+  }
+
   /**
    * Tells the masters that these chunks will not be committed, so that their data can be deleted. It does not wait for
    * an answer. If the call fails, the chunks are deleted when their grant expires.
@@ -201,7 +216,8 @@ export class GrantPool {
   }
 
   async #ask(
-    request: Pick<GrantChunks, "count"> & Partial<Pick<GrantChunks, "avoidNodeIds" | "replacedPackId">>,
+    request: Pick<GrantChunks, "count"> &
+      Partial<Pick<GrantChunks, "avoidNodeIds" | "replacedPackId" | "areNodesFull">>,
     signal?: AbortSignal,
   ): Promise<GrantedChunk[]> {
     const { masters, clock, owner } = this.#options;

@@ -11,6 +11,7 @@ const arrivalMs = 5000;
 export class FreedSpace {
   readonly #clock: Clock;
   #freedAtMs = Number.NEGATIVE_INFINITY;
+  #purgedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -19,11 +20,17 @@ export class FreedSpace {
   /** Call this with the events of every applied batch. */
   note(events: readonly DomainEvent[]): void {
     if (events.some(freesSpace)) this.#freedAtMs = this.#clock.monotonicMs();
+    if (events.some(isPurge)) this.#purgedAtMs = this.#freedAtMs;
   }
 
   /** Whether space will soon be free, so that a caller that lacks space should try again shortly. */
   isComing(): boolean {
     return this.#clock.monotonicMs() - this.#freedAtMs < arrivalMs;
+  }
+
+  /** Like `isComing`, but only for deleted files and versions. Every failed write also releases a little space. */
+  isComingFromFiles(): boolean {
+    return this.#clock.monotonicMs() - this.#purgedAtMs < arrivalMs;
   }
 }
 
@@ -35,5 +42,9 @@ const freeingReasons: readonly string[] = ["purged", "upload-ended", "grant-expi
 function freesSpace(event: DomainEvent): boolean {
   if (event.kind === "uploadEnded") return !event.isCommitted;
   if (event.kind === "trimOrdered") return freeingReasons.includes(event.reason);
-  return event.kind === "extentsMoved" || event.kind === "entryPurged" || event.kind === "versionPurged";
+  return event.kind === "extentsMoved" || isPurge(event);
+}
+
+function isPurge({ kind }: DomainEvent): boolean {
+  return kind === "entryPurged" || kind === "versionPurged";
 }

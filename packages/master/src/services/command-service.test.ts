@@ -25,7 +25,7 @@ beforeEach(async () => {
   master = new TestMaster();
   ({ userId, rootId } = await master.initialise());
   const { store, handler } = master;
-  const freedSpace = { isComing: () => false };
+  const freedSpace = { isComing: () => false, isComingFromFiles: () => false };
   commands = createCommandService({
     store,
     scheduler: new ClientScheduler({ clock: master.clock, timers: { after: () => ({ cancel: () => undefined }) } }),

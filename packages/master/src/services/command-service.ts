@@ -3,6 +3,7 @@ import {
   anonymousClient,
   formatBytes,
   HoldfastError,
+  howToMakeRoom,
   isHoldfastError,
   joinSentences,
   makingRoomMessage,
@@ -32,7 +33,7 @@ import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
-import { freeKeptObjects } from "../application/give-way.ts";
+import { KeptSpace } from "../application/kept-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
 import { budgetOf } from "../application/step-budget.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
@@ -85,7 +86,7 @@ export interface CommandServiceOptions {
   readonly submitter: Pick<CommandHandler, "submit" | "inOneEntry">;
   /** Refuses changes while the master's disk is nearly full. */
   readonly guarded: Submitter;
-  readonly freedSpace: Pick<FreedSpace, "isComing">;
+  readonly freedSpace: Pick<FreedSpace, "isComing" | "isComingFromFiles">;
   readonly planInPlace: () => InPlacePlan;
   readonly staging: Pick<StagingController, "stagedBytesMax">;
   readonly revocations: Pick<RevocationTracker, "untilRecorded">;
@@ -110,11 +111,13 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
 
 /** Submits a command. If it needs disk space, the submission goes through the disk guard. */
 async function submit(
-  options: CommandServiceOptions,
+  options: CommandServiceOptions & { readonly keptSpace: KeptSpace },
   command: DomainCommand,
   submission: Submission,
 ): Promise<SubmitResult> {
   if (!isRefusedOnFullDisk(readerOf(options.store), command)) return options.submitter.submit(submission);
+  if (command.kind === "grantChunks" && command.areNodesFull === true && !(await options.keptSpace.giveWay()))
+    throw new HoldfastError("noSpace", howToMakeRoom);
   // The guard refuses with the same kind of error when the master's own disk is full, where kept objects use little space.
   let areNodesFull = false;
   const decideOnNodes: Submission["decide"] = (...input) => {
@@ -126,8 +129,7 @@ async function submit(
     return await options.guarded.submit({ ...submission, decide: decideOnNodes });
   } catch (error) {
     if (!isHoldfastError(error, "noSpace")) throw error;
-    if (areNodesFull && !options.freedSpace.isComing() && options.planInPlace().packId === undefined)
-      await freeKeptObjects(readerOf(options.store), options.submitter);
+    if (areNodesFull && options.planInPlace().packId === undefined) await options.keptSpace.giveWay();
     throw explainNoSpace(error, options);
   }
 }
@@ -148,6 +150,7 @@ function clientOfCommand(request: ExecuteRequest | undefined): ClientId {
 export function createCommandService(options: CommandServiceOptions): ServedService {
   const { store, submitter, scheduler } = options;
   const fence = new AttemptFence(options.leaderTerm);
+  const submitting = { ...options, keptSpace: new KeptSpace(readerOf(store), submitter, options.freedSpace) };
   // A command that can be part of a group must be submitted before the first await, or it would miss the group's log
   // entry.
   const execute = async (request: ExecuteRequest, isGroupedDeletionOrMove = false): Promise<ExecuteResponse> => {
@@ -162,7 +165,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const access = () => rulesOfCommand(command).access(command, readerOf(store));
     const principal = principalFromWire(request.principal, command, access);
     const stagedBytesMax = command.kind === "commitFile" ? options.staging.stagedBytesMax() : undefined;
-    const result = await submit(options, command, {
+    const result = await submit(submitting, command, {
       requestId,
       fingerprint: fingerprintOf(command),
       hasClientId: request.hasClientId,

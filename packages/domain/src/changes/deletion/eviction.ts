@@ -1,17 +1,19 @@
 /** Eviction deletes kept S3 objects and older versions when an upload would otherwise exceed the quota. */
 import { concatBytes, must, ok, type Result } from "@holdfast/base";
+import { pinnedMomentsSet } from "../../kernel/app-passwords.ts";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import { recordedTime, startBeforeGaps } from "../../kernel/time-record.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
-import { orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import { orderedCount, orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { entryTable, versionTable } from "../../tree/entries/entries.ts";
 import { memoised } from "../../tree/entries/ids.ts";
 import { ownersOf } from "../../tree/entries/new-owners.ts";
+import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "../../tree/versions/eviction-index.ts";
 import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../../tree/versions/version-retention.ts";
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
@@ -179,7 +181,14 @@ function* candidates(
   const kept = keptVersions(tables, bucketsInReach(tables, request));
   yield* among(kept, (version) => ownerIfExpendable(tables, version, request.atMs) === request.ownerId);
   if (save?.keptObject !== undefined) yield* among([save.keptObject], () => true);
-  yield* among(evictable(tables, request), ({ entryId }) => entryId === save?.entryId || isInReach(entryId));
+  const hasSnapshots = orderedCount(tables, pinnedMomentsSet) > 0;
+  const isInSnapshot = (version: Version) =>
+    hasSnapshots &&
+    snapshotTest(tables, version.entryId, request.atMs)(version, tables.get(versionTable, [version.newerVersionId]));
+  yield* among(
+    evictable(tables, request),
+    (version) => (version.entryId === save?.entryId || isInReach(version.entryId)) && !isInSnapshot(version),
+  );
 }
 
 /** Returns the buckets whose kept objects give way to a writer. A link's visitor must not make anybody lose them. */

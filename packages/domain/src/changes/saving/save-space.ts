@@ -99,6 +99,6 @@ function versionsAfterSave(
   const [createdAtMs, { restrictedWriterId }] = [dateOf(context), context.writer];
   const stored = [...versionsOf(tables, entry)];
   const current = must(stored.at(-1), "a file has a version");
-  const unset = { versionId: 0, contentId: undefined, listedAs: undefined };
+  const unset = { versionId: 0, modifiedAtMs: 0, contentId: undefined, listedAs: undefined };
   return [...stored, { ...current, ...unset, sizeBytes, createdAtMs, restrictedWriterId, isFromS3, editSession }];
 }

@@ -70,6 +70,7 @@ import { auditNewVersion } from "../entries/audit.ts";
 import { noteSave } from "../recent/list.ts";
 import { saveActivity, versionRestoreActivity } from "./activity.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
+import { evolveThinningPostponed } from "./thinning.ts";
 
 interface FileVersion extends LocatedEntry {
   readonly version: Version;
@@ -280,6 +281,13 @@ export const versionsFeature = [
     audit: "none",
     evolve: evolveVersionsIndexed,
     describe: (event, tables) => `Older versions of ${entryName(tables, event.entryId)} indexed`,
+  }),
+  defineEvent("thinningPostponed", {
+    ...unannounced,
+    since: "third",
+    audit: "none",
+    evolve: evolveThinningPostponed,
+    describe: (event, tables) => `An older version of ${entryName(tables, event.entryId)} is kept for its own date`,
   }),
   defineEvent("evictionStarted", {
     ...unannounced,

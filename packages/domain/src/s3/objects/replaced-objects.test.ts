@@ -145,7 +145,7 @@ test.each<[string, () => unknown]>([
   ["stored in another way", () => [save(60), world.runFor(dayMs), put(1)]],
   ["replaced in another way", () => [put(60), world.runFor(dayMs), save(1)]],
   ["pinned", () => [world.must({ kind: "keepVersion", ...put(60), userId, isKept: true }), put(1), remove("key")]],
-  ["shown by a snapshot", () => [put(60), world.runFor(dayMs), pin(), put(1)]],
+  ["shown by a snapshot", () => [put(60), pin(), put(1)]],
   [
     "deleted in another way",
     () => world.must({ kind: "trashEntry", userId, entryId: put(60).entryId, onlyIfEmpty: false }),

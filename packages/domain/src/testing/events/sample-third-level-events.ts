@@ -25,4 +25,5 @@ export const thirdLevelSampleEvents: readonly DomainEvent[] = [
   { kind: "formerPlaceExamined", placeId: 1 },
   { kind: "appPasswordsSuspended", userId: 1, tokenHashes: [new Uint8Array(32).fill(41)] },
   { kind: "proofRefused", ticketSha256: new Uint8Array(32).fill(41), triesLeft: 4, userId: 1 },
+  { kind: "thinningPostponed", entryId: 40_500, versionId: 40_500, untilMs: 1_830_297_600_000 },
 ];

@@ -69,6 +69,7 @@ export const versionTable = defineTable({
     publicLinkId: later(optionalUint),
     actionTag: later(optionalUint),
     editSession: later(optionalUint),
+    keptUntilMs: later(optionalUint),
   }),
 });
 

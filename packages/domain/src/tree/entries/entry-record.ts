@@ -54,6 +54,8 @@ export interface VersionRecord extends ObjectFields, ObjectLock {
   readonly gapFromId?: number | undefined;
   /** Set if an editor saved the version. All saves of one editing session have the same number. */
   readonly editSession?: number | undefined;
+  /** Set on an older version that its own date keeps for longer than the date at which it was stored. */
+  readonly keptUntilMs?: number | undefined;
 }
 
 /**

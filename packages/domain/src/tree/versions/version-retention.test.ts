@@ -7,6 +7,7 @@ import { decideThinVersions } from "../../files/versions/thinning.ts";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../testing/domain-world.ts";
 import { childNamed } from "../places/children.ts";
+import { dueThinningKeys } from "./thinning-index.ts";
 import { pushedOut, sessionBoundariesMax, type DatedVersion, type Writer } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 
@@ -133,6 +134,56 @@ describe("saves", () => {
     expect(account.largestBatchRows).toBeLessThan(100);
     expect(account.versions("a")).toHaveLength(9);
     checkAgreement(account);
+  });
+});
+
+describe("imported versions", () => {
+  const dates = ["2020-03-02T09:00Z", "2020-03-02T15:00Z", "2021-06-01", "2022-09-01", "2026-12-20", "2026-12-22"];
+  const importedAtMs = Date.parse("2027-01-09T12:00Z");
+
+  function saveDated(account: Account, sizeBytes: number, modifiedAtMs: number): void {
+    const inlineContent = new Uint8Array(sizeBytes).fill(modifiedAtMs / dayMs);
+    account.must(
+      commitFile({ userId, parentId: rootId, name: "a", conflict: 2, sizeBytes, inlineContent, modifiedAtMs }),
+    );
+  }
+
+  /** Stores a version for each date, whose size is its position. */
+  function imported(): Account {
+    const account = new Account();
+    account.atMs = importedAtMs;
+    for (const [at, date] of dates.entries()) saveDated(account, at + 1, Date.parse(date));
+    return account;
+  }
+
+  test("are thinned by their own dates, and leave the index of due versions meanwhile", () => {
+    const account = imported();
+    const { entryId } = account.which("a", 0);
+    const sizesAfter = (days: number) => {
+      const dateMs = importedAtMs + days * dayMs;
+      while (account.apply(decideThinVersions(account.tables, entryId, dateMs)) > 0);
+      expect(dueThinningKeys(account.tables, dateMs, { key: new Uint8Array(0), limit: 9 })).toEqual([]);
+      return account.sizes("a");
+    };
+    expect([29, 31, 100].map(sizesAfter)).toEqual([
+      [1, 2, 3, 4, 5, 6],
+      [2, 3, 4, 5, 6],
+      [2, 3, 4, 6],
+    ]);
+    checkAgreement(account);
+  });
+
+  test("are not pushed out by later saves", () => {
+    const account = imported();
+    account.save("a", Array<number>(2 * recentVersionsMax).fill(10));
+    expect(account.sizes("a").slice(0, 7)).toEqual([1, 2, 3, 4, 5, 6, 10]);
+  });
+
+  test("are bounded in number, whatever dates a client states", () => {
+    const account = new Account();
+    account.atMs = importedAtMs;
+    for (let day = 1; day <= 200; day++) saveDated(account, 1, day * dayMs);
+    expect(account.sizes("a").length).toBeLessThanOrEqual(101 + recentVersionsMax);
   });
 });
 

@@ -3,7 +3,11 @@ import { writerIdOf } from "../../kernel/writer-ids.ts";
 import type { Version } from "./versions.ts";
 
 /** The fields of a version that the retention rules depend on. */
-export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "restrictedWriterId" | "listedAs" | "editSession">;
+export type DatedVersion = Pick<
+  Version,
+  "createdAtMs" | "isKept" | "restrictedWriterId" | "listedAs" | "editSession" | "keptUntilMs"
+> &
+  Partial<Pick<Version, "modifiedAtMs">>;
 
 /**
  * Returns whether a version may be deleted automatically. Pinned versions and versions listed in a versioned bucket are
@@ -21,6 +25,12 @@ export const protectedMs = 30 * dayMs;
 
 /** The maximum number of session boundaries that each writer of a file keeps in addition to `recentVersionsMax`. */
 export const sessionBoundariesMax = 100;
+
+/** The maximum number of versions from one hour that each writer of a file keeps because of their own dates. */
+const ownHoursMax = 100;
+
+/** The value of `keptUntilMs` for a version that is never deleted because of its age. */
+export const keptForeverMs = 2 ** 52;
 
 /** Returns whether a version is the last one before an editing session, or the last one of a session (ADR 144). */
 function isSessionBoundary(version: DatedVersion, next: DatedVersion): boolean {
@@ -48,7 +58,7 @@ export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
  * Returns the versions that a save deletes because the file has more than `recentVersionsMax`. Pass all versions of the
  * file, oldest first, including the new version. Each restricted app password has its own limit, so a save with such a
  * password deletes only versions written with the same password. Pinned versions and the last version of each hour are
- * kept, and so are the boundaries of editing sessions and the versions that an app password for a snapshot shows.
+ * kept, also by their own dates, and so are the boundaries of editing sessions and the versions that an app password for a snapshot shows.
  */
 export function pushedOut<V extends DatedVersion>(
   versions: readonly V[],
@@ -60,7 +70,13 @@ export function pushedOut<V extends DatedVersion>(
     (version, position) =>
       version.restrictedWriterId === writerId && isSessionBoundary(version, versions[position + 1] ?? version),
   );
-  const keptBoundaries = new Set(boundaries.slice(-sessionBoundariesMax));
+  const lastOfOwnHours = versions.filter((version, position) => {
+    const next = versions[position + 1];
+    if (next === undefined || version.restrictedWriterId !== writerId || isLastOf(hourMs, version, next)) return false;
+    const own = byOwnDates(version, next);
+    return own !== undefined && isLastOf(hourMs, ...own);
+  });
+  const keptBoundaries = new Set([...boundaries.slice(-sessionBoundariesMax), ...lastOfOwnHours.slice(-ownHoursMax)]);
   const counted = versions.filter((version, position) => {
     const next = versions[position + 1];
     return (
@@ -92,13 +108,38 @@ const tiers = [
 export function thinnedOut<V extends DatedVersion>(versions: readonly V[], dateMs: number): V[] {
   return versions.filter((version, position) => {
     const next = versions[position + 1];
-    return isDispensable(version) && next !== undefined && dateMs >= thinningDateMs(version, next);
+    return (
+      isDispensable(version) &&
+      next !== undefined &&
+      dateMs >= Math.max(thinningDateMs(version, next), ownThinningDateMs(version, next))
+    );
   });
 }
 
 /** Returns the date from which a dispensable version can be deleted because of its age, or Infinity if it never can. */
 export function thinningDateMs(version: DatedVersion, next: DatedVersion): number {
-  return next.createdAtMs + (tiers.findLast(({ periodMs }) => !isLastOf(periodMs, version, next))?.ageMs ?? Infinity);
+  const { keptUntilMs = 0 } = version;
+  const ageMs = tiers.findLast(({ periodMs }) => !isLastOf(periodMs, version, next))?.ageMs ?? Infinity;
+  return keptUntilMs === keptForeverMs ? Infinity : Math.max(keptUntilMs, next.createdAtMs + ageMs);
+}
+
+/**
+ * Like `thinningDateMs`, but by the dates of the contents. An import stores years of history within a second, and its
+ * versions would otherwise all count as one day's work. The result is 0 if the dates are not in order.
+ */
+export function ownThinningDateMs(version: DatedVersion, next: DatedVersion): number {
+  const own = byOwnDates(version, next);
+  return own === undefined ? 0 : thinningDateMs(...own);
+}
+
+/** Returns two versions as if they had been stored at their modification times, provided that these are in order. */
+function byOwnDates(version: DatedVersion, next: DatedVersion): readonly [DatedVersion, DatedVersion] | undefined {
+  const backdated = ({ createdAtMs, modifiedAtMs = 0 }: DatedVersion): DatedVersion => ({
+    isKept: false,
+    createdAtMs: modifiedAtMs === 0 ? createdAtMs : Math.min(createdAtMs, modifiedAtMs),
+  });
+  const pair = [backdated(version), backdated(next)] as const;
+  return pair[0].createdAtMs < pair[1].createdAtMs ? pair : undefined;
 }
 
 /**

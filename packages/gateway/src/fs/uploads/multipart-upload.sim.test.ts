@@ -127,11 +127,15 @@ test("shared chunks outlive their source file, and are deleted when nothing refe
     true,
     false,
   ]);
-  for (const key of ["source", "first"]) await inBucket((bucket) => bucket.delete(key));
+  const purge = (key: string) =>
+    simulated.settle(
+      simulated.gateway.files(owner, simulated.scope()).remove({ path: `/data/${key}` }, { isPermanent: true }),
+    );
+  for (const key of ["source", "first"]) await purge(key);
   expect(await chunkCount()).toBe(2);
   await second.complete([1]);
   expect(await read("second")).toEqual(bytes.subarray(chunkSizeBytes, 3 * chunkSizeBytes));
-  await inBucket((bucket) => bucket.delete("second"));
+  await purge("second");
   expect(await chunkCount()).toBe(0);
 });
 

@@ -38,7 +38,7 @@ export const importWebdav = defineCommand({
     versions: {
       value: oneOf("copy", "pin", "skip"),
       default: "copy",
-      help: "what to do with older versions; unless they are pinned, Holdfast deletes them after 30 days",
+      help: "what to do with older versions; unless they are pinned, Holdfast deletes some of them by their dates, like any other versions",
     },
     overwrite: { help: "also import files that were changed or removed in Holdfast" },
     ignoreChecksums: { help: "import files even if the source's checksum for them is wrong" },
