@@ -126,7 +126,7 @@ export function explainUnreadable(
 export function explainFailure(thrown: unknown): HoldfastError {
   if (!isHoldfastError(thrown))
     return new HoldfastError("internal", phrase("The extraction failed unexpectedly. Tell your administrator."));
-  if (!isHoldfastError(thrown, "notFound", "denied")) return thrown;
+  if (!isHoldfastError(thrown, "notFound")) return thrown;
   return new HoldfastError(
     thrown.kind,
     phrase("The extraction was stopped, because an archive or a folder was deleted, or you lost access to it."),

@@ -22,7 +22,7 @@ class Scene extends RewindWorld {
   }
 
   restrict(entryId: number, isOn = true): void {
-    this.must({ kind: "setRestriction", userId: annId, entryId, isOn });
+    this.send({ kind: "setRestriction", entryId, isOn });
   }
 
   /** Creates the missing folders of a path below "top", as a copy job does. Returns the last one, or the refusal. */
@@ -143,7 +143,7 @@ describe("an open folder that arrives at the path is restricted", () => {
     expect(results).toEqual([true, undefined]);
   });
 
-  test.each(["restore"])("through a %s", (way) => {
+  test.each(["restore", "rewind"])("through a %s", (way) => {
     const scene = new Scene();
     const openId = scene.folder(annId, scene.hrId, "fees");
     scene.mark();

@@ -2,6 +2,7 @@
 import { asAccount, ok, type Result } from "@holdfast/base";
 import { SkipReason } from "@holdfast/proto/rewind/v1/model";
 import { checkAuditLog } from "../../changes/checks/audit-log.ts";
+import { keepRestricted } from "../../changes/checks/keep-restricted.ts";
 import { runningCopies } from "../../changes/entries/running-copies.ts";
 import { decideLeaving } from "../../files/copy/decide.ts";
 import { judgeLocks } from "../../files/locks/judge.ts";
@@ -77,8 +78,8 @@ export class StepDraft {
   }
 
   /**
-   * Checks events against locks, Object Lock, the audit log and running folder copies. Returns them together with the events that
-   * these rules add, or the reason why they are not allowed.
+   * Checks events against locks, Object Lock, the audit log, restricted paths and running folder copies. Returns them
+   * together with the events that these rules add, or the reason why they are not allowed.
    */
   judge(events: readonly DomainEvent[]): Result<readonly DomainEvent[], SkipReason> {
     const { tables } = this;
@@ -89,10 +90,10 @@ export class StepDraft {
     const [first] = events;
     const isLeaving = first?.kind === "entryMoved" || first?.kind === "entryTrashed";
     const endedCopies = this.#hasCopies && isLeaving ? decideLeaving(tables, first.entryId) : ok([]);
-    const decision = { events, outcome: {} };
-    const judged = hasLocks(tables)
-      ? judgeLocks(tables, decision, { ...context, principal })
-      : ok(decision);
+    const kept = keepRestricted(tables, events, principal.userId);
+    if (!kept.ok) return { ok: false, error: SkipReason.DENIED };
+    const decision = { events: kept.value, outcome: {} };
+    const judged = hasLocks(tables) ? judgeLocks(tables, decision, { ...context, principal }) : ok(decision);
     if (!endedCopies.ok || !judged.ok) return { ok: false, error: SkipReason.LOCKED };
     return ok(endedCopies.value.length === 0 ? judged.value.events : [...endedCopies.value, ...judged.value.events]);
   }
