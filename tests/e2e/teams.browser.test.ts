@@ -154,6 +154,22 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await closeDialog(admin);
   });
 
+  test("a manager who creates a folder in place of a restricted one is asked whether to open it", async () => {
+    const parentId = await idOf("/Team folders/Atelier");
+    const api = apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
+    await api.trashEntry({ entryId: await idOf("/Team folders/Atelier/Fees") });
+    await rowOf(member, "Fees").waitFor({ state: "detached" });
+    await goWithin(admin, `/f/${parentId}`);
+    await press(admin, "New");
+    await admin.getByRole("menuitem", { name: "New folder" }).click();
+    await fill("Folder name", "Fees");
+    await press(admin, "Create folder");
+    await untilFocused(admin.getByRole("button", { name: "Keep restricted" }));
+    expect((await shown.find("/Team folders/Atelier/Fees"))?.isRestricted).toBe(true);
+    await submit("Remove restriction");
+    await rowOf(member, "Fees").waitFor();
+  });
+
   test("an editor's request for a move opens the manager's Move dialog at the destination", async () => {
     const [entryId, folderId] = [await idOf("/Team folders/Atelier/Logos"), await idOf("/Team folders/Studio/Drafts")];
     await goWithin(member, `/open/${entryId}?move=${folderId}`);

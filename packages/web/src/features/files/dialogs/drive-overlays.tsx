@@ -8,12 +8,12 @@ import { stemLength } from "../../../lib/stem-length.ts";
 import { Button } from "../../../ui/button.tsx";
 import { FormButtons, Modal } from "../../../ui/modal.tsx";
 import { closeDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
-import { askAboutRestriction } from "../ask-restriction.ts";
 import { entriesOf, folderName } from "../drive-store.ts";
 import { nameProblem, normalizeName } from "../model/entry-name.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { createFolder, renameEntry } from "../operations.ts";
 import { revealEntry } from "../selection-store.ts";
+import { askAboutRestriction } from "./ask-restriction.ts";
 import styles from "./drive-overlays.module.css";
 
 /** Asks for a name, creates the folder and selects it. */

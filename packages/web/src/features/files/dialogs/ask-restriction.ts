@@ -1,10 +1,10 @@
-import { explainFailure } from "../../lib/failure.ts";
-import { t } from "../../lib/i18n.ts";
-import { randomHex } from "../../lib/random.ts";
-import { openDialog } from "../../ui/overlay-store.ts";
-import { showToast } from "../../ui/toast-store.ts";
-import { entriesOf } from "./drive-store.ts";
-import { may } from "./permissions.ts";
+import { explainFailure } from "../../../lib/failure.ts";
+import { t } from "../../../lib/i18n.ts";
+import { randomHex } from "../../../lib/random.ts";
+import { openDialog } from "../../../ui/overlay-store.ts";
+import { showToast } from "../../../ui/toast-store.ts";
+import { entriesOf } from "../drive-store.ts";
+import { may } from "../permissions.ts";
 
 /** Asks a manager whether a new folder should stay restricted, if it has taken the path of a restricted folder. */
 export function askAboutRestriction(folderId: number): void {
@@ -26,6 +26,6 @@ export function askAboutRestriction(folderId: number): void {
 }
 
 async function removeRestriction(folderId: number): Promise<void> {
-  const { shares } = await import("../../lib/share-client.ts");
+  const { shares } = await import("../../../lib/share-client.ts");
   await shares.setRestriction({ requestId: randomHex(), entryId: BigInt(folderId), isOn: false });
 }
