@@ -74,6 +74,13 @@ function refuseIf(condition: boolean, kind: "notFound" | "denied" | "locked" | "
   if (condition) throw new Refusal(kind);
 }
 
+/** Call this before an entry moves to `parent`. A path stays restricted until the entry is opened while it is there. */
+function followRestrictedPaths(entry: ModelEntry, parent: string): void {
+  const others = (entry.restrictedParents ?? []).filter((key) => key !== entry.parent);
+  entry.restrictedParents = entry.isRestricted === true ? [...others, entry.parent ?? ""].sort() : others;
+  if (entry.restrictedParents.includes(parent)) entry.isRestricted = true;
+}
+
 /** All entries, from the point of view of one person or visitor. */
 class Drive {
   entries: SharingState;
@@ -220,7 +227,8 @@ class Drive {
     return "done";
   }
 
-  #transfer({ kind, key, target, made }: Extract<SharingInput, { kind: "move" | "copy" }>): string | undefined {
+  #transfer(input: Extract<SharingInput, { kind: "move" | "copy" }>): string | undefined {
+    const { kind, key, target, made } = input;
     const entry = this.#need(key, viewer);
     refuseIf(kind === "move" && !this.#mayRemove(entry), "denied");
     refuseIf(this.#isInTrash(entry), "notFound");
@@ -230,6 +238,7 @@ class Drive {
     const needed = kind === "move" || this.#role(entry) >= manager ? this.#restrictedIn(entry) : [entry];
     refuseIf(!mayTakeRestricted && needed.some(({ isRestricted }) => isRestricted), "denied");
     if (kind === "move" && folder.owner === entry.owner) {
+      if (input.keepsName === true) followRestrictedPaths(entry, folder.key);
       entry.parent = folder.key;
       return "done";
     }

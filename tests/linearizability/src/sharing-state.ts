@@ -16,7 +16,14 @@ export type SharingInput = { readonly by: string; readonly hasTokens?: boolean }
   | { readonly kind: "create"; readonly key: string; readonly made: string; readonly content?: string }
   | { readonly kind: "write"; readonly key: string; readonly content: string }
   /** A copy has the key `made`, and each of its descendants has the key `made.KEY`. */
-  | { readonly kind: "move" | "copy"; readonly key: string; readonly target: string; readonly made: string }
+  | {
+      readonly kind: "move" | "copy";
+      readonly key: string;
+      readonly target: string;
+      readonly made: string;
+      /** Set if the entry always has the same name, so that it can return to a path that was restricted. */
+      readonly keepsName?: boolean;
+    }
   | { readonly kind: "share"; readonly key: string; readonly person: Person; readonly role: 1 | 2 | 3 }
   | { readonly kind: "unshare"; readonly key: string; readonly person: Person }
   | { readonly kind: "link"; readonly key: string; readonly made: string; readonly isUploadOnly: boolean }
@@ -41,6 +48,8 @@ export interface ModelEntry extends LockableEntry {
   content?: string;
   trashedBy?: string;
   isRestricted?: boolean;
+  /** The folders that it has left while it was restricted. */
+  restrictedParents?: readonly string[];
   readonly shares: Record<string, { role: number; isHidden: boolean; sharer: string }>;
   /** A link stops working permanently once its creator is no longer allowed to share the entry. */
   readonly links: Record<string, { kind: "view" | "upload" | "stopped"; readonly creator: string }>;

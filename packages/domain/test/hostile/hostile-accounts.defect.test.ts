@@ -8,8 +8,10 @@ const seedCount = 200;
 // slow after a change to the commands, update `firstSeed` from the test's output.
 test.each([
   { defect: "moveIgnoresSubtreeHeight", violation: /nested too deeply/, firstSeed: 10 },
-  { defect: "moveDropsOldSource", violation: /was destroyed/, firstSeed: 102 },
-  { defect: "editorMovesRestrictedFolder", violation: /without permission/, firstSeed: 25 },
+  { defect: "moveDropsOldSource", violation: /was destroyed/, firstSeed: 15 },
+  { defect: "editorMovesRestrictedFolder", violation: /without permission/, firstSeed: 59 },
+  { defect: "restrictedPathIsForgotten", violation: /opened the restricted path/, firstSeed: 83 },
+  { defect: "vaultAcceptsPlainFiles", violation: /accepted the plain item/, firstSeed: 0 },
 ])("hostile accounts find the planted defect $defect", async ({ defect, violation, firstSeed }) => {
   let seed = firstSeed;
   const hunt = () => {

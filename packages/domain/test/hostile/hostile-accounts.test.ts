@@ -6,7 +6,7 @@ import { runHostileCommands, type Coverage } from "./hostile-run.ts";
 const requiredKinds = [
   ["addComment", "addComment by a visitor", "editComment", "deleteComment", "resolveThread"],
   ["grantAccessRequest", "declineAccessRequest"],
-  ["startRewind", "undoRewind", "setRestriction"],
+  ["startRewind", "undoRewind", "setRestriction", "a new folder at a restricted path"],
   ["setObjectAcl", "a read by an anonymous caller"],
   ["an expired share", "a guest invited by an editor"],
 ].flat();

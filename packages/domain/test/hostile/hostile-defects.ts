@@ -32,6 +32,20 @@ export const hostileDefects: readonly Defect[] = [
     patches: [{ file: `${domain}/tree/access/access.ts`, find: "{ containsRestricted: true }", replace: "undefined" }],
   },
   {
+    name: "restrictedPathIsForgotten",
+    patches: [
+      {
+        file: `${domain}/tree/access/restricted-paths.ts`,
+        find: "added.length === 0",
+        replace: "true",
+      },
+    ],
+  },
+  {
+    name: "vaultAcceptsPlainFiles",
+    patches: [{ file: `${domain}/changes/checks/vault-contents.ts`, find: "plain === undefined", replace: "true" }],
+  },
+  {
     name: "nestedRulesAreUnlimited",
     patches: [
       {

@@ -19,6 +19,7 @@ import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
 import { createCommentCheck } from "./comment-rules.ts";
 import { checkEditorLinks } from "./link-rules.ts";
+import { checkVaults, createRestrictedPathCheck } from "./path-rules.ts";
 import { createPublicCheck } from "./public-rules.ts";
 import { commandKinds, emails, guestEmails, identifiersOf, randomCommand } from "./random-command.ts";
 import { checkCopies, checkRestrictedChanges, checkRestrictedViews } from "./restriction-rules.ts";
@@ -56,7 +57,8 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
   const world = createWorld(random);
   const accepted = new Map<string, Accepted>();
   const checks = [checkLimits, checkAccess, checkExposure, checkGuests, checkData, createCommentCheck()];
-  checks.push(checkRestrictedChanges, checkCopies, checkRestrictedViews);
+  checks.push(checkRestrictedChanges, checkCopies, checkRestrictedViews, checkVaults);
+  checks.push(createRestrictedPathCheck(world, () => coverage.set("a new folder at a restricted path", 1)));
   const checkPublic = createPublicCheck(() => coverage.set("a read by an anonymous caller", 1));
   const shareCheck = createShareCheck((covered) => coverage.set(covered, 1));
   let before = takeCensus(world.tables);
@@ -101,7 +103,7 @@ function shorten(_key: string, value: unknown): unknown {
 
 /**
  * Ann shares two folders with the others and a guest, and one through a link. Cy manages a team folder. Both have
- * a restricted folder two levels down. Some worlds begin with deep trees.
+ * a restricted folder two levels down. "shared/c" is a Cryptomator vault. Some worlds begin with deep trees.
  */
 function createWorld(random: SeededRandom): DomainWorld {
   const world = new DomainWorld();
@@ -151,6 +153,7 @@ function createWorld(random: SeededRandom): DomainWorld {
     world.fold([{ kind: "restrictionSet", entryId: restrictedId, isOn: true }]);
     share(managerId, restrictedId, 4, roles.editor);
   }
+  world.file(1, world.folder(1, entryId, "c"), "vault.cryptomator");
   world.must({ kind: "createGroup", name: "Group" });
   return world;
 }

@@ -1,6 +1,7 @@
 /** The invariants of shares that expire, and of the guests whom editors invite. */
 import { includesRole, roles } from "@holdfast/base";
-import type { DomainEvent } from "../../src/kernel/events.ts";
+import { ShareMode } from "@holdfast/proto/master/v1/shares";
+import type { DomainEvent, EventOf } from "../../src/kernel/events.ts";
 import { isGuestId } from "../../src/kernel/guests.ts";
 import { usersTable } from "../../src/kernel/users.ts";
 import { shareTable } from "../../src/tree/access/shares.ts";
@@ -38,7 +39,7 @@ export function createShareCheck(note: (covered: string) => void) {
     // Administrators who appoint a manager, and owners who keep a role in a transfer, grant lasting access.
     const isLasting = /appointManager|Transfer/.test(command.kind) ? 0 : undefined;
     const asked = isRequest && "expiresAtMs" in command ? command.expiresAtMs : isLasting;
-    const expiresAtMs = asked ?? former?.expiresAtMs ?? 0;
+    const expiresAtMs = (isSpared(command, event, former) ? undefined : asked) ?? former?.expiresAtMs ?? 0;
     if (isRequest && granteeId === sender.userId && expiresAtMs !== (former?.expiresAtMs ?? 0))
       yield `account ${granteeId} changed its own expiry date`;
     if (expiresAtMs !== 0 && event.role === roles.manager) yield `manager ${granteeId} has a share that expires`;
@@ -76,6 +77,13 @@ export function createShareCheck(note: (covered: string) => void) {
   }
 
   return { check, forgetRemoved };
+}
+
+/** Whether a request that only adds access would have lowered an existing share or ended it sooner. */
+function isSpared(command: Step["command"], { formerRole }: EventOf<"shareSet">, former?: Promised): boolean {
+  if (!("mode" in command) || command.mode !== ShareMode.ADD || formerRole === 0) return false;
+  const endsSooner = (command.expiresAtMs || Infinity) < (former?.expiresAtMs || Infinity);
+  return endsSooner || !includesRole(command.role || formerRole, formerRole);
 }
 
 /** The world's time advances with each batch, so the controllers have run slightly earlier than `atMs`. */

@@ -20,6 +20,7 @@ import { decideRemoveOrphanedLinks } from "../../src/sharing/links/decide.ts";
 import { decideReviewLinks } from "../../src/sharing/links/review.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../src/testing/domain-world.ts";
 import { hasLocks } from "../../src/tree/access/locks.ts";
+import { pathsStoredIn, restrictedPathsTable } from "../../src/tree/access/restricted-paths.ts";
 import { entryTable } from "../../src/tree/entries/entries.ts";
 import { childNamed } from "../../src/tree/places/children.ts";
 
@@ -62,6 +63,9 @@ export class DomainDriver {
     const decided = decide(this.world.tables, command, asking, this.world.context);
     if (!decided.ok) return refusal(decided.error.kind);
     this.world.apply(decided.value);
+    // The model has no names, so it cannot know when one of the few names returns to a path that was restricted.
+    for (const folderId of this.#entryIds.values())
+      if (pathsStoredIn(this.world.tables, folderId)) this.world.tables.delete(restrictedPathsTable, [folderId]);
     // The model stops links immediately, including links that are about to be moved to the trash.
     while (this.world.apply(decideReviewLinks(this.world.tables, this.world.atMs)) > 0);
     const { entryId = 0, linkId = 0 } = decided.value.outcome;

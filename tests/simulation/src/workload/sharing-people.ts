@@ -156,7 +156,7 @@ export class SharingPeople {
     return pick<SharingInput>(
       ...ofEverybody,
       { by, kind: "unshare", key: "top", person },
-      { by, kind: "move", key: "inner", target: pick("top", "top", "beside"), made },
+      { by, kind: "move", key: "inner", target: pick("top", "top", "beside"), made, keepsName: true },
       random.chance(0.5) ? { by, kind: "unlink", link } : { by, kind: "link", key, made, isUploadOnly: false },
     );
   }
