@@ -72,6 +72,7 @@ export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> 
     if (command.case === "reportBadReplica") this.reports.push(command.value);
     if (command.case !== "grantChunks") return create(ExecuteResponseSchema);
     this.grants.push(command.value);
+    if (command.value.areNodesFull === true) throw new HoldfastError("noSpace", "Nothing is being deleted.");
     if (this.grantError !== undefined) throw this.grantError;
     return this.#grant(command.value);
   }
