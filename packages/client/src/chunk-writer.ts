@@ -36,10 +36,10 @@ const blamelessErrorKinds: readonly ErrorKind[] = ["checksumMismatch", "cancelle
 /** The node errors that are passed on to the caller unchanged. See `tooFewReplicas` for the other kinds. */
 const forwardedErrorKinds: readonly ErrorKind[] = ["cancelled", "unavailable"];
 
-/** The dependencies and settings of a `ChunkWriter`. */
 /** The nodes have refused a chunk that the leader had granted. */
 class NodesFullError extends HoldfastError {}
 
+/** The dependencies and settings of a `ChunkWriter`. */
 export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly random: Random;
   readonly logger: Logger;
@@ -79,8 +79,8 @@ export class ChunkWriter {
   /**
    * Writes a chunk and waits until the minimum number of replicas is durable. If a node fails or hangs, the write is
    * retried with the grant's remaining nodes, and the replicas written so far stay valid. When too few nodes remain, a
-   * new grant is used. Full nodes are retried while compaction or deletions free space. Throws `cancelled`, `unavailable`,
-   * `noSpace` or `tooBusy`, and passes on errors from the grant request.
+   * new grant is used. Full nodes are retried while compaction or deletions free space. Throws `cancelled`,
+   * `unavailable`, `noSpace` or `tooBusy`, and passes on errors from the grant request.
    */
   write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const span = scope.span?.child("write chunk", { "holdfast.size_bytes": lengthOf(content.pieces) });

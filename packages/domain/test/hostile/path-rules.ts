@@ -17,7 +17,9 @@ function pathsOf({ all, byId }: Census): ReadonlyMap<number, string> {
 
 const isRestricted = ({ entryId, restrictedId }: CountedEntry) => restrictedId === entryId;
 
-/** Random commands rarely take a restricted folder away, so a run begins with some paths that such folders have left. */
+/**
+ * Random commands rarely take a restricted folder away, so a run begins with some paths that such folders have left.
+ */
 function leaveRestrictedPaths(world: DomainWorld): string[] {
   const census = takeCensus(world.tables);
   const paths = pathsOf(census);

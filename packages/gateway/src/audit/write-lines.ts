@@ -37,8 +37,9 @@ export async function writeAuditLines(deps: WriterDeps, { leaseId, signal }: Run
 }
 
 /**
- * Stores the lines, unless an earlier attempt has. Returns the position after the last stored line. In earlier versions,
- * anybody could add to the folder and take the file's name, so an existing file counts only if it has the same lines.
+ * Stores the lines, unless an earlier attempt has. Returns the position after the last stored line. In earlier
+ * versions, anybody could add to the folder and take the file's name, so an existing file counts only if it has the
+ * same lines.
  */
 async function storeOnce(deps: WriterDeps, lines: ListAuditLinesResponse, signal: AbortSignal): Promise<bigint> {
   const { blocks, epoch, firstSeq, firstAtMs } = lines;

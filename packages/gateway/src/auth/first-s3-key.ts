@@ -78,8 +78,8 @@ export async function applyFirstS3Key(
 }
 
 /**
- * Creates a bucket for application data unless it exists. Returns a warning if the bucket does not end up as the settings
- * describe it.
+ * Creates a bucket for application data unless it exists. Returns a warning if the bucket does not end up as the
+ * settings describe it.
  */
 async function createBucket(
   requester: () => Requester,

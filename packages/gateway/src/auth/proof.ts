@@ -58,8 +58,8 @@ export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: Re
 }
 
 /**
- * Converts the code with which a signed-in user shows that they have their authenticator app or a recovery code. Returns
- * undefined for an empty code. Errors: those of `readProof`.
+ * Converts the code with which a signed-in user shows that they have their authenticator app or a recovery code.
+ * Returns undefined for an empty code. Errors: those of `readProof`.
  */
 export async function readAuthenticatorProof(
   deps: SessionsDeps,

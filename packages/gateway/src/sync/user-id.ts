@@ -5,7 +5,9 @@ import type { Caller } from "../fs/caller.ts";
 const myFilesId = "my-files";
 const myFilesPattern = new RegExp(`^/remote\\.php/+dav/+(?:files|uploads)/+${myFilesId}(?:/|$)`);
 
-/** Limits a caller to their own files if the path asks for that, so that a mirror cannot delete other people's files. */
+/**
+ * Limits a caller to their own files if the path asks for that, so that a mirror cannot delete other people's files.
+ */
 export function callerAtPath(caller: Caller, sentPath: string): Caller {
   if (!myFilesPattern.test(sentPath)) return caller;
   return { ...caller, access: { ...caller.access, folderId: caller.rootEntryId }, myFilesOf: caller };

@@ -118,7 +118,8 @@ async function submit(
   if (!isRefusedOnFullDisk(readerOf(options.store), command)) return options.submitter.submit(submission);
   if (command.kind === "grantChunks" && command.areNodesFull === true && !(await options.keptSpace.giveWay()))
     throw new HoldfastError("noSpace", howToMakeRoom);
-  // The guard refuses with the same kind of error when the master's own disk is full, where kept objects use little space.
+  // The guard refuses with the same kind of error when the master's own disk is full, where kept objects use little
+  // space.
   let areNodesFull = false;
   const decideOnNodes: Submission["decide"] = (...input) => {
     const decided = submission.decide(...input);

@@ -1,7 +1,7 @@
 /**
- * Decides how to make the two sides equal (ADR 161). The existence, the content, the place and the executable bit of each
- * node are merged separately. The operations of one plan may run in any order, and any of them may fail. Plan again
- * afterwards, because an operation that depends on another one is left for a later plan.
+ * Decides how to make the two sides equal (ADR 161). The existence, the content, the place and the executable bit of
+ * each node are merged separately. The operations of one plan may run in any order, and any of them may fail. Plan
+ * again afterwards, because an operation that depends on another one is left for a later plan.
  */
 import { isParkedName } from "./names.ts";
 import {
@@ -148,7 +148,8 @@ class Planner {
 
   /**
    * Stops the files of a folder that was restricted from going into an open folder. The server keeps the folder's path
-   * restricted, unless a restore has made it forget. Once the user has moved the files out, the folder follows the server.
+   * restricted, unless a restore has made it forget. Once the user has moved the files out, the folder follows the
+   * server.
    */
   #withRestrictionKept(outcome: Outcome): Outcome {
     if (typeof outcome === "string" || (outcome.kind !== "pair" && outcome.kind !== "create")) return outcome;

@@ -10,9 +10,9 @@ import { authenticatorTable } from "./state.ts";
 import { checkFactorLeft } from "./two-factor-policy.ts";
 
 /**
- * Sets the channels through which a user receives sign-in codes. The command can also remove another user's authenticator
- * app, for example after a phone is lost. Only administrators send this command. Errors: `notFound`, `invalidArgument`,
- * `precondition`, `denied`.
+ * Sets the channels through which a user receives sign-in codes. The command can also remove another user's
+ * authenticator app, for example after a phone is lost. Only administrators send this command. Errors: `notFound`,
+ * `invalidArgument`, `precondition`, `denied`.
  */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;

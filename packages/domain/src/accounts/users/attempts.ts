@@ -168,8 +168,8 @@ export function decideCountAttempts(
 }
 
 /**
- * Returns the number of consecutive wrong passwords before a successful attempt. The stored counts include the successful
- * attempt, so 1 is subtracted.
+ * Returns the number of consecutive wrong passwords before a successful attempt. The stored counts include the
+ * successful attempt, so 1 is subtracted.
  */
 export function countFailed(tables: TableReader, keys: readonly AttemptKey[]): number {
   const counts = keys.map((key) => {

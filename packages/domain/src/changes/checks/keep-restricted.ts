@@ -1,4 +1,6 @@
-/** The rule that a path that was restricted never becomes open by accident: a folder that appears there is restricted. */
+/**
+ * The rule that a path that was restricted never becomes open by accident: a folder that appears there is restricted.
+ */
 import { asAccount, includesRole, ok, phrase, type Result } from "@holdfast/base";
 import { Role } from "@holdfast/proto/model/v1/model";
 import type { Refusal } from "../../kernel/decision.ts";

@@ -56,7 +56,9 @@ export function checkVaultContents(tables: TableReader, events: readonly DomainE
   );
 }
 
-/** Returns the `vault.cryptomator` of the vault that does not accept an item, or undefined if there is no such vault. */
+/**
+ * Returns the `vault.cryptomator` of the vault that does not accept an item, or undefined if there is no such vault.
+ */
 export function refusingVault(
   tables: TableReader,
   item: Arrival,

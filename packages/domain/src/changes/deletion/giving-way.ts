@@ -36,8 +36,8 @@ export function keptBytesOf(tables: TableReader, bucketIds: readonly number[]): 
 }
 
 /**
- * Returns how much to free when the nodes are full. Freed space takes seconds to arrive, so a large upload would be slow
- * if each round made room for only one chunk.
+ * Returns how much to free when the nodes are full. Freed space takes seconds to arrive, so a large upload would be
+ * slow if each round made room for only one chunk.
  */
 export function keptBytesToFree(tables: TableReader): number {
   const keptBytes = keptBytesOf(tables, keepingBucketIds(tables));

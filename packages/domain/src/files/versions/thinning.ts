@@ -36,8 +36,8 @@ export function decideThinVersions(tables: TableReader, entryId: number, nowMs: 
 }
 
 /**
- * Moves the due versions that their own dates still keep to a later place in the index. The index cannot use these dates
- * from the start, because the modification time of the current version can change.
+ * Moves the due versions that their own dates still keep to a later place in the index. The index cannot use these
+ * dates from the start, because the modification time of the current version can change.
  */
 function postponements(tables: TableReader, versions: readonly Version[], dateMs: number): readonly DomainEvent[] {
   if (!hasLevel(tables, featureLevels.third)) return [];

@@ -234,8 +234,8 @@ function mayDelete({ draft, writer, bucket }: Deletion, item: Item): boolean {
 
 /**
  * Removes a version or a delete marker. If this was the last version that S3 lists, the file is removed too. The file
- * may still have versions that only the web app shows, or a "null" version that is kept, in which case `removalEvents` decides whether it goes to the
- * trash.
+ * may still have versions that only the web app shows, or a "null" version that is kept, in which case `removalEvents`
+ * decides whether it goes to the trash.
  */
 function removeItem(deletion: Deletion, key: string, item: Item): void {
   const { draft, bucket, writer } = deletion;

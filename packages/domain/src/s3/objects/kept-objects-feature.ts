@@ -1,4 +1,6 @@
-/** Records the objects that buckets keep, tells their owners once, and frees them before they fill an account's limits. */
+/**
+ * Records the objects that buckets keep, tells their owners once, and frees them before they fill an account's limits.
+ */
 import { formatBytes, must, phrase, roles } from "@holdfast/base";
 import { inboxesChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
 import { quotaLimitOf } from "../../changes/checks/quota.ts";

@@ -1,6 +1,6 @@
 /**
- * Lists the *kept objects* of each bucket: the versions that S3 clients stored, and then overwrote or deleted. S3 clients
- * cannot see or remove them, so they use only the space that nothing else needs (ADR 111).
+ * Lists the *kept objects* of each bucket: the versions that S3 clients stored, and then overwrote or deleted. S3
+ * clients cannot see or remove them, so they use only the space that nothing else needs (ADR 111).
  */
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";

@@ -58,7 +58,8 @@ export function rankOf(version: DatedVersion, next: DatedVersion): VersionRank {
  * Returns the versions that a save deletes because the file has more than `recentVersionsMax`. Pass all versions of the
  * file, oldest first, including the new version. Each restricted app password has its own limit, so a save with such a
  * password deletes only versions written with the same password. Pinned versions and the last version of each hour are
- * kept, also by their own dates, and so are the boundaries of editing sessions and the versions that an app password for a snapshot shows.
+ * kept, also by their own dates, and so are the boundaries of editing sessions and the versions that an app password
+ * for a snapshot shows.
  */
 export function pushedOut<V extends DatedVersion>(
   versions: readonly V[],

@@ -71,8 +71,8 @@ async function disableAccount({ granteeId }: SuspendedCredential): Promise<void>
 }
 
 /**
- * Lists the credentials and shares that a restore or a password reset has suspended, so that the user can confirm or revoke them. Renders
- * nothing if none are suspended.
+ * Lists the credentials and shares that a restore or a password reset has suspended, so that the user can confirm or
+ * revoke them. Renders nothing if none are suspended.
  */
 export function SuspendedCredentials(): ReactNode {
   const { data, error } = useSecurityQuery("suspended", () => security.listSuspended({}));
