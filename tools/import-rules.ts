@@ -136,7 +136,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "usage",
     ".",
   ],
-  "domain/sharing": ["shares", "access-requests", "links", "comments", "transfers", "."],
+  "domain/sharing": ["shares", "access-requests", "links", "collections", "comments", "transfers", "."],
   "domain/s3": ["objects", "webhooks", "lifecycle", "."],
   "domain/history": ["change-counts", "expiry", "past", "rewind", "undo", "."],
   catalogue: ["format", ".", "node", "index.ts"],

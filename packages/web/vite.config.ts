@@ -104,6 +104,7 @@ export default defineConfig(({ command }) => {
           "holdfast.rewind.v1.WarningService",
           "holdfast.sharing.v1.GuestService",
           "holdfast.sharing.v1.GuestAdminService",
+          "holdfast.sharing.v1.CollectionService",
           "holdfast.sharing.v1.CommentService",
           "holdfast.sharing.v1.LockService",
           "holdfast.sharing.v1.LinkService",
@@ -116,7 +117,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Photo|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction|Audit)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Collection|Comment|Lifecycle|Photo|Link|Lock|Office|Drive|Change|Rewind|Warning|Extraction|Audit)Service$/,
       }),
       translations(),
       withoutJson(),

@@ -8,8 +8,10 @@ import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { clientOf } from "../../packages/gateway/src/testing/connect-clients.ts";
 import { prepareSearch } from "../../packages/gateway/src/testing/searching-gateway.ts";
 import { axeFindings } from "./src/accessibility.ts";
-import { mustSkipBrowser } from "./src/browser.ts";
+import { mustSkipBrowser, rowOf } from "./src/browser.ts";
+import { chooseFromMore } from "./src/choose-action.ts";
 import { collaborator, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { allowAnyone, openLinks } from "./src/links.ts";
 
 const tile = (page: Page, name: string) => page.locator(`[role=gridcell][data-name="${name}"]`);
 const file = (name: string, date: string, tags = {}) => ({
@@ -81,6 +83,94 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await page.getByRole("dialog").waitFor({ state: "detached" });
     expect(problems).toEqual([]);
     await context.close();
+  });
+
+  test("an album refers to its photos, is shared with a colleague and by a link, and loses a removed photo", async () => {
+    await shown.makeFolder("Older", await shown.makeFolder("Albums"));
+    const { page, problems, leave } = await shown.enter({ path: "/photos" });
+    await tile(page, "2019-0.gif").click({ button: "right" });
+    await chooseFromMore(page, "Add to album…");
+    await page.getByLabel("Album name").fill("Summer");
+    await page.getByRole("button", { name: "Create album" }).click();
+    await page.getByText("Added 1 file to the album “Summer”").waitFor();
+    await tile(page, "2019-1.gif").click({ button: "right" });
+    await chooseFromMore(page, "Add to album…");
+    await page.getByRole("group", { name: "Your albums" }).getByRole("button", { name: "Summer" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Add to album" }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    expect(await shown.names("/Albums")).toEqual(["Older"]);
+
+    await page.getByRole("button", { name: "Albums" }).click();
+    await page.getByRole("link", { name: /^Older.*Folder$/ }).waitFor();
+    await page.getByRole("link", { name: /^Summer.*2 files$/ }).click();
+    await page.getByRole("button", { name: "Share", exact: true }).click();
+    const dialog = page.getByRole("dialog", { name: "Share “Summer”" });
+    await dialog.getByRole("combobox").fill(collaborator.email);
+    await dialog.getByRole("button", { name: "Share", exact: true }).click();
+    await dialog.getByRole("button", { name: "Remove access" }).waitFor();
+    await allowAnyone(page);
+    const address = await dialog.getByLabel("Link URL").inputValue();
+    expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
+    await dialog.getByRole("button", { name: "Close" }).click();
+
+    await tile(page, "2019-0.gif").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Remove from album" }).click();
+    await tile(page, "2019-0.gif").waitFor({ state: "detached" });
+    expect(await shown.find("/Family/2019-0.gif")).toBeDefined();
+
+    const visitor = await shown.visit();
+    await visitor.page.goto(address);
+    await visitor.page.getByRole("button", { name: "Slideshow" }).waitFor();
+    const colleague = await shown.enter({ account: collaborator, path: "/photos?view=albums" });
+    await colleague.page.getByRole("link", { name: /^Summer.*1 file/ }).click();
+    for (const other of [visitor, colleague]) {
+      await tile(other.page, "2019-1.gif").waitFor();
+      await expect.poll(() => tile(other.page, "2019-0.gif").count()).toBe(0);
+      expect(other.problems).toEqual([]);
+      await other.leave();
+    }
+
+    await page.getByRole("button", { name: "Delete album" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Delete album" }).click();
+    await page.getByRole("link", { name: /^Older/ }).waitFor();
+    expect([(await fetch(`${address}/download`)).status, problems]).toEqual([404, []]);
+    await leave();
+  });
+
+  test("one link opens several items, and an item's Share dialog takes it out again", async () => {
+    const papersId = await shown.makeFolder("Papers");
+    await api().putFiles({ files: ["a.txt", "b.txt"].map((name) => ({ name, parentId: papersId })) });
+    const rootNames = await shown.names("/");
+    const { page, problems, leave } = await shown.enter({ path: `/f/${papersId}` });
+    await rowOf(page, "a.txt").click();
+    await page.keyboard.press("Control+a");
+    await page.keyboard.press("Control+s");
+    const dialog = page.getByRole("dialog", { name: "Share 2 items" });
+    await dialog.getByLabel("Title (optional)").fill("Pack");
+    await dialog.getByRole("button", { name: "Create link" }).click();
+    const address = await dialog.getByLabel("Link URL").inputValue();
+    await dialog.getByRole("button", { name: "Close" }).click();
+    expect(await shown.names("/")).toEqual(rootNames);
+
+    await rowOf(page, "a.txt").click();
+    const included = (await openLinks(page, "a.txt")).getByRole("group", { name: /^A public link to several items/ });
+    await included.getByRole("button", { name: "Remove from that link" }).click();
+    await included.waitFor({ state: "detached" });
+    const visitor = await shown.visit();
+    await visitor.page.goto(address);
+    await rowOf(visitor.page, "b.txt").waitFor();
+    await expect.poll(() => rowOf(visitor.page, "a.txt").count()).toBe(0);
+    expect([visitor.problems, problems]).toEqual([[], []]);
+    await visitor.leave();
+
+    await page.goto("/shared-by-me");
+    await page.getByRole("button", { name: "Albums and selections (1)" }).click();
+    await page.getByRole("menuitem", { name: /^Pack/ }).click();
+    await page
+      .getByRole("dialog", { name: "Share “Pack”" })
+      .getByText(/^Not shared, .*: a\.txt$/)
+      .waitFor();
+    await leave();
   });
 
   test("in Tokyo, a photo keeps its time, a pair is renamed and deleted together, and a jump keeps few tiles and its place", async () => {

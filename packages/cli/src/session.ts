@@ -16,6 +16,7 @@ import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
+import { CollectionService } from "@holdfast/proto/sharing/v1/collections";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
@@ -52,6 +53,7 @@ export interface Session {
   readonly teams: Client<typeof TeamService>;
   readonly teamAdmin: Client<typeof TeamAdminService>;
   readonly links: Client<typeof LinkService>;
+  readonly collections: Client<typeof CollectionService>;
   readonly linkAdmin: Client<typeof LinkAdminService>;
   readonly account: Client<typeof SessionService>;
   readonly security: Client<typeof SecurityService>;
@@ -103,6 +105,7 @@ export async function openSession(lastingProfile?: Profile): Promise<Session> {
     teams: edgeClient(TeamService, profile),
     teamAdmin: edgeClient(TeamAdminService, profile),
     links: edgeClient(LinkService, profile),
+    collections: edgeClient(CollectionService, profile),
     linkAdmin: edgeClient(LinkAdminService, profile),
     account: edgeClient(SessionService, profile),
     security: edgeClient(SecurityService, profile),

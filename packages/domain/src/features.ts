@@ -97,6 +97,7 @@ import { publicBucketsFeature } from "./s3/objects/public-feature.ts";
 import { versioningFeature } from "./s3/objects/versioning-feature.ts";
 import { webhooksFeature } from "./s3/webhooks/feature.ts";
 import { accessRequestsFeature } from "./sharing/access-requests/feature.ts";
+import { collectionsFeature } from "./sharing/collections/feature.ts";
 import { commentsFeature } from "./sharing/comments/feature.ts";
 import { linksFeature } from "./sharing/links/feature.ts";
 import { withDueStops } from "./sharing/links/review.ts";
@@ -136,6 +137,7 @@ const features = [
   ...restrictedPathsFeature,
   ...accessRequestsFeature,
   ...linksFeature,
+  ...collectionsFeature,
   ...locksFeature,
   ...commentsFeature,
   ...objectsFeature,

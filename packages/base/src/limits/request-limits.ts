@@ -13,6 +13,9 @@ export const membershipsMax = 100;
 /** The maximum number of people and groups that one request can share an item with. */
 export const granteesAtOnceMax = 100;
 
+/** The maximum number of items in an album or in a link to several items. */
+export const collectionItemsMax = 5000;
+
 /** The maximum length of the message of a share. */
 export const shareMessageLengthMax = 500;
 

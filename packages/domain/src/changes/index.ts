@@ -14,6 +14,5 @@ export { decideContinuePurge, freedAtOnceMax, purgeEvents, trashCount, versionPu
 export { chooseName } from "./entries/new-entries.ts";
 export { metadataOf } from "./objects/object-metadata.ts";
 export { decideFileOfFolderCopy } from "./saving/commit.ts";
-export { isSponsor } from "./sharing/carried-shares.ts";
 export { decideRemoveOrphans } from "./sharing/sharing.ts";
 export { giveWay, keepingBucketIds, keptBytesToFree } from "./deletion/giving-way.ts";

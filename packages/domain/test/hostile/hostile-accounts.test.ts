@@ -9,6 +9,7 @@ const requiredKinds = [
   ["startRewind", "undoRewind", "setRestriction", "a new folder at a restricted path"],
   ["setObjectAcl", "a read by an anonymous caller"],
   ["an expired share", "a guest invited by an editor"],
+  ["an item read through a collection's link", "an item shared through an album", "removeFromCollection"],
 ].flat();
 
 test("no sequence of commands breaks a limit, stops a restarted master, gains access or destroys data", () => {

@@ -17,6 +17,7 @@ import type { Tables } from "../../src/store/tables.ts";
 import { checkRow } from "../../src/testing/check-row.ts";
 import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
+import { collectionSubject, createCollectionCheck, drawCollection } from "./collection-rules.ts";
 import { createCommentCheck } from "./comment-rules.ts";
 import { checkEditorLinks } from "./link-rules.ts";
 import { checkVaults, createRestrictedPathCheck } from "./path-rules.ts";
@@ -38,6 +39,8 @@ const frequentKinds = [
   ...["createFolder", "createFolder", "trashEntry", "restoreEntry", "copyEntry", "setShares", "createLink"],
   ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer", "addComment"],
   ...["startRewind", "undoRewind", "setObjectAcl", "inviteGuests", "setRestriction"],
+  ...["addToCollection", "addToCollection", "createCollectionLink", "grantCollection", "shareAlbum"],
+  ...["removeFromCollection"],
   ...["requestAccess", "grantAccessRequest", "declineAccessRequest"],
   ...["addComment", "editComment", "deleteComment", "resolveThread", "resolveThread", "resolveThread"],
 ];
@@ -59,6 +62,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
   const checks = [checkLimits, checkAccess, checkExposure, checkGuests, checkData, createCommentCheck()];
   checks.push(checkRestrictedChanges, checkCopies, checkRestrictedViews, checkVaults);
   checks.push(createRestrictedPathCheck(world, () => coverage.set("a new folder at a restricted path", 1)));
+  checks.push(createCollectionCheck((covered) => coverage.set(covered, 1)));
   const checkPublic = createPublicCheck(() => coverage.set("a read by an anonymous caller", 1));
   const shareCheck = createShareCheck((covered) => coverage.set(covered, 1));
   let before = takeCensus(world.tables);
@@ -185,6 +189,7 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
       ? drawRequest(random, world)
       : {
           ...earlier?.identifiers,
+          ...(collectionSubject.test(kind) && drawCollection(random, world, userId)),
           ...(kind === "addComment" && drawVisitedFile(random, census, sender)),
           ...(kind === "inviteGuests" && drawInvitation(random, world, visible)),
         };
@@ -223,6 +228,7 @@ function drawInvitation(random: SeededRandom, world: DomainWorld, visible: Censu
 const commentSubject = /Comment|Thread/;
 const subjects = [
   commentSubject,
+  collectionSubject,
   /Multipart/,
   /Named|Piece/,
   /Upload/,

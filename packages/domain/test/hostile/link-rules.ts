@@ -1,11 +1,11 @@
 /** The invariants of the setting that lets the editors of a team folder create links. */
 import { includesRole, must, roles } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
-import { carriedAccessTable } from "../../src/changes/sharing/carried-shares.ts";
 import { readLink, stateOf } from "../../src/changes/sharing/link-access.ts";
 import type { DomainEvent } from "../../src/kernel/events.ts";
 import { readCounter } from "../../src/kernel/state.ts";
 import { usersTable } from "../../src/kernel/users.ts";
+import { carriedAccessTable } from "../../src/tree/access/link-creators.ts";
 import { entryTable } from "../../src/tree/entries/entries.ts";
 import { originalLocation } from "../../src/tree/places/lookup.ts";
 import { roleOn, type CountedEntry } from "./census.ts";
@@ -22,8 +22,11 @@ export function* checkEditorLinks(step: Step, events: readonly DomainEvent[]): G
   // CreateBucket can publish the folder that it creates, so the role on the parent folder counts for a new entry.
   const former = (entryId: number) =>
     before.byId.get(entryId) ?? before.byId.get(after.byId.get(entryId)?.parentId ?? 0);
+  const collectionOwnerId = (id: number) =>
+    world.history.filter((event) => event.kind === "collectionSet").find((one) => one.collectionId === id)?.ownerId;
   const isManagerOf = (entryId: number) =>
     sender.isAdministrator === true ||
+    collectionOwnerId(entryId) === sender.userId ||
     [former(entryId), folderTrashedFrom(step, entryId)].some((entry) =>
       includesRole(roleOn(entry, sender.userId), roles.manager),
     );
@@ -41,6 +44,7 @@ export function* checkEditorLinks(step: Step, events: readonly DomainEvent[]): G
     const link = readLink(world.tables, linkId);
     if (link === undefined || stateOf(world.tables, link, world.atMs) !== LinkState.ACTIVE) continue;
     const { entryId, userId, isByEditor = false } = link;
+    if (!after.byId.has(entryId) && collectionOwnerId(entryId) === userId) continue;
     const isCarried = !isByEditor && world.tables.get(carriedAccessTable, [entryId])?.sponsorId === userId;
     if (!includesRole(roleOn(after.byId.get(entryId), userId), roles.manager) && !isCarried && !isAllowedIn(entryId))
       yield `link ${linkId} of an editor works although editors may not create links`;

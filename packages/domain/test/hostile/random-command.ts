@@ -93,7 +93,8 @@ function presenceOf(schema: DescMessage, name: string): number {
   if (name === "shared") return 0.2;
   if (name === "object") return schema.name.includes("Multipart") ? 1 : 0.25;
   if (name === "lock" && schema.name === "SetObjectLock") return 1;
-  if (["pieceName", "etag", "target", "upload", "versioning", "file", "settings", "terms"].includes(name)) return 1;
+  if (["pieceName", "etag", "target", "upload", "link", "versioning", "file", "settings", "terms"].includes(name))
+    return 1;
   return /[pP]ath$|^lock$|^pin$|[vV]ersionId$/.test(name) ? 0.15 : 0.5;
 }
 
@@ -144,6 +145,7 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
   return {
     userId: () => userId,
     entryId: () => subject.entryId,
+    entryIds: () => pickEntry(isNearTop).entryId,
     parentId: folderId,
     targetParentId: folderId,
     folderId,

@@ -14,6 +14,7 @@ import { usersTable } from "../../src/kernel/users.ts";
 import { requestsBy } from "../../src/sharing/access-requests/state.ts";
 import { orderedCount } from "../../src/store/ordered-index.ts";
 import type { DomainWorld } from "../../src/testing/domain-world.ts";
+import { readCollection } from "../../src/tree/access/collections.ts";
 import { protectionEndOf } from "../../src/tree/buckets/version-protection.ts";
 import { entriesMaxOf, uploadsMaxOf } from "../../src/tree/usage/account-limits.ts";
 import { uploadsOfUserSet } from "../../src/tree/usage/upload-tables.ts";
@@ -107,7 +108,7 @@ export function* checkAccess(step: Step): Generator<string> {
     if (former.isInTrash) continue;
     const neededRole = command.kind === "moveEntry" ? roles.editor : roles.manager;
     const mayInvite =
-      ["setShares", "inviteGuests"].includes(command.kind) &&
+      ["setShares", "inviteGuests", "addToCollection", "grantCollection"].includes(command.kind) &&
       world.tables.get(usersTable, [entry.ownerId])?.editorsMayLink === true &&
       !isGuestId(world.tables, sender.userId) &&
       includesRole(senderRole, roles.editor);
@@ -124,6 +125,7 @@ export function* checkExposure({ world, after }: Step): Generator<string> {
   for (let linkId = 1; linkId <= readCounter(world.tables, "id:user"); linkId++) {
     const link = readLink(world.tables, linkId);
     if (link === undefined || stateOf(world.tables, link, world.atMs) !== LinkState.ACTIVE) continue;
+    if (readCollection(world.tables, link.entryId) !== undefined) continue;
     if (!includesRole(roleOn(after.byId.get(link.entryId), link.userId), roles.editor))
       yield `link ${linkId} works although account ${link.userId} has lost access`;
   }

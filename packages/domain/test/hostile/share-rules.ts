@@ -8,6 +8,8 @@ import { shareTable } from "../../src/tree/access/shares.ts";
 import { roleOn } from "./census.ts";
 import type { Step } from "./rules.ts";
 
+const requestKinds = ["setShares", "inviteGuests", "removeShare", "addToCollection", "grantCollection"];
+
 /** What the sender of a command has asked for. The model never reads the expiry dates of events or rows. */
 interface Promised {
   readonly entryId: number;
@@ -29,7 +31,7 @@ export function createShareCheck(note: (covered: string) => void) {
     if (event.kind !== "shareSet" && event.kind !== "shareRemoved") return;
     const { entryId, granteeId } = event;
     const former = promised.get(`${entryId} ${granteeId}`);
-    const isRequest = ["setShares", "inviteGuests", "removeShare"].includes(command.kind);
+    const isRequest = requestKinds.includes(command.kind);
     const isEditor = isRequest && !includesRole(roleOn(before.byId.get(entryId), sender.userId), roles.manager);
     const isNew = event.kind === "shareSet" && event.formerRole === 0;
     if (isEditor && !(isGuestId(world.tables, granteeId) && (isNew || former?.editorId === sender.userId)))

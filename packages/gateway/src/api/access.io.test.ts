@@ -94,6 +94,8 @@ describe("every Connect method", () => {
         "TakeOverLink",
         "ReviewAccess",
       ],
+      ...["ListCollections", "GetCollection", "AddToCollection", "RemoveFromCollection", "RenameCollection"],
+      ...["ShareAlbum", "UnshareAlbum", "DeleteCollection"],
       ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListWarnings", "ListLocks", "BreakLocks"],
       ...["LockFile", "UnlockFile", "GetLifecycle", "SetLifecycle"],
       ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],

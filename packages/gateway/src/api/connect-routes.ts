@@ -22,6 +22,7 @@ import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { WarningService } from "@holdfast/proto/rewind/v1/warnings";
 import { AccessRequestService } from "@holdfast/proto/sharing/v1/access_requests";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { CollectionService } from "@holdfast/proto/sharing/v1/collections";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
@@ -46,6 +47,7 @@ import {
   overviewHandlers,
   supportHandlers,
 } from "./services/cluster-services.ts";
+import { collectionHandlers } from "./services/collection-service.ts";
 import { commentHandlers } from "./services/comment-service.ts";
 import { deviceHandlers } from "./services/device-service.ts";
 import { directoryHandlers } from "./services/directory-service.ts";
@@ -119,6 +121,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(AccessRequestService, accessRequestHandlers),
   ...methodsOf(LinkService, linkHandlers),
   ...methodsOf(LinkAdminService, linkAdminHandlers),
+  ...methodsOf(CollectionService, collectionHandlers),
   ...methodsOf(ActivityService, activityHandlers),
   ...methodsOf(ChangeService, changeHandlers),
   ...methodsOf(WarningService, warningHandlers),

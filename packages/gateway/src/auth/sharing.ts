@@ -1,17 +1,23 @@
-import { findByEmail, must, shareNumberOf, type ClientId } from "@holdfast/base";
-import type { SealedLink } from "@holdfast/proto/master/v1/links";
+import { findByEmail, ignoreHoldfastError, must, shareNumberOf, type ClientId } from "@holdfast/base";
+import { CreateLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/links";
 import type { ReceivedShare, Share, ShareMode } from "@holdfast/proto/master/v1/shares";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
-import type { Profile, Role } from "@holdfast/proto/model/v1/model";
+import { AccessConsent, type Profile, type Role } from "@holdfast/proto/model/v1/model";
+import { messageOf } from "@holdfast/proto/plain";
 import type { CreateLinkRequest, UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import type { ListedEntry } from "../fs/listed-entry.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
+import { derivedRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
+import { Collections } from "../fs/write/collections.ts";
 import type { LinkSecrets } from "./link-secrets.ts";
 
 /** A share or link, together with the number that sync apps use to identify it. See `shareNumberOf`. */
 export type Numbered<T> = T & { readonly shareNumber: number };
+
+type Items = Pick<CreateLinkRequest, "collectionId" | "entryIds" | "name">;
+type NewLink = Partial<Omit<CreateLinkRequest, keyof Items | "$typeName">>;
 
 const pageEntriesMax = 1000;
 
@@ -50,18 +56,42 @@ export class Sharing {
   }
 
   /** Creates a link. If `password` is empty, the link has no password. */
-  async createLink({ password = "", ...settings }: Partial<CreateLinkRequest>): Promise<Numbered<Link>> {
+  async createLink(link: NewLink): Promise<Numbered<Link>> {
+    const { outcome } = await this.#requester.execute("createLink", await this.#withSecrets(link));
+    return this.link(must(outcome?.linkId, "a created link has an id"));
+  }
+
+  /** Links a collection, or a new collection of `entryIds`. If the items cannot be included, the link is removed again. */
+  async createCollectionLink({ collectionId, entryIds, name }: Items, settings: NewLink): Promise<Numbered<Link>> {
+    const link = messageOf(CreateLinkSchema, await this.#withSecrets(settings));
+    const { outcome } = await this.#requester.execute("createCollectionLink", { collectionId, name, link });
+    const linkId = must(outcome?.linkId, "a created link has an id");
+    const collections = new Collections(this.#requester);
+    try {
+      if (collectionId !== 0n) await collections.grant(collectionId, [linkId]);
+      else await collections.add({ collectionId: outcome?.entryId ?? 0n, consent: AccessConsent.PUBLIC }, entryIds);
+    } catch (thrown) {
+      // This must also happen if the client has gone. The first error is the one that explains the failure.
+      const requestId = derivedRequestId(`${this.#requester.scope.requestId}:undo`);
+      const { execute } = this.#requester.with({ requestId, signal: new AbortController().signal });
+      await execute("removeLink", { linkId }).catch(ignoreHoldfastError);
+      throw thrown;
+    }
+    return this.link(linkId);
+  }
+
+  /** Returns one of the caller's collections with its links. */
+  async collection(collectionId: bigint) {
+    const { $typeName: _type, links, ...rest } = await this.#requester.query("getCollection", { collectionId });
+    return { ...rest, links: await Promise.all(links.map((link) => this.#withAddress(link))) };
+  }
+
+  async #withSecrets({ password = "", ...settings }: NewLink) {
     const passwordHash = await this.#secrets.hashPassword(password, this.#client);
     const token = await this.#secrets.newToken(this.#requester.scope.signal);
-    const { outcome } = await this.#requester.execute("createLink", {
-      ...settings,
-      // The field is omitted if it is false, so that the request has the same fingerprint on a leader of version 0.2.0.
-      allowsUploads: settings.allowsUploads || undefined,
-      ...token,
-      ...this.#credential(),
-      passwordHash,
-    });
-    return this.link(must(outcome?.linkId, "a created link has an id"));
+    // The field is omitted if it is false, so that the request has the same fingerprint on a leader of version 0.2.0.
+    const allowsUploads = settings.allowsUploads || undefined;
+    return { ...settings, allowsUploads, ...token, ...this.#credential(), passwordHash };
   }
 
   /** Changes a link. Settings that are omitted keep their values. */
@@ -180,6 +210,7 @@ export class Sharing {
       return (
         this.#s3Endpoint && [this.#s3Endpoint, bucket, ...stored.objectKey.split("/").map(encodeURIComponent)].join("/")
       );
+    if (stored.link?.itemOfCollectionId !== undefined) return "";
     const token = await this.#secrets.tokenOf(stored, this.#requester.scope.signal);
     return token === undefined ? "" : `${this.#address}s/${token}`;
   }

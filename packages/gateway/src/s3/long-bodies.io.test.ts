@@ -35,16 +35,6 @@ test("a SHA-256 that nobody has stated is unknown until a client requests it, an
   expect(http.commands.filter((kind) => kind === "saveVersionHash")).toHaveLength(1);
 });
 
-test("an album tells apart files of the same size and time that have no SHA-256 yet", async () => {
-  const add = async (key: string, content: Buffer) => {
-    await s3.send("PUT", `/bucket/${key}`, { body: content, chunks, headers: { "x-amz-meta-mtime": "1700000000" } });
-    const entryIds = [(await entryOf(key)).entryId];
-    const api = apiOf(http.gateway, http.caller, http.scope());
-    return (await api.copyToFolder({ entryIds, name: "Album", keepExisting: true })).copiedCount;
-  };
-  expect([await add("a.mov", body), await add("b.mov", other), await add("c.mov", body)]).toEqual([1, 1, 0]);
-});
-
 test("the ranges of a file have SHA-256 hashes unless the client accepts BLAKE3", async () => {
   await s3.send("PUT", "/bucket/ranges", { body, chunks });
   const { entryId } = await entryOf("ranges");

@@ -45,6 +45,10 @@ const SelectionDialog = lazy(() =>
   import("../features/sharing/selection-dialog.tsx").then((module) => ({ default: module.SelectionDialog })),
 );
 
+const CollectionDialog = lazy(() =>
+  import("../features/sharing/collection-dialog.tsx").then((module) => ({ default: module.CollectionDialog })),
+);
+
 const AlbumDialog = lazy(() =>
   import("../features/photos/album-dialog.tsx").then((module) => ({ default: module.AlbumDialog })),
 );
@@ -132,6 +136,8 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
       return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} onClose={closeDialog} />;
     case "shareSeveral":
       return <SelectionDialog ids={dialog.ids} />;
+    case "collection":
+      return <CollectionDialog key={dialog.collectionId} collectionId={dialog.collectionId} />;
     case "album":
       return <AlbumDialog ids={dialog.ids} />;
     case "transfer":

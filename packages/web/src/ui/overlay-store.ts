@@ -50,6 +50,7 @@ export type OpenDialog =
     }
   | { readonly kind: "copy" | "extract" | "shareSeveral" | "album"; readonly ids: readonly number[] }
   | { readonly kind: "receivedFiles"; readonly files: readonly File[] }
+  | { readonly kind: "collection"; readonly collectionId: number }
   | { readonly kind: "extraction"; readonly extractionId: number }
   | { readonly kind: "share" | "transfer"; readonly entryId: number }
   | { readonly kind: "version"; readonly entryId: number; readonly versionId: bigint }

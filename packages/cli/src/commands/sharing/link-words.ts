@@ -1,5 +1,5 @@
 import { acceptsUploads, formatBytes } from "@holdfast/base";
-import { LinkState, PublicSource, type Link, type PublicBucket } from "@holdfast/proto/model/v1/link";
+import { CollectionKind, LinkState, PublicSource, type Link, type PublicBucket } from "@holdfast/proto/model/v1/link";
 import { formatTable, formatTime, isoTimeIfSet } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { suspendedLabel } from "../accounts/suspended.ts";
@@ -90,6 +90,10 @@ export function linkDocument(link: Link): Record<string, unknown> {
     visitorCount,
     ...(acceptsUploads(link) && { uploadBytesMax, uploadedBytes, uploadedFileCount }),
     ...(link.bucket && { bucket: bucketDocument(link.bucket, link) }),
+    ...(link.collectionKind !== CollectionKind.UNSPECIFIED && {
+      collection: link.collectionKind === CollectionKind.ALBUM ? "album" : "selection",
+      isItemLink: link.itemOfCollectionId !== undefined,
+    }),
     visitCount,
     lastVisitAt: time(link.lastVisitAtMs),
     createdAt: time(link.createdAtMs),
@@ -98,12 +102,18 @@ export function linkDocument(link: Link): Record<string, unknown> {
   };
 }
 
+/** Stands in for the URL of an item link, which only the creator of its collection can see. */
+function partLabel({ collectionKind, creator }: Link): string {
+  const collection = collectionKind === CollectionKind.ALBUM ? "an album" : "a link to several items";
+  return `part of ${collection} by ${creator?.email ?? "a deleted account"}`;
+}
+
 /** Formats links as a table that includes their URLs. */
 export function linkTable(links: readonly Link[]): string {
   const rows = links.map((link) => [
     String(link.linkId),
     link.entryName,
-    link.address || "unknown",
+    link.address || (link.itemOfCollectionId === undefined ? "unknown" : partLabel(link)),
     stateLabel(link),
     link.visitCount,
     settingsLabel(link),

@@ -1,14 +1,15 @@
+import { Code, ConnectError } from "@connectrpc/connect";
 import {
   counted,
   formatBytes,
   HoldfastError,
-  ignoreHoldfastError,
   includesRole,
+  isHoldfastError,
   isLoopbackUrl,
   must,
 } from "@holdfast/base";
 import { PublicSource, type Link, type LinkVisit } from "@holdfast/proto/model/v1/link";
-import { Role, type Entry } from "@holdfast/proto/model/v1/model";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../../output.ts";
@@ -64,10 +65,10 @@ export const linkCreate = defineCommand({
   name: "link create",
   summary: "create a public link and print its URL",
   details:
-    "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link. If you name several items, they are copied into a new folder, and the link opens that folder. The copies use no additional disk space, but count towards your storage quota, and do not follow later changes to the originals.",
+    "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link. If you name several items, the link opens the items themselves and follows later changes to them, and URL/download is their zip.",
   arguments: { path: { value: remoteEntry, isRepeated: true, help: "files or folders" } },
   options: {
-    name: { value: anyText("NAME"), help: "copy the items into a new folder with this name, and link that folder" },
+    name: { value: anyText("NAME"), help: "the title that the visitors of a link to several items see" },
     uploadOnly: { help: "let visitors upload files to the folder without seeing its contents" },
     ...settingOptions,
   },
@@ -82,9 +83,10 @@ export const linkCreate = defineCommand({
     { path: paths, name, uploadOnly, allowUploads, allowComments, passwordStdin, expires = 0, count = 0, maxSize = 0 },
     { output, terminal, signal },
   ) {
-    const isCopied = paths.length > 1 || name !== undefined;
+    const isSelection = paths.length > 1 || name !== undefined;
     if (uploadOnly && allowUploads) throw new UsageError("--upload-only cannot be combined with --allow-uploads.");
-    if (uploadOnly && isCopied) throw new UsageError("An upload-only link needs one existing folder.");
+    if ((uploadOnly || allowUploads) && isSelection)
+      throw new UsageError("Only a link to one folder can accept uploads, and it cannot have a --name.");
     const session = await openSession();
     const request = {
       isUploadOnly: uploadOnly,
@@ -95,21 +97,15 @@ export const linkCreate = defineCommand({
       visitorsMax: count,
       uploadBytesMax: BigInt(maxSize),
     };
-    const typed = must(paths[0], "the command has a path");
-    const { entryId, name: linkedName } = await (isCopied
-      ? folderOfCopies(session, paths, name)
-      : entryAt(session, typed));
-    const path = isCopied ? `/${linkedName}` : typed;
-    const answer = await sendChange(session.links.createLink, { ...request, entryId }, signal).catch(
-      async (thrown: unknown) => {
-        if (isCopied) await sendChange(session.drive.trashEntry, { entryId }).catch(ignoreHoldfastError);
-        throw thrown;
-      },
-    );
+    const entryIds = [];
+    for (const path of paths) entryIds.push((await entryAt(session, path)).entryId);
+    const items = isSelection
+      ? { entryIds, name: name ?? "" }
+      : { entryId: must(entryIds[0], "the command has a path") };
+    const answer = await sendChange(session.links.createLink, { ...request, ...items }, signal);
     const link = withServerPath(session, must(answer.link, "a new link is in the answer"));
-    output.document({ path, ...linkDocument(link) });
+    output.document({ ...(isSelection ? { paths } : { path: paths[0] }), ...linkDocument(link) });
     output.line(link.address);
-    if (isCopied) output.note(`The link opens the new folder ${path}. Its copies use no additional disk space.`);
     if (allowUploads && !link.allowsUploads)
       output.note("This server is too old for --allow-uploads. Visitors can only view.");
     if (!terminal.isInteractive || output.isJson) return;
@@ -120,18 +116,6 @@ export const linkCreate = defineCommand({
       );
   },
 });
-
-/** Copies items into a new folder in the root folder. Throws `denied` if the caller may not link one of them. */
-async function folderOfCopies(session: Session, paths: readonly string[], name = ""): Promise<Entry> {
-  const entryIds = [];
-  for (const path of paths) {
-    const { entryId } = await entryAt(session, path);
-    await linksReaching(session, entryId);
-    entryIds.push(entryId);
-  }
-  const { folder } = await session.shares.copyToFolder({ entryIds, name }, { timeoutMs: 0 });
-  return must(folder, "the answer names the folder");
-}
 
 export const linkLs = defineCommand({
   name: "link ls",
@@ -288,7 +272,7 @@ export async function linksReaching(session: Session, entryId: bigint): Promise<
   return [...links, ...inheritedLinks].map((link) => withServerPath(session, link));
 }
 
-/** Lists the links to the items in "Shared by me". */
+/** Lists the links to the items in "Shared by me", and those of the caller's albums and selections. */
 async function ownLinks(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
   for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
@@ -296,7 +280,19 @@ async function ownLinks(session: Session): Promise<readonly Link[]> {
       if (entry !== undefined && linkCount > 0)
         all.push(...(await linksReaching(session, entry.entryId)).filter(({ entryId }) => entryId === entry.entryId));
   }
-  return all;
+  const ownIds = new Set<bigint | undefined>();
+  const listed = await withRetries(() => session.collections.listCollections({})).catch((thrown: unknown) => {
+    // A server of version 0.3.0 has no collections.
+    const cause = isHoldfastError(thrown) ? thrown.cause : undefined;
+    if (cause instanceof ConnectError && cause.code === Code.Unimplemented) return undefined;
+    throw thrown;
+  });
+  for (const { collectionId } of listed?.collections.filter(({ linkCount }) => linkCount > 0) ?? []) {
+    const { links } = await withRetries(() => session.collections.getCollection({ collectionId }));
+    all.push(...links.map((link) => withServerPath(session, link)));
+    ownIds.add(collectionId);
+  }
+  return all.filter(({ itemOfCollectionId }) => !ownIds.has(itemOfCollectionId));
 }
 
 /**

@@ -179,11 +179,26 @@ test("a link is created, listed, changed and revoked; a date means the end of th
   expect((await fetch(`${address}/download`)).status).toBe(404);
 });
 
-test("a link to several items opens a new folder with copies, and can allow uploads", async () => {
-  const made = await json("ada", "link", "create", "/plan.txt", "/Trips", "--name", "Pack", "--allow-uploads");
-  expect(made).toMatchObject({ path: "/Pack", allowsUploads: true });
-  expect(await lines("ada", "ls", "/Pack")).toEqual(["Trips/", "plan.txt"]);
+test("a link to several items opens the items themselves, and is listed and revoked by its URL", async () => {
+  const before = await lines("ada", "ls", "/");
+  const [address = ""] = await lines("ada", "link", "create", "/plan.txt", "/Trips", "--name", "Pack");
+  expect(await (await fetch(`${address}/download`)).text()).toMatch(/Pack\/plan\.txt.*Pack\/Trips\//s);
+  expect(await lines("ada", "ls", "/")).toEqual(before);
+  expect(await json("ada", "link", "ls")).toMatchObject({
+    links: [{ address, name: "Pack", collection: "selection" }],
+  });
+  expect((await lines("ada", "link", "ls", "/Trips")).join()).toContain(
+    `part of a link to several items by ${ada.email}`,
+  );
   expect(await exitCode("bob", "link", "create", `${shared}/Trips`, "/Mine")).toBe(5);
+  expect(await exitCode("ada", "link", "create", "/plan.txt", "/Trips", "--allow-uploads")).toBe(2);
+  await run("ada", "link", "revoke", address);
+  expect((await fetch(`${address}/download`)).status).toBe(404);
+});
+
+test("a link to a folder can allow uploads", async () => {
+  const made = await json("ada", "link", "create", "/Trips", "--allow-uploads");
+  expect(made).toMatchObject({ path: "/Trips", allowsUploads: true });
   const { linkId } = made as { linkId: string };
   expect(await json("ada", "link", "set", linkId, "--no-uploads")).toMatchObject({ allowsUploads: false });
   await run("ada", "link", "revoke", linkId);

@@ -14,9 +14,11 @@ import { areGuestsOff, isGuest } from "../../kernel/guests.ts";
 import { profileOf } from "../../kernel/profiles.ts";
 import { providerAccountTable, stopFollowing } from "../../kernel/provider.ts";
 import { personOf, teamOf, teamsSet, usersSet, type Account } from "../../kernel/users.ts";
+import { withGrantees } from "../../sharing/collections/decide.ts";
 import { linkEnding } from "../../sharing/links/decide.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { ownedCollectionsSet, readCollection } from "../../tree/access/collections.ts";
 import { linkIdsOf, linkTable, readLinkPolicy, stopReason, type LinkRecord } from "../../tree/access/links.ts";
 import { bucketLinksOf } from "../../tree/access/public-buckets.ts";
 import { receivedSet, shareTable } from "../../tree/access/shares.ts";
@@ -62,6 +64,7 @@ export function keepLaterRestrictions(draft: Draft, later: LaterState): readonly
   for (const granteeId of [...idsIn(tables, usersSet), ...idsIn(tables, groupsSet)])
     if (profileOf(later.tables, granteeId) !== undefined) add(keepShares(tables, later, granteeId));
   for (const linkId of linkIdsOf(tables, 0)) add(keepLink(tables, later, linkId));
+  for (const userId of idsIn(tables, usersSet)) add(keepCollections(tables, later.tables, userId));
   return [...warnings, ...keepPlaces(draft, later)];
 }
 
@@ -198,13 +201,14 @@ function* keepShares(tables: TableReader, later: LaterState, granteeId: number):
 
 function* keepLink(tables: TableReader, later: LaterState, linkId: number): Narrowing {
   const link = tables.get(linkTable, [linkId]);
-  if (link === undefined || locate(tables, link.entryId) === undefined) return;
+  if (link === undefined || (locate(tables, link.entryId) ?? readCollection(tables, link.entryId)) === undefined)
+    return;
   const { entryId, userId } = link;
   const laterLink = later.tables.get(linkTable, [linkId]) ?? lastLink(later, linkId, link);
   // No event can set the number of visitors, so the limit is lowered by those who came later.
   const placesLeft = laterLink.visitorsMax === 0 ? undefined : laterLink.visitorsMax - laterLink.visitorCount;
   const wasUsedUp = placesLeft !== undefined && placesLeft <= 0 && link.visitorCount === 0;
-  if (wasUsedUp || isRevokedLater(later, linkId, link)) {
+  if (wasUsedUp || isRevokedLater(tables, later, linkId, link)) {
     // A policy's denials may be all that keeps objects with a public ACL private, so the ACLs are revoked with it.
     const revoked = link.denials === undefined ? [{ linkId, entryId }] : bucketLinksOf(tables, entryId);
     for (const one of revoked) yield* linkEnding(tables, one, 0);
@@ -228,6 +232,16 @@ function* keepLink(tables: TableReader, later: LaterState, linkId: number): Narr
   // Setting an expiry date again would restart the lifetime that the link policy allows.
   const expiresAtMs = kept.expiresAtMs === link.expiresAtMs ? undefined : kept.expiresAtMs;
   if (differs(kept, link)) yield { kind: "linkUpdated", linkId, entryId, userId, ...kept, expiresAtMs };
+}
+
+/** Takes out of the albums the grantees that were later removed, who would otherwise get the items that are added next. */
+function* keepCollections(tables: TableReader, later: TableReader, userId: number): Narrowing {
+  for (const collectionId of idsIn(tables, ownedCollectionsSet(userId))) {
+    const collection = must(readCollection(tables, collectionId), "a listed collection exists");
+    const laterIds = readCollection(later, collectionId)?.granteeIds ?? [];
+    const granteeIds = collection.granteeIds.filter((id) => laterIds.includes(id));
+    if (granteeIds.length < collection.granteeIds.length) yield withGrantees(collection, granteeIds);
+  }
 }
 
 /** Returns the last state of a link whose item was deleted permanently, from the skipped events. */
@@ -257,13 +271,15 @@ function lastLink({ eventsByEntry }: LaterState, linkId: number, restored: LinkR
 
 /** A public bucket also counts as revoked if its settings block public access. */
 function isRevokedLater(
+  restored: TableReader,
   { tables, eventsByEntry }: LaterState,
   linkId: number,
-  { entryId, bucket }: LinkRecord,
+  { entryId, bucket, parentLinkId }: LinkRecord,
 ): boolean {
+  const isOfCollection = parentLinkId !== undefined || readCollection(restored, entryId) !== undefined;
   const found = locate(tables, entryId);
-  if (found === undefined)
+  if (found === undefined && !isOfCollection)
     return (eventsByEntry.get(entryId) ?? []).some((event) => event.kind === "linkRemoved" && event.linkId === linkId);
   if (tables.get(linkTable, [linkId]) === undefined) return true;
-  return bucket !== undefined && isBlocked(settingsOf(tables, found), bucket.source);
+  return bucket !== undefined && found !== undefined && isBlocked(settingsOf(tables, found), bucket.source);
 }

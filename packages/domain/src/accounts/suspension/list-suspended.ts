@@ -31,6 +31,7 @@ import { roleWord } from "../../sharing/shares/activity.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, viewOf } from "../../tree/access/access.ts";
+import { readCollection } from "../../tree/access/collections.ts";
 import { holderOf, isShareSuspended, shareOf } from "../../tree/access/held-shares.ts";
 import { linkIdsOf, linkTable, type LinkRecord } from "../../tree/access/links.ts";
 import { receivedSet, shareTable } from "../../tree/access/shares.ts";
@@ -99,6 +100,7 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
   for (const linkId of linkIdsOf(tables, 0)) {
     const link = must(tables.get(linkTable, [linkId]), "a listed link exists");
     const isListed =
+      link.parentLinkId === undefined &&
       isSuspended(tables, link) &&
       managedLink(linkId)(tables, account).ok &&
       stateOf(tables, link, nowMs) === LinkState.SUSPENDED;
@@ -212,5 +214,5 @@ function* checkAccounts(tables: TableReader): Checked {
 
 function pathOf(tables: TableReader, account: AccountPrincipal, entryId: number): string {
   const { entry, folderPath = "" } = entryWithFolderPath(tables, viewOf(tables, account), entryId) ?? {};
-  return `${folderPath === "/" ? "" : folderPath}/${entry?.name ?? ""}`;
+  return readCollection(tables, entryId)?.name ?? `${folderPath === "/" ? "" : folderPath}/${entry?.name ?? ""}`;
 }

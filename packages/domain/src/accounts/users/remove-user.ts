@@ -25,6 +25,7 @@ import { handedOverNotice } from "../../sharing/transfers/activity.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey, newestFirstKey } from "../../store/time-key.ts";
+import { forgetCollections } from "../../tree/access/evolve-collections.ts";
 import { reindexName, unindexGrantee, unindexPurged } from "../../tree/access/share-indexes.ts";
 import { forgetCommentUsage } from "../../tree/entries/comments.ts";
 import { emptiedTable, entryTable, trashSet } from "../../tree/entries/entries.ts";
@@ -141,6 +142,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   forgetActions(tables, userId);
   forgetExtractions(tables, userId);
   forgetStars(tables, userId);
+  forgetCollections(tables, userId);
   forgetAccessRequests(tables, userId);
   forgetRecent(tables, userId);
   forgetVacatedNames(tables, userId);

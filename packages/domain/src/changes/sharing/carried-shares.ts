@@ -3,12 +3,10 @@
  * called carried shares and links, and the editor is called their sponsor. An editor is not allowed to create shares or
  * links in that folder, so a carried share or link lasts only as long as its sponsor can still edit the entry (ADR 82).
  */
-import { includesRole, roles } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { readCounter, setCounter } from "../../kernel/state.ts";
-import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
   orderedFamily,
@@ -17,22 +15,11 @@ import {
   orderedRemove,
   type OrderedSet,
 } from "../../store/ordered-index.ts";
-import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { listOf, record, uint } from "../../store/value-codec.ts";
-import { holderOf, shareReaching } from "../../tree/access/held-shares.ts";
+import { carriedAccessTable, isSponsor } from "../../tree/access/link-creators.ts";
 import { shareTable } from "../../tree/access/shares.ts";
-import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
-
-type CarriedAccess = Omit<EventOf<"carriedAccessSet">, "kind" | "entryId">;
-
-/** See `holdfast.events.v1.CarriedAccessSet`; key: entry id. */
-export const carriedAccessTable = defineTable({
-  name: "carriedAccess",
-  tag: 0x9e,
-  keyParts: [idPart],
-  value: record<CarriedAccess>({ sponsorId: uint, granteeIds: listOf(uint) }),
-});
+import { locate } from "../../tree/places/locate.ts";
 
 /** The entries in `carriedAccessTable`; keys by `idKey`. */
 const carriedSet: OrderedSet = { family: orderedFamily.carriedAccess, group: 0 };
@@ -44,20 +31,6 @@ const carriedSet: OrderedSet = { family: orderedFamily.carriedAccess, group: 0 }
 const reviewedIdCounter = "carried:reviewedId";
 /** How many entries the review still has to check. */
 const uncheckedCounter = "carried:unchecked";
-
-/** Returns whether a person is the sponsor of an entry's carried shares and links, and can still edit the entry. */
-export function isSponsor(tables: TableReader, userId: number, found: LocatedEntry): boolean {
-  if (tables.get(carriedAccessTable, [found.entryId])?.sponsorId !== userId) return false;
-  const { grantees } = holderOf(tables, userId);
-  // Access through a carried share does not qualify a person as a sponsor. Otherwise two people could sponsor each
-  // other's access indefinitely.
-  const isCarried = (entryId: number, granteeId: number) =>
-    tables.get(carriedAccessTable, [entryId])?.granteeIds.includes(granteeId) === true;
-  const letsEdit = (entryId: number, granteeId: number) =>
-    includesRole(shareReaching(tables, found.sharedIds, entryId, granteeId)?.role ?? 0, roles.editor) &&
-    !isCarried(entryId, granteeId);
-  return found.sharedIds.some((entryId) => grantees.some(({ granteeId }) => letsEdit(entryId, granteeId)));
-}
 
 /**
  * Returns the event that makes carried shares permanent after a manager has confirmed them. The list is empty if none

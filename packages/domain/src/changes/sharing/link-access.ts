@@ -9,12 +9,14 @@ import { hasExpired, hasExpiryDate } from "../../kernel/expiry.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
-import { isEnabledPerson, teamOf, usersTable } from "../../kernel/users.ts";
+import { isEnabledPerson, teamOf } from "../../kernel/users.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { aliveEntry, anyEntry, type EntryRef } from "../../tree/access/access.ts";
+import { readCollection, type Collection } from "../../tree/access/collections.ts";
 import { mayShare } from "../../tree/access/held-shares.ts";
+import { hasCreatorAccess, isSponsor, obstacleAtEntry } from "../../tree/access/link-creators.ts";
 import {
   linkTable,
   linkTokensSet,
@@ -29,7 +31,6 @@ import { hasBucketName } from "../../tree/access/public-buckets.ts";
 import { settingsOf } from "../../tree/buckets/buckets.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
 import { sha256Bytes } from "../content/checksums.ts";
-import { isSponsor } from "./carried-shares.ts";
 
 /**
  * The refusal for a link that is unknown or does not work. The message is the same in both cases, so that visitors
@@ -83,16 +84,17 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
   const policy = readLinkPolicy(tables);
   const found = locate(tables, link.entryId);
   if (policy.isForbidden) return LinkState.FORBIDDEN;
-  if (found === undefined || found.isInTrash) return LinkState.IN_TRASH;
-  if (tables.get(usersTable, [found.ownerId])?.isDisabled !== false) return LinkState.OWNER_DISABLED;
-  const reason = link.stopReason ?? reasonToStop(tables, link, found, nowMs);
-  if (reason !== undefined)
-    return reason === stopReason.appPasswordRevoked ? LinkState.APP_PASSWORD_REVOKED : LinkState.CREATOR_LOST_ACCESS;
+  const obstacle = obstacleOf(tables, link, found, nowMs);
+  if (obstacle !== undefined) return obstacle;
+  if (link.parentLinkId !== undefined) {
+    const parent = readLink(tables, link.parentLinkId);
+    return parent === undefined ? LinkState.CREATOR_LOST_ACCESS : stateOf(tables, parent, nowMs);
+  }
   if (hasExpired(link.expiresAtMs, nowMs)) return LinkState.EXPIRED;
   if (isSuspended(tables, link)) return LinkState.SUSPENDED;
   if (policy.requiresPassword && link.passwordHash === "") return LinkState.NEEDS_PASSWORD;
   if (!isExpiryAllowed(policy, link)) return LinkState.NEEDS_EXPIRY;
-  if (link.bucket !== undefined) {
+  if (link.bucket !== undefined && found !== undefined) {
     if (!hasBucketName(tables, found, link.bucket.name)) return LinkState.BUCKET_RENAMED;
     if (isBlocked(settingsOf(tables, found), link.bucket.source)) return LinkState.BLOCKED;
   }
@@ -111,21 +113,38 @@ export function areAclsDisabled({ objectOwnership }: PlainOf<BucketSettings>): b
 }
 
 /**
+ * Returns why a link does not work because of its entry or its creator. A collection's link needs only its creator's
+ * account, because its item links decide about each item.
+ */
+function obstacleOf(
+  tables: TableReader,
+  link: LinkRecord,
+  found: LocatedEntry | undefined,
+  nowMs: number,
+): LinkState | undefined {
+  const { entryId, userId } = link;
+  const isOfCollection = found === undefined && readCollection(tables, entryId) !== undefined;
+  if (isOfCollection && !isEnabledPerson(tables, userId)) return LinkState.OWNER_DISABLED;
+  const obstacle = isOfCollection ? undefined : obstacleAtEntry(tables, link, found);
+  return obstacle ?? (isCredentialRevoked(tables, link, nowMs) ? LinkState.APP_PASSWORD_REVOKED : undefined);
+}
+
+function isCredentialRevoked(tables: TableReader, { appPasswordSha256 }: LinkRecord, nowMs: number): boolean {
+  return appPasswordSha256 !== undefined && !isAppPasswordValid(tables, appPasswordSha256, nowMs);
+}
+
+/**
  * Returns why a link must be stopped, or undefined if its creator still has access. `found` is the link's entry, which
  * must be outside the trash.
  */
 export function reasonToStop(
   tables: TableReader,
-  { userId, appPasswordSha256, isByEditor = false }: LinkRecord,
+  link: LinkRecord,
   found: LocatedEntry,
   nowMs: number,
 ): StopReason | undefined {
-  const hasAccess =
-    mayShare(tables, userId, found, "link") ||
-    (!isByEditor && isEnabledPerson(tables, userId) && isSponsor(tables, userId, found));
-  if (!hasAccess) return stopReason.creatorLostAccess;
-  const isRevoked = appPasswordSha256 !== undefined && !isAppPasswordValid(tables, appPasswordSha256, nowMs);
-  return isRevoked ? stopReason.appPasswordRevoked : undefined;
+  if (!hasCreatorAccess(tables, link, found)) return stopReason.creatorLostAccess;
+  return isCredentialRevoked(tables, link, nowMs) ? stopReason.appPasswordRevoked : undefined;
 }
 
 /**
@@ -172,6 +191,7 @@ export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs
   const link = readLink(tables, principal.linkId);
   const matchesPrincipal =
     link?.entryId === principal.entryId &&
+    link.parentLinkId === undefined &&
     link.isUploadOnly === (principal.role === "uploader") &&
     (link.bucket !== undefined) === (principal.role === "anonymous") &&
     link.passwordRevision === principal.passwordRevision;
@@ -199,15 +219,25 @@ export const ownVisit: Resource<Visitor> = (tables, principal) => {
   return link === undefined ? linkGone : ok({ ...principal, link });
 };
 
+/** Resolves a collection for its owner, but not for an app password that is limited to a folder. Errors: `notFound`. */
+export function ownCollection(collectionId: number): Resource<Collection> {
+  return (tables, principal) => {
+    const collection = readCollection(tables, collectionId);
+    const isOwn = principal.kind === "account" && principal.folderId === 0 && principal.userId === collection?.ownerId;
+    return isOwn ? ok(collection) : refuse("notFound", phrase("The album or the selection does not exist."));
+  };
+}
+
 /**
- * Resolves a link to an entry that the principal may share, or the principal's own link to an entry that they may link.
- * The entry may be in the trash. Errors: `notFound`.
+ * Resolves a link to an entry that the principal may share, or the principal's own link to a collection or to an entry
+ * that they may link. The entry may be in the trash. Errors: `notFound`.
  */
 export function managedLink(linkId: number): Resource<FoundLink> {
   return (tables, principal) => {
     const link = readLink(tables, linkId);
     const action = principal.kind === "account" && link?.userId === principal.userId ? "link" : "share";
-    return link !== undefined && anyEntry(action, link.entryId)(tables, principal).ok ? ok(link) : notFound("link");
+    const resources = link === undefined ? [] : [anyEntry(action, link.entryId), ownCollection(link.entryId)];
+    return link !== undefined && resources.some((one) => one(tables, principal).ok) ? ok(link) : notFound("link");
   };
 }
 

@@ -48,6 +48,8 @@ export function isUnchanged(
   { role, expiresAtMs, isByEditor, message }: ShareRequest,
 ): boolean {
   if (message !== undefined || share?.role !== role || share.isByEditor !== isByEditor) return false;
+  // Sharing the item itself makes the share outlast its albums.
+  if (share.albumIds !== undefined) return false;
   if (expiresAtMs !== undefined && expiresAtMs !== (share.expiresAtMs ?? 0)) return false;
   return isByEditor ? !isShareSuspended(tables, found.entryId, share) : !needsConfirmation(tables, found, share);
 }

@@ -43,7 +43,7 @@ export const copyFeature = [
     since: "second",
     onFullDisk: "refuse",
     identify: ({ visitor, entryId }) => [visitor?.linkId, entryId],
-    access: () => ({ writer: wholeAccount, target: destination({ path: "/" }) }),
+    access: ({ targetParentId }) => ({ writer: wholeAccount, target: destination(targetParentId ?? { path: "/" }) }),
     decide: decideCopyFromLink,
   }),
 

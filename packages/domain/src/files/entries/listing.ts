@@ -84,7 +84,7 @@ export function* listingPage(
 ): Slices<ListFolderResponse> {
   const { found, view, index } = context;
   const limit = pageLimit(request.limit, pageLimits);
-  if ("account" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
+  if (!("entry" in found)) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
   // A query that is paused starts again on a snapshot. A long page will be paused anyway, so it pauses before any work.
@@ -153,7 +153,7 @@ function isListed(tables: TableReader, { keepsSharedFolder = false }: ListFolder
   return everHeldTeamFolderIds(tables, holderOf(tables, Number(virtual.ownerId))).length > 0;
 }
 
-/** Converts a page of a virtual folder to the packed form of a listing. */
+/** Converts a page of a virtual folder or a collection to the packed form of a listing. */
 function packed(tables: TableReader, request: ListFolderRequest, whole: ListFolderResponse): ListFolderResponse {
   const page = new PackedPage(tables, request, whole.entries.length);
   let { cursor } = whole;

@@ -20,6 +20,7 @@ import {
 } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isClosed, type View } from "../../tree/access/access.ts";
+import type { Collection } from "../../tree/access/collections.ts";
 import { holderOf } from "../../tree/access/held-shares.ts";
 import { placeInPublicBucket } from "../../tree/access/public-buckets.ts";
 import type { VirtualFolder } from "../../tree/access/received-shares.ts";
@@ -31,9 +32,10 @@ import { type EntryRecord } from "../../tree/entries/entry-record.ts";
 import { clusterEtagSuffix } from "../../tree/entries/etags.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { showAuthors } from "../../tree/listings/authors.ts";
+import { collectionEntry, visibleItems } from "../../tree/listings/collection-items.ts";
 import { readWireEntry } from "../../tree/listings/entry-message.ts";
 import { isNamed, listReceived, virtualEntry, type ListedReceived } from "../../tree/listings/received-listing.ts";
-import { entryWithAncestors, receivedEntries, rootOf, showChildren } from "../../tree/listings/shown.ts";
+import { entryWithAncestors, receivedEntries, rootOf, showChildren, shownEntry } from "../../tree/listings/shown.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { hasTeamFolders, isTeamFolder } from "../../tree/places/team-folders.ts";
 
@@ -47,7 +49,7 @@ export const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 
 /** The entry that `listedEntry` has resolved, and the view of the principal who made the request. */
 export interface Listed extends Pick<QueryContext, "derive"> {
-  readonly found: LocatedEntry | VirtualFolder;
+  readonly found: LocatedEntry | VirtualFolder | Collection;
   readonly view: View;
 }
 
@@ -71,6 +73,11 @@ export function* getEntry(tables: TableReader, context: Listed): Slices<Place> {
     const all = yield* listReceived(tables, found.account, context);
     return { entry: virtualEntry(tables, found, all), ancestors: [rootOf(tables, found.account.userId)] };
   }
+  if ("collectionId" in found)
+    return {
+      entry: yield* collectionEntry(tables, view, found, yield* visibleItems(tables, view, found)),
+      ancestors: [],
+    };
   const place = entryWithAncestors(tables, { found, view });
   yield* showAuthors(tables, view.principal, found, [place.entry]);
   const { principal } = view;
@@ -97,6 +104,11 @@ export function* listFolder(
   if ("account" in found)
     return create(ListFolderResponseSchema, {
       ...(yield* listVirtualFolder(tables, { ...context, found }, request, limit)),
+      index,
+    });
+  if ("collectionId" in found)
+    return create(ListFolderResponseSchema, {
+      ...(yield* listCollection(tables, view, found, { ...request, limit })),
       index,
     });
   const { entryId, entry } = found;
@@ -142,19 +154,41 @@ function* listVirtualFolder(
   request: ListFolderRequest,
   limit: number,
 ) {
-  const { offset, cursor, withAbsentFolders = false } = request;
+  const { cursor, withAbsentFolders = false } = request;
   const { found: folder } = context;
   const { account, folderId } = folder;
   const all = yield* listReceived(tables, account, context);
   const listed = all.filter(isNamed).filter((one) => one.folderId === folderId && one.isVisible);
-  const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
+  const { rows, ...page } = pageAmong(listed, { ...request, limit });
   return {
-    entries: yield* mapInSlices(rest.slice(0, limit), receivedEntries(tables, account.userId)),
-    cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
-    totalCount: listed.length,
+    ...page,
+    entries: yield* mapInSlices(rows, receivedEntries(tables, account.userId)),
     absentFolderNames: withAbsentFolders && cursor.length === 0 ? yield* absentIn(tables, folder, all) : [],
     folder: virtualEntry(tables, folder, all),
     ancestors: [rootOf(tables, account.userId)],
+  };
+}
+
+function* listCollection(tables: TableReader, view: View, collection: Collection, request: ListFolderRequest) {
+  const items = yield* visibleItems(tables, view, collection);
+  const keyed = yield* mapInSlices(items, (found) => ({ found, key: childSortKey({ ...found.entry, ...found }) }));
+  keyed.sort((one, other) => compareBytes(one.key, other.key));
+  const { rows, ...page } = pageAmong(keyed, request);
+  return {
+    ...page,
+    entries: yield* mapInSlices(rows, ({ found }) => shownEntry(tables, view, found)),
+    folder: yield* collectionEntry(tables, view, collection, items),
+  };
+}
+
+/** Returns a page of rows that are sorted by their keys. */
+function pageAmong<Row extends { readonly key: Uint8Array }>(all: readonly Row[], request: ListFolderRequest) {
+  const { offset, cursor, limit } = request;
+  const rest = cursor.length > 0 ? all.filter(({ key }) => compareBytes(key, cursor) > 0) : all.slice(offset);
+  return {
+    rows: rest.slice(0, limit),
+    cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
+    totalCount: all.length,
   };
 }
 

@@ -12,8 +12,10 @@ import { mapInSlices } from "../../kernel/sequences.ts";
 import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idOrPath, listedEntry, ownView } from "../../tree/access/access.ts";
+import { itemIdsOf } from "../../tree/access/collections.ts";
 import { allPlaced } from "../../tree/access/received-shares.ts";
 import { childrenSet, entryKind } from "../../tree/entries/entries.ts";
+import { visibleItems } from "../../tree/listings/collection-items.ts";
 import { entryDescriber } from "../../tree/listings/shown.ts";
 import { isAppData } from "../../tree/places/app-data.ts";
 import { childNamed } from "../../tree/places/children.ts";
@@ -35,9 +37,10 @@ function hasNoMediaFile(tables: TableReader, folderId: number): boolean {
 
 /**
  * Returns a function that tells whether any of an entry's ancestors hides it. The folder whose timeline is requested
- * hides nothing, and neither do the folders above it.
+ * hides nothing, and neither do the folders above it. Nothing is hidden in a collection, whose items were chosen.
  */
 function hiddenChecker(tables: TableReader, { found }: TimelineContext): (ancestorIds: readonly number[]) => boolean {
+  if ("collectionId" in found) return () => false;
   const requestedIds = "entry" in found ? [found.entryId, ...found.ancestorIds] : [];
   const known = new Map(requestedIds.map((id) => [id, false]));
   return (ancestorIds) =>
@@ -51,8 +54,10 @@ function hiddenChecker(tables: TableReader, { found }: TimelineContext): (ancest
 function* topsOf(
   tables: TableReader,
   folderId: bigint,
-  { found, view: { principal } }: TimelineContext,
+  { found, view }: TimelineContext,
 ): Slices<readonly LocatedEntry[]> {
+  if ("collectionId" in found) return yield* visibleItems(tables, view, found);
+  const { principal } = view;
   const stored = "entry" in found ? [found] : [];
   if (stored[0]?.isInTrash === true) throw absent("folder");
   if (principal.kind !== "account" || principal.folderId !== 0 || (folderId !== 0n && "entry" in found)) return stored;
@@ -117,8 +122,12 @@ export const photosFeature = [
     *answer(tables, { folderId, entryIds }, context) {
       if (entryIds.length > photosAtOnceMax)
         throw new HoldfastError("invalidArgument", `A request can have at most ${photosAtOnceMax} files.`);
-      const { view } = context;
-      const topIds = new Set((yield* topsOf(tables, folderId, context)).map(({ entryId }) => entryId));
+      const { view, found: listed } = context;
+      const topIds = new Set(
+        "collectionId" in listed
+          ? itemIdsOf(tables, listed.collectionId)
+          : (yield* topsOf(tables, folderId, context)).map(({ entryId }) => entryId),
+      );
       const describe = entryDescriber(tables, view);
       const isHidden = hiddenChecker(tables, context);
       const entries = yield* mapInSlices(entryIds, (id) => {

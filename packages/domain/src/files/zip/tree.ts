@@ -13,16 +13,19 @@ import { absent } from "../../kernel/refusals.ts";
 import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isClosed, type View } from "../../tree/access/access.ts";
+import { visibleCollection } from "../../tree/access/collections.ts";
 import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import { visibleItems } from "../../tree/listings/collection-items.ts";
 import { shownEntry } from "../../tree/listings/shown.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { modificationTime, readVersion } from "../../tree/versions/versions.ts";
 
 /** The maximum number of entries in one answer. It is limited because the answer must fit into one message. */
 const entriesMax = 200_000;
 const pageEntries = 1000;
 
-/** Returns the requested files and folders with everything below them. */
+/** Returns the requested files, folders and collections with everything in them. */
 export function* getTree(
   tables: TableReader,
   request: GetTreeRequest,
@@ -31,18 +34,27 @@ export function* getTree(
   const entries: TreeEntry[] = [];
   const collaboratorEntryIds: bigint[] = [];
   const { principal } = view;
+  function* addSubtree(top: LocatedEntry, topDepth: number): Slices<void> {
+    for (const entry of walk(tables, view, top.entryId)) {
+      if (entry.depth === 0) entry.name = shownEntry(tables, view, top).name;
+      entry.depth += topDepth;
+      addToTree(entries, entry);
+      yield;
+    }
+  }
   for (const wanted of request.entryIds) {
     yield;
     const entryId = safeInteger(wanted, "entry_ids");
     const found = view.find(entryId);
-    if (found === undefined) throw absent("oneOfItems");
-    if (principal.kind !== "account" || principal.userId !== found.ownerId) collaboratorEntryIds.push(wanted);
+    const collection = found === undefined ? visibleCollection(tables, principal, entryId) : undefined;
+    if (found === undefined && collection === undefined) throw absent("oneOfItems");
+    if (principal.kind !== "account" || principal.userId !== found?.ownerId) collaboratorEntryIds.push(wanted);
     if (request.isCheck === true) continue;
-    for (const entry of walk(tables, view, entryId)) {
-      if (entry.depth === 0) entry.name = shownEntry(tables, view, found).name;
-      addToTree(entries, entry);
-      yield;
-    }
+    if (found !== undefined) yield* addSubtree(found, 0);
+    if (collection === undefined) continue;
+    const folder = { name: collection.name, kind: EntryKind.FOLDER, modifiedAtMs: BigInt(collection.createdAtMs) };
+    addToTree(entries, create(TreeEntrySchema, { entryId: wanted, ...folder }));
+    for (const item of yield* visibleItems(tables, view, collection)) yield* addSubtree(item, 1);
   }
   return create(GetTreeResponseSchema, { entries, index, collaboratorEntryIds });
 }

@@ -26,7 +26,17 @@ export function linkActivity(name: string, sentence: ActivityKind["sentence"]): 
 export const createActivities: readonly ActivityRule<EventOf<"linkCreated">>[] = [
   {
     ...linkActivity("linkCreated", ({ items }) => phrase("created a link to {items}", { items })),
-    action: ({ entryId, bucket }, tables) => (bucket === undefined ? actionOn(tables, entryId) : undefined),
+    action: ({ entryId, bucket, parentLinkId }, tables) =>
+      (bucket ?? parentLinkId) === undefined ? actionOn(tables, entryId) : undefined,
+  },
+  {
+    kind: {
+      name: "itemsLinked",
+      grouping: "summary",
+      visibleTo: "managers",
+      sentence: ({ items }) => phrase("included {items} in a public link", { items }),
+    },
+    action: ({ entryId, parentLinkId }, tables) => (parentLinkId === undefined ? undefined : actionOn(tables, entryId)),
   },
   {
     ...linkActivity("bucketPublished", ({ items }) => phrase("turned on public S3 access for {items}", { items })),

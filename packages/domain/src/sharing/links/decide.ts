@@ -42,6 +42,9 @@ import { uploadsOfUserSet } from "../../tree/usage/upload-tables.ts";
 const highestVisitorLimit = 1000;
 const defaultUploadBytesMax = 10 ** 10;
 const uploadOnlyNeedsFolder = invalid(phrase("Only a folder can have an upload-only link."));
+const belongsToCollection = invalid(
+  "This link only includes the item in an album or a selection. Revoke it, or change the link of that collection",
+);
 
 type Settings = Omit<CommandOf<"updateLink">, "kind" | "linkId">;
 type Clock = Pick<DecideContext, "atMs">;
@@ -50,22 +53,27 @@ type Clock = Pick<DecideContext, "atMs">;
 export function decideCreateLink(
   tables: TableReader,
   command: CommandOf<"createLink">,
-  { account: { userId }, found, atMs }: Sharing & Clock,
+  context: Sharing & Clock,
 ): DecideResult {
-  const { isUploadOnly, tokenSha256 } = command;
-  const { entry } = found;
+  const { found } = context;
+  const created = decideNewLink(tables, command, context);
+  if (!created.ok) return created;
+  return checkShareable(tables, found) ?? checkSharedEntryLimit(tables, found) ?? checkLinkLimit(found) ?? created;
+}
+
+/** The part of `decideCreateLink` that also applies to the link of a collection. */
+export function decideNewLink(
+  tables: TableReader,
+  command: CommandOf<"createLink">,
+  { account: { userId }, atMs }: Pick<Sharing, "account"> & Clock,
+): DecideResult {
+  const { entryId, isUploadOnly, tokenSha256 } = command;
   if (readLinkPolicy(tables).isForbidden) return linksForbidden;
-  if (isUploadOnly && entry.kind !== entryKind.folder) return uploadOnlyNeedsFolder;
-  const problem =
-    checkShareable(tables, found) ??
-    checkSharedEntryLimit(tables, found) ??
-    checkAllowsUploads(tables, command) ??
-    checkSettings(tables, command, { isUploadOnly, atMs });
+  if (isUploadOnly && tables.get(entryTable, [entryId])?.kind !== entryKind.folder) return uploadOnlyNeedsFolder;
+  const problem = checkAllowsUploads(tables, command) ?? checkSettings(tables, command, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;
   if (tokenSha256.length !== sha256Bytes || linkByToken(tables, tokenSha256) !== undefined)
     return invalid("Each link needs a unique token");
-  const tooMany = checkLinkLimit(found);
-  if (tooMany !== undefined) return tooMany;
   const linkId = nextId(tables, "user");
   const uploadBytesMax = acceptsUploads(command) ? command.uploadBytesMax || defaultUploadBytesMax : 0;
   const allowsComments = command.allowsComments || undefined;
@@ -77,7 +85,7 @@ export function decideCreateLink(
     uploadBytesMax,
     allowsComments,
     allowsUploads: command.allowsUploads || undefined,
-    ...byEditor(tables, userId, found.entryId),
+    ...byEditor(tables, userId, entryId),
   } as const;
   return checkAppPassword(tables, command, userId) ?? ok({ events: [created], outcome: { linkId } });
 }
@@ -88,6 +96,7 @@ export function decideTakeOverLink(
   command: CommandOf<"takeOverLink">,
   { account: { userId }, link }: { readonly account: AccountPrincipal; readonly link: FoundLink },
 ): DecideResult {
+  if (link.parentLinkId !== undefined) return belongsToCollection;
   const event = {
     ...command,
     kind: "linkTakenOver",
@@ -98,7 +107,8 @@ export function decideTakeOverLink(
   return checkAppPassword(tables, command, userId) ?? decided(event);
 }
 
-function checkAppPassword(
+/** Returns a refusal if a command names an app password that the account does not have. */
+export function checkAppPassword(
   tables: TableReader,
   { appPasswordSha256: hash }: Pick<CommandOf<"createLink">, "appPasswordSha256">,
   userId: number,
@@ -115,6 +125,7 @@ export function decideUpdateLink(
   { account: { userId }, link, atMs }: Clock & { readonly account: AccountPrincipal; readonly link: FoundLink },
 ): DecideResult {
   const { entryId, isUploadOnly } = link;
+  if (link.parentLinkId !== undefined) return belongsToCollection;
   if (link.bucket !== undefined)
     return invalid(
       "This link belongs to a public bucket, so it has no settings. Change it with an S3 client, or revoke it",

@@ -7,6 +7,8 @@ import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
+import { readCollection } from "../../tree/access/collections.ts";
+import { indexItemLink, unindexCollectionLink, unindexItemLink } from "../../tree/access/evolve-collections.ts";
 import {
   allLinksSet,
   goneLinkedEntriesSet,
@@ -51,7 +53,8 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
   noteId(tables, "user", linkId);
   for (const set of [linksSet(event.entryId), allLinksSet]) orderedInsert(tables, set, idKey(linkId));
   orderedInsert(tables, linkTokensSet, tokenKey(event.tokenSha256, linkId));
-  countSharing(tables, event.entryId, { links: 1 }, context);
+  if (readCollection(tables, event.entryId) === undefined) countSharing(tables, event.entryId, { links: 1 }, context);
+  if (event.parentLinkId !== undefined) indexItemLink(tables, event.parentLinkId, linkId);
   if (event.bucket !== undefined) setCounter(tables, bucketLinksCounter, readCounter(tables, bucketLinksCounter) + 1);
 }
 
@@ -72,12 +75,17 @@ export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">,
 /** Deletes a link and its visits. Its entry may have been deleted already. */
 export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">, context: EvolveContext): void {
   const { linkId, entryId } = event;
-  orderedRemove(tables, linkTokensSet, tokenKey(linkOf(tables, linkId).tokenSha256, linkId));
+  const { tokenSha256, parentLinkId } = linkOf(tables, linkId);
+  orderedRemove(tables, linkTokensSet, tokenKey(tokenSha256, linkId));
+  if (parentLinkId !== undefined) unindexItemLink(tables, parentLinkId, linkId);
   for (const set of [linksSet(entryId), allLinksSet]) orderedRemove(tables, set, idKey(linkId));
   tables.delete(linkTable, [linkId]);
   forgetCommentUsage(tables, linkId);
   if (visitsOf(tables, linkId).length > 0) tables.delete(linkVisitsTable, [linkId]);
-  if (!orderedHas(tables, goneLinkedEntriesSet, idKey(entryId))) countSharing(tables, entryId, { links: -1 }, context);
+  const collection = readCollection(tables, entryId);
+  if (collection !== undefined) unindexCollectionLink(tables, collection, linkId);
+  else if (!orderedHas(tables, goneLinkedEntriesSet, idKey(entryId)))
+    countSharing(tables, entryId, { links: -1 }, context);
   else if (orderedCount(tables, linksSet(entryId)) === 0) orderedRemove(tables, goneLinkedEntriesSet, idKey(entryId));
 }
 

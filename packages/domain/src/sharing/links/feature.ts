@@ -137,10 +137,13 @@ export const linksFeature = [
 
   defineEvent("linkCreated", {
     ...aboutLink,
-    audit: ({ entryId, linkId, isUploadOnly, allowsUploads, expiresAtMs, passwordHash }) => ({
+    audit: ({ entryId, linkId, isUploadOnly, allowsUploads, expiresAtMs, passwordHash, parentLinkId }) => ({
       action: "link.created",
       entryId,
-      details: { linkId, isUploadOnly, allowsUploads, expiresAtMs, hasPassword: passwordHash !== "" },
+      details:
+        parentLinkId === undefined
+          ? { linkId, isUploadOnly, allowsUploads, expiresAtMs, hasPassword: passwordHash !== "" }
+          : { linkId, parentLinkId },
     }),
     evolve: evolveLinkCreated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} created`,

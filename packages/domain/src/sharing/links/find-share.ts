@@ -45,7 +45,7 @@ export function* findShare(
       .map((granteeId) => ({ entryId, granteeId }));
     const links = linkIdsOf(tables, entryId)
       .flatMap((linkId) => readLink(tables, linkId) ?? [])
-      .filter((link) => link.bucket === undefined && numberOfLink(link) === shareNumber)
+      .filter((link) => (link.bucket ?? link.parentLinkId) === undefined && numberOfLink(link) === shareNumber)
       .filter(
         ({ linkId }) => aliveEntry("link", entryId)(tables, account).ok && managedLink(linkId)(tables, account).ok,
       )

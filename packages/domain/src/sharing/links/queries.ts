@@ -1,5 +1,5 @@
 /** The queries that describe links to their visitors, their managers and administrators. */
-import { HoldfastError, inheritedPath, linkSuspendedMessage, must, safeInteger, type Principal } from "@holdfast/base";
+import { HoldfastError, inheritedPath, linkSuspendedMessage, must, safeInteger } from "@holdfast/base";
 import {
   GetLinkResponseSchema,
   ListAllLinksResponseSchema,
@@ -13,7 +13,7 @@ import {
   type ResolveLinkRequest,
   type ResolveLinkResponse,
 } from "@holdfast/proto/master/v1/links";
-import { LinkState } from "@holdfast/proto/model/v1/link";
+import { CollectionKind, LinkState } from "@holdfast/proto/model/v1/link";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import {
@@ -30,15 +30,18 @@ import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { pageLimit } from "../../kernel/page-limit.ts";
 import { profileOf } from "../../kernel/profiles.ts";
 import { queryError } from "../../kernel/refusals.ts";
+import { readCounter } from "../../kernel/state.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { aliveEntry, viewOf } from "../../tree/access/access.ts";
+import { aliveEntry, viewOf, type View } from "../../tree/access/access.ts";
+import { itemIdsOf, itemLinksCounter, readCollection, type Collection } from "../../tree/access/collections.ts";
 import { allLinksSet, linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../../tree/access/links.ts";
 import { exposureAt, linksOfPublicName, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
+import { bareCollectionEntry } from "../../tree/listings/entry-message.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
-import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
+import { locate } from "../../tree/places/locate.ts";
 import { numberOfLink } from "./find-share.ts";
 import { isRecorded } from "./visits.ts";
 
@@ -46,11 +49,11 @@ import { isRecorded } from "./visits.ts";
  * Returns what a gateway needs to serve a visitor's request. Errors: `notFound` if the link does not work for the
  * visitor.
  */
-export function resolveLink(
+export function* resolveLink(
   tables: TableReader,
   request: ResolveLinkRequest,
   { nowMs }: QueryContext,
-): ResolveLinkResponse {
+): Slices<ResolveLinkResponse> {
   const link = linkByToken(tables, request.tokenSha256);
   const originId = safeInteger(request.resumingOriginId, "resuming_origin_id");
   const resumed = link?.places.findLast((one) => originId !== 0 && one.originId === originId && one.untilMs > nowMs);
@@ -58,7 +61,9 @@ export function resolveLink(
   if (link !== undefined && stateOf(tables, link, nowMs) === LinkState.SUSPENDED)
     throw new HoldfastError("notFound", linkSuspendedMessage, { reason: "LinkSuspended" });
   if (link === undefined || !worksFor(tables, link, visitorId, nowMs)) throw queryError(linkGone.error);
-  const found = must(locate(tables, link.entryId), "a link that works has its entry");
+  const collection = readCollection(tables, link.entryId);
+  const entry = collection === undefined ? entryForVisitor(tables, link) : bareCollectionEntry(collection);
+  if (collection?.isAlbum === false && !(yield* includesAnItem(tables, link))) throw queryError(linkGone.error);
   const answer = messageOf(ResolveLinkResponseSchema, {
     ...link,
     visitorId,
@@ -66,20 +71,41 @@ export function resolveLink(
     isVisitRecorded: isRecorded(tables, { link, visitorId }, { isTransfer: false, atMs: nowMs }),
     isTransferRecorded: isRecorded(tables, { link, visitorId }, { isTransfer: true, atMs: nowMs }),
     sharerId: link.userId,
-    sharerName: profileOf(tables, link.userId)?.name || profileOf(tables, found.ownerId)?.name,
+    sharerName:
+      profileOf(tables, link.userId)?.name || profileOf(tables, locate(tables, link.entryId)?.ownerId ?? 0)?.name,
+    collectionKind: kindOf(collection),
     needsPlace: needsPlace(link, visitorId, nowMs),
     placesLeft: Math.max(0, link.visitorsMax - link.visitorCount),
     uploadBytesLeft: Math.max(0, link.uploadBytesMax - link.uploadedBytes),
   });
-  answer.entry = entryForVisitor(tables, link, found);
+  answer.entry = entry;
   return answer;
 }
 
-function entryForVisitor(tables: TableReader, link: FoundLink, found: LocatedEntry): Entry {
-  const { entryId } = found;
+function visitorView(tables: TableReader, link: FoundLink): View {
+  return viewOf(tables, { ...link, kind: "link", role: "viewer", visitorId: 0, senderName: "" });
+}
+
+function entryForVisitor(tables: TableReader, link: FoundLink): Entry {
+  const { entryId } = link;
+  const found = must(locate(tables, entryId), "a link that works has its entry");
   if (link.isUploadOnly) return messageOf(EntrySchema, { entryId, name: found.entry.name, kind: EntryKind.FOLDER });
-  const principal: Principal = { ...link, kind: "link", role: "viewer", visitorId: 0, senderName: "" };
-  return shownEntry(tables, viewOf(tables, principal), found);
+  return shownEntry(tables, visitorView(tables, link), found);
+}
+
+/** A link to several items ends with the last of them, as a link to that item would. */
+function* includesAnItem(tables: TableReader, link: FoundLink): Slices<boolean> {
+  const view = visitorView(tables, link);
+  for (const entryId of itemIdsOf(tables, link.entryId)) {
+    if (view.find(entryId) !== undefined) return true;
+    yield;
+  }
+  return false;
+}
+
+function kindOf(collection: Collection | undefined): CollectionKind {
+  if (collection === undefined) return CollectionKind.UNSPECIFIED;
+  return collection.isAlbum ? CollectionKind.ALBUM : CollectionKind.SELECTION;
 }
 
 /** Returns a link with its recent visits. */
@@ -107,8 +133,12 @@ export function* listLinks(
         inheritedLinks.push(messageOf(SealedLinkSchema, one));
   }
   const policy = readLinkPolicy(tables);
-  const links = linksOf(found.entryId).filter(({ link }) => revocableLink(link.linkId)(tables, view.principal).ok);
-  for (const one of linksFromBucket(tables, { found, view }, nowMs))
+  const own = linksOf(found.entryId).filter(({ link }) => revocableLink(link.linkId)(tables, view.principal).ok);
+  const links = own.filter(({ link }) => link.parentLinkId === undefined);
+  for (const one of [
+    ...own.filter((other) => !links.includes(other)),
+    ...linksFromBucket(tables, { found, view }, nowMs),
+  ])
     inheritedLinks.push(messageOf(SealedLinkSchema, one));
   return { ...messageOf(ListLinksResponseSchema, { links, policy }), inheritedLinks };
 }
@@ -124,15 +154,15 @@ function linksFromBucket(tables: TableReader, { found, view }: SeenEntry, nowMs:
     .map((described) => ({ ...described, objectKey: place.key }));
 }
 
-/** Returns a page of all links in the cluster, newest first. */
+/** Returns a page of all links in the cluster, newest first. It omits item links, because it lists their parents. */
 export function* listAllLinks(
   tables: TableReader,
   request: ListAllLinksRequest,
   { nowMs }: QueryContext,
 ): Slices<ListAllLinksResponse> {
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
-  const totalCount = orderedCount(tables, allLinksSet);
-  const always = { totalCount, policy: readLinkPolicy(tables) };
+  const storedCount = orderedCount(tables, allLinksSet);
+  const always = { totalCount: storedCount - readCounter(tables, itemLinksCounter), policy: readLinkPolicy(tables) };
   if (request.bucketName !== undefined) {
     const named = linksOfPublicName(tables, request.bucketName);
     const links = named.flatMap(({ linkId }) => describeLink(tables, linkId, nowMs) ?? []);
@@ -143,30 +173,40 @@ export function* listAllLinks(
     const described = link && describeLink(tables, link.linkId, nowMs);
     return messageOf(ListAllLinksResponseSchema, { ...always, links: described === undefined ? [] : [described] });
   }
-  const end = request.cursor.length === 0 ? totalCount : orderedRank(tables, allLinksSet, request.cursor);
-  const offset = Math.max(0, end - limit);
-  const keys = orderedPage(tables, allLinksSet, { offset, limit: end - offset });
   const links = [];
-  for (const key of keys.toReversed()) {
+  let offset = request.cursor.length === 0 ? storedCount : orderedRank(tables, allLinksSet, request.cursor);
+  let cursor: Uint8Array | undefined;
+  while (offset > 0 && links.length < limit) {
     yield;
-    const described = describeLink(tables, idAtEnd(key), nowMs);
-    if (described !== undefined) links.push(described);
+    [cursor] = orderedPage(tables, allLinksSet, { offset: --offset, limit: 1 });
+    const linkId = idAtEnd(must(cursor, "the offset is within the set"));
+    const described = readLink(tables, linkId)?.parentLinkId === undefined && describeLink(tables, linkId, nowMs);
+    if (described) links.push(described);
   }
-  return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : keys[0] });
+  return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : cursor });
 }
 
 /** Returns the `SealedLink` fields that describe a link, or undefined if the link or its entry was deleted. */
 export function describeLink(tables: TableReader, linkId: number, nowMs: number) {
   const link = readLink(tables, linkId);
-  const found = link && locate(tables, link.entryId);
-  if (link === undefined || found === undefined) return undefined;
+  // An item link shows the settings of its parent. The parent's URL stays secret, because it opens other items too.
+  const settings = link?.parentLinkId === undefined ? link : readLink(tables, link.parentLinkId);
+  if (link === undefined || settings === undefined) return undefined;
+  const { entryId, parentLinkId, encryptedToken } = link;
+  const collection = readCollection(tables, settings.entryId);
+  const found = locate(tables, entryId);
+  const target = found ? { ...found.entry, ownerId: found.ownerId } : readCollection(tables, entryId);
+  if (target === undefined) return undefined;
   const facts = {
-    entryName: found.entry.name,
-    isFolder: found.entry.kind === entryKind.folder,
+    entryName: target.name,
+    isFolder: found?.entry.kind !== entryKind.file,
     state: stateOf(tables, link, nowMs),
-    hasPassword: link.passwordHash !== "",
+    hasPassword: settings.passwordHash !== "",
     creator: profileOf(tables, link.userId),
-    owner: profileOf(tables, found.ownerId),
+    owner: profileOf(tables, target.ownerId),
+    collectionKind: kindOf(collection),
+    itemOfCollectionId: parentLinkId === undefined ? undefined : settings.entryId,
   };
-  return { link: { ...link, ...facts }, encryptedToken: link.encryptedToken, shareNumber: numberOfLink(link) };
+  const described = { ...settings, linkId, entryId, parentLinkId, ...facts };
+  return { link: described, encryptedToken, shareNumber: numberOfLink(link) };
 }

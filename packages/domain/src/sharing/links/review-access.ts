@@ -104,10 +104,12 @@ function relatedEntry(tables: TableReader, entryId: number, { found, view }: See
   return { located, isInherited: !isWithin, origin: shareOrigin(tables, view, view.find(entryId)) };
 }
 
+/** An item link needs no review. It ends with its creator's access, and other managers never see its URL. */
 function linksToReview(tables: TableReader, { located, isInherited, origin }: RelatedEntry, nowMs: number) {
   if (isInherited) return [];
   return linkIdsOf(tables, located.entryId)
     .flatMap((linkId) => describeLink(tables, linkId, nowMs) ?? [])
+    .filter(({ link }) => link.parentLinkId === undefined)
     .map(({ link }) => ({ ...link, entryName: origin.entryName }));
 }
 

@@ -1,7 +1,7 @@
 /**
  * A link stops working as soon as its creator loses the right to share the entry, because `stateOf` checks that right
  * on every request. The review then records that the link has stopped, so that the owner is notified and the link stays
- * stopped even if the creator regains access.
+ * stopped even if the creator regains access. An item link is removed instead, because nobody can take it over.
  */
 import { readLink, reasonToStop } from "../../changes/sharing/link-access.ts";
 import type { Decision } from "../../kernel/decision.ts";
@@ -74,8 +74,12 @@ function reviewStep(tables: TableReader, atMs: number) {
     if (link === undefined || link.stopReason !== undefined || found?.isInTrash !== false) continue;
     const reason = reasonToStop(tables, link, found, atMs);
     if (reason === undefined) continue;
-    const isAppPasswordRevoked = reason === stopReason.appPasswordRevoked;
-    stops.push({ kind: "linkStopped", linkId, entryId: link.entryId, isAppPasswordRevoked });
+    const { entryId } = link;
+    stops.push(
+      link.parentLinkId === undefined
+        ? { kind: "linkStopped", linkId, entryId, isAppPasswordRevoked: reason === stopReason.appPasswordRevoked }
+        : { kind: "linkRemoved", linkId, entryId, userId: 0 },
+    );
     stops.push(...givingUpUploads(tables, linkId));
   }
   return { stops, nextLinkId: 0 };

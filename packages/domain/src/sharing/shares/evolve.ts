@@ -7,6 +7,7 @@ import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
+import { setShareAlbums } from "../../tree/access/evolve-collections.ts";
 import { rememberShare } from "../../tree/access/share-history.ts";
 import { countSharing } from "../../tree/access/share-indexes.ts";
 import {
@@ -25,6 +26,7 @@ import { expiryFields, storeShare } from "./ending-shares.ts";
 /** Adds or changes a share. If the grantee had hidden the entry, a new share makes it visible again. */
 export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {
   const { entryId, granteeId, role, userId, alias, expiresAtMs, isByEditor, message } = event;
+  setShareAlbums(tables, { entryId, granteeId, albumIds: [] });
   const present = tables.get(shareTable, [entryId, granteeId]);
   const aliasedName = alias === "" ? "" : entryOf(tables, entryId).name;
   // A user who confirms or raises the role becomes the grantor of the share. Lowering the role keeps the grantor.
@@ -57,6 +59,7 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
 /** Deletes a share. Its entry or its grantee may have been deleted already. */
 export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved">, context: EvolveContext): void {
   const { entryId, granteeId } = event;
+  setShareAlbums(tables, { entryId, granteeId, albumIds: [] });
   const share = tables.get(shareTable, [entryId, granteeId]);
   if (share !== undefined) rememberShare(tables, event, share, context);
   storeShare(tables, event, undefined);

@@ -22,7 +22,6 @@ import {
   type Share,
 } from "@holdfast/proto/master/v1/shares";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
-import { isSponsor } from "../../changes/sharing/carried-shares.ts";
 import { granteeNameLengthMax } from "../../changes/sharing/sharing.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { groupsSet } from "../../kernel/groups.ts";
@@ -33,6 +32,7 @@ import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, type View } from "../../tree/access/access.ts";
 import { holderOf, needsReview, type Holder } from "../../tree/access/held-shares.ts";
+import { isSponsor } from "../../tree/access/link-creators.ts";
 import { granteesSet, shareTable } from "../../tree/access/shares.ts";
 import { fold } from "../../tree/entries/collation.ts";
 import { firstIds } from "../../tree/entries/ids.ts";

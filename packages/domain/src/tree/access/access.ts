@@ -32,6 +32,7 @@ import { entryKind } from "../entries/entry-record.ts";
 import { childNamed } from "../places/children.ts";
 import { locate, locateFolder, type LocatedEntry } from "../places/locate.ts";
 import { hasTeamFolders, linkFacts, teamFoldersNameOf } from "../places/team-folders.ts";
+import { throughItemLink, visibleCollection, type Collection } from "./collections.ts";
 import { explainToCollaborator } from "./denials.ts";
 import { hiddenFor, holderOf, sharesReaching, topOf } from "./held-shares.ts";
 import { isPublicThrough } from "./public-buckets.ts";
@@ -66,15 +67,18 @@ export function anyEntry(action: Action, ref: EntryRef): Resource<LocatedEntry> 
   };
 }
 
-/** Resolves an entry for reading, like `anyEntry`, or one of the virtual folders, which are not stored entries. */
-export function listedEntry(ref: EntryRef): Resource<LocatedEntry | VirtualFolder> {
+/** Resolves an entry for reading, like `anyEntry`, or a virtual folder or a collection, which are not stored entries. */
+export function listedEntry(ref: EntryRef): Resource<LocatedEntry | VirtualFolder | Collection> {
   return (tables, principal) => {
     const found = follow(tables, principal, ref);
     if (!found.ok) return found;
     const { entryId, missingNames } = found.value;
     if (missingNames.length > 0) return notFound("path");
     const virtual = virtualFolder(tables, principal, entryId);
-    return virtual !== undefined ? ok(virtual) : judge(tables, principal, "read", entryId);
+    if (virtual !== undefined) return ok(virtual);
+    const entry = judge(tables, principal, "read", entryId);
+    const collection = entry.ok ? undefined : visibleCollection(tables, principal, entryId);
+    return collection === undefined ? entry : ok(collection);
   };
 }
 
@@ -270,7 +274,8 @@ function judge(
   const facts = isCollaborator
     ? collaboratorFacts(tables, principal.userId, action, located)
     : publicFacts(tables, principal, located);
-  const verdict = judgeAccess(principal, action, facts === undefined ? found : { ...found, ...facts });
+  const target = facts === undefined ? found : { ...found, ...facts };
+  const verdict = judgeAccess(throughItemLink(tables, principal, located), action, target);
   if (verdict === "absent") return notFound("item");
   if (verdict === "allowed") return ok(found);
   const { name } = located.entry;

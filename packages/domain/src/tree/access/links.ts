@@ -18,6 +18,7 @@ import {
   optionalEnumeration,
   optionalFlag,
   optionalOf,
+  optionalUint,
   record,
   text,
   uint,
@@ -43,6 +44,7 @@ export type PublicBucket = PlainOf<WirePublicBucket>;
 
 /** A stored link. `holdfast.model.v1.Link` explains the fields. All times are leader time. */
 export interface LinkRecord extends Credential {
+  /** The id of an entry or of a collection. */
   readonly entryId: number;
   /**
    * The account that created the link or last took it over. The link works only while that account may link the entry.
@@ -80,6 +82,8 @@ export interface LinkRecord extends Credential {
   readonly denials?: PlainOf<PolicyDenials> | undefined;
   /** Whether the visitors of a view link can also add files. */
   readonly allowsUploads?: boolean | undefined;
+  /** Set for an item link (see `collections.ts`). It works only while the link with this id does. */
+  readonly parentLinkId?: number | undefined;
 }
 
 /**
@@ -128,6 +132,7 @@ export const linkTable = defineTable({
     ),
     denials: later(optionalOf(nested<PlainOf<PolicyDenials>>({ readPatterns: listOf(text), deniesListing: flag }))),
     allowsUploads: later(optionalFlag),
+    parentLinkId: later(optionalUint),
   }),
 });
 

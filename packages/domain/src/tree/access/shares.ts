@@ -39,6 +39,8 @@ export interface ShareRecord extends Credential {
   readonly isByEditor?: boolean | undefined;
   /** The latest message that was sent with the share. */
   readonly message?: { readonly senderId: number; readonly text: string } | undefined;
+  /** See `holdfast.events.v1.ShareAlbumsSet`. */
+  readonly albumIds?: readonly number[] | undefined;
 }
 
 /**
@@ -60,6 +62,7 @@ export const shareTable = defineTable({
     remindAtMs: later(optionalUint),
     isByEditor: later(optionalFlag),
     message: later(optionalOf(nested({ senderId: uint, text }))),
+    albumIds: later(optionalOf(listOf(uint))),
   }),
 });
 

@@ -1,6 +1,8 @@
 import {
   EntryKind,
+  EntrySchema,
   RestrictedTotalsSchema,
+  Role,
   Unreadable,
   type Entry,
   type RestrictedTotals,
@@ -9,6 +11,7 @@ import type { UsualFields } from "@holdfast/proto/packed-entries";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Availability } from "../../cluster/chunks/availability.ts";
 import type { TableReader } from "../../store/tables.ts";
+import type { Collection } from "../access/collections.ts";
 import { lockMessages } from "../access/locks.ts";
 import { entryKind, entryTable, hasSharesOrLinks } from "../entries/entries.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
@@ -69,6 +72,12 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     openThreadCount: entry.openThreadCount || undefined,
     locks: entry.hasLocks === true ? lockMessages(tables, entryId) : [],
   };
+}
+
+/** Returns the message of a read-only folder that stands for a collection, without its totals. */
+export function bareCollectionEntry({ collectionId: entryId, name, ownerId, createdAtMs }: Collection): Entry {
+  const times = { createdAtMs, modifiedAtMs: createdAtMs, arrivedAtMs: createdAtMs };
+  return messageOf(EntrySchema, { entryId, name, ownerId, ...times, kind: EntryKind.FOLDER, role: Role.VIEWER });
 }
 
 function restrictedTotalsOf(sums: SumsRecord): RestrictedTotals {

@@ -14,6 +14,7 @@ import { usersTable } from "../../kernel/users.ts";
 import { decodingOnce } from "../../store/decoded-rows.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { topIdOf, type View } from "../access/access.ts";
+import { readCollection, topItemId, type Collection } from "../access/collections.ts";
 import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "../access/held-shares.ts";
 import { inheritedLockMessages } from "../access/locks.ts";
 import { markPublic, markPublicAncestors, markPublicChild, type PlaceInBucket } from "../access/public-buckets.ts";
@@ -31,7 +32,7 @@ import { isAppData } from "../places/app-data.ts";
 import type { LocatedEntry } from "../places/locate.ts";
 import { formerPath, originalLocation } from "../places/lookup.ts";
 import { mayEditorsLink } from "../places/team-folders.ts";
-import { entryToWire, readWireEntry } from "./entry-message.ts";
+import { bareCollectionEntry, entryToWire, readWireEntry } from "./entry-message.ts";
 
 /** A requested entry together with the view of the principal who requested it. */
 export interface SeenEntry {
@@ -45,12 +46,18 @@ interface Top {
   readonly entryId: number;
   /** The virtual folder that lists the top entry, if any. */
   readonly parent?: VirtualFolder;
+  /** The collection that lists the top entry, if the principal is a visitor of that collection's link. */
+  readonly collection?: Collection;
 }
 
 const noIds: ReadonlySet<number> = new Set();
 
 function topFor(tables: TableReader, principal: Principal, found: LocatedEntry): Top {
   const { shares, isInTrash } = found;
+  if (principal.kind === "link") {
+    const collection = readCollection(tables, principal.entryId);
+    if (collection !== undefined) return { entryId: topItemId(tables, principal.linkId, found), collection };
+  }
   const entryId = topIdOf(principal);
   if (entryId !== undefined) return { entryId };
   if (principal.kind !== "account" || shares === undefined || isInTrash) return { entryId: 0 };
@@ -91,7 +98,7 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
     showEditorLinks(tables, principal.userId, message);
   }
   if (entryId !== top.entryId) return message;
-  message.parentId = BigInt(top.parent?.folderId ?? 0);
+  message.parentId = BigInt(top.parent?.folderId ?? top.collection?.collectionId ?? 0);
   message.name = nameOfTop(tables, top, message.name);
   const aboveIds = found.ancestorIds.slice(found.ancestorIds.indexOf(entryId) + 1);
   if (principal.kind !== "link") message.locks.push(...inheritedLockMessages(tables, entryId, aboveIds));
@@ -195,7 +202,8 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
     return message;
   });
   if (seen.view.principal.kind !== "link") markPublicAncestors(tables, seen.found, above);
-  const { parent } = top;
+  const { parent, collection } = top;
+  if (collection !== undefined) above.push(bareCollectionEntry(collection));
   if (parent !== undefined) above.push(bareVirtualEntry(tables, parent), rootOf(tables, parent.account.userId));
   return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };
 }
@@ -258,6 +266,7 @@ function namesDownTo(
   const ids = [found.entryId, ...found.ancestorIds];
   const nameOf = (entryId: number) => must(tables.get(entryTable, [entryId]), "a located entry has its folders").name;
   const names = ids.slice(0, top.entryId === 0 ? -1 : ids.indexOf(top.entryId)).map(nameOf);
+  if (top.collection !== undefined) names.push(nameOf(top.entryId));
   if (top.parent !== undefined) {
     const topName = topNames.get(top.entryId) ?? nameOfTop(tables, top, nameOf(top.entryId));
     topNames.set(top.entryId, topName);

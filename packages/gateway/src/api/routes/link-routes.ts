@@ -5,7 +5,9 @@ import {
   formatBytes,
   HoldfastError,
   ignoreHoldfastError,
+  ignoringKinds,
   isHoldfastError,
+  labelledName,
   must,
   phrase,
   senderNameLengthMax,
@@ -13,12 +15,14 @@ import {
 } from "@holdfast/base";
 import { translatePhrase, type Language } from "@holdfast/i18n";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
-import { LinkVisitorSchema } from "@holdfast/proto/model/v1/link";
+import { CollectionKind, LinkVisitorSchema } from "@holdfast/proto/model/v1/link";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
 import type { Visit, VisitorRequest } from "../../auth/link-visits.ts";
 import type { Caller } from "../../fs/caller.ts";
 import { entryAfter } from "../../fs/entry-after.ts";
+import type { FileSystem } from "../../fs/file-system.ts";
+import { derivedRequestId } from "../../fs/request-id.ts";
 import { Requester } from "../../fs/requester.ts";
 import type { Gateway } from "../../gateway.ts";
 import { sendArchive } from "../../http/answer-archive.ts";
@@ -34,6 +38,8 @@ import { getContent } from "./download-route.ts";
 import { getThumbnail } from "./thumbnail-route.ts";
 
 const visitBytesMax = 8192;
+/** The highest number that is added to the name of a saved collection. */
+const folderNumberMax = 1000;
 
 /** Reads the visitor's cookie, password, IP address and user agent from a request. */
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {
@@ -66,7 +72,7 @@ export async function postVisit(gateway: Gateway, exchange: Exchange, token: str
   }
   const { isUploadOnly, entry, sharerName, expiresAtMs, needsPlace, placesLeft, uploadBytesLeft } = link;
   const facts = { isUploadOnly, entry, sharerName, expiresAtMs, needsPlace, placesLeft, uploadBytesLeft };
-  const { allowsComments, allowsUploads } = link;
+  const { allowsComments, allowsUploads, collectionKind } = link;
   const maySaveCopy =
     !isUploadOnly &&
     info.token !== undefined &&
@@ -74,7 +80,7 @@ export async function postVisit(gateway: Gateway, exchange: Exchange, token: str
   const answer =
     caller?.visitor === undefined
       ? { needsPassword: true }
-      : { ...facts, allowsComments, allowsUploads, maySaveCopy, senderName: caller.visitor.senderName };
+      : { ...facts, allowsComments, allowsUploads, collectionKind, maySaveCopy, senderName: caller.visitor.senderName };
   const message = withEarlyTimes(VisitResponseSchema, create(VisitResponseSchema, answer));
   sendJson(response, 200, toJson(VisitResponseSchema, message) as Record<string, unknown>);
 }
@@ -145,7 +151,7 @@ function refuseUploadOnly({ isUploadOnly }: ResolveLinkResponse): void {
 
 /**
  * `POST /s/<token>/save[/<id>]`: copies the shared item, or an item inside it, into the files of the account that the
- * visitor is signed in to. It responds when the copy is complete.
+ * visitor is signed in to. A collection becomes a folder. It responds when the copy is complete.
  */
 export async function postSave(gateway: Gateway, exchange: Exchange, visit: Visit, id?: string): Promise<void> {
   const { response, info, scope } = exchange;
@@ -154,13 +160,38 @@ export async function postSave(gateway: Gateway, exchange: Exchange, visit: Visi
   const account = await accountOf(gateway, exchange);
   await visit.record({ isTransfer: true });
   if (visit.link.hasVisitorLimit) response.setHeader("Set-Cookie", info.visitCookie(await visit.cookie()));
-  const fields = { visitor, entryId: BigInt(id ?? entryOf(visit.link).entryId), credentialSha256: account.tokenSha256 };
-  const done = await new Requester(gateway.masters, account, scope).execute("copyFromLink", fields);
-  const entry = entryAfter(done);
-  await gateway
-    .files(account, scope)
-    .untilCopied({ entry, isReplaced: false, isCopying: done.outcome?.isCopying === true });
-  sendJson(response, 201, { entryId: String(entry.entryId), name: entry.name });
+  const files = gateway.files(account, scope);
+  const copy = async (entryId: bigint, targetParentId?: bigint): Promise<Entry> => {
+    const requestId = derivedRequestId(`${scope.requestId}:${entryId}`);
+    const { execute } = new Requester(gateway.masters, account, { ...scope, requestId });
+    const done = await execute("copyFromLink", {
+      visitor,
+      entryId,
+      targetParentId,
+      credentialSha256: account.tokenSha256,
+    });
+    const entry = entryAfter(done);
+    await files.untilCopied({ entry, isReplaced: false, isCopying: done.outcome?.isCopying === true });
+    return entry;
+  };
+  const top = entryOf(visit.link);
+  const entryId = BigInt(id ?? top.entryId);
+  const isCollection = entryId === top.entryId && visit.link.collectionKind !== CollectionKind.UNSPECIFIED;
+  const saved = await (isCollection ? createFolder(files, top.name) : copy(entryId));
+  if (isCollection)
+    for await (const { entries } of gateway.files(requireCaller(visit), scope).list({ id: entryId }))
+      for (const itemId of entries.map((item) => item.entryId)) await copy(itemId, saved.entryId);
+  sendJson(response, 201, { entryId: String(saved.entryId), name: saved.name });
+}
+
+/** Creates a folder in the root folder. Its name gets a number if it is in use. */
+async function createFolder(files: FileSystem, wanted: string): Promise<Entry> {
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? wanted : labelledName(wanted, number, { isFolder: true });
+    const creating = files.next().mkdir({ parent: { path: "/" }, name });
+    const folder = await (number < folderNumberMax ? creating.catch(ignoringKinds("nameTaken")) : creating);
+    if (folder !== undefined) return folder;
+  }
 }
 
 /** Returns the account that a visitor is signed in to, if it can store files. Errors: unauthenticated, denied. */
@@ -262,6 +293,8 @@ function metaTagsOf(properties: Readonly<Record<string, string>>): string {
 
 function descriptionOf(link: ResolveLinkResponse): Phrase | string {
   if (link.isUploadOnly) return phrase("Upload files to this folder");
+  if (link.collectionKind !== CollectionKind.UNSPECIFIED)
+    return link.collectionKind === CollectionKind.ALBUM ? phrase("Album") : phrase("Shared items");
   const { kind, sizeBytes, treeBytes, treeFileCount } = entryOf(link);
   if (kind === EntryKind.FILE) return formatBytes(Number(sizeBytes));
   const totals = { count: Number(treeFileCount), size: formatBytes(Number(treeBytes)) };

@@ -1,4 +1,5 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
+import { translatePhrase } from "@holdfast/i18n";
 import type { Link } from "@holdfast/proto/model/v1/link";
 import type { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { isLinkTokenShaped, tokenSha256 } from "../../auth/secrets/token.ts";
@@ -13,7 +14,13 @@ import type { Call, Handlers } from "../call.ts";
 export const linkHandlers: Handlers<typeof LinkService> = {
   createLink: {
     requires: "writeAll",
-    handle: async (request, call) => ({ link: await sharingOf(call).createLink(request) }),
+    async handle({ collectionId, entryIds, name, ...settings }, call) {
+      if ([settings.entryId !== 0n, collectionId !== 0n, entryIds.length > 0].filter(Boolean).length > 1)
+        throw new HoldfastError("invalidArgument", "Set only one of entry_id, entry_ids and collection_id.");
+      if (collectionId === 0n && entryIds.length === 0) return { link: await sharingOf(call).createLink(settings) };
+      const items = { collectionId, entryIds, name: name || translatePhrase(phrase("Shared items"), call.language) };
+      return { link: await sharingOf(call).createCollectionLink(items, settings) };
+    },
   },
   updateLink: {
     requires: "writeAll",
@@ -57,7 +64,8 @@ function withoutKeys(link: Link): Link {
   return { ...link, bucket, denials: undefined };
 }
 
-function sharingOf(call: Call): Sharing {
+/** Returns the object that manages the shares and links of a call's sender. */
+export function sharingOf(call: Call): Sharing {
   const { gateway, caller, scope, info } = call;
   return new Sharing(gateway, { caller, scope, address: info.webAppUrl, s3Endpoint: s3EndpointIn(call) });
 }

@@ -1,6 +1,6 @@
+import { HoldfastError } from "@holdfast/base";
 import type { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import type { Handlers } from "../call.ts";
-import { copyToFolder } from "../copy-to-folder.ts";
 import { inviteGuests } from "./guest-service.ts";
 
 /**
@@ -25,6 +25,11 @@ export const shareHandlers: Handlers<typeof ShareService> = {
   previewMove: { requires: "readAll", handle: (request, { query }) => query("previewMove", request) },
   copyToFolder: {
     requires: "writeAll",
-    handle: copyToFolder,
+    handle() {
+      throw new HoldfastError(
+        "precondition",
+        "Albums and links to several items no longer use copies. Reload the page, or upgrade the holdfast command.",
+      );
+    },
   },
 };

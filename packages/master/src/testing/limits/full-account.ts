@@ -1,6 +1,15 @@
 /** Builds an account that reaches the limits of all features together, for the test and the benchmark of step budgets. */
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { asAccount, commentLimits, dayMs, hourMs, must, roles, type Principal } from "@holdfast/base";
+import {
+  asAccount,
+  collectionItemsMax,
+  commentLimits,
+  dayMs,
+  hourMs,
+  must,
+  roles,
+  type Principal,
+} from "@holdfast/base";
 import { decide, evolveBatch } from "@holdfast/domain";
 import type { CommandOutcome, DomainCommand } from "@holdfast/domain/kernel";
 import { DecodedRows } from "@holdfast/domain/store";
@@ -65,6 +74,7 @@ export class FullAccount {
   readonly fileIds: readonly number[];
   readonly trashedId: number;
   readonly linkId: number;
+  readonly albumId: number;
   /** All commands share these rows, so that the folders are not encoded again for each of them. */
   #rows = new DecodedRows(this.world.tables);
   #index = 10;
@@ -88,6 +98,7 @@ export class FullAccount {
     this.fileIds = this.#range(19_000).map((number) => this.#save(`file ${number}`).entryId);
     this.trashedId = this.#fillTrash();
     this.#fillFiles();
+    this.albumId = this.#fillAlbum();
     this.#fillUploads();
     this.folderIds.push(bucketId);
     while (this.folderIds.length < depth)
@@ -136,6 +147,25 @@ export class FullAccount {
       for (const id of this.fileIds.slice(0, 100)) this.#must("recordOpening", { userId, entryId: id });
     }
     this.world.atMs += hourMs;
+  }
+
+  /** The links and grantees have only the album's first items, so that adding the next ones is expensive too. */
+  #fillAlbum(): number {
+    const repeat = (kind: Kind, fields: object, entryIds: readonly number[]): void => {
+      const { leftCount } = this.#must(kind, { ...fields, entryIds });
+      if (leftCount !== 0) repeat(kind, fields, entryIds.slice(-(leftCount ?? 0)));
+    };
+    const collectionId = this.#must("addToCollection", { name: "album" }).entryId;
+    const entryIds = this.fileIds.slice(1, Math.ceil(collectionItemsMax * this.breadth) - 1);
+    repeat("addToCollection", { collectionId }, entryIds);
+    const { granteeIds } = this.#must("shareAlbum", { collectionId, granteeIds: this.groupIds.slice(0, 20) });
+    const linkIds = range(4).map(() => {
+      const link = commandOf("createLink", { tokenSha256: this.world.token() });
+      return this.#must("createCollectionLink", { collectionId, link }).linkId;
+    });
+    for (const receiverId of [...(granteeIds ?? []), ...linkIds])
+      repeat("grantCollection", { collectionId, receiverId }, entryIds.slice(0, 40));
+    return collectionId;
   }
 
   #fillUploads(): void {

@@ -2,6 +2,7 @@
 import type { DescMessage } from "@bufbuild/protobuf";
 import { dayMs, hourMs, must, roles, sharedWithMeId } from "@holdfast/base";
 import { testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
+import { AccessConsent } from "@holdfast/proto/model/v1/model";
 import { annId, bobId, bucket, configuration, keyPrefix, range, uploadIds, type FullAccount } from "./full-account.ts";
 
 /** The fields of a request, and its sender in the plain form of `holdfast.master.v1.Principal`. */
@@ -13,12 +14,12 @@ export interface Variant {
 
 /** Returns a request for each sender and, if the request names a file or folder, for each kind of target. */
 export function variantsOf(account: FullAccount, schema: DescMessage): readonly Variant[] {
-  const { folderIds, wideId, fileIds, trashedId, linkId, startedAtMs } = account;
+  const { folderIds, wideId, fileIds, trashedId, linkId, albumId, startedAtMs } = account;
   const top = must(folderIds[0], "there is a bucket");
   const names = schema.fields.map(({ localName }) => localName);
   const hasTarget = names.some((name) => ["entryId", "folderId", "terms", "request"].includes(name));
   const targets = hasTarget
-    ? { top, wide: wideId, file: fileIds[0], trashed: trashedId, received: sharedWithMeId }
+    ? { top, wide: wideId, file: fileIds[0], trashed: trashedId, received: sharedWithMeId, album: albumId }
     : { wide: wideId };
   const special = specialFields(account)[schema.name];
   const person = (userId: number, more = {}) => ({ case: "account", value: { userId, folderId: 0, ...more } });
@@ -43,7 +44,7 @@ const objects = range(250).map((number) => ({ key: `${keyPrefix}file ${number}` 
 const token = new Uint8Array(32).fill(7);
 
 function usualFields(
-  { wideId, rootId, fileIds, peopleIds, groupIds, linkId, startedAtMs, world }: FullAccount,
+  { wideId, rootId, fileIds, peopleIds, groupIds, linkId, albumId, startedAtMs, world }: FullAccount,
   entryId: number,
 ) {
   const period = { entryId, fromMs: startedAtMs + hourMs, toMs: world.atMs };
@@ -79,6 +80,8 @@ function usualFields(
     receiverName: "0@example.org",
     linkId,
     accountId: annId,
+    collectionId: albumId,
+    receiverId: groupIds[0],
     heirId: peopleIds.at(-1),
     groupId: groupIds[0],
     removedIds: peopleIds.slice(0, 250),
@@ -101,7 +104,7 @@ function usualFields(
 }
 
 /** Returns the fields that mean something else in one request, by the name of its message. */
-function specialFields({ fileIds, partCount }: FullAccount): Readonly<Record<string, object>> {
+function specialFields({ fileIds, groupIds, partCount }: FullAccount): Readonly<Record<string, object>> {
   const parts = range(partCount).map((number) => ({
     number: number + 1,
     writeId: 1,
@@ -111,6 +114,8 @@ function specialFields({ fileIds, partCount }: FullAccount): Readonly<Record<str
 
   const ofObject = { versionId: undefined };
   return {
+    AddToCollection: { consent: AccessConsent.PUBLIC },
+    UnshareAlbum: { granteeId: groupIds[0] },
     CommitFile: { object },
     CommitUpload: { sizeBytes: 4 * partCount * testChunkSizeBytes, sha256: token },
     CompleteMultipartUpload: { object, parts, uploadId: uploadIds.multipart },

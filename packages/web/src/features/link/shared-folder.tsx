@@ -1,9 +1,9 @@
-import { useParams } from "@tanstack/react-router";
-import { lazy, type ReactNode } from "react";
+import { Navigate, useParams } from "@tanstack/react-router";
+import { lazy, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { FolderList, useShownFolder } from "../files/drive-page.tsx";
 import { isEncrypted, useDrive } from "../files/drive-store.ts";
-import { ViewButtons } from "../files/list/file-list.tsx";
+import { useIsTimeline, ViewButtons } from "../files/list/file-list.tsx";
 import { parseItemId } from "../files/model/entry.ts";
 import { Breadcrumbs } from "../files/navigation/breadcrumbs.tsx";
 import { LinkButtons, LinkHeading, sizeWords } from "./link-heading.tsx";
@@ -22,6 +22,12 @@ export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
   // The server cannot zip or copy a folder in a vault.
   const hasItems = folder !== undefined && folder.childCount > 0 && folderId > 0;
   const label = folderId === rootId ? t("Download all") : t("Download this folder");
+  // An album opens as a timeline. After that, the visitor chooses the view.
+  const isViewSet = useIsTimeline() || !link.isAlbum || params.folderId !== undefined;
+  const [wasViewSet, setWasViewSet] = useState(false);
+  if (isViewSet && !wasViewSet) setWasViewSet(true);
+  if (!isViewSet && !wasViewSet)
+    return <Navigate to="." search={(before: object) => ({ ...before, view: "photos" }) as object} replace />;
   return (
     <main className={styles.shown}>
       <LinkHeading link={link} facts={size ?? ""}>

@@ -14,6 +14,7 @@ export interface OpenLink {
   readonly entryId: number;
   readonly name: string;
   readonly isFolder: boolean;
+  readonly isAlbum: boolean;
   /**
    * The size in bytes, or undefined if the server reports no size. A folder's size is the total of all files below it.
    */
@@ -64,6 +65,7 @@ interface VisitAnswer {
   readonly allowsComments?: boolean;
   readonly allowsUploads?: boolean;
   readonly maySaveCopy?: boolean;
+  readonly collectionKind?: string;
 }
 
 const checkEveryMs = 30_000;
@@ -142,6 +144,7 @@ function linkOf({ entry = {}, ...answer }: VisitAnswer): OpenLink {
     entryId: Number(entry.entryId ?? 0),
     name: entry.name ?? "",
     isFolder,
+    isAlbum: answer.collectionKind === "COLLECTION_KIND_ALBUM",
     sizeBytes: isSizeKnown ? Number((isFolder ? entry.treeBytes : entry.sizeBytes) ?? 0) : undefined,
     fileCount: Number(entry.treeFileCount ?? 0),
     isUploadOnly: answer.isUploadOnly === true,

@@ -5,45 +5,52 @@ import { explainFailure, failureText, needsConsent } from "../../lib/failure.ts"
 import { submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { problemOf, queryClient, useMutation } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { askConsent } from "../files/ask-consent.ts";
-import { copyToFolder } from "../files/copy-to-folder.ts";
 import styles from "../files/dialogs/drive-overlays.module.css";
 import { nameProblem, normalizeName } from "../files/model/entry-name.ts";
-import { albumsPath, useAlbums } from "./list-albums.ts";
+import { collections } from "../sharing/collection-client.ts";
+import { formatItemNames } from "../sharing/model/names.ts";
+import { useAlbums, type Album } from "./list-albums.ts";
 
-/** Returns a function that copies photos into the album with a name, and reports the result in a toast. */
-function useAddToAlbum(ids: readonly number[]) {
+/** Returns a function that adds photos to the album with a name or to a new one, and reports the result in a toast. */
+function useAddToAlbum(ids: readonly number[], albums: readonly Album[]) {
   const navigate = useNavigate();
   return async (name: string, consent: AccessConsent) => {
-    const { folder, copiedCount } = await copyToFolder(ids, {
-      parentPath: albumsPath,
-      name,
-      keepExisting: true,
-      consent,
-    });
+    const target = { collectionId: BigInt(albums.find((album) => album.name === name)?.id ?? 0), name };
+    const { collectionId, addedCount, withheldEntries } = await collections.addToCollection(
+      { requestId: randomHex(), ...target, entryIds: ids.map(BigInt), consent },
+      { timeoutMs: 0 },
+    );
     void queryClient.invalidateQueries({ queryKey: ["albums"] });
-    const search: object = { album: folder.id };
+    const search: object = { album: Number(collectionId) };
     const onSelect = () => void navigate({ to: "/photos", search });
     const text =
-      copiedCount === 0
+      addedCount === 0
         ? t("The album “{name}” already contains these files", { name })
-        : t("Added {count, plural, one {# file} other {# files}} to the album “{name}”", { count: copiedCount, name });
-    showToast(text, { action: { label: t("Open"), onSelect } });
+        : t("Added {count, plural, one {# file} other {# files}} to the album “{name}”", { count: addedCount, name });
+    const withheld = withheldEntries.length > 0 && {
+      detail: t("Not shared, because you may not share them or their access was revoked: {names}", {
+        names: formatItemNames(withheldEntries),
+      }),
+    };
+    showToast(text, { ...withheld, action: { label: t("Open"), onSelect } });
   };
 }
 
-/** Adds copies of photos to an existing or a new album, which is an ordinary folder. */
+/** Adds photos to an existing or a new album. */
 export function AlbumDialog({ ids }: { readonly ids: readonly number[] }): ReactNode {
   const { data, error } = useAlbums();
-  const albums = data?.map((album) => album.name) ?? [];
+  const own = data?.filter(({ kind }) => kind === "own") ?? [];
+  const albums = [...new Set(own.map((album) => album.name))];
   const [typed, setTyped] = useState("");
   const [problem, setProblem] = useState<string>();
   const input = useRef<HTMLInputElement>(null);
-  const add = useAddToAlbum(ids);
+  const add = useAddToAlbum(ids, own);
   const { mutate, isPending } = useMutation({
     mutationFn: (name: string) => add(name, AccessConsent.NONE),
     onSuccess: closeDialog,
@@ -61,12 +68,17 @@ export function AlbumDialog({ ids }: { readonly ids: readonly number[] }): React
   return (
     <Modal
       title={t("Add to album")}
-      text={t(
-        "An album is a folder in “Albums” in My files, with copies of your photos. The copies use no additional disk space, but they count towards your storage quota.",
-      )}
+      text={t("The photos stay in their folders, and an album uses no storage.")}
       onClose={closeDialog}
       initialFocus={input}
-      footer={<FormButtons formId="album-form" verb={verb} isDisabled={isPending} onCancel={closeDialog} />}
+      footer={
+        <FormButtons
+          formId="album-form"
+          verb={verb}
+          isDisabled={isPending || data === undefined}
+          onCancel={closeDialog}
+        />
+      }
     >
       <form id="album-form" onSubmit={submit}>
         <input

@@ -1,26 +1,22 @@
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
-import { Link, useNavigate } from "@tanstack/react-router";
-import { ArrowLeft, FolderOpen, Images } from "lucide-react";
+import { Link } from "@tanstack/react-router";
+import { Images } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { thumbnailUrl } from "../../lib/addresses.ts";
 import { explainFailure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
+import { nameOf } from "../../lib/profile-words.ts";
 import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
-import { pageTitle } from "../../ui/brand.tsx";
-import { IconButton } from "../../ui/button.tsx";
+import { drive } from "../../lib/rpc.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { useThrottled } from "../../ui/hooks/use-throttled.ts";
-import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { useThumbnailState } from "../../ui/thumbnail.tsx";
 import { useDrive } from "../files/drive-store.ts";
 import { ListFailure } from "../files/list/list-states.tsx";
-import { entryFromWire, type DriveEntry } from "../files/model/entry.ts";
-import { useEntry } from "../files/preview/use-entry.ts";
-import { ShareButton } from "../sharing/access-summary.tsx";
+import { entryFromWire } from "../files/model/entry.ts";
 import styles from "./albums.module.css";
-import { useAlbums } from "./list-albums.ts";
+import { useAlbums, type Album } from "./list-albums.ts";
 import { photoClient } from "./photo-client.ts";
-import { Timeline } from "./timeline.tsx";
 
 const reloadEveryMs = 1500;
 
@@ -34,10 +30,7 @@ export function Albums(): ReactNode {
   if (albums.length === 0)
     return (
       <div className={styles.empty}>
-        <EmptyNote
-          title={t("No albums yet")}
-          text={t("Select photos, and choose “Add to album”. Each album is a folder inside “Albums” in My files.")}
-        />
+        <EmptyNote title={t("No albums yet")} text={t("Select photos, and choose “Add to album”.")} />
       </div>
     );
   return (
@@ -45,9 +38,7 @@ export function Albums(): ReactNode {
       {albums.map((album) => (
         <li key={album.id}>
           <Link to="/photos" search={{ album: album.id } as object}>
-            <Cover album={album} />
-            <b>{album.name}</b>
-            {t("{count, plural, one {# file} other {# files}}", { count: album.below?.fileCount ?? album.childCount })}
+            <Card album={album} />
           </Link>
         </li>
       ))}
@@ -55,8 +46,8 @@ export function Albums(): ReactNode {
   );
 }
 
-/** Shows the latest photo of an album. It is requested only once the cover has been on the screen. */
-function Cover({ album }: { readonly album: DriveEntry }): ReactNode {
+/** Shows an album's latest photo and its size. They are requested only once the cover has been on the screen. */
+function Card({ album }: { readonly album: Album }): ReactNode {
   const cover = useRef<HTMLDivElement>(null);
   const [wasVisible, setWasVisible] = useState(false);
   useEffect(() => {
@@ -64,51 +55,37 @@ function Cover({ album }: { readonly album: DriveEntry }): ReactNode {
     if (cover.current !== null) observer.observe(cover.current);
     return () => observer.disconnect();
   }, []);
-  const { data: page } = useQuery({
-    queryKey: ["albumCover", album.id, album.sizeBytes],
-    queryFn: ({ signal }) => photoClient.listPhotos({ folderId: BigInt(album.id), limit: 1 }, { signal }),
+  const totals = useQuery({
+    queryKey: ["albums", album.id],
+    queryFn: async ({ signal }) => (await drive.getEntry({ entryId: BigInt(album.id) }, { signal })).entry,
     enabled: wasVisible,
+  });
+  const changeCount = useDrive((state) => state.changeCount);
+  useRefetchOnChange(
+    { ...totals, isFetching: totals.isFetching || !wasVisible },
+    useThrottled(changeCount, reloadEveryMs),
+  );
+  const { data: page } = useQuery({
+    queryKey: ["albumCover", album.id, Number(totals.data?.treeBytes)],
+    queryFn: ({ signal }) => photoClient.listPhotos({ folderId: BigInt(album.id), limit: 1 }, { signal }),
+    enabled: totals.data !== undefined,
     refetchInterval: ({ state }) => state.data?.indexState === IndexState.FILLING && reloadEveryMs,
   });
   const entry = page?.photos[0]?.entry;
   const url = entry && thumbnailUrl(entryFromWire(entry));
   const isReady = useThumbnailState(url) === "ready";
+  const facts = [
+    totals.data && t("{count, plural, one {# file} other {# files}}", { count: Number(totals.data.treeFileCount) }),
+    album.kind === "received" && nameOf(album.owner),
+    album.kind === "folder" && t("Folder"),
+  ];
   return (
-    <div ref={cover} className={styles.cover}>
-      {isReady ? <img src={url} alt="" draggable={false} /> : <Images size={40} strokeWidth={1.25} aria-hidden />}
-    </div>
-  );
-}
-
-/** Shows the photos of an album. */
-export function AlbumPage({ folderId }: { readonly folderId: number }): ReactNode {
-  const navigate = useNavigate();
-  const name = useEntry(folderId, undefined).entry?.name ?? t("Album");
-  const lead = (
-    <div className={styles.lead}>
-      <IconButton
-        label={t("Back to the albums")}
-        onClick={() => void navigate({ to: "/photos", search: { view: "albums" } as object })}
-      >
-        <ArrowLeft size={20} />
-      </IconButton>
-      <SheetTitle>{name}</SheetTitle>
-    </div>
-  );
-  const actions = (
     <>
-      <ShareButton folderId={folderId} />
-      <IconButton
-        label={t("Open the album’s folder")}
-        onClick={() => void navigate({ to: "/f/$folderId", params: { folderId: String(folderId) } })}
-      >
-        <FolderOpen size={18} />
-      </IconButton>
+      <div ref={cover} className={styles.cover}>
+        {isReady ? <img src={url} alt="" draggable={false} /> : <Images size={40} strokeWidth={1.25} aria-hidden />}
+      </div>
+      <b>{album.name}</b>
+      {facts.filter(Boolean).join(" · ")}
     </>
-  );
-  return (
-    <Sheet title={pageTitle(name)} lead={lead} actions={actions}>
-      <Timeline folderId={folderId} />
-    </Sheet>
   );
 }

@@ -1,9 +1,13 @@
-import { Images } from "lucide-react";
+import { ImageMinus, Images } from "lucide-react";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
+import { randomHex } from "../../lib/random.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
+import { showToast } from "../../ui/toast-store.ts";
 import { isGuest } from "../auth/session.ts";
 import { downloadAction, entryActions } from "../files/actions.ts";
+import { noteChange } from "../files/drive-store.ts";
 import type { EntryAction, RowSource } from "../files/list/row-source.ts";
 
 function pairedIdsOf(ids: readonly number[], { infoOf }: RowSource): number[] {
@@ -51,3 +55,29 @@ export const photoActions = entryActions
   .flatMap((action) => (action === downloadAction ? [action, addToAlbum] : action))
   .filter(({ isForVisitors }) => isForVisitors === true || !isLinkPage)
   .flatMap(forTimeline);
+
+/** Returns the actions for the tiles of one of the user's albums. */
+export function albumActions(albumId: number): readonly EntryAction[] {
+  const remove = async (ids: readonly number[]) => {
+    const { collections } = await import("../sharing/collection-client.ts");
+    const request = { requestId: randomHex(), collectionId: BigInt(albumId), entryIds: ids.map(BigInt) };
+    await collections.removeFromCollection(request, { timeoutMs: 0 });
+    noteChange();
+    showToast(t("Removed {count, plural, one {# file} other {# files}} from the album", { count: ids.length }));
+  };
+  const forms = forTimeline({
+    label: t("Remove from album"),
+    isForPairs: true,
+    icon: ImageMinus,
+    barWord: t("Remove from album"),
+    run: (ids) => remove(ids).catch(showFailure),
+  });
+  // The toolbar needs room for the new button. The other actions stay in the menu.
+  const others = photoActions.map(({ barWord, ...action }) =>
+    barWord === undefined || barWord === addToAlbum.barWord || action.isSecondary === true
+      ? action
+      : { ...action, barWord },
+  );
+  const position = others.findIndex(({ icon }) => icon === addToAlbum.icon);
+  return [...others.slice(0, position), ...forms, ...others.slice(position)];
+}

@@ -7,7 +7,8 @@ import { pageTitle } from "../../ui/brand.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { isGuest, useSession } from "../auth/session.ts";
-import { AlbumPage, Albums } from "./albums.tsx";
+import { AlbumPage } from "./album-page.tsx";
+import { Albums } from "./albums.tsx";
 import { Timeline } from "./timeline.tsx";
 import { useParameter } from "./use-date-address.ts";
 
@@ -19,7 +20,7 @@ export function PhotosPage(): ReactNode {
   const navigate = useNavigate();
   const [albumId, source] = [Number(useParameter("album")), useParameter("source")];
   const view = useParameter("view") === "albums" ? "albums" : "photos";
-  if (Number.isSafeInteger(albumId)) return <AlbumPage key={albumId} folderId={albumId} />;
+  if (Number.isSafeInteger(albumId)) return <AlbumPage key={albumId} albumId={albumId} />;
   const views = (
     <Switch
       label={t("View")}

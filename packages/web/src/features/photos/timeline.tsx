@@ -7,7 +7,7 @@ import { t } from "../../lib/i18n.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { entriesOf, useDrive } from "../files/drive-store.ts";
 import { FileList } from "../files/list/file-list.tsx";
-import type { RowInfo, RowSource } from "../files/list/row-source.ts";
+import type { EntryAction, RowInfo, RowSource } from "../files/list/row-source.ts";
 import { isTrashed } from "../files/model/entry.ts";
 import { idsInRange, rowsOfIds } from "../files/model/rows.ts";
 import { startSlideshow } from "../files/preview/media/slideshow.tsx";
@@ -33,10 +33,11 @@ interface TimelineProps {
   readonly folderId?: number | undefined;
   /** Shown before the other controls. */
   readonly filter?: ReactNode;
+  readonly actions?: readonly EntryAction[] | undefined;
 }
 
-/** Shows the photos and videos below a folder, or all of them, by date. Pass the folder's id as the `key`. */
-export function Timeline({ folderId, filter }: TimelineProps): ReactNode {
+/** Shows the photos and videos of a folder or an album, or all of them, by date. Pass `folderId` as the `key`. */
+export function Timeline({ folderId, filter, actions = photoActions }: TimelineProps): ReactNode {
   const timeline = usePhotos(folderId, useParameter("date"));
   const { loaded, indexState = IndexState.UNSPECIFIED, periods, failure, load, retry, jumpTo } = timeline;
   const tick = useDrive((state) => state.tick);
@@ -75,7 +76,7 @@ export function Timeline({ folderId, filter }: TimelineProps): ReactNode {
     onVisible: useCallback((from, to) => setVisible([from, to]), []),
     order: undefined,
     sortBy: () => undefined,
-    actions: photoActions,
+    actions,
     infoOf: (id) => infoOf(photoOf(id)),
     filters: <Controls {...jump} firstId={first?.id} filter={filter} />,
     summary: <span role="status">{indexGaps[indexState]}</span>,

@@ -1,5 +1,6 @@
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
-import { FolderUp, Globe, Inbox, Link2, LockKeyhole, Plus } from "lucide-react";
+import type { CreateLinkRequest, ListLinksResponse } from "@holdfast/proto/sharing/v1/links";
+import { Globe, Inbox, Link2, LockKeyhole, Plus } from "lucide-react";
 import { useImperativeHandle, useRef, useState, type ReactNode, type Ref, type RefObject } from "react";
 import { t } from "../../lib/i18n.ts";
 import { demandsOf, isStopped, obstacleOf } from "../../lib/link-words.ts";
@@ -8,6 +9,7 @@ import { Button } from "../../ui/button.tsx";
 import { afterUnsavedInput } from "../../ui/unsaved-input.ts";
 import { requireRequestable } from "../files/vault/plain-folders.ts";
 import { CopyLinkRow } from "./copy-link.tsx";
+import { InheritedLink, ItemLink } from "./inherited-links.tsx";
 import { LinkAccessMenu } from "./link-access-menu.tsx";
 import { LinkAddress } from "./link-address.tsx";
 import { links, useLinkChange, useLinks } from "./link-client.ts";
@@ -19,7 +21,7 @@ import { PublicAccessCard } from "./public-bucket.tsx";
 
 interface Linked {
   readonly id: number;
-  readonly kind: "folder" | "file";
+  readonly kind: "folder" | "file" | "collection";
 }
 
 interface LinkSectionProps {
@@ -35,8 +37,18 @@ interface LinkSectionProps {
  * Editors who may create links see only their own.
  */
 export function LinkSection(props: LinkSectionProps): ReactNode {
+  const { data, error } = useLinks(props.entry.id);
+  return <LinkCards {...props} data={data} error={error} />;
+}
+
+interface LinkCardsProps extends LinkSectionProps {
+  readonly data: Pick<ListLinksResponse, "links" | "inheritedLinks" | "policy"> | undefined;
+  readonly error: Error | null;
+}
+
+/** Shows the links of an entry or of a collection. */
+export function LinkCards({ data, error, ...props }: LinkCardsProps): ReactNode {
   const { entry } = props;
-  const { data, error } = useLinks(entry.id);
   const policy = data?.policy;
   const [own = [], inherited = []] = [data?.links, data?.inheritedLinks].map((all) =>
     all?.filter(({ bucket }) => bucket === undefined),
@@ -69,9 +81,13 @@ export function LinkSection(props: LinkSectionProps): ReactNode {
           {additional.map((link) => (
             <AdditionalCard key={link.linkId} link={link} policy={policy} {...cardOf(link)} />
           ))}
-          {inherited.map((link) => (
-            <InheritedLink key={link.linkId} link={link} />
-          ))}
+          {inherited.map((link) =>
+            link.itemOfCollectionId === undefined ? (
+              <InheritedLink key={link.linkId} link={link} />
+            ) : (
+              <ItemLink key={link.linkId} link={link} isOfParent={Number(link.entryId) !== entry.id} menu={menu} />
+            ),
+          )}
           {!policy.isForbidden && (
             <AddLinkButtons entry={entry} policy={policy} hasFirst={first !== undefined} onCreated={expand} />
           )}
@@ -135,16 +151,24 @@ function accessOf({ isUploadOnly, allowsComments, allowsUploads }: Link): string
   return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
 }
 
+type LinkTarget = Partial<Pick<CreateLinkRequest, "entryId" | "collectionId" | "entryIds" | "name">>;
+
+function targetOf({ id, kind }: Linked): LinkTarget {
+  return kind === "collection" ? { collectionId: BigInt(id) } : { entryId: BigInt(id) };
+}
+
 /**
  * Creates a link that satisfies the policy. If the policy requires an expiry date, one is chosen automatically. If it
  * requires a password, `form` asks for one.
  */
-function useNewLink(entry: Linked, policy: LinkPolicy, onCreated: (link: Link | undefined) => void) {
+export function useNewLink(target: LinkTarget, policy: LinkPolicy, onCreated: (link: Link | undefined) => void) {
   const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement | null }>();
   const create = useLinkChange(async (requestId, settings: { isUploadOnly: boolean; password?: string }) => {
-    if (settings.isUploadOnly) await requireRequestable(entry.id);
+    if (settings.isUploadOnly) await requireRequestable(Number(target.entryId));
     const expiresAtMs = BigInt(policy.requiresExpiry ? defaultEndMs(policy) : 0);
-    const { link } = await links.createLink({ requestId, entryId: BigInt(entry.id), expiresAtMs, ...settings });
+    // A link to thousands of items takes a while.
+    const options = target.entryId === undefined ? { timeoutMs: 0 } : {};
+    const { link } = await links.createLink({ requestId, ...target, expiresAtMs, ...settings }, options);
     onCreated(link);
   });
   const close = () => {
@@ -167,7 +191,7 @@ function useNewLink(entry: Linked, policy: LinkPolicy, onCreated: (link: Link | 
         onClose={close}
       />
     );
-  return { start, form };
+  return { start, form, isPending: create.isPending };
 }
 
 interface CardProps {
@@ -181,7 +205,7 @@ interface CardProps {
 interface MainCardProps extends CardProps, LinkSectionProps {
   /** The entry's own links that can read it. The card shows the first one, and "Only people with access" revokes all. */
   readonly readable: readonly Link[];
-  /** Whether a public bucket or a link to a parent folder includes the entry. */
+  /** Whether a public bucket, or a link to a parent folder or a collection, includes the entry. */
   readonly hasOtherAccess: boolean;
 }
 
@@ -190,7 +214,7 @@ function MainCard(props: MainCardProps): ReactNode {
   const { entry, readable, policy, menu, isExpanded, onExpand } = props;
   const [link] = readable;
   const [isRevoking, setRevoking] = useState(false);
-  const newLink = useNewLink(entry, policy, onExpand);
+  const newLink = useNewLink(targetOf(entry), policy, onExpand);
   useImperativeHandle(props.makePublic, () => () => {
     menu.current?.focus();
     if (link === undefined) newLink.start(false, menu.current);
@@ -230,10 +254,16 @@ function MainCard(props: MainCardProps): ReactNode {
         )}
       </div>
       {newLink.form}
-      {link === undefined && isExpanded && <CopyLinkRow entryId={entry.id} />}
+      {link === undefined && isExpanded && entry.kind !== "collection" && <CopyLinkRow entryId={entry.id} />}
       {link !== undefined && isRevoking && (
         <RevokeQuestion revoked={readable} onClose={closeQuestion}>
-          {props.hasOtherAccess && <p>{t("Public access through a parent folder or an S3 bucket is not affected.")}</p>}
+          {props.hasOtherAccess && (
+            <p>
+              {t(
+                "Public access through a parent folder, an album, a link to several items or an S3 bucket is not affected.",
+              )}
+            </p>
+          )}
           {!props.seesAllLinks && <p>{t("Any links that other people created will keep working.")}</p>}
         </RevokeQuestion>
       )}
@@ -327,23 +357,6 @@ function RevokeQuestion({ revoked, onClose, children }: RevokeQuestionProps): Re
   );
 }
 
-function InheritedLink({ link }: { readonly link: Link }): ReactNode {
-  const obstacle = obstacleOf(link);
-  return (
-    <div className={styles.head}>
-      <span className={styles.symbol} data-on={obstacle === ""}>
-        <FolderUp size={18} aria-hidden />
-      </span>
-      <div className={styles.words}>
-        <p>{t("The public link to “{folder}” includes this item", { folder: link.entryName })}</p>
-        <p className={styles.note}>
-          {obstacle || t("To change or revoke the link, open the Share dialog of that folder")}
-        </p>
-      </div>
-    </div>
-  );
-}
-
 interface AddLinkButtonsProps {
   readonly entry: Linked;
   readonly policy: LinkPolicy;
@@ -352,8 +365,8 @@ interface AddLinkButtonsProps {
 }
 
 function AddLinkButtons({ entry, policy, hasFirst, onCreated }: AddLinkButtonsProps): ReactNode {
-  const { start, form } = useNewLink(entry, policy, onCreated);
-  if (!hasFirst && entry.kind === "file") return null;
+  const { start, form } = useNewLink(targetOf(entry), policy, onCreated);
+  if (!hasFirst && entry.kind !== "folder") return null;
   return (
     <div className={styles.card}>
       <div className={styles.further}>

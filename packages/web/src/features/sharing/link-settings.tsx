@@ -1,6 +1,6 @@
 /** The settings of a public link. Each setting is a button that opens a small form. */
 import { acceptsUploads, linkPasswordCharacters } from "@holdfast/base";
-import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { CollectionKind, type Link, type LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
 import {
   CalendarDays,
@@ -92,7 +92,7 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
         {!link.isUploadOnly && (
           <SwitchSetting link={link} field="allowsComments" icon={MessageSquare} label={t("Allow comments")} />
         )}
-        {!link.isUploadOnly && link.isFolder && (
+        {!link.isUploadOnly && link.isFolder && link.collectionKind === CollectionKind.UNSPECIFIED && (
           <SwitchSetting link={link} field="allowsUploads" icon={Upload} label={t("Allow uploads")} />
         )}
         {acceptsUploads(link) && chipOf(sizeLimit)}

@@ -1,26 +1,25 @@
 import { Dialog } from "@base-ui/react/dialog";
+import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { X } from "lucide-react";
 import { useRef, useState, type ReactNode, type RefObject } from "react";
 import { submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { demandsOf } from "../../lib/link-words.ts";
-import { useMutation } from "../../lib/query.ts";
 import { Button, IconButton } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import overlay from "../../ui/overlay.module.css";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
-import { copyToFolder } from "../files/copy-to-folder.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import { normalizeName } from "../files/model/entry-name.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
 import { may } from "../files/permissions.ts";
 import { AddForm } from "./add-form.tsx";
+import { CollectionLinks } from "./collection-dialog.tsx";
 import { useLinks } from "./link-client.ts";
-import { Problem } from "./link-parts.tsx";
 import linkStyles from "./link-section.module.css";
-import { LinkSection } from "./link-section.tsx";
-import { formatNames } from "./model/names.ts";
+import { useNewLink } from "./link-section.tsx";
+import { formatItemNames, formatNames } from "./model/names.ts";
 import styles from "./share-dialog.module.css";
 
 const namesShownMax = 3;
@@ -32,7 +31,7 @@ function namesOf(entries: readonly DriveEntry[]): string {
   );
 }
 
-/** Shares several items. People get a share of each item, and a public link opens a new folder with copies of them. */
+/** Shares several items. People get a share of each item, and one public link opens them all. */
 export function SelectionDialog({ ids }: { readonly ids: readonly number[] }): ReactNode {
   const [{ shared = [], skipped = [] }] = useState(() =>
     Object.groupBy(entriesOf(ids), ({ id }) => (may("link", id) ? "shared" : "skipped")),
@@ -68,7 +67,7 @@ export function SelectionDialog({ ids }: { readonly ids: readonly number[] }): R
             {skipped.length > 0 && (
               <p className={styles.problem}>
                 {t("Not included, because only the owner and managers can share them: {names}", {
-                  names: namesOf(skipped),
+                  names: formatItemNames(skipped),
                 })}
               </p>
             )}
@@ -85,73 +84,60 @@ export function SelectionDialog({ ids }: { readonly ids: readonly number[] }): R
               {outcome || t("People get access to each item, and one notification.")}
             </p>
           </div>
-          {first !== undefined && <LinkToCopies firstId={first.id} entries={shared} form={linkForm} />}
+          {first !== undefined && <SelectionLink firstId={first.id} entries={shared} form={linkForm} />}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
   );
 }
 
-interface LinkToCopiesProps {
-  readonly firstId: number;
+interface SelectionLinkProps {
   readonly entries: readonly DriveEntry[];
   readonly form: RefObject<HTMLFormElement | null>;
 }
 
-/** Offers to create the folder with the copies. Afterwards, it shows the ordinary link settings of that folder. */
-function LinkToCopies({ firstId, entries, form }: LinkToCopiesProps): ReactNode {
+/** Offers to create the link, and afterwards shows its settings. Nothing is stored until the link is created. */
+function SelectionLink({ firstId, ...props }: SelectionLinkProps & { readonly firstId: number }): ReactNode {
   const policy = useLinks(firstId).data?.policy;
-  const [name, setName] = useState("");
-  const { mutate, data, error, isPending } = useMutation({
-    mutationFn: () =>
-      copyToFolder(
-        entries.map(({ id }) => id),
-        { name: normalizeName(name) },
-      ),
-  });
-  const hasStarted = useRef(false);
-  const startOnce = (makePublic: (() => void) | null) => {
-    if (makePublic === null || hasStarted.current) return;
-    hasStarted.current = true;
-    makePublic();
-  };
-  if (data !== undefined)
-    return (
-      <>
-        <p role="status" className={`${styles.rights} ${linkStyles.note}`}>
-          {t("The link opens the new folder “{name}” in My files. Its copies use no additional disk space.", {
-            name: data.folder.name,
-          })}
-        </p>
-        <LinkSection entry={data.folder} seesAllLinks makePublic={startOnce} />
-      </>
-    );
+  const [collectionId, setCollectionId] = useState<number>();
+  if (collectionId !== undefined) return <CollectionLinks collectionId={collectionId} />;
   return (
     <section className={linkStyles.section} aria-label={t("Public links")}>
-      <form ref={form} className={linkStyles.card} onSubmit={submitHandler(() => isPending || mutate())}>
+      <div className={linkStyles.card}>
         <p>{t("Share with a public link")}</p>
-        <p className={linkStyles.note}>
-          {t(
-            "The link opens a new folder in My files with copies of these items. The copies use no additional disk space, but they count towards your storage quota and don’t follow later changes.",
-          )}
-        </p>
-        {policy?.isForbidden === true ? (
-          <p className={linkStyles.obstacle}>{demandsOf(policy)}</p>
-        ) : (
-          <div className={styles.naming}>
-            <input
-              aria-label={t("Folder name (optional)")}
-              placeholder={t("Folder name (optional)")}
-              value={name}
-              onChange={({ target }) => setName(target.value)}
-            />
-            <Button type="submit" aria-busy={isPending}>
-              {t("Create link")}
-            </Button>
-          </div>
-        )}
-        <Problem error={error} />
-      </form>
+        <p className={linkStyles.note}>{t("One link opens all these items, and follows later changes to them.")}</p>
+        {policy?.isForbidden === true && <p className={linkStyles.obstacle}>{demandsOf(policy)}</p>}
+        {policy?.isForbidden === false && <NewLinkForm {...props} policy={policy} onCreated={setCollectionId} />}
+      </div>
     </section>
+  );
+}
+
+interface NewLinkFormProps extends SelectionLinkProps {
+  readonly policy: LinkPolicy;
+  readonly onCreated: (collectionId: number) => void;
+}
+
+function NewLinkForm({ entries, form, policy, onCreated }: NewLinkFormProps): ReactNode {
+  const [name, setName] = useState("");
+  const input = useRef<HTMLInputElement>(null);
+  const target = { entryIds: entries.map(({ id }) => BigInt(id)), name: normalizeName(name) };
+  const newLink = useNewLink(target, policy, (link) => onCreated(Number(link?.entryId)));
+  return (
+    <>
+      <form ref={form} className={styles.naming} onSubmit={submitHandler(() => newLink.start(false, input.current))}>
+        <input
+          ref={input}
+          aria-label={t("Title (optional)")}
+          placeholder={t("Title (optional)")}
+          value={name}
+          onChange={({ target: field }) => setName(field.value)}
+        />
+        <Button type="submit" aria-busy={newLink.isPending}>
+          {t("Create link")}
+        </Button>
+      </form>
+      {newLink.form}
+    </>
   );
 }

@@ -2,12 +2,14 @@ import { roleName, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { Eye } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { formatFolderPath } from "../../lib/format.ts";
+import { formatFolderPath, formatWhen } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
+import { useNow } from "../../ui/hooks/use-now.ts";
+import { openDialog, openMenu } from "../../ui/overlay-store.ts";
 import { isGuest } from "../auth/session.ts";
 import { entryActions, openActions } from "../files/actions.ts";
 import { folderName } from "../files/drive-store.ts";
@@ -15,6 +17,7 @@ import { ListingSheet, useListing, type ListingPage } from "../files/list/listin
 import type { EntryAction } from "../files/list/row-source.ts";
 import { serverOrder } from "../files/model/entry-order.ts";
 import { setHidden } from "../files/received-shares.ts";
+import { useCollections } from "./collection-client.ts";
 import { describeExpiry } from "./model/access.ts";
 import { formatNames } from "./model/names.ts";
 import { OffersButton } from "./offers-button.tsx";
@@ -113,7 +116,25 @@ export function SharedByMePage(): ReactNode {
       <EmptyNote title={t("You haven’t shared anything yet")} text={t("Select a file or folder and choose Share.")} />
     ),
   });
-  return <ListingSheet title={t("Shared by me")} source={source} />;
+  return <ListingSheet title={t("Shared by me")} source={source} buttons={!isGuest() && <SharedCollections />} />;
+}
+
+/** Lists the user's shared albums and links to several items, which have no rows because they are not files. */
+function SharedCollections(): ReactNode {
+  const nowMs = useNow();
+  const shared = useCollections().data?.filter(({ linkCount, grantees }) => linkCount + grantees.length > 0) ?? [];
+  const label = t("Albums and selections ({count, number})", { count: shared.length });
+  const items = shared.toReversed().map(({ collectionId, name, createdAtMs }) => ({
+    label: `${name} · ${formatWhen(Number(createdAtMs), nowMs)}`,
+    onSelect: () => openDialog({ kind: "collection", collectionId: Number(collectionId) }),
+  }));
+  return (
+    shared.length > 0 && (
+      <Button aria-haspopup="menu" onClick={({ currentTarget: anchor }) => openMenu({ label, anchor, items })}>
+        {label}
+      </Button>
+    )
+  );
 }
 
 /** Loads all pages at once, because the list is sorted in the browser. */

@@ -6,3 +6,13 @@ export function formatNames(firstNames: readonly string[], totalCount: number): 
   const count = totalCount - firstNames.length;
   return formatList(count > 0 ? [...firstNames, t("{count, number} more", { count })] : firstNames);
 }
+
+const itemNamesMax = 20;
+
+/** Names the files and folders that an action has left out. */
+export function formatItemNames(items: readonly { readonly name: string }[]): string {
+  return formatNames(
+    items.slice(0, itemNamesMax).map(({ name }) => name),
+    items.length,
+  );
+}

@@ -14,7 +14,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/link.proto.
  */
 export const file_holdfast_model_v1_link: GenFile = /*@__PURE__*/
-  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSKGBQoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0EjIKB2RlbmlhbHMYkBcgASgLMiAuaG9sZGZhc3QubW9kZWwudjEuUG9saWN5RGVuaWFscxIXCg5hbGxvd3NfdXBsb2FkcxjAGyABKAgiiwEKDFB1YmxpY0J1Y2tldBIMCgRuYW1lGAEgASgJEi8KBnNvdXJjZRgCIAEoDjIfLmhvbGRmYXN0Lm1vZGVsLnYxLlB1YmxpY1NvdXJjZRIOCgZwb2xpY3kYAyABKAkSFQoNcmVhZF9wYXR0ZXJucxgEIAMoCRIVCg1saXN0X3ByZWZpeGVzGAUgAygJIj4KDVBvbGljeURlbmlhbHMSFQoNcmVhZF9wYXR0ZXJucxgBIAMoCRIWCg5kZW5pZXNfbGlzdGluZxgCIAEoCCJNCgtMaW5rVmlzaXRvchIPCgdsaW5rX2lkGAEgASgEEhIKCnZpc2l0b3JfaWQYAiABKAQSGQoRcGFzc3dvcmRfcmV2aXNpb24YAyABKA0imAEKCUxpbmtWaXNpdBINCgVhdF9tcxgBIAEoBBIKCgJpcBgCIAEoCRIOCgZjbGllbnQYAyABKAkSEwoLc2VuZGVyX25hbWUYBCABKAkSFgoOaGFzX2Rvd25sb2FkZWQYBSABKAgSGwoTdXBsb2FkZWRfZmlsZV9jb3VudBgGIAEoDRIWCg51cGxvYWRlZF9ieXRlcxgHIAEoBCJvCgpMaW5rUG9saWN5EhQKDGlzX2ZvcmJpZGRlbhgBIAEoCBIZChFyZXF1aXJlc19wYXNzd29yZBgCIAEoCBIXCg9yZXF1aXJlc19leHBpcnkYAyABKAgSFwoPZXhwaXJ5X2RheXNfbWF4GAQgASgNKoQBCgxQdWJsaWNTb3VyY2USHQoZUFVCTElDX1NPVVJDRV9VTlNQRUNJRklFRBAAEhgKFFBVQkxJQ19TT1VSQ0VfUE9MSUNZEAESHAoYUFVCTElDX1NPVVJDRV9CVUNLRVRfQUNMEAISHQoZUFVCTElDX1NPVVJDRV9PQkpFQ1RfQUNMUxADKpYDCglMaW5rU3RhdGUSGgoWTElOS19TVEFURV9VTlNQRUNJRklFRBAAEhUKEUxJTktfU1RBVEVfQUNUSVZFEAESFgoSTElOS19TVEFURV9FWFBJUkVEEAISFgoSTElOS19TVEFURV9VU0VEX1VQEAMSFwoTTElOS19TVEFURV9JTl9UUkFTSBAEEh0KGUxJTktfU1RBVEVfT1dORVJfRElTQUJMRUQQBRIYChRMSU5LX1NUQVRFX0ZPUkJJRERFThAGEh0KGUxJTktfU1RBVEVfTkVFRFNfUEFTU1dPUkQQBxIbChdMSU5LX1NUQVRFX05FRURTX0VYUElSWRAIEiIKHkxJTktfU1RBVEVfQ1JFQVRPUl9MT1NUX0FDQ0VTUxAJEiMKH0xJTktfU1RBVEVfQVBQX1BBU1NXT1JEX1JFVk9LRUQQChIYChRMSU5LX1NUQVRFX1NVU1BFTkRFRBALEh0KGUxJTktfU1RBVEVfQlVDS0VUX1JFTkFNRUQQDBIWChJMSU5LX1NUQVRFX0JMT0NLRUQQDWIGcHJvdG8z", [file_holdfast_model_v1_model]);
+  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSKCBgoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0EjIKB2RlbmlhbHMYkBcgASgLMiAuaG9sZGZhc3QubW9kZWwudjEuUG9saWN5RGVuaWFscxIXCg5hbGxvd3NfdXBsb2FkcxjAGyABKAgSOwoPY29sbGVjdGlvbl9raW5kGKAfIAEoDjIhLmhvbGRmYXN0Lm1vZGVsLnYxLkNvbGxlY3Rpb25LaW5kEiMKFWl0ZW1fb2ZfY29sbGVjdGlvbl9pZBihHyABKARIAIgBAUIYChZfaXRlbV9vZl9jb2xsZWN0aW9uX2lkIosBCgxQdWJsaWNCdWNrZXQSDAoEbmFtZRgBIAEoCRIvCgZzb3VyY2UYAiABKA4yHy5ob2xkZmFzdC5tb2RlbC52MS5QdWJsaWNTb3VyY2USDgoGcG9saWN5GAMgASgJEhUKDXJlYWRfcGF0dGVybnMYBCADKAkSFQoNbGlzdF9wcmVmaXhlcxgFIAMoCSI+Cg1Qb2xpY3lEZW5pYWxzEhUKDXJlYWRfcGF0dGVybnMYASADKAkSFgoOZGVuaWVzX2xpc3RpbmcYAiABKAgiTQoLTGlua1Zpc2l0b3ISDwoHbGlua19pZBgBIAEoBBISCgp2aXNpdG9yX2lkGAIgASgEEhkKEXBhc3N3b3JkX3JldmlzaW9uGAMgASgNIpgBCglMaW5rVmlzaXQSDQoFYXRfbXMYASABKAQSCgoCaXAYAiABKAkSDgoGY2xpZW50GAMgASgJEhMKC3NlbmRlcl9uYW1lGAQgASgJEhYKDmhhc19kb3dubG9hZGVkGAUgASgIEhsKE3VwbG9hZGVkX2ZpbGVfY291bnQYBiABKA0SFgoOdXBsb2FkZWRfYnl0ZXMYByABKAQibwoKTGlua1BvbGljeRIUCgxpc19mb3JiaWRkZW4YASABKAgSGQoRcmVxdWlyZXNfcGFzc3dvcmQYAiABKAgSFwoPcmVxdWlyZXNfZXhwaXJ5GAMgASgIEhcKD2V4cGlyeV9kYXlzX21heBgEIAEoDSprCg5Db2xsZWN0aW9uS2luZBIfChtDT0xMRUNUSU9OX0tJTkRfVU5TUEVDSUZJRUQQABIZChVDT0xMRUNUSU9OX0tJTkRfQUxCVU0QARIdChlDT0xMRUNUSU9OX0tJTkRfU0VMRUNUSU9OEAIqhAEKDFB1YmxpY1NvdXJjZRIdChlQVUJMSUNfU09VUkNFX1VOU1BFQ0lGSUVEEAASGAoUUFVCTElDX1NPVVJDRV9QT0xJQ1kQARIcChhQVUJMSUNfU09VUkNFX0JVQ0tFVF9BQ0wQAhIdChlQVUJMSUNfU09VUkNFX09CSkVDVF9BQ0xTEAMqlgMKCUxpbmtTdGF0ZRIaChZMSU5LX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRTElOS19TVEFURV9BQ1RJVkUQARIWChJMSU5LX1NUQVRFX0VYUElSRUQQAhIWChJMSU5LX1NUQVRFX1VTRURfVVAQAxIXChNMSU5LX1NUQVRFX0lOX1RSQVNIEAQSHQoZTElOS19TVEFURV9PV05FUl9ESVNBQkxFRBAFEhgKFExJTktfU1RBVEVfRk9SQklEREVOEAYSHQoZTElOS19TVEFURV9ORUVEU19QQVNTV09SRBAHEhsKF0xJTktfU1RBVEVfTkVFRFNfRVhQSVJZEAgSIgoeTElOS19TVEFURV9DUkVBVE9SX0xPU1RfQUNDRVNTEAkSIwofTElOS19TVEFURV9BUFBfUEFTU1dPUkRfUkVWT0tFRBAKEhgKFExJTktfU1RBVEVfU1VTUEVOREVEEAsSHQoZTElOS19TVEFURV9CVUNLRVRfUkVOQU1FRBAMEhYKEkxJTktfU1RBVEVfQkxPQ0tFRBANYgZwcm90bzM", [file_holdfast_model_v1_model]);
 
 /**
  * A public link, as its managers see it. Times are in ms since 1970.
@@ -166,6 +166,22 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
    * @generated from field: bool allows_uploads = 3520;
    */
   allowsUploads: boolean;
+
+  /**
+   * Set if the link opens a collection. `entry_id` and `entry_name` are then those of the collection, unless the next
+   * field is set.
+   *
+   * @generated from field: holdfast.model.v1.CollectionKind collection_kind = 4000;
+   */
+  collectionKind: CollectionKind;
+
+  /**
+   * Set for an item link, through which the link to this collection includes the entry. An item link has the state and
+   * the settings of that link, but not its URL. Revoking it takes only this entry out of that link.
+   *
+   * @generated from field: optional uint64 item_of_collection_id = 4001;
+   */
+  itemOfCollectionId?: bigint | undefined;
 };
 
 /**
@@ -375,6 +391,45 @@ export const LinkPolicySchema: GenMessage<LinkPolicy> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 5);
 
 /**
+ * Whether a link opens a collection, and which kind. See Collection.
+ *
+ * @generated from enum holdfast.model.v1.CollectionKind
+ */
+export const CollectionKind = {
+  /**
+   * The link opens a file or a folder.
+   *
+   * @generated from enum value: COLLECTION_KIND_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * @generated from enum value: COLLECTION_KIND_ALBUM = 1;
+   */
+  ALBUM: 1,
+
+  /**
+   * Several items that were selected for the link.
+   *
+   * @generated from enum value: COLLECTION_KIND_SELECTION = 2;
+   */
+  SELECTION: 2,
+} as const;
+
+/**
+ * Whether a link opens a collection, and which kind. See Collection.
+ *
+ * @generated from enum holdfast.model.v1.CollectionKind
+ */
+export type CollectionKind = (typeof CollectionKind)[keyof typeof CollectionKind] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.model.v1.CollectionKind.
+ */
+export const CollectionKindSchema: GenEnum<CollectionKind> = /*@__PURE__*/
+  enumDesc(file_holdfast_model_v1_link, 0);
+
+/**
  * The S3 setting that a link stands for.
  *
  * @generated from enum holdfast.model.v1.PublicSource
@@ -416,7 +471,7 @@ export type PublicSource = (typeof PublicSource)[keyof typeof PublicSource] | Un
  * Describes the enum holdfast.model.v1.PublicSource.
  */
 export const PublicSourceSchema: GenEnum<PublicSource> = /*@__PURE__*/
-  enumDesc(file_holdfast_model_v1_link, 0);
+  enumDesc(file_holdfast_model_v1_link, 1);
 
 /**
  * Whether a link works. If it fails for several reasons, the state is the first one in this list that applies. Visitors
@@ -529,5 +584,5 @@ export type LinkState = (typeof LinkState)[keyof typeof LinkState] | UnknownEnum
  * Describes the enum holdfast.model.v1.LinkState.
  */
 export const LinkStateSchema: GenEnum<LinkState> = /*@__PURE__*/
-  enumDesc(file_holdfast_model_v1_link, 1);
+  enumDesc(file_holdfast_model_v1_link, 2);
 
