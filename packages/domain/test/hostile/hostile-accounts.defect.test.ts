@@ -2,16 +2,16 @@ import { withPlanted } from "@holdfast/tests-defects";
 import { expect, test } from "vitest";
 import { runHostileCommands } from "./hostile-run.ts";
 
-const seedCount = 200;
+const seedCount = 600;
 
 // The search tries every seed if necessary, but begins with the one that found the defect last time. If this test becomes
 // slow after a change to the commands, update `firstSeed` from the test's output.
 test.each([
-  { defect: "moveIgnoresSubtreeHeight", violation: /nested too deeply/, firstSeed: 10 },
-  { defect: "moveDropsOldSource", violation: /was destroyed/, firstSeed: 15 },
-  { defect: "editorMovesRestrictedFolder", violation: /without permission/, firstSeed: 59 },
-  { defect: "restrictedPathIsForgotten", violation: /opened the restricted path/, firstSeed: 83 },
-  { defect: "vaultAcceptsPlainFiles", violation: /accepted the plain item/, firstSeed: 0 },
+  { defect: "moveIgnoresSubtreeHeight", violation: /nested too deeply/, firstSeed: 23 },
+  { defect: "moveDropsOldSource", violation: /was destroyed/, firstSeed: 319 },
+  { defect: "editorMovesRestrictedFolder", violation: /without permission/, firstSeed: 71 },
+  { defect: "restrictedPathIsForgotten", violation: /opened the restricted path/, firstSeed: 85 },
+  { defect: "vaultAcceptsPlainFiles", violation: /accepted the plain item/, firstSeed: 3 },
 ])("hostile accounts find the planted defect $defect", async ({ defect, violation, firstSeed }) => {
   let seed = firstSeed;
   const hunt = () => {
