@@ -8,6 +8,6 @@ export { connectPaths, pathsModel } from "./paths-model.ts";
 export type { PathInput, PathOutput, PathState } from "./paths-model.ts";
 export { registerModel } from "./register-model.ts";
 export type { RegisterInput, RegisterOutput } from "./register-model.ts";
-export { applySharing, emptyAccounts, isPerson, listAnswer, sharingModel, statAnswer } from "./sharing-model.ts";
-export { people } from "./sharing-state.ts";
+export { applySharing, emptyAccounts, sharingModel } from "./sharing-model.ts";
+export { isPerson, listAnswer, people, statAnswer } from "./sharing-state.ts";
 export type { Person, SharingInput, SharingState } from "./sharing-state.ts";

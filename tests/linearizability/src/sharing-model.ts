@@ -4,7 +4,17 @@
  */
 import { isInConflict, judgeChange, locksCovering } from "./lock-rules.ts";
 import { refusedStep, type Model } from "./model.ts";
-import { people, type ModelEntry, type Person, type SharingInput, type SharingState } from "./sharing-state.ts";
+import {
+  followRestrictedPaths,
+  isPerson,
+  isReadOnly,
+  listAnswer,
+  people,
+  statAnswer,
+  type ModelEntry,
+  type SharingInput,
+  type SharingState,
+} from "./sharing-state.ts";
 
 const [viewer, editor, manager, owner] = [1, 2, 3, 4] as const;
 
@@ -49,36 +59,10 @@ export const sharingModel: Model<SharingState, SharingInput, string> = {
     `${kind} ${Object.values(rest).join(" ")} -> ${output ?? "unknown"}`,
 };
 
-/** Returns whether the requester is one of `people` rather than a link's visitor. */
-export function isPerson(by: string): by is Person {
-  return people.some((person) => person === by);
-}
-
-/** Builds the answer to "stat". `path` lists the keys from the topmost visible folder down to the entry. */
-export function statAnswer(role: number, path: readonly string[]): string {
-  return `role ${role} at ${path.join("/")}`;
-}
-
-/** The answer to a listing. */
-export function listAnswer(keys: readonly string[]): string {
-  return `[${keys.toSorted().join()}]`;
-}
-
-function isReadOnly({ kind }: SharingInput): boolean {
-  return kind === "stat" || kind === "read" || kind.startsWith("list");
-}
-
 class Refusal extends Error {}
 
 function refuseIf(condition: boolean, kind: "notFound" | "denied" | "locked" | "refused"): void {
   if (condition) throw new Refusal(kind);
-}
-
-/** Call this before an entry moves to `parent`. A path stays restricted until the entry is opened while it is there. */
-function followRestrictedPaths(entry: ModelEntry, parent: string): void {
-  const others = (entry.restrictedParents ?? []).filter((key) => key !== entry.parent);
-  entry.restrictedParents = entry.isRestricted === true ? [...others, entry.parent ?? ""].sort() : others;
-  if (entry.restrictedParents.includes(parent)) entry.isRestricted = true;
 }
 
 /** All entries, from the point of view of one person or visitor. */

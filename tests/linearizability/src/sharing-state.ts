@@ -1,4 +1,4 @@
-/** The operations and the state of the model in `sharing-model.ts`. */
+/** The operations, answers and state of the model in `sharing-model.ts`. */
 import type { LockableEntry } from "./lock-rules.ts";
 
 /** The people in the model. Each has a root folder, which uses the person's name as its key. */
@@ -57,3 +57,30 @@ export interface ModelEntry extends LockableEntry {
 
 /** The entries in the model, oldest first. */
 export type SharingState = readonly ModelEntry[];
+
+/** Returns whether an operation leaves the state unchanged. */
+export function isReadOnly({ kind }: SharingInput): boolean {
+  return kind === "stat" || kind === "read" || kind.startsWith("list");
+}
+
+/** Call this before an entry moves to `parent`. A path stays restricted until the entry is opened while it is there. */
+export function followRestrictedPaths(entry: ModelEntry, parent: string): void {
+  const others = (entry.restrictedParents ?? []).filter((key) => key !== entry.parent);
+  entry.restrictedParents = entry.isRestricted === true ? [...others, entry.parent ?? ""].sort() : others;
+  if (entry.restrictedParents.includes(parent)) entry.isRestricted = true;
+}
+
+/** Returns whether the requester is one of `people` rather than a link's visitor. */
+export function isPerson(by: string): by is Person {
+  return people.some((person) => person === by);
+}
+
+/** Builds the answer to "stat". `path` lists the keys from the topmost visible folder down to the entry. */
+export function statAnswer(role: number, path: readonly string[]): string {
+  return `role ${role} at ${path.join("/")}`;
+}
+
+/** The answer to a listing. */
+export function listAnswer(keys: readonly string[]): string {
+  return `[${keys.toSorted().join()}]`;
+}

@@ -97,6 +97,7 @@ function bringing(method: "copyEntry" | "moveEntry"): Way {
   };
 }
 
+/** Each way in which a file can get into a folder, by its name in the test's output. */
 export const waysOfWriting: Readonly<Record<string, Way>> = {
   "the HTTP API": {
     mounts: ["Connect", "Routes"],
