@@ -7,6 +7,7 @@ import { moveEntry } from "../../testing/domain-world.ts";
 import { annId, bobId, RewindWorld } from "../../testing/rewind-world.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { examinedFoldersMax, pathsStoredIn } from "../../tree/access/restricted-paths.ts";
+import { shareTable } from "../../tree/access/shares.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { childNamed } from "../../tree/places/children.ts";
 
@@ -96,13 +97,35 @@ describe.each(["payId", "hrId"] as const)("after %s has left", (leaving) => {
   });
 });
 
-test("a writer who was removed from the renamed folder does not get the new one", () => {
+test.each([false, true])("a writer who was removed from the renamed folder stays out (purged: %s)", (isPurged) => {
   const scene = new Scene();
   scene.shareWithBob(scene.payId, roles.editor);
   scene.move(scene.payId, scene.hrId, "old");
   scene.must({ kind: "removeShare", userId: annId, entryId: scene.payId, granteeId: bobId, granteeName: "" });
+  if (isPurged) scene.purge(scene.payId);
   expect(scene.create("hr/pay", bobId)).toBe("denied");
 });
+
+test("a former writer's share of the new folder counts as granted by the same manager", () => {
+  const scene = new Scene();
+  scene.shareWithBob(scene.payId, roles.editor);
+  scene.purge(scene.payId);
+  expect(scene.tables.get(shareTable, [Number(scene.create("hr/pay", bobId)), bobId])?.grantedById).toBe(annId);
+});
+
+test.each(["itself", "a subfolder"])(
+  "a folder cannot take the path while %s is shared, until it is restricted",
+  (way) => {
+    const scene = new Scene();
+    const newId = scene.folder(annId, scene.hrId, "new");
+    scene.shareWithBob(way === "itself" ? newId : scene.folder(annId, newId, "sub"), roles.viewer);
+    scene.trash(scene.payId);
+    expect(() => scene.move(newId, scene.hrId, "pay")).toThrow("has its own shares or links");
+    scene.restrict(newId);
+    scene.move(newId, scene.hrId, "pay");
+    expect(scene.restrictionsOf("hr/pay")).toEqual([false, true]);
+  },
+);
 
 test("the path follows the moves of the folders above it, and also stays behind", () => {
   const scene = new Scene();

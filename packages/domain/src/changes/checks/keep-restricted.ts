@@ -7,20 +7,30 @@ import type { Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { refuse } from "../../kernel/refusals.ts";
+import { readCounter } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
 import { holderOf } from "../../tree/access/held-shares.ts";
-import { pathsLeftBy, pathsStoredIn, writingShare, type RestrictedPath } from "../../tree/access/restricted-paths.ts";
+import {
+  pathsLeftBy,
+  pathsStoredIn,
+  shareChangesCounter,
+  writingShare,
+  type RestrictedPath,
+} from "../../tree/access/restricted-paths.ts";
 import { checkMayHoldRestricted } from "../../tree/access/restrictions.ts";
 import { aliasFor } from "../../tree/access/share-names.ts";
 import { shareTable, type ShareRecord } from "../../tree/access/shares.ts";
-import { entryKind, entryTable } from "../../tree/entries/entries.ts";
+import { entryKind, entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { locate } from "../../tree/places/locate.ts";
+import { sharedWithin } from "../sharing/subtrees.ts";
 import { Arrivals, type Arrival } from "./arrivals.ts";
 
 /** If more folders inside a moved folder would have to be restricted, that folder is restricted instead. */
 const restrictedAtOnceMax = 50;
+/** The most rows that are read to find the shares and links inside one such folder. */
+const searchedRowsMax = 200;
 
 /** An open folder that gets a restricted path. */
 interface Successor extends Pick<Arrival, "entryId" | "name"> {
@@ -118,6 +128,14 @@ function restricting(
         { name },
       ),
     );
+  if (bringsAccess(tables, entryId, former))
+    return refuse(
+      "precondition",
+      phrase(
+        '"{name}" was a restricted folder, but the folder that would take its place has its own shares or links. Choose another name, or restrict that folder first.',
+        { name },
+      ),
+    );
   const restriction = { kind: "restrictionSet", entryId, isOn: true, isAutomatic: true } as const;
   const target = lineage.slice(1).find((one) => tables.get(entryTable, [one.entryId]) !== undefined);
   if (findFor(tables, asAccount(userId), "share", target?.entryId ?? 0) !== undefined) return ok([restriction]);
@@ -130,11 +148,20 @@ function restricting(
         { name },
       ),
     );
-  const { granteeId, role, expiresAtMs } = share;
+  const { granteeId, role, grantedById, expiresAtMs } = share;
   const formerRole = tables.get(shareTable, [entryId, granteeId])?.role ?? Role.UNSPECIFIED;
   if (includesRole(formerRole, role)) return ok([restriction]);
   const alias = aliasFor(tables, granteeId, entryId, { name, kind: entryKind.folder });
-  return ok([restriction, { kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole, expiresAtMs }]);
+  const terms = { granteeId, role, alias, formerRole, expiresAtMs };
+  return ok([restriction, { kind: "shareSet", entryId, userId: grantedById, ...terms }]);
+}
+
+/** Returns whether another folder than the former one has shares or links, which its restriction would not end. */
+function bringsAccess(tables: TableReader, entryId: number, { formerId }: RestrictedPath): boolean {
+  const found = entryId === formerId ? undefined : locate(tables, entryId);
+  if (found === undefined) return false;
+  const sharedIds = tables.meter.isSliceFull() ? undefined : sharedWithin(tables, found, searchedRowsMax);
+  return sharedIds === undefined ? hasSharesOrLinks(found.entry) : sharedIds.length > 0;
 }
 
 /**
@@ -145,11 +172,12 @@ function formerShare(
   tables: TableReader,
   { formerId, isSummary, writers }: RestrictedPath,
   userId: number,
-): (Pick<ShareRecord, "role" | "expiresAtMs"> & { readonly granteeId: number }) | undefined {
+): (Pick<ShareRecord, "role" | "grantedById" | "expiresAtMs"> & { readonly granteeId: number }) | undefined {
   const isPurged = locate(tables, formerId) === undefined;
   for (const { granteeId } of isSummary ? [] : holderOf(tables, userId).grantees) {
+    const changeCount = readCounter(tables, shareChangesCounter(granteeId));
     const share = isPurged
-      ? writers.find((one) => one.granteeId === granteeId)
+      ? writers.find((one) => one.granteeId === granteeId && one.changeCount === changeCount)
       : writingShare(tables, formerId, granteeId);
     if (share !== undefined) return { ...share, granteeId };
   }

@@ -3,7 +3,7 @@ import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel, isInitialised } from "../../kernel/feature-level.ts";
 import { defineController, defineEvent, defineReaction, unannounced } from "../../kernel/feature.ts";
-import { readCounter, setCounter } from "../../kernel/state.ts";
+import { addToCounter, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import {
   forgetPath,
@@ -12,8 +12,10 @@ import {
   pathsStoredIn,
   rememberPaths,
   restrictedPathsTable,
+  shareChangesCounter,
   storePaths,
 } from "../../tree/access/restricted-paths.ts";
+import { shareTable } from "../../tree/access/shares.ts";
 import { entryKind, entryTable } from "../../tree/entries/entries.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
@@ -33,6 +35,13 @@ function beforeEvent(tables: Tables, event: DomainEvent): void {
       setCounter(tables, lastPlaceCounter, readCounter(tables, "id:place"));
   } else if (event.kind === "restrictionSet") {
     if (!event.isOn) forgetPath(tables, event.entryId);
+  } else if (event.kind === "shareSet" || event.kind === "shareRemoved") {
+    const { entryId, granteeId } = event;
+    const isChanged = tables.get(shareTable, [entryId, granteeId]) !== undefined;
+    const found = isChanged ? locate(tables, entryId) : undefined;
+    // Leaving a team removes the share of its root folder.
+    if (found !== undefined && (found.entry.isRestricted === true || found.ancestorIds.length === 0))
+      addToCounter(tables, shareChangesCounter(granteeId), 1);
   } else if (event.kind === "entryPurged") {
     if (hasRow(tables, event.entryId)) tables.delete(restrictedPathsTable, [event.entryId]);
   } else if (event.kind === "entryMoved" || event.kind === "entryTransferred" || event.kind === "entryTrashed") {
@@ -86,6 +95,8 @@ export const restrictedPathsFeature = [
       "entryRestored",
       "entryPurged",
       "restrictionSet",
+      "shareSet",
+      "shareRemoved",
       "featureLevelRaised",
     ],
     before: beforeEvent,

@@ -3,7 +3,7 @@
  * folder there. A path is stored with the folder from which something departed, so it follows that folder's moves.
  */
 import { includesRole, roles } from "@holdfast/base";
-import type { Role } from "@holdfast/proto/model/v1/model";
+import { readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { eachId, orderedIds } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -29,7 +29,18 @@ export interface RestrictedPath {
   /** Set if that folder was open, but was too large to list the restricted paths in it. */
   readonly isSummary: boolean;
   /** The shares without an expiry date that allowed writing to it. They count once it has been deleted permanently. */
-  readonly writers: readonly { readonly granteeId: number; readonly role: Role }[];
+  readonly writers: readonly FormerWriter[];
+}
+
+interface FormerWriter extends Pick<ShareRecord, "role" | "grantedById"> {
+  readonly granteeId: number;
+  /** The value of `shareChangesCounter` at the time. The share no longer counts once that value has changed. */
+  readonly changeCount: number;
+}
+
+/** Counts how often a grantee's shares of restricted folders and team folders were changed or removed. */
+export function shareChangesCounter(granteeId: number): string {
+  return `restrictedPaths:shareChanges:${granteeId}`;
 }
 
 /** Key: folder id. Every folder above a folder with a row has a row too, which may be empty. */
@@ -43,7 +54,9 @@ export const restrictedPathsTable = defineTable({
         path: text,
         formerId: uint,
         isSummary: flag,
-        writers: listOf(nested({ granteeId: uint, role: enumeration<Role>() })),
+        writers: listOf(
+          nested<FormerWriter>({ granteeId: uint, role: enumeration(), grantedById: uint, changeCount: uint }),
+        ),
       }),
     ),
   }),
@@ -89,7 +102,9 @@ function restrictedPathOf(tables: TableReader, { entryId, isRestricted }: Number
   const limit = isRestricted === true ? writersMax : 0;
   const writers = orderedIds(tables, granteesSet(entryId), { offset: 0, limit }).flatMap((granteeId) => {
     const share = writingShare(tables, entryId, granteeId);
-    return share === undefined || share.expiresAtMs !== undefined ? [] : [{ granteeId, role: share.role }];
+    if (share === undefined || share.expiresAtMs !== undefined) return [];
+    const changeCount = readCounter(tables, shareChangesCounter(granteeId));
+    return [{ granteeId, role: share.role, grantedById: share.grantedById, changeCount }];
   });
   return { path, formerId: entryId, isSummary: false, writers };
 }
@@ -115,7 +130,7 @@ export function storePaths(tables: Tables, parentId: number, added: readonly Res
   const kept = all
     .toReversed()
     .filter(({ path }) => unseen.delete(path))
-    .filter(({ path, writers }) => (bytes += path.length + 8 * (1 + writers.length)) <= rowBytesMax);
+    .filter(({ path, writers }) => (bytes += path.length + 8 * (1 + 2 * writers.length)) <= rowBytesMax);
   markAncestors(tables, parentId);
   tables.set(restrictedPathsTable, [parentId], { paths: kept.reverse() });
 }
