@@ -42,6 +42,7 @@ test.each([
 test.each([
   "secret.txt",
   "letter.rtf",
+  "my vault password.cryptomator.txt",
   "d",
   "Documents/bmFtZQ==.c9r",
   "c/secret.txt",
@@ -59,13 +60,30 @@ test("a plain file that came first cannot be changed or restored there, but can 
   const world = new RewindWorld().as(annId);
   const [oldId, goneId] = [world.save(world.topId, "old.txt", 1), world.save(world.topId, "gone.txt", 1)];
   world.save(world.topId, "vault.cryptomator", 1);
+  world.folder(annId, world.topId, "d");
   world.mark();
   world.trash(goneId);
   expect(() => world.save(world.topId, "old.txt", 2)).toThrow("Unlock that folder in the web app or in Cryptomator");
   expect(() => world.send({ kind: "restoreEntry", entryId: goneId, targetParentId: 0 })).toThrow("is not encrypted");
   expect(world.skipped(world.finish(world.start()))).toEqual([expect.stringContaining("gone.txt DENIED")]);
   world.move(oldId, world.rootId);
-  expect(world.tree()).toEqual(["vault.cryptomator=1"]);
+  expect(world.tree()).toEqual(["d/", "vault.cryptomator=1"]);
+});
+
+test("a folder with a fitting name cannot carry plain files into a vault", () => {
+  const { world } = withVault();
+  const [storeId, hrId] = [world.folder(annId, world.topId, "d"), world.folder(annId, world.rootId, "HR")];
+  const fileId = world.save(hrId, "secret.txt", 1);
+  expect(() => world.move(hrId, storeId)).toThrow('"secret.txt" is not encrypted');
+  world.move(fileId, hrId, "bmFtZQ==.c9r");
+  world.move(hrId, storeId);
+  world.move(world.topId, world.rootId, "renamed");
+});
+
+test("a copy of a vault's key files does not block an ordinary folder", () => {
+  const world = new RewindWorld().as(annId);
+  for (const name of ["a.txt", "vault.cryptomator", "masterkey.cryptomator", "b.txt"]) world.save(world.topId, name, 1);
+  expect(world.tree()).toContain("b.txt=1");
 });
 
 test("a stray vault.cryptomator blocks neither a root folder nor a rewind", () => {

@@ -6,18 +6,21 @@ import { keyNames, normaliseName, phrase } from "@holdfast/base";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { entryKind } from "../../tree/entries/entries.ts";
+import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
+import { entryOf } from "../../tree/evolve-entries.ts";
 import { childNamed } from "../../tree/places/children.ts";
+import { entriesWithin } from "../sharing/subtrees.ts";
 import { Arrivals, type Arrival } from "./arrivals.ts";
 
-/** A folder is a vault if it contains this file. */
+/** Every vault contains this file. */
 const configName = "vault.cryptomator";
 
 /** The translations of the notice that Cryptomator puts into a new vault. */
 const notices =
   /^(IMPORTANTE?|WICHTIG|BELANGRIJK|Dôležité|DŮLEŽITÉ|FONTOS|MAHALAGA|MUHIMU|PENTING|QUAN_TRONG|SVARBU|SVARĪGI|VAZNA|VAŽNO|VIKTIGT?|ΣΗΜΑΝΤΙΚΟ|ВАЖЛИВО|ВАЖНО|МӨҺИМ|חשוב|مهم|مۇھىم|هام|গুরুত্বপূর্ণ|โปรดอ่านข้อความนี้|重要)( .*)?\.r(tf|ft)$/u;
 /** Apps add text around these names for backups, temporary files and conflicted copies. */
-const keyFiles = /(vault|masterkey).*\.cryptomator/;
+const keyFiles = /^\S*(vault|masterkey).*\.cryptomator/;
 const encryptedItems = /\.c9[rsu]/;
 /** The two levels of folders in `d`, which are named after a hash in Base32. */
 const hashFolders = /^([A-Z2-7]{2}|[A-Z2-7]{30})( .*)?$/;
@@ -27,6 +30,7 @@ const probes = /^(write-access.*|a+|nnn|\d{3})$/;
 const folderSettings = /^(\._.*|\.DS_Store|Thumbs\.db|desktop\.ini)$/i;
 /** The deepest items have the form `d/AB/CDE/name.c9s/contents.c9r`. */
 const levelsMax = 5;
+const examinedChildrenMax = 100;
 
 /** Returns a refusal if events put an item that is not encrypted into a vault. Errors: `denied`. */
 export function checkVaultContents(tables: TableReader, events: readonly DomainEvent[]): Refused | undefined {
@@ -36,6 +40,8 @@ export function checkVaultContents(tables: TableReader, events: readonly DomainE
   for (const event of events) {
     const arrival = arrivals.note(event);
     if (arrival !== undefined) changedIds.add(arrival.entryId);
+    if (arrival !== undefined && (event.kind === "entryMoved" || event.kind === "entryTransferred"))
+      for (const entryId of carriedIds(tables, arrival, arrivals)) changedIds.add(entryId);
     if (event.kind === "entryTrashed") changedIds.delete(event.entryId);
     // An upload is refused before its parts reach the server.
     if (event.kind === "uploadStarted") uploads.push(...destinationOf(tables, event));
@@ -71,15 +77,34 @@ export function refusingVault(
     const mayBeTop = level === 1 || (level > 1 && (below.name === "d" || below.name === "c"));
     if (mayBeTop && folder.name !== "" && !belongs(item, level === 1 ? "" : below.name)) {
       const config = childNamed(tables, folder.entryId, configName);
-      if (config?.entry.kind === entryKind.file) return config;
+      if (config?.entry.kind === entryKind.file && isVault(tables, folder.entryId)) return config;
     }
     [below, level] = [folder, level + 1];
   }
   return undefined;
 }
 
+/** Tells a vault, which may still be uploading, from an ordinary folder in which somebody keeps a vault's key files. */
+function isVault(tables: TableReader, folderId: number): boolean {
+  if (childNamed(tables, folderId, "d")?.entry.kind === entryKind.folder) return true;
+  return firstIds(tables, childrenSet(folderId), examinedChildrenMax).every((entryId) => {
+    const { name, kind } = entryOf(tables, entryId);
+    return belongs({ name, isFolder: kind === entryKind.folder }, "");
+  });
+}
+
+/** Returns the ids of the items in a folder that is moved into a vault, or within one. */
+function carriedIds(tables: TableReader, moved: Arrival, arrivals: Arrivals): readonly number[] {
+  const { entryId } = moved;
+  const entry = moved.isFolder ? tables.get(entryTable, [entryId]) : undefined;
+  // Only a vault refuses an item without a name.
+  if (entry === undefined || refusingVault(tables, { ...moved, name: "" }, arrivals) === undefined) return [];
+  const within = entriesWithin(tables, { entryId, entry })?.map((one) => one.entryId);
+  return within ?? firstIds(tables, childrenSet(entryId), examinedChildrenMax);
+}
+
 /** Returns whether an item may be in a part of a vault, which is "d", "c", or "" for the top folder. */
-function belongs({ name, isFolder }: Arrival, part: string): boolean {
+function belongs({ name, isFolder }: Pick<Arrival, "name" | "isFolder">, part: string): boolean {
   if (!isFolder && folderSettings.test(name)) return true;
   if (part === "c") return probes.test(name);
   if (part === "d") return encryptedItems.test(name) || (isFolder && hashFolders.test(name));
