@@ -6,7 +6,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import { recordedTime, startBeforeGaps } from "../../kernel/time-record.ts";
 import { writerKindOf } from "../../kernel/writer-ids.ts";
-import { orderedCount, orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import { orderedCount, orderedFamily, orderedHas, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -15,6 +15,7 @@ import { memoised } from "../../tree/entries/ids.ts";
 import { ownersOf } from "../../tree/entries/new-owners.ts";
 import { snapshotTest } from "../../tree/past/snapshots.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "../../tree/versions/eviction-index.ts";
+import { reportedSet } from "../../tree/versions/kept-objects.ts";
 import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../../tree/versions/version-retention.ts";
 import { versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../checks/quota.ts";
@@ -191,13 +192,19 @@ function* candidates(
   );
 }
 
-/** Returns the buckets whose kept objects give way to a writer. A link's visitor must not make anybody lose them. */
+/**
+ * Returns the buckets whose kept objects give way to a writer. A bucket that was reported to its owner gives way to
+ * every account, so that a nightly dump cannot block other writers. A link's visitor must not make anybody lose them.
+ */
 function bucketsInReach(tables: TableReader, { ownerId, writer }: RoomRequest): readonly number[] {
   const { userId, folderId, restrictedWriterId } = writer;
   if (userId === undefined || writerKindOf(restrictedWriterId) === "visitor") return [];
   const bucketIds = keepingBucketIds(tables, ownerId);
   if (userId === ownerId && folderId === 0) return bucketIds;
-  return bucketIds.filter((id) => findFor(tables, { userId, folderId }, "add", id) !== undefined);
+  return bucketIds.filter(
+    (id) =>
+      orderedHas(tables, reportedSet, idKey(id)) || findFor(tables, { userId, folderId }, "add", id) !== undefined,
+  );
 }
 
 /**

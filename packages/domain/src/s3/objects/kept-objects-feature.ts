@@ -23,7 +23,7 @@ import { locate } from "../../tree/places/locate.ts";
 import { limitsOf } from "../../tree/usage/account-limits.ts";
 import { folderSumsTable } from "../../tree/usage/usage.ts";
 import { indexVersion } from "../../tree/versions/eviction-index.ts";
-import { addKeptObject, forgetKeptObject, keptTotalsTable } from "../../tree/versions/kept-objects.ts";
+import { addKeptObject, forgetKeptObject, keptTotalsTable, reportedSet } from "../../tree/versions/kept-objects.ts";
 import { versionWithId } from "../../tree/versions/versions.ts";
 
 /** Less than this is not worth the owner's attention, unless it is a tenth of the quota. */
@@ -33,8 +33,6 @@ const limitShareMax = 0.9;
 
 /** The buckets for which the controller has work; keys by `idKey`. */
 const dueSet: OrderedSet = { family: orderedFamily.keptReviews, group: 0 };
-/** The buckets whose owners have been told; keys by `idKey`. */
-const reportedSet: OrderedSet = { family: orderedFamily.keptReviews, group: 1 };
 
 function evolveObjectKept(tables: Tables, event: EventOf<"objectKept">, { atMs }: EvolveContext): void {
   const { entryId, versionId, bucketId } = event;

@@ -101,6 +101,17 @@ test.each([
   expect(settle()).toEqual([expect.stringMatching(/overwrote or deleted in “data”.*mark it as application data/)]);
 });
 
+test("a dump whose owner has been told also gives way to an app in another folder", () => {
+  setLimits({ quotaBytes: 1000 });
+  const otherId = world.must({ kind: "createBucket", userId, bucket: "other" }).entryId;
+  for (const sizeBytes of [300, 301, 302]) put(sizeBytes);
+  world.writer = { folderId: otherId, restrictedWriterId: 6 };
+  const upload = commitFile({ userId, parentId: otherId, name: "backup", ...bytes(300) });
+  expect(world.run(upload)).toBe("quotaExceeded");
+  settle();
+  expect(world.run(upload)).toHaveProperty("versionId");
+});
+
 test("nobody is told while most of a bucket is current", () => {
   setLimits({ quotaBytes: 1000 });
   put(400, "large");

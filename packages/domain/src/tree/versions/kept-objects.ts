@@ -48,6 +48,9 @@ export function keepingBucketsSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.keepingBuckets, group: ownerId };
 }
 
+/** The buckets whose owners have been told that kept objects are most of their size; keys by `idKey`. */
+export const reportedSet: OrderedSet = { family: orderedFamily.keptReviews, group: 1 };
+
 /** Adds a version to the kept objects of a bucket. */
 export function addKeptObject(tables: Tables, versionId: number, kept: KeptObject, ownerId: number): void {
   const { bucketId, atMs, sizeBytes } = kept;
