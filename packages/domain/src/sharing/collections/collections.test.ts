@@ -122,6 +122,15 @@ test("a link follows renames, moves and the trash, and shows neither the folders
   expect(zipped(visitor)).toEqual(["first"]);
 });
 
+test("a link to several items is listed as stopped once none of its items works", () => {
+  const { collectionId } = link(bob, files(ann, studioId, "one", "two"));
+  const state = () =>
+    world.ask(asAccount(bob), "getCollection", { collectionId: BigInt(collectionId) }).links[0]?.link?.state;
+  expect(state()).toBe(LinkState.ACTIVE);
+  world.must({ kind: "removeShare", userId: ann, entryId: studioId, granteeId: bob, granteeName: "" });
+  expect(state()).toBe(LinkState.CREATOR_LOST_ACCESS);
+});
+
 test("an editor's items leave her link for good when she is removed, and the link ends with its last item", () => {
   const [teamsId = 0, ownId = 0] = [...files(ann, studioId, "team"), ...files(bob, bobsRootId, "own")];
   const { visitor, collectionId, tokenSha256 } = link(bob, [teamsId, ownId]);

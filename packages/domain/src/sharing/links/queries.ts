@@ -35,15 +35,24 @@ import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-inde
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { aliveEntry, viewOf, type View } from "../../tree/access/access.ts";
-import { itemIdsOf, itemLinksCounter, readCollection, type Collection } from "../../tree/access/collections.ts";
+import {
+  itemIdsOf,
+  itemLinksCounter,
+  itemLinksSet,
+  readCollection,
+  type Collection,
+} from "../../tree/access/collections.ts";
 import { allLinksSet, linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../../tree/access/links.ts";
 import { exposureAt, linksOfPublicName, placeInPublicBucket } from "../../tree/access/public-buckets.ts";
 import { entryKind } from "../../tree/entries/entries.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
 import { bareCollectionEntry } from "../../tree/listings/entry-message.ts";
 import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
 import { locate } from "../../tree/places/locate.ts";
 import { numberOfLink } from "./find-share.ts";
 import { isRecorded } from "./visits.ts";
+
+const checkedItemsMax = 100;
 
 /**
  * Returns what a gateway needs to serve a visitor's request. Errors: `notFound` if the link does not work for the
@@ -186,6 +195,16 @@ export function* listAllLinks(
   return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : cursor });
 }
 
+/** A link to several items of which none works has the state of its first item link, if it has few enough to check. */
+function shownState(tables: TableReader, link: FoundLink, nowMs: number): LinkState {
+  const state = stateOf(tables, link, nowMs);
+  if (state !== LinkState.ACTIVE || readCollection(tables, link.entryId)?.isAlbum !== false) return state;
+  const itemLinkIds = firstIds(tables, itemLinksSet(link.linkId), checkedItemsMax + 1);
+  const stateOfItem = (id: number) => stateOf(tables, must(readLink(tables, id), "an item link exists"), nowMs);
+  if (itemLinkIds.length > checkedItemsMax || itemLinkIds.some((id) => stateOfItem(id) === state)) return state;
+  return itemLinkIds[0] === undefined ? LinkState.IN_TRASH : stateOfItem(itemLinkIds[0]);
+}
+
 /** Returns the `SealedLink` fields that describe a link, or undefined if the link or its entry was deleted. */
 export function describeLink(tables: TableReader, linkId: number, nowMs: number) {
   const link = readLink(tables, linkId);
@@ -200,7 +219,7 @@ export function describeLink(tables: TableReader, linkId: number, nowMs: number)
   const facts = {
     entryName: target.name,
     isFolder: found?.entry.kind !== entryKind.file,
-    state: stateOf(tables, link, nowMs),
+    state: shownState(tables, link, nowMs),
     hasPassword: settings.passwordHash !== "",
     creator: profileOf(tables, link.userId),
     owner: profileOf(tables, target.ownerId),

@@ -1,4 +1,4 @@
-import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { CollectionKind, type Link, type LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { CreateLinkRequest, ListLinksResponse } from "@holdfast/proto/sharing/v1/links";
 import { Globe, Inbox, Link2, LockKeyhole, Plus } from "lucide-react";
 import { useImperativeHandle, useRef, useState, type ReactNode, type Ref, type RefObject } from "react";
@@ -310,7 +310,7 @@ function LinkDetails({
   return (
     <>
       {obstacle}
-      {isStopped(link) && <TakeOver link={link} />}
+      {isStopped(link) && link.collectionKind === CollectionKind.UNSPECIFIED && <TakeOver link={link} />}
       <LinkAddress address={link.address} />
       <LinkSettings link={link} policy={policy} />
       {link.visitCount > 0 && <LinkVisits link={link} />}
