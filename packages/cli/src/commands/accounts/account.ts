@@ -95,7 +95,7 @@ export const userCreate = defineCommand({
     const session = await openSession();
     const { userId } = await session.admin.createUser({ ...account, convertsGuest: given.convertGuest });
     output.document({ email, userId });
-    output.line(`Created the account ${email}.`);
+    output.line(`${given.force ? "Saved" : "Created"} the account ${email}.`);
   },
 });
 
