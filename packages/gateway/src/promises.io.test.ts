@@ -79,12 +79,15 @@ describe("a path that was restricted does not become open", () => {
 });
 
 describe("an encrypted folder accepts no plain file", () => {
-  const vault = { "/Pay/": "", "/Pay/vault.cryptomator": "config" };
+  const vault = { "/Pay/": "", "/Pay/d/": "", "/Pay/d/a.c9r": "sealed", "/Pay/vault.cryptomator": "config" };
+  const encrypt = async (desk: Desk) => {
+    for (const name of ["/Pay/d/a.c9r", "/Pay/vault.cryptomator"] as const) await desk.save(name, vault[name]);
+  };
 
   test.each(ways)("through %s", async (_, way) => {
     const desk = await start();
     if (way.onlyReplaces === true) await desk.save(path, "old");
-    await desk.save("/Pay/vault.cryptomator", "config");
+    await encrypt(desk);
     const answer = await answerTo(way.write(desk, file));
     expect(await desk.tree()).toEqual({ ...vault, ...(way.onlyReplaces && { [path]: "old" }) });
     expect(answer).toContain("encrypted");
@@ -93,7 +96,7 @@ describe("an encrypted folder accepts no plain file", () => {
   test.each(Object.entries(waysOfReturning))("through %s", async (_, bringBack) => {
     const desk = await start();
     await desk.save(path, "old");
-    await desk.save("/Pay/vault.cryptomator", "config");
+    await encrypt(desk);
     await answerTo(bringBack(desk, await trash(desk, path)));
     expect(await desk.tree()).toEqual(vault);
   });

@@ -53,6 +53,8 @@ export function createRestrictedPathCheck(
   };
 }
 
+const isPlain = ({ name, isFolder }: CountedEntry) => !(isFolder ? /^[cd]$/ : /\.cryptomator/).test(name);
+
 /** No plain name and no plain content arrives in a folder that was a vault before the command. */
 export function* checkVaults({ command, before, after }: Step): Generator<string> {
   // A rewind may go back to a time at which the folder was not yet a vault.
@@ -60,11 +62,14 @@ export function* checkVaults({ command, before, after }: Step): Generator<string
   const vaultIds = new Set(
     before.all
       .filter((one) => one.name === "vault.cryptomator" && !one.isFolder && !one.isHidden && !one.isInTrash)
-      .map((one) => one.parentId),
+      .map((one) => one.parentId)
+      .filter((folderId) => {
+        const items = before.all.filter((one) => one.parentId === folderId && !one.isHidden && !one.isInTrash);
+        return items.some(({ name, isFolder }) => isFolder && name === "d") || !items.some(isPlain);
+      }),
   );
-  for (const { entryId, parentId, name, isFolder, isInTrash, isHidden, versions } of after.all) {
+  for (const { entryId, parentId, name, isInTrash, isHidden, versions } of after.all.filter(isPlain)) {
     if (!vaultIds.has(parentId) || after.byId.get(parentId)?.name === "" || isInTrash || isHidden) continue;
-    if (isFolder ? name === "c" || name === "d" : /\.cryptomator/.test(name)) continue;
     const former = before.byId.get(entryId);
     const isSame = former?.parentId === parentId && former.name === name && !former.isHidden;
     const hasNewContent = (versions.at(-1)?.versionId ?? 0) > (former?.versions.at(-1)?.versionId ?? 0);

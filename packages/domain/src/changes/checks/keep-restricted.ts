@@ -24,8 +24,8 @@ import { shareTable, type ShareRecord } from "../../tree/access/shares.ts";
 import { entryKind, entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
 import { childNamed } from "../../tree/places/children.ts";
 import { locate } from "../../tree/places/locate.ts";
-import { sharedWithin } from "../sharing/subtrees.ts";
 import { Arrivals, type Arrival } from "./arrivals.ts";
+import { sharedWithin } from "./subtrees.ts";
 
 /** If more folders inside a moved folder would have to be restricted, that folder is restricted instead. */
 const restrictedAtOnceMax = 50;

@@ -10,8 +10,8 @@ import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.t
 import { firstIds } from "../../tree/entries/ids.ts";
 import { entryOf } from "../../tree/evolve-entries.ts";
 import { childNamed } from "../../tree/places/children.ts";
-import { entriesWithin } from "../sharing/subtrees.ts";
 import { Arrivals, type Arrival } from "./arrivals.ts";
+import { entriesWithin } from "./subtrees.ts";
 
 /** Every vault contains this file. */
 const configName = "vault.cryptomator";

@@ -18,8 +18,8 @@ import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
 import { sumsOf } from "../../tree/usage/sums.ts";
 import { checkQuota } from "../checks/quota.ts";
+import { sharedWithin } from "../checks/subtrees.ts";
 import { sharedEntriesMax } from "../sharing/sharing.ts";
-import { sharedWithin } from "../sharing/subtrees.ts";
 
 /** The most rows that a move reads to find the shares and links inside a folder. */
 const searchedRowsMax = 4000;

@@ -17,8 +17,8 @@ import type { IdentifiedEntry } from "../../tree/past/past.ts";
 import { ownSharedIds, type LocatedEntry } from "../../tree/places/locate.ts";
 import { presentPlace, readPlace } from "../../tree/places/places.ts";
 import { readVersion, type Version } from "../../tree/versions/versions.ts";
+import { sharedWithin, walkedEntriesMax } from "../checks/subtrees.ts";
 import { compareBuckets } from "./bucket-audience.ts";
-import { sharedWithin, walkedEntriesMax } from "./subtrees.ts";
 
 /** The most grantees that are read for each side of a comparison, and the most of them that are looked up one by one. */
 const granteesMax = 2500;

@@ -6,7 +6,7 @@ import { exposureAt, placeInPublicBucket, placeOfChild, type PlaceInBucket } fro
 import { entryKind } from "../../tree/entries/entries.ts";
 import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
-import { entriesWithin } from "./subtrees.ts";
+import { entriesWithin } from "../checks/subtrees.ts";
 
 /** The most that matching the contents of a folder against patterns may cost. See `StepMeter`. */
 const matchingCostMax = 5000;

@@ -2,11 +2,11 @@
 import { asAccount, dayMs, joinSentences, ok, phrase, roles, type AccountPrincipal } from "@holdfast/base";
 import { readableTarget } from "../../activity/notifications/inbox.ts";
 import { ownersOfEntry } from "../../activity/notifications/recipients.ts";
+import { entriesWithin } from "../../changes/checks/subtrees.ts";
 import { trashing } from "../../changes/deletion/trashing.ts";
 import { isSaving } from "../../changes/entries/transient-entries.ts";
 import type { Move } from "../../changes/moving/transferring-move.ts";
 import { hasNoHistory } from "../../changes/saving/saves.ts";
-import { entriesWithin } from "../../changes/sharing/subtrees.ts";
 import { quoted } from "../../kernel/activity.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
