@@ -34,9 +34,12 @@ function useAddToAlbum(ids: readonly number[], albums: readonly Album[]) {
         ? t("The album “{name}” already contains these files", { name })
         : t("Added {count, plural, one {# file} other {# files}} to the album “{name}”", { count: addedCount, name });
     const withheld = withheldEntries.length > 0 && {
-      detail: t("Not shared, because you may not share them or their access was revoked: {names}", {
-        names: formatItemNames(withheldEntries),
-      }),
+      detail: t(
+        "Withheld from at least one person or link, because you may not share them or their access was revoked: {names}",
+        {
+          names: formatItemNames(withheldEntries),
+        },
+      ),
     };
     showToast(text, { ...withheld, action: { label: t("Open"), onSelect } });
   };

@@ -61,9 +61,12 @@ export function CollectionLinks({ collectionId }: { readonly collectionId: numbe
     <>
       {data !== undefined && data.withheldEntries.length > 0 && (
         <p className={`${styles.rights} ${styles.problem}`}>
-          {t("Not shared, because you may not share them or their access was revoked: {names}", {
-            names: formatItemNames(data.withheldEntries),
-          })}
+          {t(
+            "Withheld from at least one person or link, because you may not share them or their access was revoked: {names}",
+            {
+              names: formatItemNames(data.withheldEntries),
+            },
+          )}
         </p>
       )}
       <LinkCards
