@@ -168,7 +168,7 @@ describe.skipIf(mustSkipBrowser("photos"))("the timeline of photos", () => {
     await page.getByRole("menuitem", { name: /^Pack/ }).click();
     await page
       .getByRole("dialog", { name: "Share “Pack”" })
-      .getByText(/^Not shared, .*: a\.txt$/)
+      .getByText(/^Withheld from .*: a\.txt$/)
       .waitFor();
     await leave();
   });
